@@ -6,7 +6,7 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli;
 
-/// <summary>The composition root of <c>walrus-cli</c>: the only place that takes the clock, the environment and the terminal.</summary>
+/// <summary>The composition root of <c>walrus-cli</c>. It passes the real clock, environment and terminal to the commands.</summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] args)

@@ -18,7 +18,7 @@ internal static class RootCommands
     {
         var root = Create(context);
 
-        // A payload may begin with @, which would otherwise name a file of further arguments.
+        // Disable response files (@file), because a payload may begin with @.
         var result = root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
         if (result.Errors.Count > 0)
         {
@@ -92,7 +92,7 @@ internal static class RootCommands
         runner.Bind(root, (session, _, cancellationToken) => new ShellSession(session, OneShot).RunAsync(cancellationToken));
         return root;
 
-        // The shell also accepts every command-line command.
+        // Lets the interactive shell run any walrus-cli subcommand. Returns null if the line does not start with one.
         Func<CancellationToken, Task<int>>? OneShot(string line, CommandSession session)
         {
             string[] words = [.. CommandLineParser.SplitCommandLine(line)];

@@ -15,7 +15,7 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
     private const int SerialBytes = 16;
 
     private static readonly TimeSpan AuthorityLife = TimeSpan.FromDays(3650);
-    private static readonly TimeSpan Life = TimeSpan.FromDays(825); // The longest validity that some TLS clients accept.
+    private static readonly TimeSpan Life = TimeSpan.FromDays(825); // Some TLS clients reject certificates that are valid for longer.
     private static readonly TimeSpan Early = TimeSpan.FromHours(1); // Backdates certificates to tolerate clock skew.
 
     private string AuthorityCertificate => Path.Combine(directory, "ca.crt");

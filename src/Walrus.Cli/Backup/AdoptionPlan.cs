@@ -3,7 +3,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>A segment object in a tier. <paramref name="Summary"/> is null if its trailer is corrupt.</summary>
+/// <summary>A segment object in tiered storage. <paramref name="Summary"/> is null if the object's trailer is corrupt.</summary>
 internal sealed record TierObject(SegmentKey Key, long Length, SegmentSummary? Summary);
 
 /// <summary>The objects in tiered storage from which one partition is rebuilt.</summary>
@@ -15,10 +15,13 @@ internal sealed record AdoptionPlan(long Start, IReadOnlyList<TierObject> Chain,
 {
     public long End => Chain is [.., var last] ? last.Summary!.End.Value : Start;
 
-    /// <summary>Follows a partition's objects from the newest one back to <paramref name="start"/>, a compaction output or a gap.</summary>
+    /// <summary>
+    /// Selects a partition's contiguous objects, going back from the newest. The selection stops at offset <paramref name="start"/>, at a
+    /// compacted segment or at an offset gap.
+    /// </summary>
     public static AdoptionPlan Of(IReadOnlyCollection<TierObject> objects, long start)
     {
-        // The output of a compaction pass has a higher number than its inputs, so it comes first.
+        // Sort by descending segment number. A compacted segment has a higher number than the segments it replaces, so it is preferred.
         TierObject[] candidates =
         [
             .. objects.Where(item => item.Summary?.End.Value > start)

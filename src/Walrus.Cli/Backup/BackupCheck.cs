@@ -6,7 +6,7 @@ namespace Walrus.Cli.Backup;
 /// <summary>Verifies the segment files of backups.</summary>
 internal static class BackupCheck
 {
-    /// <summary>Reports one message per corrupt file. A file that backups share is read once.</summary>
+    /// <summary>Verifies the files and reports one message per corrupt file. A file that several backups share is read once.</summary>
     public static async Task RunAsync(
         IObjectStore store, IEnumerable<BackupManifest> manifests, ICopyProgress progress, Action<string> damaged,
         CancellationToken cancellationToken)

@@ -55,7 +55,8 @@ internal sealed class BackupLock : IAsyncDisposable
 
         var held = new BackupLock { _bucket = bucket };
 
-        // A retry inside the SDK can report this process's own object as existing.
+        // Ignore the result: if the storage SDK retries the request, it can report "already exists" for the lease that this process has
+        // just created. CheckAsync determines who holds the lease.
         _ = await bucket.TryCreateAsync(Key, held.Lease(time), cancellationToken);
         await held.CheckAsync(cancellationToken);
         held._renewal = held.RenewAsync(bucket, time);
@@ -110,7 +111,7 @@ internal sealed class BackupLock : IAsyncDisposable
             }
             catch (ObjectStoreException)
             {
-                // The next renewal still comes before the lease expires.
+                // Ignore a failed renewal. The next attempt still happens before the lease expires.
             }
         }
     }

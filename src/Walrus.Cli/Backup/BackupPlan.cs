@@ -21,7 +21,10 @@ internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<M
     /// </summary>
     public const long SmallBytes = 4 * 1024 * 1024;
 
-    /// <summary>Plans the backup of ordered segments, given the partition's existing files.</summary>
+    /// <summary>
+    /// Decides which of a partition's existing backup files to reuse, and which offset ranges to copy. <paramref name="segments"/> must be
+    /// in offset order.
+    /// </summary>
     public static BackupPlan Of(IEnumerable<WantedSegment> segments, IReadOnlyCollection<BackupRun> there)
     {
         var kept = new List<BackupRun>();
@@ -53,7 +56,9 @@ internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<M
         return new BackupPlan(kept, missing);
     }
 
-    /// <summary>Returns the file that contains the offset and extends furthest.</summary>
+    /// <summary>
+    /// Among the segment's backup files that contain offset <paramref name="at"/>, returns the one that ends last. Null if there is none.
+    /// </summary>
     private static BackupRun? Next(IReadOnlyCollection<BackupRun> there, WantedSegment segment, long at) =>
         there.Where(run => run.Segment == segment.Number && run.Epoch == segment.Epoch && run.First <= at && run.End > at)
             .MaxBy(run => run.End);

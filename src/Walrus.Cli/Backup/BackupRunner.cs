@@ -4,17 +4,19 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Backup;
 
 /// <summary>
-/// Backs up a running cluster. It records consumer offsets first, then partition ranges, then entries, so no offset lies beyond its data.
-/// Files of an interrupted backup are reused.
+/// Backs up a running cluster. Consumer offsets are saved first, then each partition's offset range, then the records. This order ensures
+/// that no saved consumer offset points past the saved records. Files of an interrupted backup are reused.
 /// </summary>
 internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, ICopyProgress progress)
 {
     /// <summary>
-    /// Partitions that are copied at the same time: enough to keep a disk busy, few enough to leave the cluster to its clients.
+    /// The number of partitions that are copied concurrently: enough to keep a disk busy without slowing the cluster's other clients.
     /// </summary>
     private const int PartitionsAtOnce = 4;
 
-    /// <summary>The size at which a backup starts a new file. Each file is held in memory until its name is known.</summary>
+    /// <summary>
+    /// The size at which a backup starts a new file. A file is buffered in memory until complete, because its name includes its end offset.
+    /// </summary>
     private const long FileBytesMax = 32 * 1024 * 1024;
 
     /// <summary>Creates a backup with the timestamp <paramref name="time"/>.</summary>
@@ -54,7 +56,7 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, I
                 [.. positions.KafkaGroups.Where(item => kept.ContainsKey(item.Id))]),
             copied)
         {
-            // Copy the registry after the records, so that the copy has the schemas of all records.
+            // Copy the schema registry after the records, so that the backup includes every schema that its records refer to.
             Registry = cluster.Level < 2
                 ? null
                 : await retrying.RetryAsync(client => RegistryTransfer.ReadAsync(client, cancellationToken), cancellationToken),
@@ -141,7 +143,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, I
                 var step = await retrying.RetryAsync(client => StepAsync(client, place, cancellationToken), cancellationToken);
                 if (step.Compacted is { } compacted)
                 {
-                    // Start again, because the copied files could hold values whose tombstones are now gone.
+                    // Compaction replaced the segment during the copy. Restart the partition, because the files copied so far could hold
+                    // values whose tombstones compaction has now removed.
                     return await CopyAsync(topic, compacted, cancellationToken);
                 }
 
@@ -170,8 +173,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, I
     }
 
     /// <summary>
-    /// Copies the next file. A missing entry must be explained by retention or by truncation after a failover. Otherwise the node is
-    /// lagging and the read is retried.
+    /// Copies the next backup file. If the expected record is missing, checks whether retention, compaction or truncation after a failover
+    /// removed it. If not, the node is lagging, and this method throws a retriable exception.
     /// </summary>
     private async Task<Step> StepAsync(WalrusClient client, Place place, CancellationToken cancellationToken)
     {
@@ -261,10 +264,10 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, I
     private sealed record Place(
         SavedTopicDocument Topic, int Partition, WantedSegment Segment, long Base, long First, bool HasTransactions);
 
-    /// <summary>The copied file, or the current log start offset if nothing was copied.</summary>
+    /// <summary>The result of one copy step: the new backup file, or null and the current log start offset if nothing was copied.</summary>
     private sealed record Step(BackupRun? Run, long Start)
     {
-        /// <summary>The partition's new extent, if compaction has replaced the segment.</summary>
+        /// <summary>The partition's new offset range and copy plan if compaction has replaced the segment; otherwise null.</summary>
         public PartitionExtent? Compacted { get; init; }
     }
 
@@ -285,7 +288,8 @@ internal sealed class BackupRunner(RetryingClient retrying, BackupStore store, I
         {
             var segments = described.Segments;
 
-            // A compaction between STATE and DESCRIBE may have removed records that are superseded beyond the end that STATE reported.
+            // Compaction may have run between the STATE and DESCRIBE requests, and removed records whose newer values lie past the end
+            // offset that STATE returned. Extend the backup to the end of the compacted range, so that it includes those newer values.
             var end = partition.StableOffset is { } stable
                 ? Math.Max(stable, described.Compaction?.CleanEnd ?? 0)
                 : Math.Max(partition.EndOffset!.Value, segments[^1].Base);

@@ -19,7 +19,7 @@ internal sealed class BackupStore(IObjectStore objects)
 
     public string Location => objects.Location;
 
-    /// <summary>True for a directory that a backup has prepared, even if none has completed.</summary>
+    /// <summary>True if a backup has created its subdirectories in the target directory, even if no backup has completed.</summary>
     private bool IsPrepared => Directory.Exists(Path.Combine(Location, Manifests)) && Directory.Exists(Path.Combine(Location, Topics));
 
     /// <summary>Opens a store to read it.</summary>
@@ -55,7 +55,7 @@ internal sealed class BackupStore(IObjectStore objects)
     public static string KeyOf(PortableSegment segment, Offset end) => $"{Topics}{segment.Topic}/{segment.FileName(end)}";
 
     /// <summary>Locks the store for writing, and creates its directory if needed.</summary>
-    /// <exception cref="BackupException">Another backup runs there, or the store holds something else.</exception>
+    /// <exception cref="BackupException">Another backup holds the lock, or the location contains unrelated files.</exception>
     public async Task<BackupLock> LockAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         var isFolder = objects is FolderObjectStore;
@@ -85,8 +85,8 @@ internal sealed class BackupStore(IObjectStore objects)
             .ToListAsync(cancellationToken);
 
     /// <summary>
-    /// Commits a backup by writing its manifest. First checks that its files still exist, because a bucket's lease cannot guarantee that no
-    /// other backup has pruned them.
+    /// Commits a backup by writing its manifest. First checks that the backup's files still exist: in a bucket, the lock is only a lease,
+    /// so another backup may have deleted them.
     /// </summary>
     public async Task SaveAsync(BackupManifest manifest, CancellationToken cancellationToken)
     {
@@ -103,8 +103,8 @@ internal sealed class BackupStore(IObjectStore objects)
     }
 
     /// <summary>
-    /// Keeps the newest <paramref name="count"/> backups and their files. Always keeps <paramref name="made"/>, even if the clock moved
-    /// backwards.
+    /// Deletes all but the newest <paramref name="count"/> backups, and the files that no remaining backup uses. The backup just created,
+    /// <paramref name="made"/>, is always kept, even if the clock moved backwards.
     /// </summary>
     public async Task PruneAsync(BackupManifest made, int count, CancellationToken cancellationToken)
     {
@@ -118,7 +118,7 @@ internal sealed class BackupStore(IObjectStore objects)
 
         if (unreadable)
         {
-            return; // A backup that cannot be read may need any of the files.
+            return; // Delete no segment files, because an unreadable manifest may refer to any of them.
         }
 
         var needed = manifests.TakeLast(count)

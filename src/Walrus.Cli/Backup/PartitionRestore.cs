@@ -6,16 +6,17 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Backup;
 
 /// <summary>
-/// Appends one partition of a backup to a topic, as an idempotent producer, and checks every offset. For <paramref name="maySkip"/>, see
-/// <see cref="BatchRegrouper.MaySkip"/>.
+/// Appends one partition of a backup to a topic, as an idempotent producer, and checks that every record gets its original offset.
+/// <paramref name="maySkip"/> allows offset gaps between batches, which requires format level 2.
 /// </summary>
 internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, BackupPartition partition, TopicName target, bool maySkip)
 {
     private const int BatchBytes = 512 * 1024;
 
     /// <summary>
-    /// The offset at which the new partition must be created. If the log starts in an offset gap, this is one below the log start: a
-    /// placeholder record there lets the first batch span the gap.
+    /// The start offset with which the new partition must be created. This is normally the backup's log start offset. If no record has that
+    /// offset and gaps between batches are not allowed, it is one lower: the first batch then begins with a placeholder record and contains
+    /// the gap.
     /// </summary>
     public long FirstOffset { get; private set; } = partition.Start;
 
@@ -29,12 +30,15 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
         FirstOffset = partition.Start - (startsInGap ? 1 : 0);
     }
 
-    /// <summary>True if an interrupted restore could have left this state. Retention may have trimmed a complete partition.</summary>
+    /// <summary>
+    /// True if an interrupted restore could have left the partition in this state. A higher start offset is accepted for a fully restored
+    /// partition, because retention may have deleted its oldest records.
+    /// </summary>
     public bool CanResume(PartitionState state) => state.StartOffset == FirstOffset
         ? state.EndOffset <= partition.End
         : state.StartOffset > FirstOffset && state.EndOffset == partition.End;
 
-    /// <summary>Appends the records from <paramref name="logEnd"/> on, or all of them for null.</summary>
+    /// <summary>Appends the backup's records from offset <paramref name="logEnd"/> on. Null appends all records.</summary>
     public async Task RunAsync(RetryingClient cluster, long? logEnd, ICopyProgress progress, CancellationToken cancellationToken)
     {
         var from = logEnd ?? FirstOffset;

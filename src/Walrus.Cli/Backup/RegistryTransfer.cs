@@ -3,7 +3,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>Copies a schema registry out of a cluster and into one.</summary>
+/// <summary>Exports a cluster's schema registry, and imports such a copy into a cluster.</summary>
 internal static class RegistryTransfer
 {
     /// <summary>Copies the cluster's registry. <paramref name="client"/> must be allowed to describe all subjects.</summary>
@@ -32,7 +32,7 @@ internal static class RegistryTransfer
     }
 
     /// <summary>
-    /// Returns the requests that add this content to a cluster. Each is idempotent, so an interrupted import can be repeated.
+    /// Returns the requests that import the registry copy into a cluster. Each is idempotent, so an interrupted import can be repeated.
     /// </summary>
     public static IEnumerable<AdminRequest> Requests(this RegistryCopy copy)
     {
@@ -47,7 +47,7 @@ internal static class RegistryTransfer
             var pending = remaining.Select(static one => (one.Subject, one.Version.Version)).ToHashSet();
             var isBlocked = remaining.ToLookup(one => one.Schema.References.Any(to => pending.Contains((to.Subject, to.Version))));
 
-            // If references form a cycle, the broker reports the first one.
+            // Import referenced schemas first. If only a reference cycle remains, send it anyway, so that the broker reports the error.
             foreach (var request in isBlocked.Contains(false) ? isBlocked[false] : remaining)
             {
                 yield return request;

@@ -18,7 +18,10 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     /// <summary>The number of consumer offsets per request.</summary>
     private const int PositionsAtOnce = 200;
 
-    /// <summary>The Kafka settings during a restore. Backups hold decompressed batches, which may exceed the topic's own limit.</summary>
+    /// <summary>
+    /// Permissive Kafka topic settings that apply while records are restored. Backups hold decompressed batches, which may exceed the
+    /// topic's own <c>max.message.bytes</c>.
+    /// </summary>
     private static readonly string AnyBatch = $"max.message.bytes={Limits.BatchBytesMax}\nmessage.timestamp.after.max.ms={long.MaxValue}\n";
 
     /// <summary>Restores the requested topics, with their records from <paramref name="store"/>.</summary>
@@ -31,7 +34,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             throw new BackupException($"the backup has no topic '{missing}': `backup list` shows what it has") { IsUsage = true };
         }
 
-        // Only backups from format level 2 can hold compacted topics. Older ones also restore into older clusters.
+        // Compacted topics, which need offset gaps between batches, exist only from format level 2. Older backups are restored without such
+        // gaps, so that older clusters accept them.
         var maySkip = request.Backup.Cluster.Level >= 2;
         var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)
@@ -52,7 +56,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     /// <summary>Restores schemas, then topics, then consumer offsets, then cluster-wide settings.</summary>
     /// <param name="request">The parameters.</param>
     /// <param name="topics">The selected topics.</param>
-    /// <param name="fill">Creates a topic without retention and Kafka settings, and gives it its records.</param>
+    /// <param name="fill">Creates a topic without its retention and Kafka settings, and restores its records.</param>
     /// <param name="cancellationToken">Interrupts the restore.</param>
     public async Task ApplyAsync(
         RestoreRequest request, IReadOnlyList<BackupTopic> topics, Func<BackupTopic, Task> fill, CancellationToken cancellationToken)
@@ -66,8 +70,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         progress.Expect(topics.Sum(topic => topic.Entries));
         foreach (var topic in topics)
         {
-            // If the settings came first, retention would delete old records that compaction has kept, and Kafka settings could reject
-            // old records or replace their timestamps.
+            // Restore the records before the topic's settings. Otherwise retention could delete old records that compaction has kept, and
+            // Kafka settings could reject old records or replace their timestamps.
             await fill(topic);
             var settings = new RestoredTopicDocument(NameOf(topic, request), [], topic.Saved.Settings, topic.Saved.Kept);
             await SendAsync(new RestorePatch { Topic = settings }, cancellationToken);

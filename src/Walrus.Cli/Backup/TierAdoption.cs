@@ -5,15 +5,16 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Backup;
 
 /// <summary>
-/// Rebuilds a lost cluster from its tier without copying records (docs/internals/decisions/0036-tiered-storage.md). Every step is
-/// idempotent, and the cluster deletes nothing from the tier until the last one.
+/// Implements <c>restore --adopt</c>: rebuilds a lost cluster by attaching the segments in its tiered storage to a new cluster, without
+/// copying records. Every step is idempotent, and the new cluster deletes no objects before the last step. See
+/// docs/internals/decisions/0036-tiered-storage.md.
 /// </summary>
 internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, ICopyProgress progress, Action<string> note)
 {
     private const int RequestsAtOnce = 16;
     private const int SegmentsAtOnce = 200;
 
-    /// <summary>Returns the manifest with the offsets that each partition now has.</summary>
+    /// <summary>Attaches the tiered segments, and returns the manifest with each partition's resulting offset range.</summary>
     /// <param name="dropsUnknown">Whether to go on although some objects cannot be attached. The cluster then deletes them.</param>
     /// <param name="cancellationToken">Interrupts the adoption.</param>
     public async Task<BackupManifest> RunAsync(bool dropsUnknown, CancellationToken cancellationToken)
@@ -31,7 +32,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
 
         if (manifest.Cluster.ClusterId == cluster)
         {
-            // The former owner takes the tier back after an adoption that was started by mistake.
+            // This cluster wrote the manifest, so another cluster took over the tiered storage by mistake. Only restore the ownership.
             await store.PutAsync(TierOwner.Key, (owner with { Cluster = cluster, IsAdopting = false }).Encode(), cancellationToken);
             return manifest with { Topics = [] };
         }
@@ -52,7 +53,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
         owner = owner with { Cluster = cluster, Epoch = owner.Epoch + 1, IsAdopting = true };
         await store.PutAsync(TierOwner.Key, owner.Encode(), cancellationToken);
 
-        // First without a topic, so that a node with another store is noticed before the cluster changes.
+        // Send an empty request first, to detect a node that is configured with a different object store before anything changes.
         await SendAsync(new AdoptionDocument(), cancellationToken);
         foreach (var name in unused)
         {
@@ -119,7 +120,10 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
             : null;
     }
 
-    /// <summary>Returns the topics that have a name of the manifest but never had a record, and can therefore be replaced.</summary>
+    /// <summary>
+    /// Returns the cluster's empty topics whose names conflict with topics in the manifest. These can be replaced. Throws if a conflicting
+    /// topic has ever had a record.
+    /// </summary>
     private async Task<List<string>> CheckTopicsAsync(BackupManifest manifest, CancellationToken cancellationToken)
     {
         var saved =

@@ -67,7 +67,7 @@ internal static class BackupCommand
     {
         using var objects = request.Target;
         var progress = new CopyDisplay(session.Context.Console, session.Time, "copied", request.IsQuiet);
-        // Truncate to the displayed precision, so that --at can match it.
+        // Truncate the backup's timestamp to milliseconds, the precision that is displayed, so that `restore --at` can match it.
         var now = DateTimeOffset.FromUnixTimeMilliseconds(session.Time.GetUtcNow().ToUnixTimeMilliseconds());
         BackupManifest made;
         try

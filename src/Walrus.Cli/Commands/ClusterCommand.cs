@@ -126,7 +126,9 @@ internal static class ClusterCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Names the topics that keep every record at format level 1 and lose superseded ones at level 2.</summary>
+    /// <summary>
+    /// Warns about topics with <c>cleanup.policy=compact</c>. Format level 2 enables compaction, which deletes their superseded records.
+    /// </summary>
     private static async Task ListCompactedTopicsAsync(CommandSession session, CancellationToken cancellationToken)
     {
         var names = from topic in (await session.Client.SaveAsync(cancellationToken)).Topics

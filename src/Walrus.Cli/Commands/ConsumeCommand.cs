@@ -179,7 +179,10 @@ internal sealed class ConsumeCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Retries the idempotent acknowledgement until the visibility timeout expires.</summary>
+    /// <summary>
+    /// Acknowledges a delivery, retrying transient failures until the visibility timeout expires. Returns false if the retries ran out or
+    /// the record was already redelivered.
+    /// </summary>
     private static async Task<bool> AcknowledgeAsync(
         CommandSession session, Delivery delivery, TimeSpan visibility, CancellationToken cancellationToken)
     {

@@ -11,7 +11,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary>The <c>groups</c> commands. The forms with a TOPIC argument prefer the topic's native group.</summary>
+/// <summary>
+/// The <c>groups</c> commands. If a Kafka group and a native group have the same name, the forms with a TOPIC argument select the native
+/// group.
+/// </summary>
 internal static class GroupsCommand
 {
     public static Command Create(CommandRunner runner)
@@ -117,7 +120,7 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Republishes dead letters.</summary>
+    /// <summary>Republishes the records of the dead-letter topic <paramref name="letters"/> to their source topics.</summary>
     public static async Task<ExitCode> RetryAsync(CommandSession session, string letters, CancellationToken cancellationToken)
     {
         var returned = await DeadLetter.ReturnAsync(session.Client, letters, cancellationToken);

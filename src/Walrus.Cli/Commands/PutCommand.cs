@@ -49,7 +49,9 @@ internal static class PutCommand
         return command;
     }
 
-    /// <summary>Appends the entry. With <paramref name="retryFor"/>, it uses an idempotent producer.</summary>
+    /// <summary>
+    /// Appends the record. If <paramref name="retryFor"/> is set, uses an idempotent producer that retries for that long.
+    /// </summary>
     public static async Task<ExitCode> RunAsync(
         CommandSession session, string topic, EntryData entry, TimeSpan? retryFor, CancellationToken cancellationToken)
     {
@@ -60,7 +62,7 @@ internal static class PutCommand
                 $"the payload exceeds the maximum of {Limits.FrameBytesMax} bytes: split it, or use `import` for a file of lines");
         }
 
-        // Send a plain value as text, which all broker versions support.
+        // A value without a key or headers uses the value-only overloads, which also work with brokers that accept only text.
         var plain = entry is { Key: null, Headers.Count: 0 } ? entry.Value : null;
         if (retryFor is { } timeout)
         {
@@ -104,7 +106,7 @@ internal static class PutCommand
                 Array.Resize(ref buffer, buffer.Length * 2);
             }
 
-            // Standard input cannot be cancelled on Linux, so only the wait is.
+            // A read from standard input cannot be cancelled on Linux, so cancel only the wait for it.
             var read = await input.ReadAsync(buffer.AsMemory(length), cancellationToken).AsTask().WaitAsync(cancellationToken);
             if (read == 0)
             {

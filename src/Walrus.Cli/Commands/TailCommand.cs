@@ -73,7 +73,8 @@ internal static class TailCommand
 
         return ExitCode.Done;
 
-        // Output is flushed before every wait, because the partition's last offsets may belong to transaction markers.
+        // Flush before every wait. The remaining offsets may hold only transaction markers, so no further record may arrive to trigger a
+        // flush.
         async Task<bool> NextAsync()
         {
             var next = entries.MoveNextAsync().AsTask();
@@ -84,7 +85,7 @@ internal static class TailCommand
             }
             catch (Exception)
             {
-                // An enumerator cannot be disposed while it is reading.
+                // Cancel and await the pending MoveNextAsync, because an async enumerator cannot be disposed while one is running.
                 await stop.CancelAsync();
                 await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 throw;

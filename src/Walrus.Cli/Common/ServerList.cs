@@ -5,7 +5,7 @@ namespace Walrus.Cli.Common;
 /// <summary>The servers given by <c>--addr</c>.</summary>
 internal sealed record ServerList(IReadOnlyList<ServerAddress> Servers)
 {
-    /// <summary>The security settings from a connection string.</summary>
+    /// <summary>The security settings from the connection string, if <c>--addr</c> was one.</summary>
     public ClientSecurity Security { get; init; } = ClientSecurity.None;
 
     /// <summary>Formats the addresses as a comma-separated list, as <c>--addr</c> accepts them.</summary>

@@ -21,7 +21,7 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
         var extents = new TopicExtent[partitions];
         for (var partition = 0; partition < partitions; partition++)
         {
-            // Reuse one STATE response, which can approach a megabyte for a thousand partitions.
+            // Use the same STATE response for all partitions. With a thousand partitions, each response is nearly a megabyte.
             extents[partition] = partition < state.Partitions.Count && state.Partitions[partition].ReadableEnd is { } end
                 ? new TopicExtent(new Offset(state.Partitions[partition].StartOffset), new Offset(end))
                 : await TopicExtent.FindAsync(session.Client, topic, partition, cancellationToken);
@@ -51,7 +51,7 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
         {
             if (entry.Offset >= extent.End.Value)
             {
-                return written; // Compaction has removed the last records meanwhile.
+                return written; // Compaction removed the last records of the range during the export.
             }
 
             var decoded = decoder is null ? null : await decoder.DecodeAsync(entry.Data, cancellationToken);
@@ -64,7 +64,7 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
             }
         }
 
-        // The last offsets may belong to transaction markers.
+        // The read ended before the expected end offset. That is normal if the remaining offsets hold only transaction markers.
         var state = await session.Client.StateAsync(topic, cancellationToken);
         return state.Partitions.ElementAtOrDefault(partition)?.ReadableEnd >= extent.End.Value ? written : throw new CliException(
             ExitCode.Refused,

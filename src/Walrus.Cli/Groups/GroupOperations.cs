@@ -10,7 +10,7 @@ namespace Walrus.Cli.Groups;
 /// <summary>The group that a command changes. A null kind, topic or partition list matches all.</summary>
 internal sealed record GroupSelection(string Group, GroupKind? Kind, string? Topic, IReadOnlyList<int>? Partitions = null);
 
-/// <summary>Lists, describes, resets and deletes consumer groups of both kinds.</summary>
+/// <summary>Lists, describes, resets and deletes Kafka and native consumer groups.</summary>
 internal sealed class GroupOperations(CommandSession session)
 {
     private bool IsJson => session.Settings.Format == OutputFormat.Json;
@@ -42,7 +42,7 @@ internal sealed class GroupOperations(CommandSession session)
         }
         else
         {
-            // Scripts rely on one name per line.
+            // When a topic's groups are listed to a pipe, print one name per line, because scripts rely on that format.
             session.Output.Write(topic is not null && !session.Context.Console.Facts.OutputIsTerminal
                 ? string.Concat(groups.Select(static group => GroupTables.Printable(group.Group) + "\n"))
                 : GroupTables.Of(groups, session.OutputText));
@@ -64,7 +64,9 @@ internal sealed class GroupOperations(CommandSession session)
         return ExitCode.Done;
     }
 
-    /// <summary>Resets the offsets in the selected topic, or in every topic in which the group has some.</summary>
+    /// <summary>
+    /// Resets the group's offsets in the selected topic. Without a selected topic, resets every topic in which the group has offsets.
+    /// </summary>
     public async Task<ExitCode> ResetAsync(GroupSelection selection, LogPosition to, bool isDryRun, CancellationToken cancellationToken)
     {
         var groups = await FindAsync(selection, cancellationToken);
@@ -100,8 +102,8 @@ internal sealed class GroupOperations(CommandSession session)
     }
 
     /// <summary>
-    /// Whether the name refers to a Kafka group and not to a native group of the topic. False on a broker that cannot tell. If both exist,
-    /// the native group is meant.
+    /// True if only a Kafka group has this name. False if the topic has a native group of that name, or if the broker is too old to
+    /// describe groups.
     /// </summary>
     public async Task<bool> IsKafkaGroupAsync(string topic, string group, CancellationToken cancellationToken)
     {

@@ -7,9 +7,9 @@ using Walrus.Client;
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// Imports a batch of lines without duplicates. The stored lines are always a prefix of the batch, so after a failure it reads the topic
-/// and resends only the rest. This needs a single writer and one partition. With several partitions, <paramref name="baseOffset"/> is null
-/// and an unknown outcome ends the import.
+/// Imports a batch of lines without duplicates. The stored lines are always a prefix of the batch, so after a failure the sender reads the
+/// topic and resends only the missing lines. This requires a single writer and one partition. With several partitions,
+/// <paramref name="baseOffset"/> is null, and a request with an unknown outcome ends the import.
 /// </summary>
 internal sealed class BatchSender(
     CommandSession session, LineProducer producer, string topic, Offset? baseOffset, TimeSpan retryFor, Action<string> note)
@@ -111,8 +111,8 @@ internal sealed class BatchSender(
     }
 
     /// <summary>
-    /// Determines which lines are stored. The broker may still be executing requests of a broken connection, so this rereads until the
-    /// topic stops growing.
+    /// Reads the topic to determine which lines of the batch are stored. Rereads until the topic stops growing, because the broker may
+    /// still be executing requests from the broken connection.
     /// </summary>
     private async Task CompareAsync(LineBatch batch, int acknowledged, CancellationToken cancellationToken)
     {

@@ -48,7 +48,7 @@ internal sealed class ConversionOptions
         }
     }
 
-    /// <summary>Returns null if the lines are to be stored byte for byte.</summary>
+    /// <summary>Returns the requested conversion, or null if the lines are to be stored byte for byte.</summary>
     /// <exception cref="CliException">The options contradict each other.</exception>
     public ImportConversion? Read(ParseResult result)
     {

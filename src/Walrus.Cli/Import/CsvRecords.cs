@@ -9,7 +9,7 @@ namespace Walrus.Cli.Import;
 
 /// <summary>
 /// Converts each row of a CSV file (RFC 4180) to a JSON object of strings. The header row names the fields and determines the delimiter:
-/// comma, semicolon or tab. The size of a row is bounded, which CSV libraries do not offer.
+/// comma, semicolon or tab. No CSV library is used, because they cannot limit the size of a row.
 /// </summary>
 internal sealed class CsvRecords(string? keyColumn, int rowBytesMax)
 {
@@ -28,7 +28,7 @@ internal sealed class CsvRecords(string? keyColumn, int rowBytesMax)
         await foreach (var line in lines.WithCancellation(cancellationToken))
         {
             var text = Encoding.UTF8.GetString(line.Bytes.Span);
-            if (_delimiter is null && text is ['s', 'e', 'p', '=', var declared]) // Excel's hint.
+            if (_delimiter is null && text is ['s', 'e', 'p', '=', var declared]) // Excel's "sep=;" line declares the delimiter.
             {
                 _delimiter = declared;
                 continue;
@@ -97,7 +97,9 @@ internal sealed class CsvRecords(string? keyColumn, int rowBytesMax)
         _field.Clear();
     }
 
-    /// <summary>Returns null for the header, and for a row of empty fields, which spreadsheets append.</summary>
+    /// <summary>
+    /// Converts the completed row to a record. Returns null for the header row, and for the rows of empty fields that spreadsheets append.
+    /// </summary>
     private InputRecord? EndRow(InputLine line)
     {
         EndField();

@@ -27,7 +27,7 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
     /// </summary>
     public long ReadFrom => Before?.LastLineStart ?? 0;
 
-    /// <summary>Lines that come before <see cref="ReadFrom"/>.</summary>
+    /// <summary>The number of source lines before <see cref="ReadFrom"/>.</summary>
     public long LinesBefore => Math.Max(0, LinesAcknowledged - 1);
 
     /// <summary>
@@ -36,12 +36,12 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
     /// </summary>
     public long LinesOverlapping => LinesAcknowledged - LinesBefore;
 
-    /// <summary>Lines that must already be in the topic, as the broker acknowledged them.</summary>
+    /// <summary>The number of lines that the broker acknowledged in earlier runs. These must already be in the topic.</summary>
     public long LinesAcknowledged => Before?.Lines ?? 0;
 
     /// <summary>
-    /// Compares the request with the state file, which is ignored without <c>--resume</c>. <paramref name="source"/> is null if it is not
-    /// seekable.
+    /// Decides whether to start, resume or reject an import by comparing the request with the state file. The state file is ignored without
+    /// <c>--resume</c>. <paramref name="source"/> is null if the input is not seekable.
     /// </summary>
     public static ImportPlan Decide(bool resume, ImportState? state, SourceContent? source, string address, string topic)
     {
@@ -62,8 +62,9 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
     }
 
     /// <summary>
-    /// Checks that the imported part of the source is unchanged. The rest may be edited. A changed address is allowed, because the last
-    /// acknowledged line is compared with the topic.
+    /// Returns the reason why the state file does not match the request, or null if it matches. The part of the source that is not yet
+    /// imported may have changed. The broker address may also have changed, because resuming verifies that the topic holds the last
+    /// acknowledged line.
     /// </summary>
     private static string? Contradiction(ImportState state, SourceContent source, string address, string topic)
     {
@@ -83,7 +84,7 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
             return $"the source file has {source.Size} bytes, fewer than the {state.Bytes} that were imported";
         }
 
-        // Older versions hashed more than the imported bytes.
+        // Skip the hash check for state files of older versions, whose hash also covers bytes that were not yet imported.
         return state.Source.HeadBytes > state.Bytes || source.BeginsAs(state.Source)
             ? null
             : "the source file has changed since the last import: its first bytes differ";

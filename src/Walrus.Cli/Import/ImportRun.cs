@@ -8,7 +8,7 @@ internal sealed class ImportRun(TimeProvider time, long started, ImportPlan plan
     /// <summary>The number of consecutive lines, from the start of the source, that are stored in the topic.</summary>
     public long Lines { get; set; } = plan.LinesAcknowledged;
 
-    /// <summary>The source bytes of the imported lines.</summary>
+    /// <summary>The total size of the imported lines in the source, in bytes.</summary>
     public long Bytes { get; set; } = plan.State?.Bytes ?? 0;
 
     public TimeSpan Elapsed => time.GetElapsedTime(started);

@@ -130,7 +130,10 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         }
     }
 
-    /// <summary>Returns the offset of the source's first line, or null if the topic has several partitions.</summary>
+    /// <summary>
+    /// Creates the topic if needed, and returns the topic offset at which the source's first line is stored. Returns null if the topic has
+    /// several partitions.
+    /// </summary>
     private async Task<Offset?> FindPlaceAsync(ImportPlan plan, CancellationToken cancellationToken)
     {
         await session.Client.ConnectAsync(cancellationToken);
@@ -263,7 +266,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             return;
         }
 
-        // Another process may still be writing the last line.
+        // A last line without a newline leaves the import incomplete, because another process may still be writing that line.
         _state = _state! with { Complete = !hasOpenLine };
         Save();
         if (hasOpenLine)
@@ -274,8 +277,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
     }
 
     /// <summary>
-    /// Saves the state even without --resume, so that a failed import can be resumed. The base offset is needed if any line may have been
-    /// stored.
+    /// Saves the state file even without <c>--resume</c>, so that a failed import can be resumed. This includes an import with no
+    /// acknowledged line if a line may have been stored, because resuming then needs the base offset.
     /// </summary>
     private void TrySaveAfterFailure(ImportDisplay display, bool mayHaveLanded)
     {

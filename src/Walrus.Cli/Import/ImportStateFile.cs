@@ -40,7 +40,7 @@ internal sealed class ImportStateFile(string path)
         return ImportStateFormat.TryRead(bytes, out var state, out var reason) ? state : throw Unusable(reason);
     }
 
-    /// <summary>Replaces the file: a crash leaves the old content or the new, on disk.</summary>
+    /// <summary>Replaces the file atomically: after a crash, it has either the old or the new content.</summary>
     /// <exception cref="CliException">It cannot be written.</exception>
     public void Save(ImportState state)
     {

@@ -9,7 +9,7 @@ internal static class ImportStateFormat
 {
     public static byte[] Write(ImportState state) => JsonSerializer.SerializeToUtf8Bytes(state, ImportStateJson.Default.ImportState);
 
-    /// <summary>Returns false with a user-facing reason if the state is invalid.</summary>
+    /// <summary>Parses the state file. Returns false with a user-facing reason if it is invalid.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out ImportState? state, out string reason)
     {
         state = null;

@@ -8,13 +8,13 @@ namespace Walrus.Cli.Import;
 /// <summary>Reads the lines of a stream.</summary>
 internal static class InputLines
 {
-    /// <summary>Splits at line feeds and changes no byte.</summary>
+    /// <summary>Splits the input at line feeds, and leaves all other bytes unchanged.</summary>
     public static IAsyncEnumerable<InputLine> ReadBinaryAsync(Stream input, int lineBytesMax, CancellationToken cancellationToken) =>
         SplitAsync(input, new LineSplitter(lineBytesMax), lineBytesMax, cancellationToken);
 
     /// <summary>
-    /// Reads text as editors save it, and returns UTF-8. LF, CRLF and CR end a line, and a byte order mark is removed. Without
-    /// <paramref name="encoding"/>, the input is UTF-8 unless it has the byte order mark of UTF-16.
+    /// Decodes a text file and returns its lines as UTF-8. LF, CRLF and CR end a line, and a byte order mark is removed. Without
+    /// <paramref name="encoding"/>, the input is read as UTF-8 unless it starts with a UTF-16 byte order mark.
     /// </summary>
     public static async IAsyncEnumerable<InputLine> ReadTextAsync(
         Stream input, Encoding? encoding, int lineBytesMax, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -87,7 +87,7 @@ internal static class InputLines
     {
         try
         {
-            // Standard input cannot be cancelled on Linux, so only the wait is.
+            // A read from standard input cannot be cancelled on Linux, so cancel only the wait for it.
             return await input.ReadAsync(buffer, cancellationToken).AsTask().WaitAsync(cancellationToken);
         }
         catch (DecoderFallbackException)

@@ -11,5 +11,7 @@ internal readonly record struct InputLine(long Number, ReadOnlyMemory<byte> Byte
     public CliException Invalid(string problem) => new(ExitCode.Refused, $"line {Number} {problem}");
 }
 
-/// <summary>A record to produce, with the line on which it begins. Null lets the producer choose the partition or the timestamp.</summary>
+/// <summary>
+/// A record to produce, with the input line on which it begins. If the partition or timestamp is null, the producer chooses it.
+/// </summary>
 internal readonly record struct InputRecord(InputLine Line, BatchRecord Record, int? Partition = null, long? Timestamp = null);

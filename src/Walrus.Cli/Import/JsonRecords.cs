@@ -22,7 +22,7 @@ internal static class JsonRecords
             Headers = Field(root, "headers")?.EnumerateArray().Select(HeaderOf).ToArray(),
         };
 
-        // Earlier releases export only the field "time".
+        // Fall back to "time", because exports of earlier releases have no "timestamp" field.
         var timestamp = Field(root, "timestamp")?.GetInt64() ?? Field(root, "time")?.GetDateTimeOffset().ToUnixTimeMilliseconds();
         var partition = Field(root, "partition")?.GetInt32();
         return partition is < 0 or >= Limits.TopicPartitionsMax

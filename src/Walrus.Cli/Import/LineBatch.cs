@@ -3,8 +3,8 @@ using System.Collections;
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// Consecutive lines of an import's source, kept until the broker has acknowledged them, so that they can be compared with the topic, or
-/// sent again, after a broken connection. Bounded in lines and bytes; one line always fits.
+/// Consecutive lines of an import's source. They are kept until the broker acknowledges them, so that they can be compared with the topic
+/// or resent after a connection failure. A batch is limited in lines and bytes, but an empty batch accepts any line.
 /// </summary>
 internal sealed class LineBatch : IReadOnlyList<ReadOnlyMemory<byte>>
 {

@@ -5,7 +5,7 @@ namespace Walrus.Cli.Import;
 /// <summary>The reason why a batch ended.</summary>
 internal enum BatchEnd
 {
-    /// <summary>The batch is full, and more lines follow.</summary>
+    /// <summary>The batch is full, or a pipe has no more input ready. The source has not ended.</summary>
     Full,
 
     /// <summary>The source has ended.</summary>
@@ -24,7 +24,8 @@ internal enum BatchEnd
 /// <param name="linesBefore">Lines of the source before its position.</param>
 /// <param name="bytesBefore">Bytes of the source before its position.</param>
 /// <param name="waitsForLines">
-/// True for a source that may pause, such as a pipe: a batch then ends when the next read would wait, so that lines go out as they come.
+/// True for a source that may pause, such as a pipe. A batch then ends when the next read would block, so that lines are sent without
+/// delay.
 /// </param>
 /// <param name="leavesOpenLine">True skips a final line that has no newline, because that line may be incomplete.</param>
 internal sealed class LineBatchReader(
@@ -69,7 +70,8 @@ internal sealed class LineBatchReader(
                     batch.Add(line.Span, bytesBefore + _taken);
                     break;
                 case LineStep.Line:
-                    // The line stays valid in the splitter, because no read happens before it is consumed.
+                    // Keep the line for the next batch. It points into the splitter's buffer, which is not refilled before the line is
+                    // used.
                     _kept = line;
                     return BatchEnd.Full;
                 case LineStep.NeedInput:
@@ -89,7 +91,7 @@ internal sealed class LineBatchReader(
 
     private async Task TakeAsync(Task<int> reading, CancellationToken cancellationToken)
     {
-        // Standard input cannot be cancelled on Linux, so only the wait is.
+        // A read from standard input cannot be cancelled on Linux, so cancel only the wait for it.
         var read = await reading.WaitAsync(cancellationToken);
         _reading = null;
         if (read == 0)

@@ -33,7 +33,7 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
                 return result;
             }
 
-            // An older broker, or one whose frames are shorter than a batch: single lines may still fit.
+            // The broker does not support PRODUCE, or its frame size limit is smaller than the batch. Fall back to one PUT per line.
             _takesPutsOnly = true;
             produced = result.Acknowledged;
         }
@@ -75,7 +75,7 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
         }
         catch (OperationCanceledException)
         {
-            await DisposeAsync(); // Makes the producer release the lines' memory.
+            await DisposeAsync(); // Stop the producer, so that it no longer references the lines' memory.
             throw;
         }
     }

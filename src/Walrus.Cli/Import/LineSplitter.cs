@@ -53,7 +53,7 @@ internal sealed class LineSplitter
     /// <summary>Marks the end of the source. <paramref name="leavesOpenLine"/> skips a final line that has no newline.</summary>
     public void Complete(bool leavesOpenLine = false) => (_completed, _leavesOpenLine) = (true, leavesOpenLine);
 
-    /// <summary>After <see cref="LineStep.End"/>: whether a line without its newline was left out.</summary>
+    /// <summary>Whether a final line without a newline was skipped. Valid after <see cref="LineStep.End"/>.</summary>
     public bool HasOpenLine => _leavesOpenLine && _start < _end;
 
     /// <summary>The next line. <paramref name="line"/> stays valid until the next <see cref="GetMemory"/>.</summary>

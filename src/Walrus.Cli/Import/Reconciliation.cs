@@ -9,7 +9,7 @@ internal enum ReconcileOutcome
     /// <summary>Only the first <see cref="Reconciliation.Present"/> lines were stored.</summary>
     TopicEnded,
 
-    /// <summary>The topic holds another entry where a line should be: another program writes to it.</summary>
+    /// <summary>The topic holds a different record where a line is expected, so another producer is writing to the topic.</summary>
     OtherEntry,
 
     /// <summary>The topic ends before a line that the broker had acknowledged.</summary>
@@ -17,7 +17,8 @@ internal enum ReconcileOutcome
 }
 
 /// <summary>
-/// Compares a batch of unknown outcome with the topic. With a single ordered writer, the stored lines are a prefix of the batch.
+/// Compares a batch whose outcome is unknown with the topic's records, to find how many of its lines were stored. With a single writer, the
+/// stored lines are a prefix of the batch.
 /// </summary>
 internal sealed class Reconciliation
 {

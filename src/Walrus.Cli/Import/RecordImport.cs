@@ -13,7 +13,7 @@ internal sealed record ImportConversion(string Format, string? KeyField, Encodin
 /// <summary>Imports text that needs conversion: CSV, exported JSON, keyed lines, or another encoding or line ending.</summary>
 internal sealed class RecordImport(CommandSession session, ImportRequest request, ImportConversion conversion)
 {
-    /// <summary>JSON escapes a control character in six bytes.</summary>
+    /// <summary>The most that JSON escaping can enlarge the input: a one-byte control character becomes six bytes.</summary>
     private const int JsonExpansionMax = 6;
 
     public async Task<ImportSummary> RunAsync(CancellationToken cancellationToken)
@@ -53,7 +53,7 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
         ? $"records imported so far: {Quantity.Count(stored)}, continue with --skip {stored}"
         : "no record was acknowledged by the broker";
 
-    /// <summary>Returns true if the topic did not exist. Needs the create grant only in that case.</summary>
+    /// <summary>Creates the topic if it is missing, and returns true in that case. An existing topic needs no create permission.</summary>
     private async Task<bool> CreateTopicAsync(CancellationToken cancellationToken)
     {
         try

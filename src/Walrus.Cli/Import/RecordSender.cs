@@ -13,16 +13,16 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
     private readonly Channel<Task<ProducedEntry>> _inFlight = Channel.CreateBounded<Task<ProducedEntry>>(Limits.ImportWindowLines);
     private WalrusProducer? _producer;
 
-    /// <summary>The number of leading records that the broker has acknowledged.</summary>
+    /// <summary>The number of consecutive records, from the start of the input, that the broker has acknowledged.</summary>
     public long Acknowledged { get; private set; }
 
-    /// <summary>The input bytes of the records that were sent.</summary>
+    /// <summary>The total input size, in bytes, of the records that were sent.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>True after a failure that leaves it unknown which of the later records are stored.</summary>
+    /// <summary>True if a failure occurred and records after the acknowledged ones may also have been stored.</summary>
     public bool MayHaveStoredMore { get; private set; }
 
-    /// <summary>Whether a record for a partition that does not exist adds partitions to the topic.</summary>
+    /// <summary>Whether to add partitions to the topic when a record specifies a partition that does not exist.</summary>
     public bool AddsPartitions { get; init; }
 
     /// <summary>Sends all records. After an invalid record, it waits for the earlier ones and then throws.</summary>
@@ -61,7 +61,9 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         await sending;
     }
 
-    /// <summary>Adds the progress to the message of a failure.</summary>
+    /// <summary>
+    /// Maps a failure to an exit code and a message that includes the import's progress. Returns null for an unexpected exception.
+    /// </summary>
     public (ExitCode Code, string Message)? Explain(Exception exception, Func<long, string> progress)
     {
         var failure = exception is OperationCanceledException
@@ -93,7 +95,7 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
                     session.Note($"keys are hashed with the topic's partitioner, {Partitioners.NameOf(state.Partitioner)}");
                 }
 
-                // The wait for room comes first, so that every record that is sent is also reported.
+                // Wait for space in the channel before sending, so that every sent record can be queued for reporting.
                 _ = await _inFlight.Writer.WaitToWriteAsync(cancellationToken);
                 _ = _inFlight.Writer.TryWrite(Put(input));
                 Bytes += input.Line.Bytes.Length + 1;
@@ -136,7 +138,9 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         }
     }
 
-    /// <summary>Adds partitions up to that of the record. A new producer then learns the new count.</summary>
+    /// <summary>
+    /// Adds partitions until the record's partition exists, and returns the new count. Replaces the producer, which caches the old count.
+    /// </summary>
     private async Task<int> GrowAsync(InputRecord input, int present, CancellationToken cancellationToken)
     {
         var total = input.Partition!.Value + 1;

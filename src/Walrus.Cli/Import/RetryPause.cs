@@ -8,7 +8,7 @@ internal sealed class RetryPause(TimeSpan retryFor)
     /// <summary>Resets the backoff after progress.</summary>
     public void Reset() => _next = Limits.ImportRetryPauseMin;
 
-    /// <summary>The next pause; null when it would end later than <c>retryFor</c> after the last progress.</summary>
+    /// <summary>Returns the next delay, or null if that delay would end more than <c>retryFor</c> after the last progress.</summary>
     public TimeSpan? Next(TimeSpan sinceProgress)
     {
         var pause = _next;

@@ -2,7 +2,10 @@ using System.Security.Cryptography;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>A source file's fingerprint. The SHA-256 covers only imported bytes at its start, so the rest may be edited.</summary>
+/// <summary>
+/// A source file's fingerprint. The SHA-256 covers the file's first <paramref name="HeadBytes"/> bytes, all of which are already imported.
+/// The part that is not yet imported may therefore be edited.
+/// </summary>
 internal sealed record SourceIdentity(long Size, DateTimeOffset Modified, int HeadBytes, string HeadSha256);
 
 /// <summary>A source file as it is now.</summary>

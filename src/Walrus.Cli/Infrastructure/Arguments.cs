@@ -9,7 +9,7 @@ namespace Walrus.Cli.Infrastructure;
 /// <summary>Factories for shared arguments and options. Each command needs its own instances.</summary>
 internal static class Arguments
 {
-    /// <summary>A topic's name, checked as the broker would.</summary>
+    /// <summary>Creates the topic argument, which is validated with the broker's naming rules.</summary>
     public static Argument<string> Topic()
     {
         var topic = new Argument<string>("TOPIC") { Description = "The topic's name: 1 to 249 bytes without white space" };
@@ -17,7 +17,7 @@ internal static class Arguments
         return topic;
     }
 
-    /// <summary>A consumer group's name, checked as the broker would.</summary>
+    /// <summary>Creates the consumer group argument, which is validated with the broker's naming rules.</summary>
     public static Argument<string> Group()
     {
         var group = new Argument<string>("GROUP") { Description = "The group's name: 1 to 249 bytes without white space" };
@@ -34,7 +34,7 @@ internal static class Arguments
         }
     }
 
-    /// <summary>Settings as <c>NAME=VALUE</c>, checked as they are read.</summary>
+    /// <summary>Creates an argument for <c>NAME=VALUE</c> settings, which are validated during parsing.</summary>
     public static Argument<string[]> Settings(ArgumentArity arity)
     {
         var settings = new Argument<string[]>("SETTING=VALUE") { Description = SettingsParser.Usage, Arity = arity };
@@ -71,7 +71,7 @@ internal static class Arguments
         CustomParser = result => ParseNumber(result, result.Tokens[0].Value, name, min, max),
     };
 
-    /// <summary>Creates <c>--partition</c>, which takes numbers that are separated by commas and can be repeated.</summary>
+    /// <summary>Creates the <c>--partition</c> option. It takes comma-separated numbers and can be repeated.</summary>
     public static Option<int[]?> Partitions(string description) => new("--partition", "-p")
     {
         Description = description,
@@ -92,7 +92,8 @@ internal static class Arguments
     public static Argument<long> Place(string name, string description, long min, long max) => new(name)
     {
         Description = description,
-        CustomParser = result => ParseNumber(result, result.Tokens[0].Value, name, min, max) ?? min, // Unused after an error.
+        // After a parse error, the fallback value min is never used.
+        CustomParser = result => ParseNumber(result, result.Tokens[0].Value, name, min, max) ?? min,
     };
 
     private static long? ParseNumber(ArgumentResult result, string text, string name, long min, long max)

@@ -10,15 +10,15 @@ internal sealed record CliContext(
     InterruptSignal Interrupts,
     Func<LineEditorOptions, ILineSource> Editor)
 {
-    /// <summary>A variable of the environment; null for one that is not set.</summary>
+    /// <summary>Reads an environment variable. Returns null if it is not set.</summary>
     public Func<string, string?> Environment { get; init; } = static _ => null;
 
-    /// <summary>Prompts without echo. Returns null without a terminal.</summary>
+    /// <summary>Prompts for a password without echoing it. Returns null if there is no terminal.</summary>
     public Func<string, string?> AskSecret { get; init; } = static _ => null;
 
     /// <summary>The saved broker addresses.</summary>
     public SavedAddresses Addresses { get; init; } = new(path: null, fromEnvironment: null);
 
-    /// <summary>The enclosing shell's settings, used as defaults. Null outside the shell.</summary>
+    /// <summary>The settings of the interactive shell that runs this command, used as defaults. Null outside the shell.</summary>
     public CliSettings? Shell { get; init; }
 }

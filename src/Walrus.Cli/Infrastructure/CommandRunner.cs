@@ -11,7 +11,7 @@ namespace Walrus.Cli.Infrastructure;
 /// </summary>
 internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
 {
-    /// <summary>Sets the command's handler, which runs after connecting. Fails immediately without a broker.</summary>
+    /// <summary>Sets a handler that runs after the client has connected. The command fails immediately if no broker is reachable.</summary>
     public void BindConnected(Command command, Func<CommandSession, ParseResult, CancellationToken, Task<ExitCode>> body) =>
         Bind(command, async (session, result, cancellationToken) =>
         {

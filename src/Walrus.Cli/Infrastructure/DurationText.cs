@@ -5,7 +5,7 @@ namespace Walrus.Cli.Infrastructure;
 /// <summary>Durations on the command line: <c>500ms</c>, <c>5s</c>, <c>2m</c>, <c>1h</c>; a bare number means seconds.</summary>
 internal static class DurationText
 {
-    /// <summary>Returns false for malformed or negative durations, and for more than one day.</summary>
+    /// <summary>Parses a duration. Returns false if it is malformed, negative or longer than one day.</summary>
     public static bool TryParse(string text, out TimeSpan duration)
     {
         duration = default;

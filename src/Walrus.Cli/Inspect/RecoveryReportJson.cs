@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>Writes a recovery report, with the truncation point as two fields.</summary>
+/// <summary>Serializes a recovery report. The truncation point becomes the fields <c>cut_path</c> and <c>cut_position</c>.</summary>
 internal sealed class RecoveryReportJson : WriteOnlyJson<RecoveryReport>
 {
     /// <inheritdoc/>

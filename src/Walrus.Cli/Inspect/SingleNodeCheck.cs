@@ -4,8 +4,9 @@ using Walrus.Storage;
 namespace Walrus.Cli.Inspect;
 
 /// <summary>
-/// Detects the store of a single-node cluster (docs/internals/decisions/0009). Such a store keeps its id after a repair, so that the broker
-/// can start from it. In a larger cluster it needs a new id, because peers rely on data that it may have lost.
+/// Detects the data directory of a single-node cluster (docs/internals/decisions/0009). Such a directory keeps its store ID after a repair,
+/// so that the broker can start from it. In a larger cluster, a repaired directory needs a new ID, because other nodes rely on data that it
+/// may have lost.
 /// </summary>
 internal static class SingleNodeCheck
 {

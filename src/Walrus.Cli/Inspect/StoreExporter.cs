@@ -7,7 +7,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>Exports a topic from a closed store. Skips corrupt data and reports the missing offsets.</summary>
+/// <summary>Exports a topic from the data directory of a stopped broker. Skips corrupt data and reports the missing offsets.</summary>
 internal sealed class StoreExporter(CommandSession session, string topic, string directory)
 {
     private readonly Dictionary<int, Offset> _next = [];
@@ -45,7 +45,7 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
             {
                 if (entry.Offset >= _next[part.Partition] && (part.Next is not { } limit || entry.Offset < limit))
                 {
-                    // In an intact segment, offsets without an entry were removed by compaction.
+                    // In an intact store, a gap inside a segment results from compaction, so it is not reported as missing data.
                     NoteHole(part.Partition, store.IsIntact && entry.Offset < part.End ? part.Start : entry.Offset);
                     results.Record(topic, part.Partition, entry.Offset.Value, DataOf(entry));
                     _next[part.Partition] = entry.Offset.Next;

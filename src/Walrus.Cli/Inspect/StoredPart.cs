@@ -3,11 +3,11 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>Maps a storage partition to a broker partition.</summary>
+/// <summary>One storage engine partition in a data directory, and the client-visible partition whose records it holds.</summary>
 /// <param name="Topic">The storage topic.</param>
 /// <param name="Within">The partition number in the storage topic.</param>
-/// <param name="Partition">The broker partition.</param>
-/// <param name="Segment">The segment number, or 0 for a plain topic.</param>
+/// <param name="Partition">The partition number that clients see.</param>
+/// <param name="Segment">The segment number, or 0 if the storage topic is not a segment.</param>
 /// <param name="Start">The start offset.</param>
 /// <param name="End">The recoverable end offset (exclusive). Intact batches after a torn write lie beyond it.</param>
 internal sealed record StoredPart(TopicName Topic, int Within, int Partition, long Segment, Offset Start, Offset End)
@@ -15,14 +15,16 @@ internal sealed record StoredPart(TopicName Topic, int Within, int Partition, lo
     private const string Segments = "__seg.";
 
     /// <summary>
-    /// The lowest start offset of a later segment, or null. This segment's entries from there on were never committed, or are compacted.
+    /// The lowest start offset among the partition's later segments, or null if there are none. This segment's records from that offset on
+    /// must be ignored: they were never committed, or a compacted segment replaces them.
     /// </summary>
     public Offset? Next { get; private init; }
 
     /// <summary>
-    /// Finds a storage topic, or all segments under <c>__seg.TOPIC</c> or <c>__seg.TOPIC.PARTITION</c>, ordered by partition and offset.
-    /// Each segment is a storage topic <c>__seg.TOPIC.PARTITION.SEGMENT</c>. A further suffix marks a replacement replica, which sorts
-    /// first, or data relocated by a repair.
+    /// Finds the stored data for <paramref name="name"/>, ordered by partition and offset. The name is a storage topic, or the prefix
+    /// <c>__seg.TOPIC</c> or <c>__seg.TOPIC.PARTITION</c>. Each segment is stored as the storage topic
+    /// <c>__seg.TOPIC.PARTITION.SEGMENT</c>. A further name suffix marks a replacement replica, which sorts first, or data relocated by a
+    /// repair.
     /// </summary>
     public static IReadOnlyList<StoredPart> Find(StoreInspection store, string name)
     {

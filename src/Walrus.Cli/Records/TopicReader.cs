@@ -19,7 +19,8 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
     private bool _hasTransactions;
 
     /// <summary>
-    /// Returns blocks of records. Without following, it ends at the last stable offsets that the partitions had at the start.
+    /// Streams blocks of records. Unless it follows the topic, the stream ends at the last stable offsets that the partitions had when the
+    /// read began.
     /// </summary>
     public async IAsyncEnumerable<IEnumerable<ConsumedRecord>> ReadAsync(
         LogPosition from, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -24,7 +24,7 @@ internal static class ClusterFaults
             : Array.Empty<string>(),
     ];
 
-    /// <summary>Whether an active member is unreachable.</summary>
+    /// <summary>Whether a node with the status <c>alive</c> or <c>draining</c> is unreachable.</summary>
     public static bool IsSilent(ClusterNodeDocument node) => !node.IsLive && node.Status is ("alive" or "draining");
 
     /// <summary>

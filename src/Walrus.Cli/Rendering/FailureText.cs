@@ -10,7 +10,7 @@ namespace Walrus.Cli.Rendering;
 /// <summary>Maps exceptions to an exit code and a one-line message.</summary>
 internal static class FailureText
 {
-    /// <summary>Returns null for an unexpected exception, which indicates a bug and must propagate.</summary>
+    /// <summary>Returns the exit code and message, or null for an unexpected exception, which indicates a bug and must propagate.</summary>
     public static (ExitCode Code, string Message)? Describe(Exception exception, ServerList address) => exception switch
     {
         CliException failure => (failure.ExitCode, failure.Message),

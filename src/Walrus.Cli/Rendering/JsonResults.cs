@@ -9,7 +9,8 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Rendering;
 
 /// <summary>
-/// One JSON object per line; docs/internals/formats/cli-json.md lists the fields. STATE and METRICS go through as the broker wrote them.
+/// Writes results as one JSON object per line; docs/internals/formats/cli-json.md lists the fields. STATE and METRICS responses are passed
+/// through unchanged.
 /// </summary>
 #pragma warning disable CA1001 // A JSON writer over a buffer in memory holds nothing to release.
 internal sealed class JsonResults : IResults

@@ -19,7 +19,7 @@ internal static class LevelText
             + $"`walrus-cli cluster level {possible}` enables the new formats; until then you can downgrade"
         : null;
 
-    /// <summary>The highest level that all members support, or the active level if a member is unreachable.</summary>
+    /// <summary>The highest format level that all members support, or the active level if a member is unreachable.</summary>
     public static int Possible(ClusterDocument cluster)
     {
         int inForce = cluster.Level ?? 0;

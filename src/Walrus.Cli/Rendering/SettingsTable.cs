@@ -10,7 +10,7 @@ internal static class SettingsTable
 {
     private const string NoBound = "none";
 
-    /// <summary>Formats a topic's settings and marks its overrides.</summary>
+    /// <summary>Formats a topic's settings, and marks those that override the cluster defaults.</summary>
     public static string Of(DescriptionDocument topic, SpectreText render)
     {
         var (settings, own) = (topic.Settings, topic.OwnSettings);

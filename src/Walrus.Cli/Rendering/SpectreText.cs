@@ -13,7 +13,7 @@ internal sealed class SpectreText
     private readonly int _width;
 
     /// <summary>Creates a renderer for standard output or standard error.</summary>
-    /// <param name="colours">True for escape sequences.</param>
+    /// <param name="colours">Whether to emit ANSI color codes.</param>
     /// <param name="terminalWidth">Columns; null for a pipe or a file.</param>
     public SpectreText(bool colours, int? terminalWidth)
     {
@@ -63,7 +63,7 @@ internal sealed class SpectreText
         return TrimLineEnds(writer.ToString());
     }
 
-    // Cells are padded to their column; blanks before a newline only disturb cut and diff.
+    // Remove the padding of a table's last column, because trailing spaces get in the way of tools such as cut and diff.
     private string TrimLineEnds(string text) =>
         _colours ? text : string.Join('\n', text.Split('\n').Select(line => line.TrimEnd()));
 
@@ -79,7 +79,7 @@ internal sealed class SpectreText
 
         public void SetEncoding(System.Text.Encoding encoding)
         {
-            // The writer takes characters; the output stream encodes them.
+            // Nothing to do: this writer receives characters, which the output stream encodes later.
         }
     }
 }

@@ -15,7 +15,9 @@ internal sealed class ForeignRegistry : IDisposable
     private readonly HttpClient _http;
     private readonly Dictionary<int, SchemaDocument> _schemas = [];
 
-    /// <summary><paramref name="login"/> is <c>USER:PASSWORD</c>. Without it, the URL's user information is used.</summary>
+    /// <summary>
+    /// Creates the client. <paramref name="login"/> is <c>USER:PASSWORD</c>. If it is null, the credentials in the URL are used.
+    /// </summary>
     public ForeignRegistry(Uri url, string? login)
     {
         var address = new UriBuilder(url) { UserName = "", Password = "", Path = url.AbsolutePath.TrimEnd('/') + "/" }.Uri;

@@ -7,8 +7,8 @@ using Walrus.Schemas;
 namespace Walrus.Cli.Schemas;
 
 /// <summary>
-/// Replaces keys and values that have a schema with JSON. Data that cannot be decoded keeps its bytes, and each distinct reason is reported
-/// once.
+/// Decodes keys and values that were serialized with a registered schema to JSON. Data that cannot be decoded is left unchanged, and each
+/// distinct error is reported once.
 /// </summary>
 internal sealed class RecordDecoder(CommandSession session)
 {
@@ -56,7 +56,7 @@ internal sealed class RecordDecoder(CommandSession session)
 
         if (_parsed.Count == SchemasMax)
         {
-            _parsed.Clear(); // Bound the cache: binary keys can be mistaken for any number of schema IDs.
+            _parsed.Clear(); // Limit the cache size: arbitrary binary keys can look like schema IDs, each of which adds an entry.
             _sources.Clear();
         }
 

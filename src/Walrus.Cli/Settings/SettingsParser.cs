@@ -15,7 +15,7 @@ internal static class SettingsParser
     private const string DefaultWord = "default";
     private const string NoneWord = "none";
 
-    /// <summary>Reads words of the form <c>NAME=VALUE</c>, at least one.</summary>
+    /// <summary>Parses one or more <c>NAME=VALUE</c> arguments.</summary>
     public static bool TryParse(
         IReadOnlyCollection<string> words, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)
     {
@@ -39,7 +39,7 @@ internal static class SettingsParser
         return at < 0 ? (word, string.Empty) : (word[..at].Replace('-', '_'), word[(at + 1)..]);
     }
 
-    /// <summary>Returns an error message, or null on success.</summary>
+    /// <summary>Adds one setting to <paramref name="patch"/>. Returns an error message, or null on success.</summary>
     private static string? Add(string word, string name, string value, ref SettingsPatch patch)
     {
         if (word.Contains('=', StringComparison.Ordinal) && SettingNames.IsKafkaName(name))

@@ -6,7 +6,8 @@ namespace Walrus.Cli.Shell;
 internal static class ShellCompletions
 {
     /// <summary>
-    /// Returns the commands, topics or settings that complete <paramref name="word"/>. Commands match the case being typed.
+    /// Returns the commands, topics or settings that complete <paramref name="word"/>. Commands are suggested in the letter case that the
+    /// user is typing.
     /// </summary>
     public static IReadOnlyList<string> For(string before, string word, IReadOnlyCollection<string> topics)
     {

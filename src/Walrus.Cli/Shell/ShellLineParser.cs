@@ -147,7 +147,7 @@ internal static partial class ShellLineParser
             : Invalid(UnknownWord(word.ToString()));
     }
 
-    /// <summary>Takes the first argument off the line: the topic.</summary>
+    /// <summary>Parses the topic argument and removes it from <paramref name="rest"/>.</summary>
     private static bool TryTakeTopic(ShellVerbInfo info, ref ReadOnlySpan<char> rest, out string name, out ShellLine mistake)
     {
         rest = rest.TrimStart();
@@ -176,7 +176,8 @@ internal static partial class ShellLineParser
     }
 
     /// <summary>
-    /// The content of <paramref name="text"/> when it is one quoted string with nothing but blanks around it; null otherwise.
+    /// Returns the unquoted content of <paramref name="text"/> if it is a single quoted string, ignoring surrounding spaces. Otherwise
+    /// returns null.
     /// </summary>
     private static string? Unquote(ReadOnlySpan<char> text)
     {

@@ -153,7 +153,7 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
         {
             if (needsBroker)
             {
-                // Connect once to fail fast. A request would retry until its timeout.
+                // Connect explicitly, so that an unreachable broker fails immediately. A request would keep retrying until its timeout.
                 await session.Client.ConnectAsync(command.Token);
             }
 

@@ -8,7 +8,7 @@ internal sealed record ShellVerbInfo(ShellVerb Verb, string Word, string Usage, 
 /// <summary>The table of the shell's commands.</summary>
 internal static class ShellVerbs
 {
-    /// <summary>False for destructive commands, which are never suggested as a correction.</summary>
+    /// <summary>False for destructive commands, which are never suggested as the correction of a typo.</summary>
     public static bool IsHarmless(string word) =>
         word.ToUpperInvariant() is not ("TRIM" or "DELETE" or "DELETE-OFFSETS" or "REMOVE" or "FORGET");
 

@@ -27,7 +27,7 @@ internal sealed class StreamLineSource(Stream input) : ILineSource
                 case LineStep.TooLong:
                     throw new CliException(ExitCode.Usage, $"line {_line + 1} of the input is longer than {Limits.FrameBytesMax} bytes");
                 default:
-                    // Standard input cannot be cancelled on Linux, so only the wait is.
+                    // A read from standard input cannot be cancelled on Linux, so cancel only the wait for it.
                     var read = await input.ReadAsync(_splitter.GetMemory(), cancellationToken).AsTask().WaitAsync(cancellationToken);
                     if (read == 0)
                     {

@@ -6,7 +6,7 @@ internal sealed class InterruptSignal : IDisposable
     private readonly CancellationTokenSource _program = new();
     private Action? _taker;
 
-    /// <summary>Cancelled when the program is to end.</summary>
+    /// <summary>Cancelled when the program must exit: on SIGTERM, or on Ctrl-C if no handler is registered.</summary>
     public CancellationToken Program => _program.Token;
 
     /// <summary>Sets the Ctrl-C handler. Null restores the default.</summary>

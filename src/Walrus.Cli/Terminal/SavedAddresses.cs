@@ -19,7 +19,7 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
         : !string.IsNullOrEmpty(home) ? Path.Combine(home, ".config", "walrus", "addresses")
         : null;
 
-    /// <summary>The names and their addresses, in the order in which they were saved. A file that cannot be read has none.</summary>
+    /// <summary>The saved names and their addresses, in the order in which they were saved. Empty if the file cannot be read.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> All
     {
         get

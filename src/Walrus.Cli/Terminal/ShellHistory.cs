@@ -24,8 +24,8 @@ internal sealed class ShellHistory
     public IReadOnlyList<string> Lines => _lines;
 
     /// <summary>
-    /// Where the file is, by the XDG rules: <c>$XDG_STATE_HOME/walrus/history</c> when that variable holds an absolute path, else
-    /// <c>~/.local/state/walrus/history</c>; null without a home.
+    /// Returns the history file's path by the XDG rules: <c>$XDG_STATE_HOME/walrus/history</c> if that variable holds an absolute path,
+    /// otherwise <c>~/.local/state/walrus/history</c>. Returns null if there is no home directory either.
     /// </summary>
     public static string? PathFrom(string? stateHome, string? home)
     {
@@ -130,7 +130,7 @@ internal sealed class ShellHistory
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // A history that cannot be kept must not disturb the work; this run has it in memory.
+            // A failure to save the history must not interrupt the shell. The history stays available in memory.
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class StandardStreams
     public static string? HistoryPath() =>
         ShellHistory.PathFrom(Environment.GetEnvironmentVariable("XDG_STATE_HOME"), Environment.GetEnvironmentVariable("HOME"));
 
-    /// <summary>Prompts without echo. Returns null if standard input is redirected.</summary>
+    /// <summary>Prompts for a password without echoing it. Returns null if standard input is redirected.</summary>
     public static string? AskSecret(string question)
     {
         if (Console.IsInputRedirected)
@@ -51,8 +51,8 @@ internal static class StandardStreams
         SavedAddresses.PathFrom(Environment.GetEnvironmentVariable("XDG_CONFIG_HOME"), Environment.GetEnvironmentVariable("HOME")),
         Environment.GetEnvironmentVariable("WALRUS_ADDR") is { Length: > 0 } address ? address : null);
 
-    // The console stream hides a closed pipe, so `export | head` would keep reading. FileStream reports it, but tracks its own file
-    // position, which breaks shared redirections. Use it only for unseekable output.
+    // The console stream ignores a closed pipe, so `export | head` would never stop early. FileStream reports a closed pipe, but it tracks
+    // its own file position, which breaks a redirection to a file that other writers share. So use FileStream only for unseekable output.
     private static Stream OpenOutput()
     {
         if (OperatingSystem.IsWindows())

@@ -1,8 +1,8 @@
 namespace Walrus.Cli.Topics;
 
 /// <summary>
-/// Finds the end of an open segment by exponential, then binary search. If the segment grows, the result is an end that it had during the
-/// search. Fetch <see cref="Probe"/> and call <see cref="Found"/> until <see cref="IsDone"/>.
+/// Finds the end of an open segment by exponential, then binary search. The caller fetches the record at <see cref="Probe"/> and calls
+/// <see cref="Found"/> until <see cref="IsDone"/>. If the segment grows, the result is its end at some moment during the search.
 /// </summary>
 internal sealed class SegmentEndSearch
 {

@@ -11,7 +11,10 @@ internal readonly record struct TopicExtent(Offset Start, Offset End)
     /// <summary>The number of partitions in the topic, or 0 if the server does not report it.</summary>
     public int Partitions { get; init; }
 
-    /// <summary>Reads the range from STATE. The original Walrus omits the end offset, so that is found by probing with FETCH.</summary>
+    /// <summary>
+    /// Reads the offset range from a STATE response. The original Walrus server (nubskr/walrus) omits the end offset, so in that case FETCH
+    /// requests search for it.
+    /// </summary>
     public static async Task<TopicExtent> FindAsync(WalrusClient client, string topic, int partition, CancellationToken cancellationToken)
     {
         while (true)
@@ -32,7 +35,7 @@ internal readonly record struct TopicExtent(Offset Start, Offset End)
                 search.Found(entry is not null);
             }
 
-            // A rollover during the search has ended the segment that was searched.
+            // Repeat the search if a rollover sealed the segment while it was being searched.
             var after = await client.StateAsync(topic, cancellationToken);
             if (after.CurrentSegment == state.CurrentSegment)
             {

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Walrus.Cli.Bench.Latency;
 
 /// <summary>
-/// A fixed-size, HdrHistogram-style latency histogram with 2^bits buckets per power of two. It overestimates by less than a fraction of
-/// 2^-bits. Recording is thread-safe and does not allocate.
+/// A fixed-size, HdrHistogram-style latency histogram with 2^bits buckets per power of two. Quantiles are rounded up, with a relative error
+/// below 2^-bits. Recording is thread-safe and does not allocate.
 /// </summary>
 internal sealed class LatencyHistogram
 {
@@ -34,7 +34,9 @@ internal sealed class LatencyHistogram
     /// <summary>The exact maximum, or zero if empty.</summary>
     public TimeSpan Max => TimeSpan.FromTicks(Volatile.Read(ref _max));
 
-    /// <summary>Records a latency. The bucket is clamped to the range from zero to <see cref="Limits.BenchLatencyMax"/>.</summary>
+    /// <summary>
+    /// Records a latency. Values outside the range from zero to <see cref="Limits.BenchLatencyMax"/> count in the first or last bucket.
+    /// </summary>
     public void Record(TimeSpan latency)
     {
         var ticks = Math.Max(0, latency.Ticks);
@@ -52,7 +54,7 @@ internal sealed class LatencyHistogram
         }
     }
 
-    /// <summary>Returns the quantile for <paramref name="share"/> (0 to 1), or zero if empty.</summary>
+    /// <summary>Returns the latency at quantile <paramref name="share"/> (0 to 1), or zero if the histogram is empty.</summary>
     public TimeSpan AtShare(double share)
     {
         var left = Math.Max(1, (long)Math.Ceiling(Count * share));

@@ -42,7 +42,7 @@ internal sealed class ClusterUsageMonitor : IDisposable
 
     private Task LookAsync() => Task.WhenAll(_nodes.Select(node => node.LookAsync(CancellationToken.None)));
 
-    /// <summary>Waits in short steps, because the measurement can end early.</summary>
+    /// <summary>Waits until the earlier of two timestamps. Polls in short steps, because the measurement can end early.</summary>
     private async Task UntilAsync(Func<long> when, Func<long> end)
     {
         while (Math.Min(when(), end()) is var until && _time.GetTimestamp() is var now && now < until)

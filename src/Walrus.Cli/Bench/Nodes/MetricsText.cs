@@ -5,7 +5,7 @@ namespace Walrus.Cli.Bench.Nodes;
 /// <summary>Extracts metric values from the Prometheus text format.</summary>
 internal static class MetricsText
 {
-    /// <summary>The sum over all labels of the metric <paramref name="name"/>; null when it is not there.</summary>
+    /// <summary>Returns the sum of metric <paramref name="name"/> over all its labels, or null if the text lacks that metric.</summary>
     public static double? Sum(string text, string name)
     {
         double? sum = null;

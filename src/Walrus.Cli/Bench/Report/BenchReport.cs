@@ -22,6 +22,6 @@ internal sealed record BenchReport(
     /// <summary>The value of <see cref="EndedEarly"/> when the user stopped the benchmark with Ctrl-C.</summary>
     public const string Interrupted = "interrupted";
 
-    /// <summary>Entries or bytes per second of the measured time.</summary>
+    /// <summary>Converts a count of records or bytes to a rate per second of measured time.</summary>
     public double PerSecond(long count) => Measured > TimeSpan.Zero ? count / Measured.TotalSeconds : 0;
 }

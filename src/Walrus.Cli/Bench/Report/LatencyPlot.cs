@@ -47,7 +47,7 @@ internal static class LatencyPlot
 
     private static void Curves(StringBuilder svg, BenchReport report)
     {
-        // The axis counts nines (90 % is 1, 99 % is 2), as far as the sample size supports.
+        // The x-axis shows the number of nines in the percentile (90 % is 1, 99 % is 2). The sample count limits its range.
         var most = Math.Clamp(Math.Log10(Math.Max(10, report.Loads.Max(load => load.Latency.Count))), 1, 6);
         var nines = PlotScale.Linear(0, most, Left, Right);
         var latency = Latencies(report, CurveTop, CurveBottom);

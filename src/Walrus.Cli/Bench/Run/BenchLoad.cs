@@ -95,7 +95,7 @@ internal sealed class BenchLoad
                     batch[i] = producer.PutAsync(topic, payload, target, CancellationToken.None);
                 }
 
-                // A partition's puts complete in order. Awaiting only the last avoids a thread pool work item per entry.
+                // Sends to one partition complete in order, so await only the last. This avoids a thread pool work item per record.
                 await ((Task)batch[^1]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await Task.WhenAll((Task[])batch);
                 Put.Done(intended, batch.Length, (long)batch.Length * _plan.EntryBytes);
@@ -157,7 +157,7 @@ internal sealed class BenchLoad
         return (batch.Count, batch.Sum(delivery => (long)delivery.Payload.Length));
     }
 
-    /// <summary>Long-polls a topic until all produced entries arrive or the drain timeout expires.</summary>
+    /// <summary>Long-polls a topic until all produced records have arrived, or the grace period after the measurement ends.</summary>
     private async Task FollowAsync(WalrusClient client, int topic, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && !_window.IsDrained(_time.GetTimestamp()))
@@ -204,7 +204,7 @@ internal sealed class BenchLoad
         return new ValueTask<long?>(now < _window.Ends && !stop.IsCancellationRequested ? now : null);
     }
 
-    /// <summary>Marks a topic as drained. Returns true if all topics are drained.</summary>
+    /// <summary>Marks a topic as fully consumed. Returns true if all topics are fully consumed.</summary>
     private bool Drained(int topic)
     {
         Volatile.Write(ref _isDrained[topic], true);

@@ -8,7 +8,8 @@ using Walrus.Client;
 namespace Walrus.Cli.Bench.Run;
 
 /// <summary>
-/// Runs a benchmark. The first Ctrl-C ends the measurement, reports it and deletes the topics. A second Ctrl-C stops waiting.
+/// Runs a benchmark. The first Ctrl-C ends the measurement, prints the report and deletes the topics. A second Ctrl-C stops waiting for
+/// that cleanup.
 /// </summary>
 internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool isQuiet) : IDisposable
 {
@@ -73,7 +74,7 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
         return Report(window, load, nodes, stop.IsCancellationRequested);
     }
 
-    /// <summary>Waits for the workers, and closes their connections after the drain timeout.</summary>
+    /// <summary>Waits for the workers to finish. Closes their connections if they are still running when the grace period ends.</summary>
     private async Task EndAsync(Task load, BenchConnections links, BenchWindow window)
     {
         var time = session.Time;

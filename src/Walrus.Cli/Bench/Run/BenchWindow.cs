@@ -28,7 +28,7 @@ internal sealed class BenchWindow
     /// <summary>Whether a timestamp is within the measurement.</summary>
     public bool Contains(long timestamp) => timestamp >= Begins && timestamp < Ends;
 
-    /// <summary>Whether the timeout for in-flight operations has expired.</summary>
+    /// <summary>Whether the grace period has ended in which in-flight operations may complete after the measurement.</summary>
     public bool IsDrained(long now) => now > Ends + TicksOf(Limits.BenchDrainMax);
 
     /// <summary>Ends the measurement early.</summary>

@@ -17,8 +17,8 @@ internal sealed record LoadResult(
     string? FirstFailure)
 {
     /// <summary>
-    /// The quantiles at which the latency curve is sampled: 0 to 99.9999 % on a logarithmic scale, with ten steps from 90 % to 99 %, and so
-    /// on.
+    /// The quantiles at which the latency curve is sampled, from 0 to 99.9999 %. The scale is logarithmic: ten steps from 0 to 90 %, ten
+    /// from 90 % to 99 %, and so on.
     /// </summary>
     public static IReadOnlyList<double> Shares { get; } = [.. Enumerable.Range(0, 61).Select(step => 1 - Math.Pow(10, -step / 10.0))];
 }

@@ -29,7 +29,9 @@ internal sealed class Pace
     /// <summary>The number of scheduled operations that never started because all workers were busy.</summary>
     public long Unsent => _schedule is { } schedule ? Math.Max(0, schedule.CountBefore(_window.Ends) - Volatile.Read(ref _next)) : 0;
 
-    /// <summary>Waits for the next operation and returns its scheduled timestamp, or null at the end.</summary>
+    /// <summary>
+    /// Waits until the next operation is due, and returns its scheduled timestamp. Returns null when the measurement has ended.
+    /// </summary>
     public ValueTask<long?> NextAsync(CancellationToken stop)
     {
         var now = _time.GetTimestamp();
