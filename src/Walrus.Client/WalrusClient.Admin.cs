@@ -11,12 +11,12 @@ public sealed partial class WalrusClient
         string topic, int partitions = 1, SettingsPatch? settings = null, CancellationToken cancellationToken = default) =>
         AdminAsync(new CreateTopicRequest(topic, partitions, settings), cancellationToken);
 
-    /// <summary>Raises a topic's partition count to <paramref name="total"/>. Keys then map to other partitions.</summary>
+    /// <summary>Raises a topic's partition count to <paramref name="total"/>. Existing keys may then map to different partitions.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task CreatePartitionsAsync(string topic, int total, CancellationToken cancellationToken = default) =>
         AdminAsync(new PartitionCountRequest(topic, total), cancellationToken);
 
-    /// <summary>Resolves a position to an offset in each of <paramref name="partitions"/>, or in all partitions for null.</summary>
+    /// <summary>Returns the offset that a log position has in each of <paramref name="partitions"/>. Null selects all partitions.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<IReadOnlyList<PartitionOffsetDocument>> ListOffsetsAsync(
         string topic, LogPosition position, IReadOnlyList<int>? partitions = null, CancellationToken cancellationToken = default) =>
@@ -33,7 +33,7 @@ public sealed partial class WalrusClient
             ProtocolJson.Default.GroupListDocument).Groups;
 
     /// <summary>
-    /// Describes every group of this name, of both kinds. The result is empty if there is none. <paramref name="topic"/> limits the
+    /// Describes all Kafka and native groups with this name. The result is empty if there are none. <paramref name="topic"/> limits the
     /// offsets to one topic.
     /// </summary>
     /// <exception cref="WalrusException">The request failed.</exception>
@@ -54,15 +54,15 @@ public sealed partial class WalrusClient
     public Task DeleteKafkaGroupAsync(string group, CancellationToken cancellationToken = default) =>
         AdminAsync(new DeleteGroupRequest(group), cancellationToken);
 
-    /// <summary>Deletes a Kafka group's offsets in <paramref name="partitions"/>, or in all partitions of the topic for null.</summary>
+    /// <summary>Deletes a Kafka group's offsets in <paramref name="partitions"/>. Null selects all partitions of the topic.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task DeleteOffsetsAsync(
         string group, string topic, IReadOnlyList<int>? partitions = null, CancellationToken cancellationToken = default) =>
         AdminAsync(new DeleteOffsetsRequest(group, topic, partitions), cancellationToken);
 
     /// <summary>
-    /// Requests compaction of a topic's current records, and returns each partition's end offset. The passes run in the background:
-    /// <see cref="DescribeAsync"/> shows when <see cref="CompactionDocument.CleanEnd"/> has reached these offsets.
+    /// Requests compaction of a topic's current records, and returns each partition's end offset. Compaction runs in the background. It has
+    /// finished when the <see cref="CompactionDocument.CleanEnd"/> values that <see cref="DescribeAsync"/> returns reach these offsets.
     /// </summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<IReadOnlyList<PartitionOffsetDocument>> CompactTopicAsync(

@@ -52,7 +52,7 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>Sends a serialized APPEND request. Requests are sent in call order.</summary>
-    /// <exception cref="WalrusException">The request failed; when the connection breaks the outcome is unknown, as with PUT.</exception>
+    /// <exception cref="WalrusException">The request failed. If the connection broke, the outcome is unknown.</exception>
     internal async Task<ProducedEntry> AppendAsync(TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {
         byte[] text =
@@ -66,7 +66,8 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>
-    /// Returns a topic's state, creating the topic if needed. Unlike REGISTER, this needs the create grant only if the topic is missing.
+    /// Returns a topic's state, creating the topic if needed. Unlike REGISTER, this requires the create permission only if the topic is
+    /// missing.
     /// </summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     internal async Task<TopicState> FindOrRegisterAsync(string topic, CancellationToken cancellationToken)

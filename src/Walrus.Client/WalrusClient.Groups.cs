@@ -73,11 +73,14 @@ public sealed partial class WalrusClient : IGroupRequests
         ReadBatchAsync(RequestKind.Take, topic, RequestOf(group, entriesMax, null, wait), cancellationToken);
 
     /// <summary>
-    /// Acknowledges entries, so that they are not redelivered. Receipts that are reported as late have no effect. Idempotent.
+    /// Acknowledges entries, so that they are not redelivered. Idempotent. The result lists the receipts that had no effect because the
+    /// entry was already redelivered or the group was reset.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
-    /// <param name="receipts">1 to <see cref="Limits.GroupReceiptsMax"/> receipts of deliveries.</param>
+    /// <param name="receipts">
+    /// The receipts (delivery tokens) from <see cref="Delivery.Entry"/>: 1 to <see cref="Limits.GroupReceiptsMax"/> of them.
+    /// </param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task<SettledReceipts> AckAsync(
@@ -104,7 +107,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <summary>Resets a group's offsets and discards its in-flight deliveries. Creates the group if needed.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
-    /// <param name="place">The kind of target.</param>
+    /// <param name="place">Where to move the group: the log start, the log end or an offset.</param>
     /// <param name="offset">The offset, for <see cref="SeekPlace.Offset"/>; at most the partition's end.</param>
     /// <param name="partition">The partition, or null for all. An offset requires it if the topic has several.</param>
     /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>

@@ -11,17 +11,17 @@ public sealed partial class WalrusClient
     public Task<ClusterDocument> ClusterAsync(CancellationToken cancellationToken = default) =>
         AskAsync(RequestKind.Cluster, default, ProtocolJson.Default.ClusterDocument, cancellationToken);
 
-    /// <summary>The cluster, as the JSON text that the broker sent.</summary>
+    /// <summary>Returns the connected node's view of the cluster as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task<string> ClusterJsonAsync(CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.Cluster, default, cancellationToken);
 
-    /// <summary>A topic's settings and where its segments are.</summary>
+    /// <summary>Returns a topic's settings and the nodes that hold its segments.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task<DescriptionDocument> DescribeAsync(string topic, CancellationToken cancellationToken = default) =>
         AskAsync(RequestKind.Describe, NameOf(topic), ProtocolJson.Default.DescriptionDocument, cancellationToken);
 
-    /// <summary>A topic's settings and where its segments are, as the JSON text that the broker sent.</summary>
+    /// <summary>Returns a topic's settings and the nodes that hold its segments, as raw JSON.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task<string> DescribeJsonAsync(string topic, CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.Describe, NameOf(topic), cancellationToken);
@@ -32,7 +32,8 @@ public sealed partial class WalrusClient
         Submit(_pipeline.Rent().As(RequestKind.Delete, NameOf(topic)), cancellationToken).AsTask().AsTask();
 
     /// <summary>
-    /// Permanently deletes a partition's earlier segments. Consumers skip ahead, which also unblocks those waiting on a lost segment.
+    /// Permanently deletes a partition's segments before <paramref name="firstSegment"/>. Consumers skip the deleted entries, so this also
+    /// unblocks consumers that are waiting on a lost segment.
     /// </summary>
     /// <param name="topic">The topic.</param>
     /// <param name="firstSegment">The number of the first segment to keep, from 1 up to the open segment's number.</param>
@@ -48,7 +49,7 @@ public sealed partial class WalrusClient
     }
 
     /// <summary>Changes a topic's settings. Omitted settings stay unchanged.</summary>
-    /// <exception cref="ArgumentException">Nothing is named, or a value is out of its range.</exception>
+    /// <exception cref="ArgumentException">The patch changes no setting, or a value is out of range.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task ConfigureAsync(string topic, SettingsPatch change, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsChange(RequestKind.Configure, NameOf(topic), Checked(change)), cancellationToken).AsTask().AsTask();
@@ -64,7 +65,7 @@ public sealed partial class WalrusClient
         AskTextAsync(RequestKind.Defaults, default, cancellationToken);
 
     /// <summary>Changes the default topic settings. Omitted settings stay unchanged, and null restores the built-in default.</summary>
-    /// <exception cref="ArgumentException">Nothing is named, or a value is out of its range.</exception>
+    /// <exception cref="ArgumentException">The patch changes no setting, or a value is out of range.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task SetDefaultsAsync(SettingsPatch change, CancellationToken cancellationToken = default) =>
         Submit(_pipeline.Rent().AsChange(RequestKind.SetDefaults, default, Checked(change)), cancellationToken).AsTask().AsTask();
@@ -111,9 +112,9 @@ public sealed partial class WalrusClient
         Submit(_pipeline.Rent().AsNode(RequestKind.Undrain, IdOf(node)), cancellationToken).AsTask().AsTask();
 
     /// <summary>
-    /// Permanently raises the cluster's format level. Versions that do not support the level can no longer join. Idempotent.
+    /// Permanently raises the cluster's format level. Nodes whose Walrus version does not support the level can no longer join. Idempotent.
     /// </summary>
-    /// <param name="level">The format level, from 0 to 65535. The version on every node must support it.</param>
+    /// <param name="level">The format level, from 0 to 65535. Every node must run a version that supports it.</param>
     /// <param name="cancellationToken">Stops the wait; the request may still take effect.</param>
     /// <exception cref="WalrusException">The request failed. The message names the node that lacks support.</exception>
     public Task RaiseLevelAsync(int level, CancellationToken cancellationToken = default)

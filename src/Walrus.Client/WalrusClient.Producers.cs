@@ -19,7 +19,7 @@ public sealed partial class WalrusClient
     /// <summary>
     /// Sends a serialized PRODUCE or APPEND request, and returns the offset of its first entry. Requests are sent in call order.
     /// </summary>
-    /// <exception cref="WalrusException">The request failed; when the connection breaks the outcome is unknown, as with PUT.</exception>
+    /// <exception cref="WalrusException">The request failed. If the connection broke, the outcome is unknown.</exception>
     internal async Task<long> ProduceAsync(
         RequestKind kind, TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {

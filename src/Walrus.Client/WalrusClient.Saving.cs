@@ -9,12 +9,12 @@ public sealed partial class WalrusClient
     internal async Task<SavedClusterDocument> SaveAsync(CancellationToken cancellationToken) =>
         ParseDocument(await SaveAsync(null, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SavedClusterDocument);
 
-    /// <summary>Returns one shard of the consumer offsets. Shards are numbered from 0.</summary>
+    /// <summary>Returns one shard of the cluster's consumer offsets, for a backup. Shards are numbered from 0.</summary>
     internal async Task<PositionsDocument> SavePositionsAsync(int share, CancellationToken cancellationToken) =>
         ParseDocument(await SaveAsync(share, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.PositionsDocument);
 
     /// <summary>Returns a topic's state, and fails unless it includes the end offset of every partition.</summary>
-    /// <exception cref="RequestTimeoutException">An end is not known at the moment; a retry is safe.</exception>
+    /// <exception cref="RequestTimeoutException">A partition's end offset is temporarily unknown. A retry is safe.</exception>
     internal async Task<TopicState> KnownStateAsync(string topic, CancellationToken cancellationToken)
     {
         TopicState state = await StateAsync(topic, cancellationToken).ConfigureAwait(false);

@@ -13,8 +13,9 @@ namespace Walrus.Client;
 /// </summary>
 /// <remarks>
 /// <para>Broker and network errors throw <see cref="WalrusException"/>, and <see cref="WalrusException.IsTransient"/> indicates whether to
-/// retry. If the connection breaks, in-flight PUT, APPEND, GET, TAKE, DELETE, SEEK and FORGET requests throw
-/// <see cref="OutcomeUnknownException"/>. Other requests are resent automatically.</para>
+/// retry. If the connection breaks, non-idempotent requests in flight throw <see cref="OutcomeUnknownException"/>. These are PUT, APPEND,
+/// GET, TAKE, DELETE, SEEK and FORGET, and the admin requests that create topics or partitions, reset or delete offsets, or delete groups.
+/// Other requests are resent automatically.</para>
 /// <para>Cancellation only stops the wait: a request that was sent may still take effect. Do not modify a payload until its task
 /// completes.</para>
 /// </remarks>
@@ -46,7 +47,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <summary>
     /// Connects now, so that a connection failure shows early. Tries each server once. Completes immediately if already connected.
     /// </summary>
-    /// <exception cref="ConnectionFailedException">The attempts failed; the last one's cause.</exception>
+    /// <exception cref="ConnectionFailedException">Every attempt failed. The exception describes the last failure.</exception>
     public Task ConnectAsync(CancellationToken cancellationToken = default) => _pipeline.Link.ConnectAsync(cancellationToken);
 
     /// <summary>Creates the topic if it does not exist. An existing topic keeps its partition count.</summary>
@@ -161,7 +162,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     public Task<string> MetricsJsonAsync(CancellationToken cancellationToken = default) =>
         AskTextAsync(RequestKind.Metrics, default, cancellationToken);
 
-    /// <summary>Lists all non-internal topics, sorted by name. The original Walrus does not support this request.</summary>
+    /// <summary>
+    /// Lists all non-internal topics, sorted by name. The original Walrus server (nubskr/walrus) does not support this request.
+    /// </summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<IReadOnlyList<TopicSummary>> TopicsAsync(CancellationToken cancellationToken = default)
     {
@@ -247,7 +250,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     private ValueTask<byte[]> AskBytesAsync(RequestKind kind, TopicName topic, CancellationToken cancellationToken) =>
         Submit(_pipeline.Rent().As(kind, topic), cancellationToken).AsJsonTask();
 
-    /// <summary>Validates the name on the client, because the broker would parse text after a space as the payload.</summary>
+    /// <summary>
+    /// Validates the topic name on the client, because the broker would parse any text after a space in the name as the payload.
+    /// </summary>
     private static TopicName NameOf(string topic)
     {
         ArgumentNullException.ThrowIfNull(topic);

@@ -3,8 +3,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// The broker supports only UTF-8 values without keys, headers or timestamps. The request had no effect. Upgrade all nodes from version 0.1
-/// and run <c>walrus-cli cluster level 1</c>.
+/// The broker supports only UTF-8 values without keys, headers or timestamps. The request had no effect. To fix this, upgrade every node
+/// that runs version 0.1, then run <c>walrus-cli cluster level 1</c>.
 /// </summary>
 public sealed class BrokerTooOldException : ServerErrorException
 {

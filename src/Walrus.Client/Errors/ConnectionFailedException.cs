@@ -19,6 +19,6 @@ public sealed class ConnectionFailedException : WalrusException
     /// <summary>The cause of the failure, as a short phrase.</summary>
     public string Reason { get; }
 
-    /// <summary>True: nothing was sent, and a broker may come up.</summary>
+    /// <summary>Always true: no request was sent, and a broker may become reachable later.</summary>
     public override bool IsTransient => true;
 }

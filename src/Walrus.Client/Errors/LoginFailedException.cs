@@ -10,6 +10,6 @@ public sealed class LoginFailedException : WalrusException
     /// <summary>The cause of the failure, as a short phrase.</summary>
     public string Reason { get; }
 
-    /// <summary>False: the same login fails again.</summary>
+    /// <summary>Always false: retrying with the same credentials and certificates would fail again.</summary>
     public override bool IsTransient => false;
 }

@@ -1,8 +1,8 @@
 namespace Walrus.Client;
 
 /// <summary>
-/// The producer rejected the entry because its buffer is full (<see cref="Limits.ClientProducerBytesWaitingMax"/>). Await earlier puts
-/// first.
+/// The producer rejected the entry because its buffer is full (<see cref="Limits.ClientProducerBytesWaitingMax"/>). Await earlier
+/// <c>PutAsync</c> calls before sending more.
 /// </summary>
 public sealed class ProducerFullException : WalrusException
 {
@@ -12,6 +12,6 @@ public sealed class ProducerFullException : WalrusException
     {
     }
 
-    /// <summary>Always true: buffer space is freed as earlier puts complete.</summary>
+    /// <summary>Always true: buffer space is freed as earlier writes complete.</summary>
     public override bool IsTransient => true;
 }

@@ -24,7 +24,9 @@ public sealed class Delivery
     /// <summary>The consumer group.</summary>
     public string Group => _group;
 
-    /// <summary>The delivery as the broker sent it, including the receipt.</summary>
+    /// <summary>
+    /// The delivery as the broker sent it, including the receipt: the token that identifies this delivery when it is acknowledged.
+    /// </summary>
     public DeliveredEntry Entry { get; }
 
     /// <summary>The entry's content. Has only the value unless <see cref="GroupOptions.IsWhole"/> is set.</summary>
@@ -39,10 +41,14 @@ public sealed class Delivery
     /// <summary>The entry's offset in its partition, from 0.</summary>
     public long Offset => Entry.Offset;
 
-    /// <summary>The delivery count, starting at 1. It restarts when the group's coordinator changes.</summary>
+    /// <summary>
+    /// How many times the entry has been delivered, starting at 1. The count restarts when the group's coordinator changes.
+    /// </summary>
     public int Count => Entry.Count;
 
-    /// <summary>True if the entry came from RECEIVE and must be acknowledged. False if it came from TAKE.</summary>
+    /// <summary>
+    /// True if the entry came from RECEIVE (at least once) and must be acknowledged. False if it came from TAKE (at most once).
+    /// </summary>
     public bool IsToBeAcknowledged => Entry.Receipt != DeliveredEntry.NoReceipt;
 
     /// <summary>Acknowledges the entry, so that it is not redelivered. Returns false if it has already been redelivered.</summary>

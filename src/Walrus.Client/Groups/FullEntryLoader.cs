@@ -5,7 +5,7 @@ namespace Walrus.Client;
 /// <summary>Loads the keys, headers and timestamps that TAKE and RECEIVE responses omit.</summary>
 internal static class FullEntryLoader
 {
-    private const int OverheadBytesExpected = 512; // An estimate for the key, headers and batch header.
+    private const int OverheadBytesExpected = 512; // Estimated size of an entry's key, headers and batch header.
 
     /// <summary>Returns the full entries in the same order, with null for each entry that has since been deleted. Safe to retry.</summary>
     public static async Task<EntryData?[]> ReadAsync(
@@ -39,14 +39,15 @@ internal static class FullEntryLoader
                     && entry.Partition == first.Partition
                     && entry.Offset <= record.Offset.Value)
                 {
-                    // A recreated topic has different entries at these offsets.
+                    // Compare the value too: if the topic was recreated, the same offset holds a different entry.
                     bool isSame =
                         entry.Offset == record.Offset.Value && entry.Payload.Span.SequenceEqual(record.Value.GetValueOrDefault().Span);
                     whole[order[next++]] = isSame ? EntryData.Of(record) : null;
                 }
             }
 
-            next += next < order.Length && entries[order[next]] == first ? 1 : 0; // Skip a deleted entry.
+            // If the read did not return the first entry, that entry was deleted. Skip it, so that the loop advances.
+            next += next < order.Length && entries[order[next]] == first ? 1 : 0;
         }
 
         return whole;
@@ -66,7 +67,9 @@ internal static class FullEntryLoader
         }
     }
 
-    /// <summary>Estimates the read size for a run of consecutive offsets in one partition.</summary>
+    /// <summary>
+    /// Estimates the bytes to request for the entries that start at <paramref name="from"/> and have consecutive offsets.
+    /// </summary>
     private static int BytesOf(IReadOnlyList<DeliveredEntry> entries, int[] order, int from)
     {
         long bytes = 0;

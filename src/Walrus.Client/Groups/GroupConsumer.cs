@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Streams a consumer group's deliveries. Long polls use a dedicated connection, because responses are ordered and a poll would block
-/// acknowledgements.
+/// Streams a consumer group's deliveries. Long polls use a dedicated connection, because responses arrive in request order, so a waiting
+/// poll would delay the responses to acknowledgements.
 /// </summary>
 internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions settings, RequestKind kind, GroupOptions options)
 {
@@ -20,8 +20,8 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         IGroupRequests receiving = client.CreateDedicated();
         await using (receiving.ConfigureAwait(false))
         {
-            // TAKE never redelivers, so a cancelled consumer still waits for the response in flight. The wait is shorter for a long poll,
-            // which may have no entries.
+            // The broker never redelivers entries returned by TAKE, so after cancellation, wait a short time for the response in flight.
+            // Wait less for a long poll, because it may be idle with no entries to return.
             using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, settings.TimeProvider);
             TimeSpan last = request.Wait > TimeSpan.Zero ? Limits.GroupLookMin : Limits.ClientLastEntryWait;
             using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
@@ -49,9 +49,9 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                             cancellationToken.ThrowIfCancellationRequested();
                         }
 
-                        int index = handedOut++; // The caller now owns this delivery.
+                        int index = handedOut++; // Count the delivery before yielding it, so that the finally block does not release it.
 
-                        // Skip an entry that was deleted between the two requests, instead of delivering it without its key and headers.
+                        // Skip an entry that was deleted before its key and headers could be loaded, instead of delivering it incomplete.
                         if (whole is null || whole[index] is not null)
                         {
                             yield return new Delivery(client, topic, request.Group.Value, batch[index], whole?[index]);
@@ -73,14 +73,17 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                 }
                 else if (settings.TimeProvider.GetElapsedTime(asked) is var waited && (waited < PauseMin || waited < request.Wait / 2))
                 {
-                    // The broker returned early, because long polling is off or at its limit. Back off to avoid a busy loop.
+                    // The empty poll returned early, because the broker has long polling disabled or too many waiting polls. Back off to
+                    // avoid a busy loop.
                     await _pause.WaitAsync(cancellationToken).ConfigureAwait(false);
                 }
             }
         }
     }
 
-    /// <summary>Whether a retry is safe. An unknown outcome of RECEIVE is safe, because unacknowledged entries are redelivered.</summary>
+    /// <summary>
+    /// Whether a retry is safe. RECEIVE can be retried even if its outcome is unknown, because unacknowledged entries are redelivered.
+    /// </summary>
     private static bool MayPass(WalrusException failure, RequestKind kind) =>
         failure.IsTransient || (kind == RequestKind.Receive && failure is OutcomeUnknownException);
 
@@ -106,7 +109,10 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         }
     }
 
-    /// <summary>Releases unread deliveries. Best effort: they are also redelivered after their visibility timeout.</summary>
+    /// <summary>
+    /// Releases deliveries that the caller has not enumerated, so that they are redelivered immediately. Best effort: on failure, they are
+    /// redelivered after their visibility timeout.
+    /// </summary>
     private async Task GiveBackAsync(string topic, GroupRequest request, IReadOnlyList<string> receipts)
     {
         if (receipts.Count == 0 || kind == RequestKind.Take)
@@ -121,7 +127,7 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         }
         catch (Exception gone) when (gone is WalrusException or ObjectDisposedException or OperationCanceledException)
         {
-            // The visibility timeout releases the entries instead.
+            // Ignore the failure: the entries are redelivered when their visibility timeout expires.
         }
     }
 }

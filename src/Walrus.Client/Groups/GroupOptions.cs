@@ -10,14 +10,14 @@ public sealed record GroupOptions
     public TimeSpan Visibility { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Entries per request, from 1 to <see cref="Limits.GroupEntriesMax"/>. Default: 16 for RECEIVE, and 1 for TAKE, which loses any
-    /// entries that were fetched but not enumerated.
+    /// The number of entries per request, from 1 to <see cref="Limits.GroupEntriesMax"/>. Default: 16 for RECEIVE and 1 for TAKE. With
+    /// TAKE, entries that were fetched but not enumerated are lost.
     /// </summary>
     public int? BatchEntries { get; init; }
 
     /// <summary>
-    /// Also loads keys, headers and timestamps into <see cref="Delivery.Data"/>, at the cost of another request per batch. An entry that
-    /// retention deletes between the requests is skipped. Version 0.1 brokers return only values.
+    /// Whether to also load keys, headers and timestamps into <see cref="Delivery.Data"/>. This costs a second request per batch. An entry
+    /// that retention deletes between the two requests is skipped. Version 0.1 brokers return only values.
     /// </summary>
     public bool IsWhole { get; init; }
 

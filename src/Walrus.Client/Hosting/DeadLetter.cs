@@ -9,7 +9,7 @@ namespace Walrus.Client;
 /// </summary>
 public static class DeadLetter
 {
-    /// <summary>Header: the topic from which the entry came.</summary>
+    /// <summary>The header with the source topic.</summary>
     public const string TopicHeader = "walrus-dead-topic";
 
     /// <summary>The header with the source partition.</summary>
@@ -24,7 +24,7 @@ public static class DeadLetter
     /// <summary>The header with the number of attempts.</summary>
     public const string TriesHeader = "walrus-dead-tries";
 
-    /// <summary>Header: the type of the last exception.</summary>
+    /// <summary>The header with the last exception's type.</summary>
     public const string ErrorHeader = "walrus-dead-error";
 
     /// <summary>The header with the last exception's message, truncated to 1,000 characters.</summary>
@@ -41,8 +41,8 @@ public static class DeadLetter
     /// Republishes all dead letters to their source topics, in order, and returns their count. After an interruption, the next call resumes
     /// and may duplicate one entry.
     /// </summary>
-    /// <param name="client">Used for both topics.</param>
-    /// <param name="deadLetterTopic">Such as <c>orders.billing.dead</c>.</param>
+    /// <param name="client">The client that reads the dead-letter topic and writes to the source topics.</param>
+    /// <param name="deadLetterTopic">The dead-letter topic, such as <c>orders.billing.dead</c>.</param>
     /// <param name="cancellationToken">Stops between two entries.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
     public static async Task<int> ReturnAsync(WalrusClient client, string deadLetterTopic, CancellationToken cancellationToken = default)

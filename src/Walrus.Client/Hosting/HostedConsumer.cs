@@ -109,7 +109,7 @@ internal sealed partial class HostedConsumer<THandler>(
         }
         catch (BrokerTooOldException)
         {
-            // A text-only broker cannot store the failure headers. The failure is logged.
+            // This broker supports only text values, so store the value without the failure headers. The failure is still logged.
             await client.PutAsync(dead, delivery.Payload).ConfigureAwait(false);
         }
 

@@ -14,7 +14,7 @@ public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
         ArgumentNullException.ThrowIfNull(context);
         try
         {
-            // Connect first, which tries each server once. A request alone would keep retrying for longer than a health probe waits.
+            // Connect explicitly, which tries each server only once. A request would keep retrying for longer than a health probe waits.
             await client.ConnectAsync(cancellationToken).ConfigureAwait(false);
             ClusterMetrics metrics = await client.MetricsAsync(cancellationToken).ConfigureAwait(false);
             return metrics.CurrentLeader is null

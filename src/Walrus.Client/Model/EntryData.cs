@@ -4,7 +4,9 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>An entry's value and its optional key, headers and timestamp. Do not modify the memory until the put completes.</summary>
+/// <summary>
+/// An entry's value and its optional key, headers and timestamp. Do not modify the memory until the <c>PutAsync</c> call completes.
+/// </summary>
 public sealed class EntryData
 {
     /// <summary>Creates an entry. It is a tombstone unless <see cref="Value"/> is set.</summary>
@@ -12,19 +14,23 @@ public sealed class EntryData
     {
     }
 
-    /// <summary>An entry with these bytes.</summary>
+    /// <summary>Creates an entry with a binary value.</summary>
     public EntryData(ReadOnlyMemory<byte> value) => Value = value;
 
-    /// <summary>An entry with this text, as UTF-8.</summary>
+    /// <summary>Creates an entry whose value is this text, encoded as UTF-8.</summary>
     public EntryData(string text) => Value = Encoding.UTF8.GetBytes(text);
 
-    /// <summary>The value, or null for a tombstone. Text commands show a tombstone as empty.</summary>
+    /// <summary>
+    /// The value, or null for a tombstone. Requests that return only the value, such as GET, return a tombstone as empty.
+    /// </summary>
     public ReadOnlyMemory<byte>? Value { get; init; }
 
     /// <summary>The key, or null. Equal keys go to the same partition unless a partition is specified.</summary>
     public ReadOnlyMemory<byte>? Key { get; init; }
 
-    /// <summary>Names and values, in order; names may repeat, values may be null. At most <see cref="Limits.EntryHeadersMax"/>.</summary>
+    /// <summary>
+    /// The headers, in order. Names may repeat and values may be null. At most <see cref="Limits.EntryHeadersMax"/> are allowed.
+    /// </summary>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> Headers { get; init; } = [];
 
     /// <summary>
@@ -38,10 +44,12 @@ public sealed class EntryData
     /// </summary>
     internal EntryTimestamp? Timestamp { get; private init; }
 
-    /// <summary>The value as UTF-8; null when there is none.</summary>
+    /// <summary>The value decoded as UTF-8, or null for a tombstone.</summary>
     public string? Text => Value is { } value ? Encoding.UTF8.GetString(value.Span) : null;
 
-    /// <summary>The value of the last header with this name as UTF-8; null when there is none, or it has no value.</summary>
+    /// <summary>
+    /// Returns the value of the last header with this name, decoded as UTF-8. Null if the header is missing or has a null value.
+    /// </summary>
     public string? FindHeader(string name)
     {
         for (int index = Headers.Count - 1; index >= 0; index--)
@@ -71,7 +79,9 @@ public sealed class EntryData
     internal EntryData With(ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
         new() { Key = key, Value = value, Headers = Headers, Time = Time, Timestamp = Timestamp };
 
-    /// <summary>Returns null for an out-of-range timestamp, which a Kafka producer can write.</summary>
+    /// <summary>
+    /// Converts a timestamp to a date. Returns null if it is outside the .NET date range, which a Kafka producer can cause.
+    /// </summary>
     private static DateTimeOffset? TimeOf(EntryTimestamp time) =>
         time >= EntryTimestamp.From(DateTimeOffset.MinValue) && time <= EntryTimestamp.From(DateTimeOffset.MaxValue)
             ? time.ToDateTimeOffset()

@@ -5,7 +5,8 @@ public readonly record struct PutTarget
 {
     private readonly int _partitionPlusOne;
 
-    // The topic's partitioner is not known yet when the target is created, and copying the key would allocate.
+    // The key's hash under every supported partitioner. The topic's partitioner is not known yet when the target is created, and keeping a
+    // copy of the key would allocate.
     private readonly (uint Crc32C, uint Murmur2, uint Crc32)? _hashes;
 
     private PutTarget(int partitionPlusOne, (uint, uint, uint)? hashes) => (_partitionPlusOne, _hashes) = (partitionPlusOne, hashes);
@@ -21,7 +22,9 @@ public readonly record struct PutTarget
         return new PutTarget(partition + 1, null);
     }
 
-    /// <summary>Selects the partition with the topic's <see cref="Partitioner"/>. The key is not stored.</summary>
+    /// <summary>
+    /// Selects the partition by hashing the key with the topic's <see cref="Partitioner"/>. The key is not stored with the entry.
+    /// </summary>
     public static PutTarget ByKey(ReadOnlySpan<byte> key) => new(
         0, (Crc32C.Compute(key), Partitioners.Hash(Partitioner.Murmur2, key), Partitioners.Hash(Partitioner.Crc32, key)));
 

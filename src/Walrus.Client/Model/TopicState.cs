@@ -14,10 +14,10 @@ public sealed record TopicState
     /// <summary>The offset at which the open segment begins.</summary>
     public required long LastSealedEntryOffset { get; init; }
 
-    /// <summary>Segment number to entry count, for each sealed segment.</summary>
+    /// <summary>The entry count of each sealed segment, by segment number.</summary>
     public required IReadOnlyDictionary<int, long> SealedSegments { get; init; }
 
-    /// <summary>Segment number to its leader, the open segment included.</summary>
+    /// <summary>The leader's node ID for each segment, including the open one, by segment number.</summary>
     public required IReadOnlyDictionary<int, long> SegmentLeaders { get; init; }
 
     /// <summary>All partitions in order. Empty if the broker does not report them.</summary>
@@ -27,11 +27,14 @@ public sealed record TopicState
     public Partitioner Partitioner { get; init; }
 
     /// <summary>
-    /// Distinguishes a recreated topic from its predecessor. <see cref="TopicId.None"/> if the broker does not report it.
+    /// The topic's ID, which changes when a topic is deleted and recreated. <see cref="TopicId.None"/> if the broker does not report it.
     /// </summary>
     internal TopicId Id { get; init; }
 
-    /// <summary>Whether offsets may belong to transaction markers. Only then is the broker known to accept READ with SKIP.</summary>
+    /// <summary>
+    /// Whether the topic may contain Kafka transaction markers. If true, the broker also supports the SKIP option of READ requests;
+    /// otherwise it may be too old for that option.
+    /// </summary>
     internal bool HasTransactions => Partitions.Any(static partition => partition.StableOffset is not null);
 
     internal static TopicState From(StateDocument document) => new()
@@ -54,9 +57,9 @@ public sealed record TopicState
 /// <param name="LastSealedEntryOffset">The offset at which the open segment begins.</param>
 /// <param name="StartOffset">The first offset that can still be read.</param>
 /// <param name="EndOffset">
-/// The end offset visible to readers (exclusive); null while that is not known, because the open segment's leader is gone.
+/// The end offset visible to readers (exclusive). Null while it is unknown because the open segment's leader is unavailable.
 /// </param>
-/// <param name="SealedSegments">Segment number to entry count, for each sealed segment.</param>
+/// <param name="SealedSegments">The entry count of each sealed segment, by segment number.</param>
 public sealed record PartitionState(
     int Partition,
     int CurrentSegment,
@@ -67,8 +70,8 @@ public sealed record PartitionState(
     IReadOnlyDictionary<int, long> SealedSegments)
 {
     /// <summary>
-    /// The offset at which reads stop: the first offset of the oldest open Kafka transaction. Null if the end offset is null, or if the
-    /// cluster has never had a transactional producer.
+    /// The last stable offset, at which reads stop. An open Kafka transaction holds it at that transaction's first offset. Null if the end
+    /// offset is null, or if the cluster has never had a transactional producer.
     /// </summary>
     public long? StableOffset { get; init; }
 

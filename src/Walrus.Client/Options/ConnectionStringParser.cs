@@ -10,7 +10,7 @@ internal static class ConnectionStringParser
 {
     private const string Scheme = "walrus://";
 
-    /// <summary>On failure, <paramref name="error"/> is a user-facing message.</summary>
+    /// <summary>Parses a connection string. On failure, returns false and sets <paramref name="error"/> to a user-facing message.</summary>
     public static bool TryRead(
         string? text,
         ClientSecurity before,

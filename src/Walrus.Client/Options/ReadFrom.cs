@@ -10,7 +10,7 @@ public readonly record struct ReadFrom
         Number = number;
     }
 
-    /// <summary>At the first entry that can still be read. Also the default.</summary>
+    /// <summary>Starts at the log start offset, the oldest retained entry. This is the default.</summary>
     public static ReadFrom Start => default;
 
     /// <summary>Starts at the log end offset, so only new entries are read. The broker must report that offset in STATE.</summary>
@@ -23,14 +23,14 @@ public readonly record struct ReadFrom
     /// <summary>The index in the segment, or the offset in the partition.</summary>
     internal long Number { get; }
 
-    /// <summary>At an offset of the partition: entries are numbered from 0 through all segments.</summary>
+    /// <summary>Starts at an offset of the partition. Offsets count from 0 across all segments.</summary>
     public static ReadFrom Offset(long offset)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         return new ReadFrom(ReadFromKind.Offset, default, offset);
     }
 
-    /// <summary>At an entry of a segment, as a <see cref="LogEntry"/> names it.</summary>
+    /// <summary>Starts at an entry that is identified by its segment and index, as in <see cref="LogEntry"/>.</summary>
     /// <param name="segment">The segment number, starting at 1.</param>
     /// <param name="index">The entry's zero-based index in the segment.</param>
     public static ReadFrom At(int segment, long index)

@@ -36,10 +36,10 @@ public readonly record struct ServerAddress
         _port = port;
     }
 
-    /// <summary>The name or address, without brackets; 127.0.0.1 for <c>default</c>.</summary>
+    /// <summary>The host name or IP address, without brackets. It is 127.0.0.1 in <c>default(ServerAddress)</c>.</summary>
     public string Host => _host ?? DefaultHost;
 
-    /// <summary>The port; 8080 for <c>default</c>.</summary>
+    /// <summary>The port. It is 8080 in <c>default(ServerAddress)</c>.</summary>
     public int Port => _port == 0 ? DefaultPort : _port;
 
     /// <summary>Parses <c>host:port</c>.</summary>

@@ -28,8 +28,8 @@ public sealed class WalrusClientOptions
     }
 
     /// <summary>
-    /// Up to <see cref="Limits.ClientServersMax"/> nodes. Any node serves any request. The client connects to one and fails over to the
-    /// next.
+    /// The broker addresses, at most <see cref="Limits.ClientServersMax"/>. Any broker serves any request. The client connects to one and
+    /// fails over to the next.
     /// </summary>
     public IReadOnlyList<ServerAddress> Servers
     {

@@ -6,13 +6,14 @@ namespace Walrus.Client;
 public sealed class WalrusProducerOptions
 {
     /// <summary>
-    /// From 1 to <see cref="Limits.ClientServersMax"/> nodes, between which the producer fails over. Default: 127.0.0.1:8080.
+    /// The broker addresses between which the producer fails over, at most <see cref="Limits.ClientServersMax"/>. At least one is required.
+    /// Default: 127.0.0.1:8080.
     /// </summary>
     public IReadOnlyList<ServerAddress> Servers { get; set; } = [default];
 
     /// <summary>
-    /// How long an entry is retried. At most <see cref="Limits.ProducerDeliveryMax"/>, because deduplication state expires. Default: 2
-    /// minutes.
+    /// How long the producer retries an entry. At most <see cref="Limits.ProducerDeliveryMax"/>, because the broker's deduplication state
+    /// expires. Default: 2 minutes.
     /// </summary>
     public TimeSpan DeliveryTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
@@ -35,8 +36,8 @@ public sealed class WalrusProducerOptions
     public int MaxFrameBytes { get; set; } = Limits.FrameBytesMax;
 
     /// <summary>
-    /// If true, the first failed put also fails all later puts to its partition, so the stored entries have no gap. Create a new producer
-    /// to continue. Default: false.
+    /// If true, the first failed write also fails all later writes to its partition, so the stored entries have no gap. Create a new
+    /// producer to continue. Default: false.
     /// </summary>
     public bool StopAtFailure { get; set; }
 

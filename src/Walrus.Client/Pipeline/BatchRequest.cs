@@ -2,7 +2,10 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>Pipelines many PUTs under one task. Stops sending at the first error, but still counts the responses in flight.</summary>
+/// <summary>
+/// Pipelines many PUT requests and completes one task for all of them. Stops sending at the first error, but still counts the responses to
+/// the requests already in flight.
+/// </summary>
 internal sealed class BatchRequest : PendingRequest
 {
     private readonly IReadOnlyList<ReadOnlyMemory<byte>> _payloads;
@@ -56,7 +59,10 @@ internal sealed class BatchRequest : PendingRequest
         return IsWritten && PendingResponseCount == 0;
     }
 
-    /// <summary>Returns broker errors in the result, to preserve the acknowledged count. Cancellation and disposal are thrown.</summary>
+    /// <summary>
+    /// Records a broker or network error in the result, so that the caller still gets the acknowledged count. Cancellation and disposal are
+    /// thrown as exceptions.
+    /// </summary>
     protected override void OnFailure(Exception failure)
     {
         if (failure is WalrusException fault)
@@ -70,7 +76,8 @@ internal sealed class BatchRequest : PendingRequest
     }
 
     /// <summary>
-    /// Keeps the first error, except that an unknown outcome replaces a rejection, because a later entry may have been stored.
+    /// Records the first error. A later unknown-outcome error replaces a rejection, because the caller must learn that an entry may have
+    /// been stored.
     /// </summary>
     private void Note(WalrusException fault)
     {

@@ -3,7 +3,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// The arguments of READ. Segment 0 makes the index a partition offset. See <see cref="Request.SkipsHidden"/> for <c>SkipsHidden</c>.
+/// The arguments of a READ request. If <c>Segment</c> is 0, <c>Index</c> is an offset in the partition instead of an index in the segment.
+/// See <see cref="Request.SkipsHidden"/> for <c>SkipsHidden</c>.
 /// </summary>
 internal readonly record struct BlockRequest(
     TopicName Topic, TopicId Id, int Partition, SegmentNumber Segment, long Index, int BytesMax, bool SkipsHidden = false);

@@ -60,7 +60,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         _work.Raise();
     }
 
-    /// <summary>Whether there is another server to go to.</summary>
+    /// <summary>Whether another server is configured to fail over to.</summary>
     public bool HasOthers => _servers.Count > 1;
 
     /// <summary>Connects without waiting for the backoff. Fails after each server has been tried once.</summary>
@@ -88,7 +88,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             _attempt ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             attempt = _attempt.Task;
             _pause?.TrySetResult();
-            Start(); // Start under the lock, so that a concurrent dispose still completes the attempt.
+            Start(); // Start the loop under the lock, so that a concurrent DisposeAsync cannot leave this connection attempt incomplete.
         }
 
         Wake();
@@ -283,7 +283,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         TakeAttempt()?.TrySetException(failure.InnerException as LoginFailedException ?? (Exception)failure);
         if (failure.InnerException is LoginFailedException refused)
         {
-            _queue.FailWaiting(() => refused); // Retrying a rejected login would only make the requests time out.
+            _queue.FailWaiting(() => refused); // Fail the queued requests now: retrying a rejected login would only make them time out.
         }
 
         await PauseAsync(pause).ConfigureAwait(false);

@@ -28,7 +28,7 @@ internal sealed class Connection : IDisposable
         _time = time;
     }
 
-    /// <summary>True after the first valid response, which resets the reconnect backoff.</summary>
+    /// <summary>True once a valid response has arrived on this connection. The reconnect backoff is then reset.</summary>
     public bool HasAnswered { get; private set; }
 
     /// <summary>Connects and authenticates.</summary>
@@ -159,7 +159,7 @@ internal sealed class Connection : IDisposable
                 input.UsedUpTo(bytes.Length);
                 if (_queue.HasWaiting)
                 {
-                    // The responses freed in-flight slots.
+                    // Wake the write loop, because these responses freed in-flight slots.
                     _work.Raise();
                 }
             }
@@ -214,7 +214,8 @@ internal sealed class Connection : IDisposable
         _queue.Accept(Answer.From(response), now);
         if (needsLogin && (_security.Password is not null || _security.Certificate is not null))
         {
-            throw new LoginExpiredException(); // The user was deleted. If it is created again, only a new connection can log in.
+            // The user was deleted, which ends this login. Reconnect, so that a new login can succeed if the user is recreated.
+            throw new LoginExpiredException();
         }
     }
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Client;
 
-/// <summary>What the client logs: connections, never payloads.</summary>
+/// <summary>The client's log messages. They cover connection events and never include payloads.</summary>
 internal static partial class Log
 {
     public const string Category = "Walrus.Client.WalrusClient";

@@ -44,7 +44,7 @@ internal static class Login
         }
     }
 
-    /// <summary>Returns null on success, or the reason for the failure.</summary>
+    /// <summary>Attempts one SCRAM exchange. Returns null on success, or the reason for the failure.</summary>
     private static async Task<string?> TryAsync(
         Wire wire, ScramMechanism mechanism, string user, string password, CancellationToken cancellationToken)
     {

@@ -7,8 +7,8 @@ namespace Walrus.Client;
 /// <see cref="Publish"/> run under the <see cref="RequestQueue"/> lock.
 /// </summary>
 /// <remarks>
-/// A request that is cancelled or times out in flight stays in the queue as a placeholder, so that responses still match by order. The
-/// queue owns a request until it is settled and dequeued.
+/// A request that is cancelled or times out in flight stays in the queue as a placeholder, because responses are matched to requests by
+/// order. The queue owns a request until it is settled and dequeued.
 /// </remarks>
 internal abstract class PendingRequest
 {
@@ -17,7 +17,7 @@ internal abstract class PendingRequest
     /// <summary>The topic; <c>default</c> for requests without one.</summary>
     public TopicName Topic { get; protected set; }
 
-    /// <summary>The clock's timestamp at which the request fails.</summary>
+    /// <summary>The clock timestamp at which the request times out.</summary>
     public long Deadline { get; set; }
 
     public CancellationToken CancellationToken { get; private set; }
@@ -43,12 +43,12 @@ internal abstract class PendingRequest
             or RequestKind.Delete or RequestKind.Seek or RequestKind.Forget or RequestKind.CreateTopic or RequestKind.CreatePartitions
             or RequestKind.ResetOffsets or RequestKind.DeleteGroup or RequestKind.DeleteOffsets);
 
-    /// <summary>True when nothing is left to write.</summary>
+    /// <summary>True when all of the request's frames have been written.</summary>
     public abstract bool IsWritten { get; }
 
     /// <summary>
-    /// The frame, if it is sent directly from the caller's memory without copying; otherwise empty. The socket may still read it after the
-    /// request fails.
+    /// The frame, if it is sent directly from the caller's memory without copying; otherwise empty. The socket may still read that memory
+    /// after the request has failed.
     /// </summary>
     public virtual ReadOnlyMemory<byte> LentFrame => default;
 

@@ -33,8 +33,8 @@ internal sealed class ReceiveBuffer : IDisposable
             }
         }
 
-        // Compact a small remainder early, so that one receive can read many responses. Move a large remainder only when the buffer is
-        // full.
+        // If few bytes are unconsumed, move them to the front early, so that one receive has space for many responses. If many are, move
+        // them only when the buffer is full.
         if (_end == _bytes.Length || (_start > 0 && _end - _start < _bytes.Length / 4 && _bytes.Length - _end < _bytes.Length / 2))
         {
             if (_start > _bytes.Length / 2)

@@ -7,7 +7,7 @@ namespace Walrus.Client;
 /// <summary>Queues requests for the connection and enforces their timeouts.</summary>
 internal sealed class RequestPipeline : IAsyncDisposable
 {
-    // One timer serves all requests. Its resolution is the timeout divided by this number.
+    // One timer checks the timeouts of all requests. Its resolution is the request timeout divided by this number.
     private const int DeadlineSteps = 16;
 
     private readonly TimeProvider _time;
@@ -48,7 +48,8 @@ internal sealed class RequestPipeline : IAsyncDisposable
     /// <summary>Submits a batch and waits for it.</summary>
     public async Task<PutBatchResult> RunAsync(BatchRequest batch, CancellationToken cancellationToken)
     {
-        // Register for cancellation first: the connection may send thousands of entries before this thread runs again.
+        // Register for cancellation before submitting. Otherwise the connection could send thousands of entries before this thread gets to
+        // register.
         CancellationTokenRegistration registration = Watch(batch, cancellationToken);
         try
         {
@@ -105,7 +106,8 @@ internal sealed class RequestPipeline : IAsyncDisposable
         }
         else if (silent is { } then)
         {
-            // Check for a dead connection even when no caller waits, or the next request would be lost on it.
+            // Schedule the dead-connection check even if every request has timed out. Otherwise the next request would be sent on a dead
+            // connection and lost.
             next = Math.Min(next ?? then, then);
         }
 
@@ -117,7 +119,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
         TimeSpan left = _time.GetElapsedTime(_time.GetTimestamp(), earliest);
         TimeSpan step = _timeout / DeadlineSteps;
         Volatile.Write(ref _isTimerArmed, 1);
-        // Wait at most one request timeout, because a request that was submitted during the scan expires by then.
+        // Never set the timer beyond one request timeout: a request submitted during the scan may have been missed, and expires by then.
         _timer.Change(left < step ? step : left < _timeout ? left : _timeout, Timeout.InfiniteTimeSpan);
     }
 

@@ -1,6 +1,6 @@
 namespace Walrus.Client;
 
-/// <summary>Request objects waiting for their next use, at most <see cref="Limits.ClientPooledRequestsMax"/>.</summary>
+/// <summary>A pool of reusable request objects. It holds at most <see cref="Limits.ClientPooledRequestsMax"/>.</summary>
 internal sealed class RequestPool
 {
     private readonly FreeList<SingleRequest> _idle = new(Limits.ClientPooledRequestsMax);

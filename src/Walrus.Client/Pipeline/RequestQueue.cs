@@ -11,7 +11,8 @@ namespace Walrus.Client;
 /// </remarks>
 internal sealed class RequestQueue
 {
-    // The send queue is compacted when settled requests exceed both this count and half its length, which amortizes the scan.
+    // Cancelled and expired requests are purged from the send queue once they exceed both this count and half of the queue's length. This
+    // amortizes the cost of the scan.
     private const int SettledWaitingTolerated = 64;
 
     private readonly Lock _lock = new();
@@ -56,9 +57,9 @@ internal sealed class RequestQueue
 
     /// <summary>Appends a request.</summary>
     /// <exception cref="OperationCanceledException">
-    /// The token is cancelled. It is read under the lock, so an earlier <see cref="Cancel"/> is not lost.
+    /// The token is cancelled. It is checked under the lock, so a <see cref="Cancel"/> call that came before this one is not lost.
     /// </exception>
-    /// <exception cref="ObjectDisposedException">The client was disposed; or whatever else <see cref="Close"/> was told.</exception>
+    /// <exception cref="ObjectDisposedException">The client was disposed. <see cref="Close"/> can specify another exception.</exception>
     public void Submit(PendingRequest request, long now, CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -76,9 +77,12 @@ internal sealed class RequestQueue
     }
 
     /// <summary>
-    /// Serializes queued requests until <paramref name="bytesTarget"/> or the in-flight limit is reached. They count as sent from then on.
+    /// Serializes queued requests until <paramref name="bytesTarget"/> or the in-flight limit is reached. Serialized requests count as
+    /// sent.
     /// </summary>
-    /// <returns>A <see cref="PendingRequest.LentFrame"/> to send after the buffer, or empty.</returns>
+    /// <returns>
+    /// A frame in the caller's memory (<see cref="PendingRequest.LentFrame"/>) to send after the output buffer, or empty if there is none.
+    /// </returns>
     public ReadOnlyMemory<byte> TakeForWriting(FrameBuffer output, int bytesTarget, long now)
     {
         lock (_lock)
@@ -159,7 +163,7 @@ internal sealed class RequestQueue
             isSettled = request.Accept(answer);
             if (isSettled && request.IsWaiting)
             {
-                // A batch that stopped at an error is still at the head of the send queue.
+                // A batch that stopped at an error has unsent frames, so it is still at the head of the send queue. Remove it.
                 RemoveFirstWaiting();
             }
             else if (!isSettled)
@@ -176,7 +180,9 @@ internal sealed class RequestQueue
         }
     }
 
-    /// <summary>Cancels a request. If it was sent, it stays as a placeholder for its response.</summary>
+    /// <summary>
+    /// Cancels a request. If it was already sent, it stays in the in-flight queue so that its response can be matched and discarded.
+    /// </summary>
     public void Cancel(PendingRequest request, CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -305,7 +311,9 @@ internal sealed class RequestQueue
         Publish(refused);
     }
 
-    /// <summary>Removes finished placeholders and returns the oldest request that awaits a response.</summary>
+    /// <summary>
+    /// Returns the oldest request that awaits a response, or null. First removes finished requests from the head of the queue.
+    /// </summary>
     private PendingRequest? Head()
     {
         while (_inFlight.Count > 0)
@@ -318,7 +326,8 @@ internal sealed class RequestQueue
 
             if (!head.IsSettled)
             {
-                // A partly sent batch. No request follows it, because it still heads the send queue.
+                // This is a partly sent batch whose responses so far have all arrived. No later request can be in flight, because the batch
+                // is still at the head of the send queue.
                 return null;
             }
 

@@ -5,8 +5,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// A pooled single-frame request that backs its own <see cref="ValueTask"/>, so a steady-state PUT does not allocate. It borrows the
-/// payload until completion. A <see cref="LentFrame"/> stays borrowed after a failure.
+/// A pooled single-frame request that backs its own <see cref="ValueTask"/>, so a steady-state PUT does not allocate. It references the
+/// caller's payload until it completes. After a failure, the socket may still be reading a <see cref="LentFrame"/>.
 /// </summary>
 internal sealed class SingleRequest :
     PendingRequest,
@@ -169,7 +169,7 @@ internal sealed class SingleRequest :
     ReadOnlyMemory<byte>? IValueTaskSource<ReadOnlyMemory<byte>?>.GetResult(short token)
     {
         Answer answer = TakeAnswer(token);
-        // The explicit nullable type is needed, because a null array would be converted to an empty entry.
+        // Keep the explicit nullable default: a plain null would convert to an empty ReadOnlyMemory, which looks like an empty entry.
         return answer.Kind == ResponseKind.Empty ? default(ReadOnlyMemory<byte>?) : new ReadOnlyMemory<byte>(answer.Payload);
     }
 
@@ -312,7 +312,7 @@ internal sealed class SingleRequest :
     protected override void OnFailure(Exception failure)
     {
         _failure = failure;
-        // The caller may reuse its memory from now on.
+        // Drop the reference to the payload, because the caller may now reuse that memory.
         _payload = default;
         _text = null;
     }
@@ -321,7 +321,7 @@ internal sealed class SingleRequest :
 
     private Answer TakeAnswer(short token)
     {
-        // A stale token must throw before any state changes, because this pooled object may already serve another caller.
+        // A stale ValueTask token must throw before any state changes, because this pooled object may already serve another caller.
         bool isPooled = _core.GetStatus(token) == ValueTaskSourceStatus.Succeeded;
         _registration.Unregister();
         try

@@ -5,7 +5,7 @@ namespace Walrus.Client;
 /// <summary>Enables TCP keep-alive, to detect half-open connections and to keep NAT and load balancer mappings alive.</summary>
 internal static class SocketKeepAlive
 {
-    // linux/tcp.h: TCP_USER_TIMEOUT, in milliseconds. Other systems have nothing of the kind.
+    // The socket option TCP_USER_TIMEOUT from linux/tcp.h. Its value is in milliseconds. Used only on Linux.
     private const int TcpUserTimeout = 18;
 
     /// <summary>Configures a socket before it connects.</summary>

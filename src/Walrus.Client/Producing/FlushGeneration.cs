@@ -1,8 +1,8 @@
 namespace Walrus.Client.Producing;
 
 /// <summary>
-/// Counts the pending puts that were made between two flush calls (one generation). A flush waits for its own and earlier generations, so
-/// later puts cannot delay it. Guarded by the lock of <see cref="InFlightPuts"/>.
+/// Counts the pending writes that started between two flush calls (one generation). A flush waits only for its own and earlier generations,
+/// so later writes cannot delay it. Guarded by the lock of <see cref="InFlightPuts"/>.
 /// </summary>
 internal sealed class FlushGeneration
 {
@@ -10,16 +10,16 @@ internal sealed class FlushGeneration
     private FlushGeneration? _next;
     private int _open;
 
-    /// <summary>True if this and all earlier generations have no pending put.</summary>
+    /// <summary>True if this and all earlier generations have no pending write.</summary>
     public bool IsIdle => _open == 0;
 
-    /// <summary>Completes when this and all earlier generations have no pending put.</summary>
+    /// <summary>Completes when this and all earlier generations have no pending write.</summary>
     public Task End => _end.Task;
 
     public void Enter() => _open++;
 
     /// <summary>
-    /// Called at a flush: closes this group of puts and returns a new group for later puts. The new group cannot complete before this one.
+    /// Closes this generation at a flush, and returns a new one for later writes. The new generation cannot complete before this one.
     /// </summary>
     public FlushGeneration Close() => _next = new FlushGeneration { _open = 1 };
 

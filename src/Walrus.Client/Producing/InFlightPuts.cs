@@ -1,8 +1,8 @@
 namespace Walrus.Client.Producing;
 
 /// <summary>
-/// Tracks a producer's incomplete puts, for the buffer limit and for flushes. All puts complete here, so their memory is accounted for
-/// before callers or flushes resume. Thread-safe.
+/// Tracks a producer's pending writes, for the buffer limit and for flushes. Every write is completed through this class, so its buffer
+/// space is released before its caller or a flush resumes. Thread-safe.
 /// </summary>
 internal sealed class InFlightPuts
 {
@@ -10,7 +10,7 @@ internal sealed class InFlightPuts
     private FlushGeneration _round = new();
     private long _bytes;
 
-    /// <summary>Reserves buffer space for a put.</summary>
+    /// <summary>Reserves buffer space for a write.</summary>
     /// <exception cref="ProducerFullException">The buffer is full.</exception>
     public void Add(ProducerItem item)
     {
@@ -27,7 +27,7 @@ internal sealed class InFlightPuts
         }
     }
 
-    /// <summary>Completes the puts with consecutive offsets, starting at <paramref name="offset"/>.</summary>
+    /// <summary>Completes the writes with consecutive offsets, starting at <paramref name="offset"/>.</summary>
     public void Complete(List<ProducerItem> items, int partition, long offset)
     {
         lock (_gate)
@@ -49,7 +49,7 @@ internal sealed class InFlightPuts
         }
     }
 
-    /// <summary>Completes when all currently pending puts have completed.</summary>
+    /// <summary>Completes when all currently pending writes have completed.</summary>
     public Task FlushAsync(CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -66,7 +66,7 @@ internal sealed class InFlightPuts
     }
 
     /// <summary>
-    /// Returns the bytes that a put counts against the producer's buffer limit. Includes a fixed overhead, so that empty entries also
+    /// Returns the bytes that an entry counts against the producer's buffer limit. Includes a fixed overhead, so that empty entries also
     /// count.
     /// </summary>
     private static long BytesOf(ProducerItem item) => (long)item.Bytes + Limits.ReplyBytesMin;

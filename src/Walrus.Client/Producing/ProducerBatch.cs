@@ -16,7 +16,9 @@ internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
     /// <summary>The current or last send attempt.</summary>
     public Task<long>? Attempt { get; set; }
 
-    /// <summary>True once an attempt had an unknown outcome. It stays true, because that request may arrive late.</summary>
+    /// <summary>
+    /// True once a send attempt had an unknown outcome. Later failures do not reset it, because that request may still reach the broker.
+    /// </summary>
     public bool MayBeStored { get; set; }
 
     public bool IsNumbered => _stamp is not null;
@@ -46,7 +48,9 @@ internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
         _frame = frame;
     }
 
-    /// <summary>Clears the sequence number for a new producer id. Safe only if the batch was definitely not stored.</summary>
+    /// <summary>
+    /// Clears the sequence number, so that the batch can be sent under a new producer ID. Safe only if the batch was definitely not stored.
+    /// </summary>
     public void Renumber()
     {
         _stamp = null;
@@ -55,10 +59,10 @@ internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
         MayBeStored = false;
     }
 
-    /// <summary>Completes the batch's puts, starting at <paramref name="offset"/>.</summary>
+    /// <summary>Completes the tasks of the batch's entries with consecutive offsets, starting at <paramref name="offset"/>.</summary>
     public void Complete(int partition, long offset)
     {
-        // An attempt without a response may still be reading the frame, so that buffer must not return to the pool.
+        // After an attempt that got no response, the socket may still be reading the frame, so its buffer must not return to the pool.
         if (!MayBeStored)
         {
             _frame?.Dispose();

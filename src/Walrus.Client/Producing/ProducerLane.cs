@@ -110,7 +110,9 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         return new ProducerBatch(items, parts.Puts);
     }
 
-    /// <summary>Sends batches until the window is empty or one fails. After a failure, no request is in flight.</summary>
+    /// <summary>
+    /// Sends batches until all are acknowledged or one fails. After a failure, returns only when no request is in flight.
+    /// </summary>
     private async Task<SendAttemptResult> SendAsync()
     {
         WalrusClient server = parts.Servers.Present(out int place);
@@ -128,7 +130,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
         catch (WalrusException cause)
         {
-            // No batch was sent yet.
+            // Connecting or getting a producer ID failed, so no batch was sent.
             end = new SendAttemptResult(
                 cause is ServerErrorException { Code: ServerErrorCode.UnknownCommand }
                     ? SendAttemptOutcome.Refused
@@ -194,7 +196,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
     }
 
-    /// <summary>Awaits a batch's attempt, and removes the batch from the window if it was stored.</summary>
+    /// <summary>Awaits a batch's send attempt, and removes the batch from the in-flight window if it was stored.</summary>
     private async Task<SendAttemptResult> EndOfAsync(ProducerBatch batch)
     {
         SendAttemptResult end;
@@ -202,7 +204,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         {
             long offset = await batch.Attempt!.ConfigureAwait(false);
             _ = _window.Remove(batch);
-            _failures = 0; // Reset the backoff here, because the window of a busy partition never empties.
+            _failures = 0; // Reset the backoff after every stored batch, because a busy partition always has more batches in flight.
             batch.Complete(partition, offset);
             return new SendAttemptResult(SendAttemptOutcome.Stored);
         }
@@ -240,12 +242,12 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     {
         if (_window.Count == 0)
         {
-            return; // The batch was stored after all.
+            return; // Nothing to retry: the remaining attempts completed and stored their batches.
         }
 
         if (end.Fate is SendAttemptOutcome.Refused or SendAttemptOutcome.OutOfOrder)
         {
-            lookAgain(); // The topic may have been recreated.
+            lookAgain(); // Refresh the topic's partition count, because the topic may have been recreated.
         }
 
         ProducerBatch head = _window[0];
@@ -263,8 +265,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         }
         else if (end.Fate == SendAttemptOutcome.OutOfOrder && !head.MayBeStored)
         {
-            // The leader expired this producer's state, or lost acknowledged batches, which is possible unless acks is quorum. This batch
-            // was not stored, so resend it under a new producer id.
+            // The broker did not expect this sequence number. Either the leader expired this producer's state, or it lost acknowledged
+            // batches, which is possible unless acks=quorum. This batch was not stored, so resend it under a new producer ID.
             Renew(mayBeStored: false);
         }
     }
@@ -308,8 +310,8 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     }
 
     /// <summary>
-    /// Switches to a new producer id. Batches that may be stored under the old id fail, because resending could duplicate them. If the
-    /// oldest batch was not stored, the sequence gap guarantees that no later batch was.
+    /// Switches to a new producer ID. Batches that may be stored under the old ID are failed, because resending them could create
+    /// duplicates. If the oldest batch was definitely not stored, no later batch was either, because the broker rejects sequence gaps.
     /// </summary>
     private void Renew(bool mayBeStored)
     {

@@ -45,6 +45,6 @@ internal readonly record struct SendAttemptResult(SendAttemptOutcome Fate, Walru
         ServerErrorCode.UnknownCommand or ServerErrorCode.UnknownTopic or ServerErrorCode.UnknownPartition
             or ServerErrorCode.UnknownSegment or ServerErrorCode.InvalidRequest or ServerErrorCode.InvalidFrameLength
             or ServerErrorCode.InvalidUtf8 or ServerErrorCode.ProducerFenced => SendAttemptOutcome.Refused,
-        _ => SendAttemptOutcome.Unknown, // For example a storage failure, which may have left the batch in the log.
+        _ => SendAttemptOutcome.Unknown, // Any other error, such as a storage failure, may have left the batch in the log.
     };
 }

@@ -60,7 +60,8 @@ internal sealed class TopicRoute
         }
         else
         {
-            _isKnown = false; // The partition may have been added since the last refresh.
+            // Refresh the partition count for the next entry, because the partition may have been added since the last refresh.
+            _isKnown = false;
             _parts.Puts.Fail(item, new ServerErrorException($"unknown partition {partition} of topic {_topic}"));
         }
     }
@@ -107,7 +108,7 @@ internal sealed class TopicRoute
     {
         lock (_gate)
         {
-            // Keep the existing senders, which hold the order of their queued entries.
+            // Keep the existing partition senders, so that their queued entries stay in order.
             _lanes =
             [
                 .. _lanes.Take(partitions),

@@ -25,7 +25,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     private readonly long _deliveryTicks;
     private int _isDisposed;
 
-    /// <summary>Prepares a producer; it connects with the first put.</summary>
+    /// <summary>Creates a producer. It connects when the first entry is sent.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range.</exception>
     public WalrusProducer(WalrusProducerOptions options)
     {
@@ -37,7 +37,8 @@ public sealed class WalrusProducer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends an entry and returns its partition and offset once acknowledged. Its order is fixed before this method returns.
+    /// Appends an entry and returns its partition and offset once acknowledged. Entries are stored in call order, even if the tasks are not
+    /// awaited.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="payload">Any bytes; may be empty. Leave it unchanged until the task completes.</param>
@@ -45,7 +46,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     /// <param name="cancellationToken">Stops the wait; the entry is still stored.</param>
     /// <exception cref="ArgumentException">The payload is too long for a request, or the topic name is invalid.</exception>
     /// <exception cref="ProducerFullException">The buffer is full.</exception>
-    /// <exception cref="WalrusException">It was not stored, or the outcome is unknown: see the type's remarks.</exception>
+    /// <exception cref="WalrusException">The entry was not stored, or the outcome is unknown. See the remarks of this class.</exception>
     public Task<ProducedEntry> PutAsync(
         string topic, ReadOnlyMemory<byte> payload, PutTarget target = default, CancellationToken cancellationToken = default)
     {
@@ -66,7 +67,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     /// </exception>
     /// <exception cref="ProducerFullException">The buffer is full.</exception>
     /// <exception cref="BrokerTooOldException">The broker supports only text.</exception>
-    /// <exception cref="WalrusException">It was not stored, or the outcome is unknown: see the type's remarks.</exception>
+    /// <exception cref="WalrusException">The entry was not stored, or the outcome is unknown. See the remarks of this class.</exception>
     public Task<ProducedEntry> PutAsync(
         string topic, EntryData entry, PutTarget target = default, CancellationToken cancellationToken = default)
     {
@@ -108,12 +109,12 @@ public sealed class WalrusProducer : IAsyncDisposable
         return cancellationToken.CanBeCanceled ? item.Task.WaitAsync(cancellationToken) : item.Task;
     }
 
-    /// <summary>Completes when all earlier puts have succeeded or failed.</summary>
+    /// <summary>Completes when all earlier writes have succeeded or failed.</summary>
     public Task FlushAsync(CancellationToken cancellationToken = default) => _parts.Puts.FlushAsync(cancellationToken);
 
     /// <summary>
-    /// Stops the producer. Unacknowledged puts throw <see cref="ObjectDisposedException"/> but may be stored. Call <see cref="FlushAsync"/>
-    /// first to wait for them.
+    /// Stops the producer. Unacknowledged writes throw <see cref="ObjectDisposedException"/>, but their entries may be stored. Call
+    /// <see cref="FlushAsync"/> first to wait for them.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

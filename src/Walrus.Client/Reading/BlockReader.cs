@@ -5,7 +5,8 @@ namespace Walrus.Client;
 /// <summary>Reads a partition with READ requests and prefetches the next block. Not thread-safe.</summary>
 internal sealed class BlockReader(IReadRequests client, TopicName topic, int partition)
 {
-    private const int BytesFirst = 64 * 1024; // Start small for tailing readers. The size doubles with each read.
+    // The first READ is small, which suits readers near the log end. Each further READ doubles the size.
+    private const int BytesFirst = 64 * 1024;
 
     private readonly Queue<FoundEntry> _found = new();
     private Task<ReadBlock?>? _coming;
@@ -16,8 +17,8 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
     public bool SkipsHidden { get; set; }
 
     /// <summary>
-    /// The segment index that follows the last block read. It also skips any transaction markers or aborted records after the block's last
-    /// entry.
+    /// The index in the segment at which the next block starts. It lies past any transaction markers or aborted records that follow the
+    /// last block's entries.
     /// </summary>
     public long Reached { get; private set; }
 

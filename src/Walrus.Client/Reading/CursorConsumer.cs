@@ -13,7 +13,7 @@ internal static class CursorConsumer
         TimeProvider time,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // GET never redelivers, so a cancelled consumer still waits briefly for the response in flight.
+        // The broker never redelivers an entry returned by GET, so after cancellation, wait a short time for the response in flight.
         using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, time);
         using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
             _ => timeout.CancelAfter(client.IsConnected ? Limits.ClientLastEntryWait : TimeSpan.Zero), state: null);

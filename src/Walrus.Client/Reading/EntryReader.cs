@@ -22,7 +22,7 @@ internal sealed class EntryReader
     private BlockReader? _blocks;
     private TopicId _id;
     private SegmentPosition _at;
-    private bool _isReached; // True if all wanted entries before the current position were read.
+    private bool _isReached; // True if the reader got to its position by reading the preceding entries, or started at the log end.
     private bool _isAtOpenTransaction;
     private long _nextAsked;
 
@@ -69,7 +69,7 @@ internal sealed class EntryReader
                     await TakeAsync(map.CountOf(_at.Segment) ?? long.MaxValue, stop.Token).ConfigureAwait(false);
                 if (found is { } entry)
                 {
-                    // Use the entry's actual index, because the requested index may be in a gap.
+                    // Use the entry's actual index: if the requested index is in an offset gap, the broker returns a later entry.
                     long index = Math.Max(entry.Next - 1, _at.Index);
                     yield return new LogEntry(
                         _at.Segment, index, _options.Partition, entry.Payload) { Offset = segmentBase + index, Data = entry.Data! };
@@ -157,7 +157,7 @@ internal sealed class EntryReader
     {
         while (_coming.Count < _ahead.Window && _nextAsked < segmentEnd)
         {
-#pragma warning disable CA2012 // Each is taken off the queue and awaited once, or left to the collector with the reader.
+#pragma warning disable CA2012 // Each ValueTask is dequeued and awaited once, or is garbage-collected with the reader.
             _coming.Enqueue(
                 _client.FetchAsync(_topic, _id, new SegmentNumber(_at.Segment), _nextAsked, _options.Partition, cancellationToken));
 #pragma warning restore CA2012
@@ -166,7 +166,8 @@ internal sealed class EntryReader
     }
 
     /// <summary>
-    /// Returns the entry at the current position, if any, or the unknown-segment error. A following reader retries transient failures.
+    /// Returns the entry at the current position, if there is one, or the broker's "unknown segment" error. A reader that tails the log
+    /// retries transient failures.
     /// </summary>
     private async ValueTask<(FoundEntry? Found, ServerErrorException? Unknown)> TakeAsync(
         long segmentEnd, CancellationToken cancellationToken)
@@ -201,7 +202,8 @@ internal sealed class EntryReader
             catch (WalrusException failure) when (MayPass(failure))
             {
                 await DiscardPrefetchedAsync().ConfigureAwait(false);
-                _ = await MapAsync(cancellationToken).ConfigureAwait(false); // Retries until RetryFor expires.
+                // Wait for the broker to respond again: this STATE request is retried until RetryFor expires.
+                _ = await MapAsync(cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -256,14 +258,17 @@ internal sealed class EntryReader
             }
             catch (WalrusException)
             {
-                // The entry will be requested again.
+                // Ignore the prefetch error, because the entry will be requested again.
             }
         }
 
         _nextAsked = _at.Index;
     }
 
-    /// <summary>Whether an EMPTY response means the end of the log, according to a STATE response that was requested after it.</summary>
+    /// <summary>
+    /// Whether the broker's EMPTY response means that the reader is at the end of the log. <paramref name="map"/> must have been requested
+    /// after that response.
+    /// </summary>
     private bool IsAtEnd(SegmentMap map, ref SegmentPosition? emptyAt)
     {
         if (map.StepOver(_at, _isReached) != _at)
@@ -273,7 +278,8 @@ internal sealed class EntryReader
 
         if (!_isAtOpenTransaction && map.CountOf(_at.Segment) is { } count)
         {
-            // The segment may have grown between the EMPTY response and its sealing. A second EMPTY is a protocol error.
+            // The sealed segment has an entry at this index, which may have been appended after the EMPTY response. Read again. A second
+            // EMPTY at the same position is a protocol error.
             bool isRepeated = emptyAt == _at;
             emptyAt = _at;
             return isRepeated
@@ -291,8 +297,8 @@ internal sealed class EntryReader
         long offset = before.OffsetOf(_at)
             ?? throw unknown ?? new ServerErrorException(ErrorTexts.UnknownSegment(_topic, new SegmentNumber(_at.Segment)));
 
-        // Continue if the segment was fully read or merged by compaction; otherwise Resolve throws. The offset exceeds the end of the
-        // removed segments if entries that were already read were truncated.
+        // The current segment was deleted. Continue if it was fully read or was merged by compaction; otherwise Resolve throws. Clamp the
+        // offset, because it lies past the deleted segments if entries that were already read have since been truncated.
         long removedEnd = Math.Max(map.CompactedEnd ?? 0, map.StartOffset);
         MoveTo(map.Resolve(ReadFrom.Offset(_isReached ? Math.Min(offset, removedEnd) : offset)));
     }

@@ -24,7 +24,7 @@ internal sealed class ReadAhead
 
     public void Hit(int payloadBytes)
     {
-        // Let the largest size decay slowly, because a large entry is likely to be followed by similar ones.
+        // Let the recorded maximum entry size decay slowly, because a large entry is likely to be followed by similar ones.
         _largest = Math.Max(Math.Max(payloadBytes, _largest - (_largest / 16)), 1);
         _window = Math.Min(_window * 2, _max);
     }

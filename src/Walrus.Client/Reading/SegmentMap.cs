@@ -22,7 +22,7 @@ internal sealed class SegmentMap
         _endOffset = endOffset;
     }
 
-    /// <summary>The open segment.</summary>
+    /// <summary>The number of the open segment.</summary>
     public int CurrentSegment { get; }
 
     /// <summary>The first offset that can be read.</summary>
@@ -31,7 +31,7 @@ internal sealed class SegmentMap
     /// <inheritdoc cref="PartitionState.CompactedEnd"/>
     public long? CompactedEnd { get; private init; }
 
-    /// <summary>Takes one partition out of a topic's state.</summary>
+    /// <summary>Creates the map for one partition of a topic's state.</summary>
     /// <exception cref="ServerErrorException">The topic has no such partition.</exception>
     /// <exception cref="NotSupportedException">The broker reports partition 0 only.</exception>
     public static SegmentMap Of(TopicName topic, TopicState state, int partition)
@@ -61,7 +61,7 @@ internal sealed class SegmentMap
     public long? CountOf(int segment) => _sealedCounts.TryGetValue(segment, out long count) ? count : null;
 
     /// <summary>Resolves the start position of a read.</summary>
-    /// <exception cref="OffsetOutOfRangeException">The offset is gone.</exception>
+    /// <exception cref="OffsetOutOfRangeException">The offset is below the log start offset.</exception>
     /// <exception cref="NotSupportedException">The broker does not report end offsets.</exception>
     /// <exception cref="ServerErrorException">The end offset is temporarily unknown.</exception>
     public SegmentPosition Resolve(ReadFrom from) => from.Kind switch
@@ -78,11 +78,11 @@ internal sealed class SegmentMap
     /// <summary>Whether the position is the log end. False if the end is unknown.</summary>
     public bool IsEnd(SegmentPosition position) => position.Segment == CurrentSegment && _openBase + position.Index == _endOffset;
 
-    /// <summary>Moves a position beyond the end of a sealed segment into the following segments.</summary>
+    /// <summary>If the position is at or past the end of a sealed segment, returns the corresponding position in a later segment.</summary>
     /// <param name="position">The position.</param>
     /// <param name="isReached">
-    /// True if all earlier entries were read. An overshoot then means that the segment was truncated, so reading continues at the start of
-    /// the next segment.
+    /// True if the position was reached by reading all earlier entries. An index past the segment's end then means that the segment was
+    /// truncated, so reading continues at the start of the next segment.
     /// </param>
     public SegmentPosition StepOver(SegmentPosition position, bool isReached)
     {

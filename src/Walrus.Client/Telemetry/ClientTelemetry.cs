@@ -5,8 +5,8 @@ using System.Text;
 namespace Walrus.Client.Telemetry;
 
 /// <summary>
-/// Spans and metrics of the client, named by OpenTelemetry's conventions for messaging. Source and meter are both called
-/// <see cref="Name"/>. Costs one check while there is no listener.
+/// The client's spans and metrics, named by OpenTelemetry's messaging conventions. The activity source and the meter are both called
+/// <see cref="Name"/>. Without a listener, the only cost is one check per operation.
 /// </summary>
 internal static class ClientTelemetry
 {
@@ -28,10 +28,10 @@ internal static class ClientTelemetry
     private static readonly Histogram<double> Processed =
         Meter.CreateHistogram<double>("messaging.process.duration", "s", "Duration of a handler call.");
 
-    /// <summary>Whether any listener records spans or metrics of puts.</summary>
+    /// <summary>Whether any listener records the spans or metrics of writes.</summary>
     public static bool IsOn => Source.HasListeners() || Durations.Enabled || Sent.Enabled;
 
-    /// <summary>Records the span and metrics of a put.</summary>
+    /// <summary>Runs a write and records its span and metrics.</summary>
     public static async Task<T> SendAsync<T>(string topic, TimeProvider time, Func<Task<T>> send)
     {
         using Activity? span = Source.StartActivity($"put {topic}", ActivityKind.Producer);
@@ -63,7 +63,7 @@ internal static class ClientTelemetry
         }
     }
 
-    /// <summary>Records a handler call as a child of the trace context in the entry's headers.</summary>
+    /// <summary>Runs a handler call in a span whose parent is the trace context in the entry's headers.</summary>
     public static async Task ProcessAsync(
         (string Topic, int Partition, long Offset) entry,
         string group,
