@@ -8,7 +8,8 @@ public static class DurableKafka
     /// <summary>Opens the local log and starts forwarding it to a Kafka cluster.</summary>
     /// <param name="options">The local log's options.</param>
     /// <param name="kafka">
-    /// The brokers, and how to log in to them. Idempotence is always enabled. The producer also reads its topics, to avoid duplicates.
+    /// The Kafka client settings: brokers and credentials. Idempotence is always enabled. The producer also reads its target topics, to
+    /// find entries that were already delivered.
     /// </param>
     /// <param name="cancellationToken">Cancels opening the log.</param>
     /// <exception cref="Storage.StorageException">

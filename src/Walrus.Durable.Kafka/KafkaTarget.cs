@@ -7,8 +7,8 @@ using Walrus.Durable.Outbox;
 namespace Walrus.Durable.Kafka;
 
 /// <summary>
-/// Forwards entries to Kafka with librdkafka's idempotent producer. Each producer instance has a new id, so a new instance first scans the
-/// partition for entries that were already delivered.
+/// Forwards entries to Kafka with librdkafka's idempotent producer. Each producer instance gets a new producer ID, so Kafka cannot
+/// deduplicate across instances. A new instance therefore first scans the partition for entries that were already delivered.
 /// </summary>
 internal sealed class KafkaTarget : IDurableTarget
 {
@@ -72,7 +72,7 @@ internal sealed class KafkaTarget : IDurableTarget
 
         if (state is not null)
         {
-            // The broker may still execute requests of the previous producer.
+            // Wait before scanning the partition, because the broker may still execute requests of the previous producer instance.
             TimeSpan late = _timeouts.LateMax - _time.GetElapsedTime(Volatile.Read(ref _quietSince));
             await Task.Delay(late > TimeSpan.Zero ? late : TimeSpan.Zero, _time, cancellationToken).ConfigureAwait(false);
         }
@@ -146,7 +146,7 @@ internal sealed class KafkaTarget : IDurableTarget
             }
             catch (ConsumeException denied) when (denied.Error.Code == ErrorCode.GroupAuthorizationFailed)
             {
-                // The assigned partition is fetched regardless.
+                // Ignore the error: the manually assigned partition is fetched without access to the group.
             }
         }
     }
@@ -228,7 +228,8 @@ internal sealed class KafkaTarget : IDurableTarget
         }
         catch (KafkaException failure) when (failure.Error.Code == ErrorCode.TopicAuthorizationFailed)
         {
-            // Without a read grant, duplicates are possible. Consumers can detect them by the entry header.
+            // Without read permission the scan is impossible, so duplicates can occur. Consumers can detect them by the walrus-entry
+            // header.
             return last with { From = Math.Max(last.From, 0) };
         }
         catch (KafkaException failure)
@@ -247,7 +248,8 @@ internal sealed class KafkaTarget : IDurableTarget
             {
                 EnableIdempotence = true,
                 EnableGaplessGuarantee = true,
-                MessageTimeoutMs = 0, // No per-message timeout: the whole producer is replaced after SilenceMax.
+                // No per-message timeout: instead, the whole producer is replaced if a batch is not acknowledged within SilenceMax.
+                MessageTimeoutMs = 0,
             }).SetErrorHandler((_, error) => report(error)).Build();
 
         public IProducer<byte[]?, byte[]?> Producer { get; }

@@ -1,8 +1,9 @@
 namespace Walrus.Durable.Kafka;
 
-/// <summary>The timing assumptions that prevent duplicates.</summary>
+/// <summary>The timeouts on which the Kafka forwarder relies to prevent duplicates.</summary>
 /// <param name="LateMax">
-/// How late a broker may still execute a closed producer's request. The next producer waits this long before it scans the partition.
+/// How long after a producer is closed a broker may still execute one of its requests. The next producer waits this long before it scans
+/// the partition.
 /// </param>
 /// <param name="SilenceMax">How long librdkafka may retry a batch. Must be shorter than the broker's producer id expiration.</param>
 internal readonly record struct KafkaTimeouts(TimeSpan LateMax, TimeSpan SilenceMax)

@@ -5,13 +5,13 @@ using Walrus.Durable.Outbox;
 namespace Walrus.Durable;
 
 /// <summary>
-/// A store-and-forward producer. A put completes when the entry is on the local disk. Entries are forwarded in partition order, across
-/// process restarts and broker outages. Thread-safe.
+/// A store-and-forward producer. A write completes when the entry is on the local disk. Entries are then forwarded to the broker, in order
+/// within each partition, across process restarts and broker outages. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Each entry is delivered once, with two exceptions. Kafka can store a duplicate if it executes a killed process's request more than a
-/// minute late. Either broker can store one if the producer cannot read back its entries, because of a missing grant or retention.
-/// <see cref="EntryHeader"/> identifies duplicates.
+/// Each entry is delivered exactly once, with two exceptions. Kafka can store a duplicate if it executes a killed process's request more
+/// than a minute late. Kafka or Walrus can store a duplicate if the producer cannot read back its entries, because it lacks read permission
+/// or retention has deleted them. <see cref="EntryHeader"/> identifies duplicates.
 /// </remarks>
 public sealed class DurableProducer : IAsyncDisposable
 {
@@ -28,7 +28,8 @@ public sealed class DurableProducer : IAsyncDisposable
     }
 
     /// <summary>
-    /// The number of the next entry, which equals the count of all puts to this log. Use it to resume input after a restart.
+    /// The number that the next entry will get, which equals the count of all entries ever written to the local log. Use it to find where
+    /// to resume your input after a restart.
     /// </summary>
     public long Next => _store.End;
 
@@ -38,7 +39,9 @@ public sealed class DurableProducer : IAsyncDisposable
     /// <summary>The error that currently blocks forwarding, or null.</summary>
     public string? Problem => _forwarder.Problem;
 
-    /// <summary>Opens the log, and begins to forward what is in it to a Walrus cluster. Needs no broker.</summary>
+    /// <summary>
+    /// Opens the local log and starts forwarding its entries to a Walrus cluster. Succeeds even if no broker is reachable.
+    /// </summary>
     /// <exception cref="Storage.StorageException">
     /// The folder cannot be used: another producer has locked it, or the disk is full or corrupt.
     /// </exception>
@@ -50,7 +53,7 @@ public sealed class DurableProducer : IAsyncDisposable
 
     /// <summary>Appends an entry to the local log. Completes when it is on disk, and forwarding continues in the background.</summary>
     /// <param name="topic">The topic; created if it does not exist.</param>
-    /// <param name="entry">The entry. Its memory is free again when this returns its task.</param>
+    /// <param name="entry">The entry. Its memory can be reused as soon as this method returns, before the task completes.</param>
     /// <param name="partition">From 0; null selects by key, or round-robin without a key.</param>
     /// <param name="cancellationToken">Stops the wait; the entry is still stored.</param>
     /// <exception cref="Storage.DiskFullException">The disk is full. The entry was not stored.</exception>
@@ -66,7 +69,9 @@ public sealed class DurableProducer : IAsyncDisposable
     public ValueTask PutAsync(string topic, string entry, CancellationToken cancellationToken = default) =>
         PutAsync(topic, new EntryData(entry), null, cancellationToken);
 
-    /// <summary>Completes when all earlier puts are delivered. During an outage it waits until cancelled.</summary>
+    /// <summary>
+    /// Completes when all earlier entries are delivered to the broker. During an outage, it keeps waiting unless it is cancelled.
+    /// </summary>
     public Task FlushAsync(CancellationToken cancellationToken = default) => _forwarder.WaitAsync(_store.End, cancellationToken);
 
     /// <summary>

@@ -1,12 +1,14 @@
 namespace Walrus.Durable.Forwarding;
 
-/// <summary>Tracks delivered entries as a watermark plus a set of numbers above it. Not thread-safe.</summary>
+/// <summary>
+/// Tracks which offsets of the local log are delivered: a watermark, plus the set of delivered offsets above it. Not thread-safe.
+/// </summary>
 internal sealed class DeliveryTracker(long first)
 {
     private readonly HashSet<long> _above = [];
     private long _since;
 
-    /// <summary>All entries below this number are delivered.</summary>
+    /// <summary>The watermark: all entries below this offset of the local log are delivered.</summary>
     public long All { get; private set; } = first;
 
     /// <summary>The number of entries delivered since construction.</summary>

@@ -6,7 +6,7 @@ namespace Walrus.Durable.Forwarding;
 /// <summary>Reads the local log in order, routes entries to their partitions, and trims delivered entries. Thread-safe.</summary>
 internal sealed partial class Forwarder : IAsyncDisposable
 {
-    private const int EntriesMax = 20_000; // The in-memory limit across all partitions.
+    private const int EntriesMax = 20_000; // The maximum number of entries held in memory, across all partitions.
     private const int BytesMax = 32 * 1024 * 1024;
     private const int TrimEntriesMin = 1_000;
 
@@ -137,7 +137,9 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the topic's stored partition count, or retries until a broker reports it.</summary>
+    /// <summary>
+    /// Returns the topic's partition count as recorded in the local log. If none is recorded, queries the broker until it responds.
+    /// </summary>
     private async Task<int> CountAsync(TopicName topic)
     {
         TimeSpan pause = TimeSpan.FromMilliseconds(50);
@@ -229,8 +231,8 @@ internal sealed partial class Forwarder : IAsyncDisposable
     }
 
     /// <summary>
-    /// Tracks a background deletion of delivered entries from the local log. Its failure is harmless, and the next put reports a disk
-    /// error.
+    /// Tracks a background deletion of delivered entries from the local log. A failed deletion loses no data, and the next write reports
+    /// any disk error.
     /// </summary>
     private void Save(Task write)
     {

@@ -12,13 +12,16 @@ internal interface IDurableTarget : IAsyncDisposable
     /// <exception cref="TargetException">No broker is available.</exception>
     Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken);
 
-    /// <summary>Selects a partition for an entry that has none. Must be deterministic.</summary>
+    /// <summary>Selects a partition for an entry that does not specify one. Must be deterministic.</summary>
     int Choose(StoredEntry entry, int partitions);
 
-    /// <summary>Prepares to send to a partition. Determines which entries were delivered if the broker cannot deduplicate them.</summary>
+    /// <summary>
+    /// Prepares to send to a partition, and returns the checkpoint to continue from. If the broker cannot deduplicate resent entries, first
+    /// determines which entries were already delivered.
+    /// </summary>
     /// <param name="place">The partition.</param>
     /// <param name="state">The last checkpoint, or null if nothing was sent.</param>
-    /// <param name="first">The number of the first entry to send.</param>
+    /// <param name="first">The local log offset of the first entry to send.</param>
     /// <param name="needsRescan">True if a failure invalidated the checkpoint.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="TargetException">The broker is unavailable.</exception>
@@ -31,7 +34,8 @@ internal interface IDurableTarget : IAsyncDisposable
 }
 
 /// <summary>
-/// A send failed or has an unknown outcome, and will be retried. <paramref name="needsRescan"/> requires a scan of the partition first.
+/// A send failed or has an unknown outcome, and will be retried. If <paramref name="needsRescan"/> is true, the partition must first be
+/// scanned for entries that were already delivered.
 /// </summary>
 internal sealed class TargetException(string message, bool needsRescan = false, Exception? innerException = null)
     : Exception(message, innerException)

@@ -13,7 +13,7 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
-    // The forwarder limits the total across partitions.
+    // The channel can be unbounded, because Forwarder limits the number of entries across all partitions.
     private readonly Channel<StoredEntry> _waiting =
         Channel.CreateUnbounded<StoredEntry>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<StoredEntry> _batch = [];
@@ -28,7 +28,7 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
         bool needsRescan = false;
         while (await FillAsync().ConfigureAwait(false))
         {
-            Arrived(); // An earlier scan may have found these entries already delivered.
+            Arrived(); // Drop the entries that the checkpoint already covers: an earlier scan may have found them on the broker.
             if (_batch.Count == 0)
             {
                 continue;
@@ -98,8 +98,8 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
     }
 
     /// <summary>
-    /// Persists the checkpoint before any send or trim relies on it. Otherwise a restart could reuse sequence numbers, and the broker would
-    /// drop new entries as duplicates.
+    /// Persists the checkpoint before it is used to send or delete entries. Otherwise a restart could reuse sequence numbers, and the
+    /// broker would drop new entries as duplicates.
     /// </summary>
     private async Task NoteAsync(LaneState reached)
     {

@@ -53,7 +53,7 @@ internal sealed class WalrusTarget : IDurableTarget
     {
         if (state is { } known && !needsRescan)
         {
-            return known; // The cluster deduplicates resent batches.
+            return known; // No scan is needed: the checkpoint holds the producer ID, so the cluster deduplicates resent batches.
         }
 
         try
@@ -82,7 +82,8 @@ internal sealed class WalrusTarget : IDurableTarget
             RecordBatchWriter.Write([.. entries.Select(entry => entry.ToSend(_log).ToRecord(_time.GetUtcNow()))], state.Producer));
         try
         {
-            // After a producer expires, the broker accepts its first batch again as new. Scan before sending that batch.
+            // Once a producer's state has expired, the broker would store a resent first batch (sequence 0) again. So before sending a
+            // first batch, scan the partition for its entries.
             if (state.Producer.First == SequenceNumber.First
                 && (await LookAsync(place, state, cancellationToken).ConfigureAwait(false)).Next is var next
                 && next > entries[0].Number)
@@ -95,7 +96,8 @@ internal sealed class WalrusTarget : IDurableTarget
         }
         catch (ServerErrorException refusal) when (ProducerTexts.TryReadOutOfOrder(refusal.Message, out int expected))
         {
-            // All sequence numbers below the expected one are stored, because only this log uses the producer id.
+            // The broker expects another sequence number. All batches below that number are stored, because no other process uses this
+            // producer ID.
             int there = unchecked(expected - state.Producer.First.Value) & int.MaxValue;
             return there is > 0 and < int.MaxValue / 2
                 ? After(state, entries, Math.Min(there, entries.Count))
@@ -156,7 +158,8 @@ internal sealed class WalrusTarget : IDurableTarget
         }
         catch (ServerErrorException error) when (ServerErrors.IsReadDenied(error.Message, place.Topic))
         {
-            // Without a read grant, duplicates are possible. Consumers can detect them by the entry header.
+            // Without read permission the scan is impossible, so duplicates can occur. Consumers can detect them by the walrus-entry
+            // header.
         }
 
         return (next, from);

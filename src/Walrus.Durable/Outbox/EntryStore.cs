@@ -10,7 +10,7 @@ namespace Walrus.Durable.Outbox;
 /// <summary>The local log: one topic for pending entries and one for checkpoints. Thread-safe.</summary>
 internal sealed class EntryStore : IAsyncDisposable
 {
-    private const int NotesKept = 10_000; // Above this count, the checkpoint topic is compacted.
+    private const int NotesKept = 10_000; // After this many obsolete checkpoints, the current ones are rewritten and the rest are deleted.
 
     private readonly LogEngine _engine;
     private readonly PartitionLog _entries;
@@ -47,7 +47,8 @@ internal sealed class EntryStore : IAsyncDisposable
             Topic entries =
                 await engine.CreateTopicAsync(new TopicName("entries"), cancellationToken: cancellationToken).ConfigureAwait(false);
             Topic notes = await engine.CreateTopicAsync(new TopicName("notes"), cancellationToken: cancellationToken).ConfigureAwait(false);
-            notes.Partitions[0].UsesDiskReserve = true; // Checkpoints must be writable on a full disk, because trimming depends on them.
+            // Checkpoints must be writable on a full disk, because delivered entries can be deleted only after a checkpoint is saved.
+            notes.Partitions[0].UsesDiskReserve = true;
             EntryStore store = new(engine, entries.Partitions[0], notes.Partitions[0], options.Time);
             store.Recall();
             return store;
@@ -79,7 +80,10 @@ internal sealed class EntryStore : IAsyncDisposable
     /// <summary>Deletes the delivered entries below <paramref name="number"/>.</summary>
     public async Task TrimAsync(long number) => _ = await _entries.TrimAsync(new Offset(number)).ConfigureAwait(false);
 
-    /// <summary>The partition count recorded at the topic's first send, or null. Routing always uses this count.</summary>
+    /// <summary>
+    /// Returns the partition count that was recorded when the topic was first sent to, or null. Routing always uses this count, even if the
+    /// topic gains partitions.
+    /// </summary>
     public int? PartitionsOf(TopicName topic) =>
         _known.TryGetValue(KeyOf(topic), out byte[]? text) ? int.Parse(Encoding.ASCII.GetString(text), CultureInfo.InvariantCulture) : null;
 
@@ -134,7 +138,7 @@ internal sealed class EntryStore : IAsyncDisposable
                 .Select(static note => new NewEntry(note.Value) { Key = Encoding.UTF8.GetBytes(note.Key) }),
             ];
             AppendResult stored = await _notes.AppendAsync(notes).ConfigureAwait(false);
-            _known[key] = value; // Publish only after the write is durable, because trimming relies on it.
+            _known[key] = value; // Expose the value only after it is durable, because entries are deleted from the local log based on it.
             if (isLong)
             {
                 _ = await _notes.TrimAsync(stored.First).ConfigureAwait(false);

@@ -10,8 +10,8 @@ internal readonly record struct TargetPartition(TopicName Topic, int Partition)
 }
 
 /// <summary>The delivery checkpoint of one partition. It may lag behind the broker.</summary>
-/// <param name="Next">All entries below this number are delivered.</param>
-/// <param name="From">The lowest partition offset at which later entries can be stored.</param>
+/// <param name="Next">All of this partition's entries below this offset of the local log are delivered.</param>
+/// <param name="From">The broker offset at which a scan for delivered entries starts. Later entries cannot be stored below it.</param>
 internal readonly record struct LaneState(long Next, long From)
 {
     private const int Words = 6;

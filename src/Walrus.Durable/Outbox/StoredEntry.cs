@@ -6,7 +6,9 @@ using Walrus.Storage;
 
 namespace Walrus.Durable.Outbox;
 
-/// <summary>An entry in the local log. An extra last header stores its destination and tombstone flag.</summary>
+/// <summary>
+/// An entry in the local log. On disk, an additional header stores its target topic and partition, and whether it is a tombstone.
+/// </summary>
 /// <param name="Number">The offset in the local log.</param>
 /// <param name="Topic">The target topic.</param>
 /// <param name="Partition">The explicit partition, or null.</param>
@@ -66,7 +68,7 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
             entry.Offset.Value, topic, partition, BinaryPrimitives.ReadUInt32LittleEndian(place.Span[(1 + sizeof(int))..]), data);
     }
 
-    /// <summary>Adds the header that identifies the log and the entry number.</summary>
+    /// <summary>Returns the entry to forward, with an added header that holds the local log's ID and the entry's number.</summary>
     public EntryData ToSend(Guid log) => new()
     {
         Value = Data.Value,
@@ -75,7 +77,10 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
         Headers = [.. Data.Headers, new(Header, Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{log:N}:{Number}")))],
     };
 
-    /// <summary>Parses the entry number from a header. Returns null if another log wrote it.</summary>
+    /// <summary>
+    /// Parses the entry number from a <c>walrus-entry</c> header. Returns null if the header is missing, malformed or from another local
+    /// log.
+    /// </summary>
     public static long? NumberOf(string? header, Guid log) =>
         header?.Split(':') is [{ } id, { } number]
             && id == log.ToString("N")
