@@ -8,7 +8,7 @@ using Azure.Storage.Blobs.Specialized;
 
 namespace Walrus.ObjectStorage.Azure;
 
-/// <summary>A prefix in a container of Azure Blob Storage.</summary>
+/// <summary>An object store under a key prefix in an Azure Blob Storage container.</summary>
 public sealed class AzureObjectStore : IObjectStore
 {
     private const string Pattern = "azure://ACCOUNT/CONTAINER";
@@ -125,7 +125,8 @@ public sealed class AzureObjectStore : IObjectStore
     /// <inheritdoc/>
     public async Task AbortAsync(IncompleteUpload upload, CancellationToken cancellationToken)
     {
-        // Writing a blob discards its uncommitted blocks. Azurite cannot delete a blob that has only uncommitted blocks.
+        // Write an empty blob, which discards the uncommitted blocks, and then delete it. A direct delete would fail on the Azurite
+        // emulator if the blob has only uncommitted blocks.
         _ = await TryCreateAsync(upload.Key, default, cancellationToken);
         await DeleteAsync(upload.Key, cancellationToken);
     }

@@ -9,7 +9,7 @@ using Amazon.S3.Model;
 
 namespace Walrus.ObjectStorage.S3;
 
-/// <summary>A prefix in a bucket of Amazon S3 or a compatible service.</summary>
+/// <summary>An object store under a key prefix in a bucket of Amazon S3 or a compatible service.</summary>
 public sealed class S3ObjectStore : IObjectStore
 {
     private const string Pattern = "s3://BUCKET";
@@ -138,7 +138,7 @@ public sealed class S3ObjectStore : IObjectStore
             page = await SendAsync("list", prefix, token => _client.ListObjectsV2Async(request, token), cancellationToken);
             request.ContinuationToken = page.NextContinuationToken;
 
-            // Web consoles store a folder as an empty object whose key ends with a slash.
+            // Skip folder markers: web consoles store a folder as an empty object whose key ends with a slash.
             foreach (S3Object item in page.S3Objects?.Where(static item => !item.Key.EndsWith('/')) ?? [])
             {
                 yield return new ObjectInfo(item.Key[_prefix.Length..], item.Size ?? 0);
@@ -204,7 +204,8 @@ public sealed class S3ObjectStore : IObjectStore
             MaxErrorRetry = 2,
         };
 
-        // Without a region, the SDK would query the instance metadata service. Only its credential chain may do that.
+        // With a credentials file, always set a region. Otherwise the SDK would query the EC2 instance metadata service, which is wanted
+        // only with the default credential chain.
         string? region = file?.GetValueOrDefault("region", "us-east-1");
         if (settings.Endpoint is { } endpoint)
         {

@@ -136,7 +136,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
             }
             catch (DirectoryNotFoundException) when (attempt < AttemptsMax)
             {
-                // A deletion has removed the empty directory.
+                // A concurrent deletion removed the directory while it was empty. Retry.
             }
         }
     }
@@ -227,7 +227,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         }
         catch (IOException) when (!File.Exists(path) && (!Directory.Exists(folder) || Path.GetDirectoryName(folder) != _root))
         {
-            // Another writer has removed or filled the directory.
+            // Ignore the error: another writer removed the directory or created a file in it.
         }
     }
 
@@ -250,7 +250,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         return true;
     });
 
-    /// <summary>Runs blocking I/O on another thread, so that a slow network mount does not hold the caller.</summary>
+    /// <summary>Runs blocking I/O on another thread, so that a slow network mount does not block the caller.</summary>
     private async Task<T> RunAsync<T>(string verb, string key, Func<T> work)
     {
         try

@@ -31,13 +31,15 @@ public interface IObjectStore : IDisposable
     /// <summary>Lists the objects whose keys start with <paramref name="prefix"/>, in any order.</summary>
     IAsyncEnumerable<ObjectInfo> ListAsync(string prefix, CancellationToken cancellationToken);
 
-    /// <summary>Deletes an object. A missing object is no error.</summary>
+    /// <summary>Deletes an object. Succeeds if the object does not exist.</summary>
     Task DeleteAsync(string key, CancellationToken cancellationToken);
 
     /// <summary>Lists the uploads that are running or were abandoned, whose keys start with <paramref name="prefix"/>.</summary>
     IAsyncEnumerable<IncompleteUpload> ListUploadsAsync(string prefix, CancellationToken cancellationToken);
 
-    /// <summary>Frees the space of an upload. If the upload has completed meanwhile, this may delete its object.</summary>
+    /// <summary>
+    /// Aborts an incomplete upload and frees its space. If the upload has completed meanwhile, this may delete its object.
+    /// </summary>
     Task AbortAsync(IncompleteUpload upload, CancellationToken cancellationToken);
 }
 

@@ -48,7 +48,7 @@ internal static class ObjectStoreExtensions
 
         yield return (new ArraySegment<byte>(part, 0, filled), true);
 
-        // After a failure the array is not returned, because a cancelled request may still be sending it.
+        // Deliberately not in a finally block: after a failure, a cancelled request may still be sending the array.
         ArrayPool<byte>.Shared.Return(part);
     }
 }

@@ -19,16 +19,19 @@ public sealed record ObjectStoreSettings(string Location)
     public Uri? Endpoint { get; init; }
 
     /// <summary>
-    /// The path of a file with <c>name = value</c> lines, or <see cref="DefaultCredentials"/>. A bucket requires it. S3 takes
-    /// <c>aws_access_key_id</c> and <c>aws_secret_access_key</c>, and optionally <c>aws_session_token</c> and <c>region</c>. Azure takes
-    /// <c>account_key</c>.
+    /// The path of a credentials file with <c>name = value</c> lines, or <see cref="DefaultCredentials"/>. Required for S3 and Azure. S3
+    /// takes <c>aws_access_key_id</c> and <c>aws_secret_access_key</c>, and optionally <c>aws_session_token</c> and <c>region</c>. Azure
+    /// takes <c>account_key</c>.
     /// </summary>
     public string? Credentials { get; init; }
 
     internal static bool TryParseEndpoint(string text, out Uri? endpoint) =>
         Uri.TryCreate(text, UriKind.Absolute, out endpoint) && endpoint is { Scheme: "http" or "https", UserInfo: "", Query: "" };
 
-    /// <summary>Opens the store without sending a request. The caller supplies the cloud stores, whose SDKs load only when used.</summary>
+    /// <summary>
+    /// Opens the store without sending a request. The caller passes factories for the S3 and Azure stores, so that their SDKs are loaded
+    /// only when used.
+    /// </summary>
     /// <exception cref="ObjectStoreException">The settings are invalid.</exception>
     internal IObjectStore Open(Func<ObjectStoreSettings, IObjectStore> s3, Func<ObjectStoreSettings, IObjectStore> azure) =>
         Location.Split("://", 2) switch
@@ -42,8 +45,8 @@ public sealed record ObjectStoreSettings(string Location)
         };
 
     /// <summary>
-    /// Splits the URL into the names in <paramref name="pattern"/>, such as the bucket in <c>s3://BUCKET</c>, and the key prefix. A
-    /// non-empty prefix ends with a slash.
+    /// Splits the URL into the values of the placeholders in <paramref name="pattern"/>, such as BUCKET in <c>s3://BUCKET</c>, and the key
+    /// prefix that follows. A non-empty prefix ends with a slash.
     /// </summary>
     internal (string[] Names, string Prefix) Parse(string pattern)
     {
@@ -58,7 +61,10 @@ public sealed record ObjectStoreSettings(string Location)
             part is not ("" or "." or "..") && part.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._=-".Contains(letter));
     }
 
-    /// <summary>Reads the credentials file, which must have the given names. Returns null for the SDK's credential chain.</summary>
+    /// <summary>
+    /// Reads the credentials file, which must define every <paramref name="required"/> setting. Returns null if the SDK's default
+    /// credential chain is selected.
+    /// </summary>
     internal Dictionary<string, string>? ReadCredentials(params string[] required)
     {
         if (Credentials == DefaultCredentials)

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Walrus.ObjectStorage;
 
-/// <summary>A run of whole batches in a segment object: the unit of downloads, checksums and caching.</summary>
+/// <summary>A contiguous range of whole record batches in a segment object. It is the unit of downloads, checksums and caching.</summary>
 /// <param name="End">The offset after the last record.</param>
 /// <param name="Position">The position of the first byte in the object.</param>
 /// <param name="Bytes">The length.</param>
@@ -10,10 +10,12 @@ namespace Walrus.ObjectStorage;
 /// <param name="Checksum">The CRC-32C of all bytes.</param>
 internal readonly record struct ObjectChunk(Offset End, long Position, int Bytes, EntryTimestamp Latest, uint Checksum);
 
-/// <summary>What a rebuilt cluster must know about a segment object, besides its key and length.</summary>
+/// <summary>
+/// The metadata in a segment object's trailer. Together with the object's key and length, it lets a rebuilt cluster attach the segment.
+/// </summary>
 /// <param name="First">The first offset.</param>
 /// <param name="End">The segment's end offset (exclusive).</param>
-/// <param name="Records">The number of records, from 1 to the number of offsets.</param>
+/// <param name="Records">The number of records: at least 1, and at most the size of the offset range.</param>
 /// <param name="Latest">The largest record timestamp, and at least 0.</param>
 /// <param name="FirstArrival">When the first record arrived.</param>
 /// <param name="LastArrival">When the last record arrived.</param>
@@ -28,12 +30,12 @@ internal static class SegmentIndex
 {
     public const int TrailerBytes = 72;
 
-    /// <summary>With chunks of 4 MiB, an object can hold 4 TiB.</summary>
+    /// <summary>The maximum number of chunks in an object. With chunks of 4 MiB, an object can hold 4 TiB.</summary>
     public const int ChunksMax = 1024 * 1024;
 
     private const int ItemBytes = 24;
 
-    /// <summary>The magic and version 1.</summary>
+    /// <summary>The magic bytes, which end with the format version (01).</summary>
     private static ReadOnlySpan<byte> Magic => "WTIER01"u8;
 
     /// <summary>The length of the index and the trailer together.</summary>

@@ -2,12 +2,14 @@ using System.Globalization;
 
 namespace Walrus.ObjectStorage;
 
-/// <summary>The key of a segment's object in a tier (docs/internals/formats/tier.md).</summary>
+/// <summary>The key of a segment's object in tiered storage (docs/internals/formats/tier.md).</summary>
 /// <param name="Topic">The topic's UUID.</param>
 /// <param name="Partition">The partition.</param>
 /// <param name="Segment">The segment.</param>
 /// <param name="Generation">1 for the first object of a segment, and one more for each replacement.</param>
-/// <param name="Id">A random number. Each upload has its own key, because replicas hold the same records in different bytes.</param>
+/// <param name="Id">
+/// A random number that gives each upload its own key, because replicas may encode the same records as different bytes.
+/// </param>
 internal readonly record struct SegmentKey(Guid Topic, PartitionNumber Partition, SegmentNumber Segment, int Generation, long Id)
 {
     public const string Root = "topics/";
@@ -20,7 +22,7 @@ internal readonly record struct SegmentKey(Guid Topic, PartitionNumber Partition
     public static string PrefixOf(Guid topic, PartitionNumber partition) =>
         string.Create(CultureInfo.InvariantCulture, $"{PrefixOf(topic)}{partition.Value:D5}/");
 
-    /// <summary>Returns null for any key that <see cref="ToString"/> does not produce.</summary>
+    /// <summary>Parses a key. Returns null for any key that <see cref="ToString"/> does not produce.</summary>
     public static SegmentKey? TryParse(string key) =>
         key.Split('/', '.') is [_, var topic, var partition, var segment, var generation, var id, _]
         && Guid.TryParse(topic, out Guid uuid)

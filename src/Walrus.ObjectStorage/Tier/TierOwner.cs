@@ -3,11 +3,19 @@ using System.Text;
 
 namespace Walrus.ObjectStorage;
 
-/// <summary>The object that names the one cluster which may write to a tier (docs/internals/formats/tier.md).</summary>
+/// <summary>
+/// The ownership marker in tiered storage. It identifies the only cluster that may write there (docs/internals/formats/tier.md).
+/// </summary>
 /// <param name="Cluster">The cluster's ID.</param>
-/// <param name="Tier">The tier's random ID. The cluster's metadata also holds this ID, so an unrelated store is detected.</param>
-/// <param name="Epoch">The number of adoptions so far. It orders the manifests of different clusters.</param>
-/// <param name="IsAdopting">True while a rebuild attaches the objects. The cluster then changes nothing in the tier.</param>
+/// <param name="Tier">
+/// The tiered storage's random ID. The cluster's metadata also holds this ID, so an unrelated object store is detected.
+/// </param>
+/// <param name="Epoch">
+/// How many times a new cluster has taken over the storage (<c>restore --adopt</c>). It orders the manifests of different clusters.
+/// </param>
+/// <param name="IsAdopting">
+/// True while <c>restore --adopt</c> attaches the objects. The cluster then modifies nothing in tiered storage.
+/// </param>
 internal sealed record TierOwner(string Cluster, Guid Tier, int Epoch, bool IsAdopting)
 {
     public const string Key = "owner";
@@ -15,7 +23,7 @@ internal sealed record TierOwner(string Cluster, Guid Tier, int Epoch, bool IsAd
 
     private const int BytesMax = 256;
 
-    /// <summary>Returns null if the object does not exist.</summary>
+    /// <summary>Reads the ownership marker. Returns null if it does not exist.</summary>
     /// <exception cref="ObjectStoreException">The object cannot be read or is corrupt.</exception>
     public static async Task<TierOwner?> ReadAsync(IObjectStore store, CancellationToken cancellationToken) =>
         await store.ReadAsync(Key, BytesMax, cancellationToken) is not { } bytes ? null
@@ -29,7 +37,7 @@ internal sealed record TierOwner(string Cluster, Guid Tier, int Epoch, bool IsAd
     public byte[] Encode() => Encoding.ASCII.GetBytes(
         string.Create(CultureInfo.InvariantCulture, $"walrus-tier-1 {Cluster} {Tier} {Epoch} {(IsAdopting ? "adopting" : "active")}\n"));
 
-    /// <summary>Returns the key for a manifest. A newer manifest sorts after an older one, whatever the clocks say.</summary>
+    /// <summary>Returns the key for a manifest. A newer manifest sorts after an older one, regardless of clock skew.</summary>
     public string ManifestKey(long metadataVersion, DateTimeOffset time) =>
         string.Create(
             CultureInfo.InvariantCulture, $"{Manifests}{Epoch:D5}-{metadataVersion:D19}-{time.UtcDateTime:yyyyMMddHHmmssfff}.json");
