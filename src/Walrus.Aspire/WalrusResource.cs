@@ -14,15 +14,15 @@ public sealed class WalrusResource(string name, string workingDirectory)
     /// <summary>The endpoint for Kafka and native clients.</summary>
     public EndpointReference ClientEndpoint => field ??= new EndpointReference(this, ClientEndpointName);
 
-    /// <summary><c>host:port</c>, as <c>BootstrapServers</c> of Kafka clients takes it.</summary>
+    /// <summary>The address as <c>host:port</c>, for the <c>BootstrapServers</c> setting of Kafka clients.</summary>
     public ReferenceExpression BootstrapServers =>
         ReferenceExpression.Create(
             $"{ClientEndpoint.Property(EndpointProperty.IPV4Host)}:{ClientEndpoint.Property(EndpointProperty.Port)}");
 
-    /// <summary><c>walrus://host:port</c>, as <c>WalrusClientOptions.Address</c> takes it.</summary>
+    /// <summary>The connection string <c>walrus://host:port</c>, for <c>WalrusClientOptions.Address</c>.</summary>
     public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"walrus://{BootstrapServers}");
 
-    /// <summary>The URL of the schema registry, as <c>SchemaRegistryConfig.Url</c> takes it.</summary>
+    /// <summary>The URL of the schema registry, for <c>SchemaRegistryConfig.Url</c>.</summary>
     public ReferenceExpression SchemaRegistryUrl =>
         ReferenceExpression.Create($"{new EndpointReference(this, HttpEndpointName).Property(EndpointProperty.Url)}");
 

@@ -22,7 +22,7 @@ switch (CommandLine.Parse(args, Environment(), NodeVersion.Text))
         throw new InvalidOperationException("Unknown outcome.");
 }
 
-// Whether any of the standard streams is a terminal. A broker that is to outlive its terminal (nohup, a service) has none.
+// Whether any standard stream is a terminal. False under nohup or as a service, where the broker must outlive its terminal.
 static bool IsInTerminal() => !Console.IsInputRedirected || !Console.IsOutputRedirected || !Console.IsErrorRedirected;
 
 static async Task<int> RunAsync(NodeOptions options)

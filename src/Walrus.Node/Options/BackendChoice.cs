@@ -3,7 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Node.Options;
 
 /// <summary>
-/// The value of <c>--journal-backend</c>, where null means <c>auto</c>. It is wrapped because the parser does not support null results.
+/// The value of <c>--journal-backend</c>. A null backend means <c>auto</c>. The struct exists because the flag parser cannot return null as
+/// a value.
 /// </summary>
 internal readonly record struct BackendChoice(JournalBackend? Backend)
 {

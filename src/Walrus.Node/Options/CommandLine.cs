@@ -16,7 +16,7 @@ internal static class CommandLine
         RootCommand root = new("walrus: a durable log broker. One process, one data directory.");
         foreach (Option builtIn in root.Options.Where(option => option is VersionOption).ToArray())
         {
-            // The built-in option prints the entry assembly's version, which is wrong in a test host.
+            // Remove the built-in --version option: it prints the entry assembly's version, which is wrong in a test host.
             root.Options.Remove(builtIn);
         }
 
@@ -126,7 +126,9 @@ internal static class CommandLine
         LogFormat = parsed.GetValue(flags.LogFormat),
     };
 
-    /// <summary>The help prints defaults with ToString(). This rewrites them in the syntax that the flag accepts.</summary>
+    /// <summary>
+    /// The generated help prints a flag's default with ToString(). This rewrites the default in the syntax that the flag accepts.
+    /// </summary>
     private static string SpellDefault(string help, Option flag)
     {
         object? value = flag.HasDefaultValue ? flag.GetDefaultValue() : null;

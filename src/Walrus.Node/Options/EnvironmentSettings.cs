@@ -6,8 +6,8 @@ using Walrus.Storage;
 namespace Walrus.Node.Options;
 
 /// <summary>
-/// Applies the environment variables that are not flags. An invalid one only logs a warning, so that a leftover in a unit file cannot
-/// prevent startup.
+/// Applies the environment variables that have no corresponding flag. An invalid value only logs a warning, so that a stale variable in a
+/// systemd unit file cannot prevent startup.
 /// </summary>
 internal static class EnvironmentSettings
 {
@@ -85,8 +85,8 @@ internal static class EnvironmentSettings
     }
 
     /// <summary>
-    /// Parses an integer variable. Returns null if it is unset or invalid, and raises a value below the minimum. Both problems add a
-    /// warning.
+    /// Parses an integer variable, or returns null if it is unset. An invalid value also returns null, and a value below the minimum
+    /// returns the minimum; both add a warning.
     /// </summary>
     private static long? Number(IReadOnlyDictionary<string, string> environment, string name, long min, long max, List<string> warnings)
     {
@@ -109,7 +109,9 @@ internal static class EnvironmentSettings
         return null;
     }
 
-    /// <summary>Any value other than 0 or false disables io_uring. An unrecognized value also adds a warning.</summary>
+    /// <summary>
+    /// Whether <c>WALRUS_DISABLE_IO_URING</c> is set to anything but 0 or false. An unrecognized value also adds a warning.
+    /// </summary>
     private static bool DisablesIoUring(IReadOnlyDictionary<string, string> environment, List<string> warnings)
     {
         const string Name = "WALRUS_DISABLE_IO_URING";

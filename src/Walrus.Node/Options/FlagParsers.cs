@@ -7,7 +7,7 @@ internal static class FlagParsers
 {
     public const int PortMax = 65_535;
 
-    /// <summary>A whole decimal number without sign, from <paramref name="min"/> to <paramref name="max"/> inclusive.</summary>
+    /// <summary>Parses an unsigned decimal integer from <paramref name="min"/> to <paramref name="max"/> inclusive.</summary>
     public static bool TryNumber(string text, long min, long max, out long number) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number >= min && number <= max;
 
@@ -18,14 +18,14 @@ internal static class FlagParsers
         return valid;
     }
 
-    /// <summary>An IP address or a host name (RFC 1123); not resolved here.</summary>
+    /// <summary>Parses an IP address or a host name (RFC 1123), without resolving it.</summary>
     public static bool TryHost(string text, out string host)
     {
         host = text;
         return Uri.CheckHostName(text) is UriHostNameType.Dns or UriHostNameType.IPv4 or UriHostNameType.IPv6;
     }
 
-    /// <summary>A whole number with the unit <c>ms</c>, <c>s</c>, <c>m</c>, <c>h</c> or <c>d</c>.</summary>
+    /// <summary>Parses an integer with the unit <c>ms</c>, <c>s</c>, <c>m</c>, <c>h</c> or <c>d</c>.</summary>
     public static bool TryDuration(string text, TimeSpan min, TimeSpan max, out TimeSpan duration)
     {
         duration = default;

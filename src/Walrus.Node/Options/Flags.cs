@@ -414,7 +414,10 @@ internal sealed class Flags
         name, value, description, fallback, $"a whole number from {min} to {max}",
         (string text, out long number) => FlagParsers.TryNumber(text, min, max, out number));
 
-    /// <summary>Defines a flag with a value. The last occurrence wins, so that arguments can override a container's entry point.</summary>
+    /// <summary>
+    /// Defines a flag with a value. If the flag is repeated, the last value wins, so that a container's arguments can override the flags in
+    /// its entry point.
+    /// </summary>
     internal static Option<T> Flag<T>(
         string name, string value, string description, T fallback, string rule, TryParse<T> parse, params string[] aliases) =>
         new(name, aliases)

@@ -8,7 +8,7 @@ namespace Walrus.Node.Options;
 /// <summary>The flags of named listeners. They use Kafka's syntax: <c>NAME://HOST:PORT</c>, repeated or separated by commas.</summary>
 internal sealed class ListenerFlags
 {
-    /// <summary>The name under which <c>--advertised-listener</c> refers to <c>--kafka-port</c>.</summary>
+    /// <summary>The listener name by which <c>--advertised-listener</c> refers to the listener on <c>--kafka-port</c>.</summary>
     private const string KafkaPortName = "kafka";
 
     public Option<string[]> Bound { get; } = new("--listener")

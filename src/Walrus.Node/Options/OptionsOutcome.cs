@@ -15,6 +15,6 @@ internal abstract record OptionsOutcome
     /// <summary>Print <paramref name="Text"/> on stdout and end with success (<c>--help</c>, <c>--version</c>).</summary>
     public sealed record Print(string Text) : OptionsOutcome;
 
-    /// <summary>Print <paramref name="Line"/> on stderr and end with exit code 2. One line, names the flag.</summary>
+    /// <summary>Print <paramref name="Line"/>, a one-line error that names the flag, on stderr and exit with code 2.</summary>
     public sealed record UsageError(string Line) : OptionsOutcome;
 }

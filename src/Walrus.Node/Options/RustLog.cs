@@ -10,7 +10,7 @@ namespace Walrus.Node.Options;
 /// </summary>
 internal static class RustLog
 {
-    /// <summary>Adds the directives to <paramref name="levels"/>; what cannot be understood is skipped with a warning.</summary>
+    /// <summary>Adds the directives to <paramref name="levels"/>. An invalid directive is skipped with a warning.</summary>
     public static LogLevels Apply(LogLevels levels, string text, List<string> warnings)
     {
         LogLevel minimum = levels.Minimum;

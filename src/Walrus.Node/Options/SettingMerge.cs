@@ -13,7 +13,10 @@ internal sealed class SettingMerge(Flags flags, Func<IReadOnlyList<string>, Pars
     /// <summary>The names of the flags that a file or variable can set.</summary>
     public string[] Names => [.. _options.Select(static option => option.Name)];
 
-    /// <summary>Adds the arguments for the flags that <paramref name="given"/> lacks. Returns an error message, or null.</summary>
+    /// <summary>
+    /// Adds an argument from the environment or the configuration file for each flag that the command line does not set. Returns an error
+    /// message, or null on success.
+    /// </summary>
     public string? AddArguments(ParseResult given, IReadOnlyDictionary<string, string> environment, List<string> arguments)
     {
         List<ExternalSetting> inFile = [];
@@ -28,7 +31,7 @@ internal sealed class SettingMerge(Flags flags, Func<IReadOnlyList<string>, Pars
             ExternalSetting? variable = SettingSources.Find(environment, option.Name);
             if (variable is not null && option == flags.PackCompression)
             {
-                continue; // EnvironmentSettings reads this variable, and tolerates an invalid value.
+                continue; // Leave this variable to EnvironmentSettings, where an invalid value is only a warning.
             }
 
             foreach (ExternalSetting setting in variable is null ? inFile.Where(one => one.Flag == option.Name) : [variable])

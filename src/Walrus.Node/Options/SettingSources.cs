@@ -14,8 +14,8 @@ internal static class SettingSources
     public static string VariableOf(string flag) => "WALRUS_" + flag[2..].ToUpperInvariant().Replace('-', '_');
 
     /// <summary>
-    /// Returns the flag's setting from the environment, or null. Kubernetes sets NAME_PORT=tcp://HOST:PORT for every service, so a service
-    /// named walrus-client must not count as a setting.
+    /// Returns the flag's setting from the environment, or null. Ignores the variables that Kubernetes injects for every service: a service
+    /// named walrus-client would otherwise set <c>WALRUS_CLIENT_PORT=tcp://HOST:PORT</c>.
     /// </summary>
     public static ExternalSetting? Find(IReadOnlyDictionary<string, string> environment, string flag) =>
         environment.GetValueOrDefault(VariableOf(flag))?.Trim() is { Length: > 0 } value
