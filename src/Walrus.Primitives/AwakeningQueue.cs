@@ -3,7 +3,10 @@ using System.Collections.Concurrent;
 namespace Walrus;
 
 /// <summary>A continuation queue. Resumes many awaiting callers with a few thread pool work items instead of one each.</summary>
-/// <remarks>A blocking continuation cannot stall the queue: if more are queued, another worker is scheduled first.</remarks>
+/// <remarks>
+/// A continuation that blocks cannot stall the queue. If more continuations are waiting, another work item is scheduled before the current
+/// continuation runs.
+/// </remarks>
 public sealed class AwakeningQueue : IThreadPoolWorkItem
 {
     private readonly ConcurrentQueue<IAwakened> _done = new();
@@ -21,7 +24,8 @@ public sealed class AwakeningQueue : IThreadPoolWorkItem
     {
         Volatile.Write(ref _isThreadCalled, 0);
 
-        // If the loop below misses a concurrent Add, that Add sees the cleared flag and schedules another worker.
+        // The barrier clears the flag before the queue is read. If the loop below misses an item that is added concurrently, Add therefore
+        // sees the cleared flag and schedules another work item.
         Interlocked.MemoryBarrier();
         while (_done.TryDequeue(out IAwakened? caller))
         {

@@ -4,14 +4,14 @@ namespace Walrus;
 public static class BackgroundWork
 {
     /// <summary>
-    /// Like <see cref="Task.Run(Func{Task})"/>, but on the current task scheduler: the thread pool in a process, the simulator's scheduler
-    /// in a simulation, which thus controls all work. <paramref name="work"/> does not start before this returns, and does not run under
-    /// the caller's synchronisation context.
+    /// Like <see cref="Task.Run(Func{Task})"/>, but uses the current task scheduler. That is the thread pool in production, and a
+    /// deterministic scheduler in simulation tests. <paramref name="work"/> never runs inline or under the caller's synchronization
+    /// context.
     /// </summary>
     public static Task Start(Func<Task> work, CancellationToken cancellationToken = default) =>
         Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current).Unwrap();
 
-    /// <summary>Starts work that returns a result on the current task scheduler.</summary>
+    /// <summary>Starts <paramref name="work"/> on the current task scheduler, and returns a task for its result.</summary>
     public static Task<T> Start<T>(Func<Task<T>> work, CancellationToken cancellationToken = default) =>
         Task.Factory.StartNew(work, cancellationToken, TaskCreationOptions.DenyChildAttach, TaskScheduler.Current).Unwrap();
 }

@@ -75,10 +75,10 @@ internal static class CarryLessLanes
     private static uint[] MakeFactors()
     {
         var factors = new uint[(2 * WordsMax) + 1];
-        factors[1] = 1; // x^31, bit-reflected.
+        factors[1] = 1; // The multiplier for one word (8 bytes) is x^(64 - 33) = x^31, which is 1 in bit-reflected form.
         for (int words = 2; words < factors.Length; words++)
         {
-            factors[words] = BitOperations.Crc32C(factors[words - 1], 0UL); // A word of zeroes multiplies with x^64.
+            factors[words] = BitOperations.Crc32C(factors[words - 1], 0UL); // Appending a zero word multiplies the CRC by x^64.
         }
 
         return factors;

@@ -1,11 +1,9 @@
 namespace Walrus;
 
-/// <summary>
-/// Identifies a cluster: created once, when its first node starts. Nodes of different clusters do not talk to each other.
-/// </summary>
+/// <summary>The ID of a cluster, generated when its first node first starts. Nodes reject connections from other clusters.</summary>
 public readonly record struct ClusterId(Guid Value)
 {
-    /// <summary>No cluster.</summary>
+    /// <summary>The empty ID, used when the cluster is not known.</summary>
     public static ClusterId None => default;
 
     /// <summary>Formats the ID as a hyphenated GUID.</summary>

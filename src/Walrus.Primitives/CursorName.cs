@@ -30,7 +30,7 @@ public readonly record struct CursorName
     /// </summary>
     public bool IsPlain => NameRules.IsPlain(Value);
 
-    /// <summary>False when <paramref name="value"/> is not a cursor name.</summary>
+    /// <summary>Parses a name. Returns false if <paramref name="value"/> is not a valid cursor name.</summary>
     public static bool TryParse([NotNullWhen(true)] string? value, out CursorName name)
     {
         bool isValid = NameRules.IsName(value);

@@ -14,7 +14,7 @@ public readonly record struct EntryTimestamp(long UnixMilliseconds) : IComparabl
     /// </exception>
     public DateTimeOffset ToDateTimeOffset() => DateTimeOffset.FromUnixTimeMilliseconds(UnixMilliseconds);
 
-    /// <summary>Truncates to the millisecond.</summary>
+    /// <summary>Converts <paramref name="time"/> to a timestamp, truncated to whole milliseconds.</summary>
     public static EntryTimestamp From(DateTimeOffset time) => new(time.ToUnixTimeMilliseconds());
 
     /// <inheritdoc cref="CompareTo"/>

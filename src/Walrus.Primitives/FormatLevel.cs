@@ -3,21 +3,23 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// The version of the disk and peer formats, like Kafka's metadata version. Nodes use nothing newer than the active level, so a downgrade
-/// is possible until the level is raised. See docs/internals/formats.
+/// The version of the on-disk and inter-node formats, like Kafka's <c>metadata.version</c>. Nodes use no format newer than the cluster's
+/// active level, so they can be downgraded until that level is raised. See docs/internals/formats.
 /// </summary>
 public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
 {
-    /// <summary>Level 0, introduced by commit 5ac2a0a. Nodes of that build do not advertise a level.</summary>
+    /// <summary>
+    /// Version 0 of the on-disk and inter-node formats (release 5ac2a0a). Nodes of that release do not report their format level.
+    /// </summary>
     public static FormatLevel First => default;
 
-    /// <summary>Level 1, introduced by commit 20a7ae65.</summary>
+    /// <summary>Version 1 of the on-disk and inter-node formats, introduced by release 20a7ae65.</summary>
     public static FormatLevel One => new(1);
 
     /// <summary>Version 2 of the on-disk and inter-node formats.</summary>
     public static FormatLevel Two => new(2);
 
-    /// <summary>The highest supported level, and the default for new stores and clusters.</summary>
+    /// <summary>The newest format version that this build supports. New data directories and clusters use it by default.</summary>
     public static FormatLevel Newest => Two;
 
     /// <inheritdoc cref="CompareTo"/>

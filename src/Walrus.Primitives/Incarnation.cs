@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// A node's start counter, from 1, persisted before the node sends any message. A restart is a new incarnation; the highest one is the
-/// current one.
+/// A node's start counter. It begins at 1 and increases with every restart, so the highest value identifies the node's current process. The
+/// node persists it before sending any message.
 /// </summary>
 public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
 {

@@ -15,7 +15,7 @@ public static partial class Limits
     /// <summary>Maximum UTF-8 length of a user name or ACL host.</summary>
     public const int UserNameBytesMax = 249;
 
-    /// <summary>Default PBKDF2 iteration count (about 6 ms).</summary>
+    /// <summary>Default PBKDF2 iteration count. Hashing a password with it takes about 6 ms.</summary>
     public const int PasswordIterationsDefault = 8192;
 
     /// <summary>Minimum PBKDF2 iteration count (RFC 7677).</summary>
@@ -39,7 +39,7 @@ public static partial class Limits
     /// <summary>Maximum single throttle delay. Longer delays are split so that the connection does not appear dead.</summary>
     public static readonly TimeSpan RateWaitMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>No longer used.</summary>
+    /// <summary>Has no effect. Kept for source compatibility.</summary>
     [Obsolete("This limit has no effect: a password change applies to the next HTTP request.")]
     public static readonly TimeSpan HttpLoginKept = TimeSpan.FromMinutes(1);
 }

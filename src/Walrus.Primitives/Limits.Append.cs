@@ -3,7 +3,7 @@ namespace Walrus;
 /// <content>Limits for append queues, group commit and pools.</content>
 public static partial class Limits
 {
-    /// <summary>Size at which a batch of coalesced appends is closed.</summary>
+    /// <summary>Maximum size of a record batch that the storage engine builds by combining separate appends.</summary>
     public const int CoalescedBatchBytesMax = 256 * 1024;
 
     /// <summary>Maximum queued bytes not yet written to the journal. Further appends wait.</summary>
@@ -14,10 +14,10 @@ public static partial class Limits
     /// </summary>
     public const long FlushGroupBytesMax = 8L * 1024 * 1024;
 
-    /// <summary>Maximum unflushed bytes when appends are not flushed individually.</summary>
+    /// <summary>Maximum bytes written to the journal but not yet flushed, if the fsync policy does not flush every append.</summary>
     public const long UnflushedBytesMax = 32L * 1024 * 1024;
 
-    /// <summary>The lowest value to which the unflushed-bytes limit adapts on a slow disk.</summary>
+    /// <summary>The limit on unflushed journal bytes is lowered on a slow disk, but never below this value.</summary>
     public const long UnflushedBytesMin = 8L * 1024 * 1024;
 
     /// <summary>Capacity of the append request pool.</summary>

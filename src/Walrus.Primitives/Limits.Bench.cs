@@ -30,7 +30,7 @@ public static partial class Limits
     /// <summary>Maximum entries preloaded for a consumer benchmark.</summary>
     public const int BenchEntriesMax = 100_000_000;
 
-    /// <summary>Number of intervals in the time series plot.</summary>
+    /// <summary>Number of time intervals into which a benchmark run is divided for its plot.</summary>
     public const int BenchIntervals = 120;
 
     /// <summary>Highest latency that the histogram resolves.</summary>

@@ -12,7 +12,7 @@ public static partial class Limits
     /// <summary>Maximum bytes in flight during an import. A longer line is sent alone.</summary>
     public const int ImportWindowBytes = 4 * 1024 * 1024;
 
-    /// <summary>Length of the prefix that is hashed to identify an import source.</summary>
+    /// <summary>How many bytes at the start of an imported file are hashed, to recognize the file when the import resumes.</summary>
     public const int ImportSourceHeadBytes = 64 * 1024;
 
     /// <summary>Maximum size of an import state file.</summary>
@@ -22,7 +22,8 @@ public static partial class Limits
     public static readonly TimeSpan ImportStateInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// How long the topic's end offset must be stable before an interrupted import resends. Requests may still be in flight.
+    /// How long the topic's end offset must stay unchanged before an interrupted import resends lines. The wait lets the broker finish
+    /// requests that were sent before the interruption.
     /// </summary>
     public static readonly TimeSpan ImportSettle = TimeSpan.FromMilliseconds(250);
 

@@ -15,10 +15,13 @@ public static partial class Limits
     /// <summary>Maximum number of entries that a reader prefetches.</summary>
     public const int ClientReadAheadEntriesMax = 4_096;
 
-    /// <summary>Target prefetch size, estimated from the largest recent entry.</summary>
+    /// <summary>
+    /// Target bytes that a reader prefetches. Divided by the size of the largest recent entry, it gives the number of FETCH requests in
+    /// flight.
+    /// </summary>
     public const int ClientReadAheadBytes = 4 * 1024 * 1024;
 
-    /// <summary>Maximum fetch size. A reader holds two fetched blocks.</summary>
+    /// <summary>Maximum bytes of records that a client reader requests at once. A reader holds up to two responses in memory.</summary>
     public const int ClientReadBlockBytesMax = 1024 * 1024;
 
     /// <summary>Target size of a socket write.</summary>
@@ -36,9 +39,11 @@ public static partial class Limits
     /// <summary>Interval between TCP keep-alive probes.</summary>
     public static readonly TimeSpan ClientProbeEvery = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a stopping consumer waits for a GET in flight.</summary>
+    /// <summary>
+    /// How long a cancelled consumer waits for the response to a request in flight, such as a GET, whose entry would otherwise be lost.
+    /// </summary>
     public static readonly TimeSpan ClientLastEntryWait = TimeSpan.FromSeconds(2);
 
-    /// <summary>Maximum timeout or delay in client options. Within the range of .NET timers.</summary>
+    /// <summary>Maximum timeout or delay in client options. Chosen to stay within the range that .NET timers support.</summary>
     public static readonly TimeSpan ClientWaitMax = TimeSpan.FromDays(24);
 }

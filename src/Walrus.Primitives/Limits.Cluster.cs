@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <content>Walrus.Cluster: the metadata machine, placement and rollover.</content>
+/// <content>Limits for cluster metadata, replica placement and segment rollover.</content>
 public static partial class Limits
 {
     /// <summary>
@@ -15,7 +15,8 @@ public static partial class Limits
     public const int ClusterTopicsMax = 100_000;
 
     /// <summary>
-    /// Cluster-wide segment count at which normal rollovers are rejected. Each segment takes about 190 bytes on every node.
+    /// Cluster-wide segment count at which new topics and ordinary segment rollovers are rejected. The metadata of each segment takes about
+    /// 190 bytes on every node.
     /// </summary>
     public const int ClusterSegmentsRolloverMax = 4_000_000;
 
@@ -25,7 +26,9 @@ public static partial class Limits
     /// <summary>The maximum number of partitions whose log start offsets can be advanced by a single metadata command.</summary>
     public const int StartsAtOnceMax = 10_000;
 
-    /// <summary>Maximum total length of topic configs that are stored but not interpreted.</summary>
+    /// <summary>
+    /// Maximum total characters of a topic's extra configs, which the cluster metadata stores as text without interpreting them.
+    /// </summary>
     public const int KeptSettingsCharsMax = 4_096;
 
     /// <summary>Maximum nodes in the metadata, including removed nodes.</summary>
@@ -72,7 +75,7 @@ public static partial class Limits
     /// </summary>
     public static readonly TimeSpan RolloverDrainMax = TimeSpan.FromSeconds(6);
 
-    /// <summary>Backoff before a failed rollover proposal is retried.</summary>
+    /// <summary>Backoff before a node retries a failed Raft proposal to roll over a segment.</summary>
     public static readonly TimeSpan RolloverRetryPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How often a node rechecks which segments it leads while the cluster metadata is unchanged.</summary>
@@ -81,7 +84,7 @@ public static partial class Limits
     /// <summary>Interval at which a node resends its disk-full status.</summary>
     public static readonly TimeSpan FullDiskNoticeInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a previously full disk must have free space before its node is eligible for leadership.</summary>
+    /// <summary>How long a node whose disk was full must have free space again before it may lead segments.</summary>
     public static readonly TimeSpan FullDiskRest = TimeSpan.FromMinutes(10);
 
     /// <summary>Interval at which a node with a full disk tries to transfer its leaderships.</summary>
@@ -107,24 +110,31 @@ public static partial class Limits
     /// <summary>Maximum number of times that a node can rejoin under the same ID after losing its data directory.</summary>
     public const long NodeStoresMax = (1L << 20) - 1;
 
-    /// <summary>How long a node with an empty data directory retries joining while another node with its id appears alive.</summary>
+    /// <summary>
+    /// How long a node with an empty data directory keeps trying to join while the cluster still considers a node with the same ID alive.
+    /// </summary>
     public static readonly TimeSpan FormerStoreWaitMax = TimeSpan.FromSeconds(8);
 
     /// <summary>Timeout of a join request.</summary>
     public static readonly TimeSpan JoinAnswerMax = TimeSpan.FromSeconds(12);
 
     /// <summary>
-    /// Timeout for registering a joining node. Shorter than <see cref="JoinAnswerMax"/> so that the response can report the error.
+    /// How long a cluster member tries to register a joining node in the metadata. Shorter than <see cref="JoinAnswerMax"/>, so that the
+    /// joining node receives the error before its request times out.
     /// </summary>
     public static readonly TimeSpan JoinProposalMax = TimeSpan.FromSeconds(10);
 
     /// <summary>Maximum size of a join request.</summary>
     public const int JoinQuestionBytesMax = 4 * 1024;
 
-    /// <summary>How long a node waits for current metadata before it reports an unknown topic.</summary>
+    /// <summary>
+    /// How long a node waits for its metadata to catch up with the Raft leader before it reports that a topic does not exist.
+    /// </summary>
     public static readonly TimeSpan TopicLookupMax = TimeSpan.FromSeconds(2);
 
-    /// <summary>Period of the shared timer. All periodic task intervals are multiples of it.</summary>
+    /// <summary>
+    /// Period of the one timer that drives a node's periodic tasks. A task shares this timer if its interval is a multiple of the period.
+    /// </summary>
     public static readonly TimeSpan NodeBeat = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Raft heartbeat interval in ticks: a fifth of the minimum election timeout.</summary>
@@ -134,8 +144,8 @@ public static partial class Limits
     public static readonly TimeSpan NodeKeepAlive = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// Peer session timeout. A peer that is silent for this long is disconnected and loses its leaderships. Local process pauses do not
-    /// count.
+    /// How long a peer may send nothing before it is disconnected and loses its segment leaderships. Time during which this node's own
+    /// process was paused does not count.
     /// </summary>
     public static readonly TimeSpan NodeSilenceMax = TimeSpan.FromMilliseconds(1_400);
 

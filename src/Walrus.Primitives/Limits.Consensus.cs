@@ -6,7 +6,7 @@ public static partial class Limits
     /// <summary>Maximum Raft term and log index. Leaves headroom against overflow.</summary>
     public const long LogPositionMax = 1L << 60;
 
-    /// <summary>Default election timeout in ticks. Randomized up to twice this value.</summary>
+    /// <summary>Default Raft election timeout in ticks. The actual timeout is random, between this value and twice this value.</summary>
     public const int ElectionTicksDefault = 10;
 
     /// <summary>Minimum election timeout in ticks.</summary>
@@ -15,7 +15,7 @@ public static partial class Limits
     /// <summary>Maximum election timeout in ticks.</summary>
     public const int ElectionTicksMax = 1_000;
 
-    /// <summary>Ticks between two heartbeats. Must stay below the election ticks.</summary>
+    /// <summary>Default Raft heartbeat interval in ticks. Must be shorter than the election timeout.</summary>
     public const int HeartbeatTicksDefault = 1;
 
     /// <summary>Maximum voters in a Raft group.</summary>
@@ -24,7 +24,7 @@ public static partial class Limits
     /// <summary>Maximum members of a Raft group, including learners.</summary>
     public const int MembersMax = 256;
 
-    /// <summary>Maximum lag of a learner that is promoted to voter (Raft thesis 4.2.1).</summary>
+    /// <summary>Maximum number of log entries by which a learner may lag and still be promoted to voter (Raft thesis 4.2.1).</summary>
     public const int PromotionLagEntriesMax = 1_000;
 
     /// <summary>Maximum size of a Raft proposal.</summary>

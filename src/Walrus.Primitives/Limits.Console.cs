@@ -18,7 +18,7 @@ public static partial class Limits
     /// <summary>Maximum cluster events in a node's timeline.</summary>
     public const int TimelineEventsMax = 100;
 
-    /// <summary>Window in which timeline events of the same kind are merged.</summary>
+    /// <summary>Cluster events of the same kind that occur within this time are merged into one item of the console's timeline.</summary>
     public static readonly TimeSpan TimelineMerge = TimeSpan.FromSeconds(5);
 
     /// <summary>Timeout of a node statistics request, after which cached statistics are used.</summary>
@@ -36,16 +36,16 @@ public static partial class Limits
     /// <summary>Maximum partitions shown per topic in the topic list.</summary>
     public const int PagePartitionsMax = 8;
 
-    /// <summary>Default limit on the value bytes returned per entry.</summary>
+    /// <summary>Default number of bytes of each record's value that the HTTP API returns when it lists records.</summary>
     public const int PageValueBytesDefault = 1_024;
 
-    /// <summary>Maximum value bytes returned per entry.</summary>
+    /// <summary>The most bytes of each record's value that a caller can request when the HTTP API lists records.</summary>
     public const int PageValueBytesMax = 16 * 1024 * 1024;
 
     /// <summary>Time limit of one search request. The next request resumes the search.</summary>
     public static readonly TimeSpan SearchTimeMax = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Maximum subscriptions per live update stream.</summary>
+    /// <summary>Maximum number of API resources that the console can subscribe to in one stream of live updates.</summary>
     public const int LiveDocumentsMax = 8;
 
     /// <summary>Lifetime of a console session.</summary>

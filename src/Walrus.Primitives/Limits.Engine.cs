@@ -9,7 +9,7 @@ public static partial class Limits
     /// <summary>Maximum size of a value in the storage engine's durable key-value store.</summary>
     public const int ValueBytesMax = 4 * 1024;
 
-    /// <summary>Maximum durable key-value pairs per store. Every metadata checkpoint contains all of them.</summary>
+    /// <summary>Maximum entries in the storage engine's durable key-value store. Every metadata checkpoint contains all entries.</summary>
     public const int ValuesMax = 1_024;
 
     /// <summary>Maximum start offset of a new topic.</summary>

@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <content>The journal ring: its files, their checkpoints and the flush intervals.</content>
+/// <content>Limits for the journal, the write-ahead log that all topics of a node share.</content>
 public static partial class Limits
 {
     /// <summary>Default journal file size.</summary>
@@ -24,10 +24,10 @@ public static partial class Limits
     /// <summary>Size of the journal write buffer. Must be a power of two. Sized to fit the L2 cache.</summary>
     public const int JournalStageBytes = 1024 * 1024;
 
-    /// <summary>Largest record that is buffered. Larger records are written directly.</summary>
+    /// <summary>The largest journal record that goes through the write buffer. Larger records are written directly to the file.</summary>
     public const int JournalStagedRecordBytesMax = 64 * 1024;
 
-    /// <summary>Maximum size of a batch shared by consecutive single-entry appends.</summary>
+    /// <summary>Maximum size of the record batch in which the journal's write buffer collects consecutive single-entry appends.</summary>
     public const int JournalOpenBatchBytesMax = 16 * 1024;
 
     /// <summary>
@@ -49,19 +49,24 @@ public static partial class Limits
     /// <summary>The upper limit for how many bytes journal writes may run ahead of disk writeback before appends wait.</summary>
     public const int JournalBehindBytesMax = 10 * 1024 * 1024;
 
-    /// <summary>Fraction (1/n) of the active journal file reserved for Raft and durable values until the next file is ready.</summary>
+    /// <summary>
+    /// The fraction (1/n) at the end of the active journal file that ordinary appends leave free while the next file is not ready. Raft and
+    /// the engine's key-value store can still write there.
+    /// </summary>
     public const int JournalHeadroomShareOfFile = 16;
 
     /// <summary>Buffered bytes that trigger a write to the journal file.</summary>
     public const int JournalDrainBytes = 256 * 1024;
 
-    /// <summary>Chunk size for copying and verifying journal batches. Fits the L2 cache.</summary>
+    /// <summary>How many bytes of adjacent journal records a read copies and verifies at a time. Fits the L2 cache.</summary>
     public const int ReadStretchBytes = 64 * 1024;
 
     /// <summary>Interval between checks that the store directory still exists.</summary>
     public static readonly TimeSpan StorePlaceLookInterval = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a journal write waits for free space on a copy-on-write file system.</summary>
+    /// <summary>
+    /// How long a journal write waits for free disk space on a copy-on-write file system, where even an overwrite needs new space.
+    /// </summary>
     public static readonly TimeSpan JournalRoomPatience = TimeSpan.FromMinutes(5);
 
     /// <summary>Retry interval while a journal write waits for free space.</summary>

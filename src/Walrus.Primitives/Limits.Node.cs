@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <content>The node: connections, requests in flight, rollover, shutdown.</content>
+/// <content>Limits for a node's client connections, requests in flight, segment rollover and shutdown.</content>
 public static partial class Limits
 {
     /// <summary>Default client connection limit. Fits a file descriptor limit of 20,000.</summary>
@@ -27,13 +27,19 @@ public static partial class Limits
     /// <summary>Maximum request bytes in flight per connection. A single larger request is allowed.</summary>
     public const int RequestBytesInFlightMax = 4 * 1024 * 1024;
 
-    /// <summary>Maximum cursor reads in flight per connection. Each may return a full frame.</summary>
+    /// <summary>
+    /// Maximum GET and consumer group requests in flight per connection. Each response may be as large as the frame size limit.
+    /// </summary>
     public const int CursorReadsInFlightMax = 128;
 
-    /// <summary>Maximum queued or expected response bytes per connection.</summary>
+    /// <summary>
+    /// Maximum response bytes per connection. Counts queued responses and the estimated size of responses that are not ready yet.
+    /// </summary>
     public const int ReplyBytesInFlightMax = 4 * 1024 * 1024;
 
-    /// <summary>Minimum size charged per response, to cover its overhead.</summary>
+    /// <summary>
+    /// Bytes that each response counts toward <see cref="ReplyBytesInFlightMax"/> for its memory overhead, even if it is empty.
+    /// </summary>
     public const int ReplyBytesMin = 512;
 
     /// <summary>Default idle timeout for a partly received frame.</summary>
@@ -69,14 +75,15 @@ public static partial class Limits
     public static readonly TimeSpan MonitorIntervalMax = TimeSpan.FromDays(30);
 
     /// <summary>
-    /// Cardinality limit for topic and group labels in <c>/metrics</c>. The oldest topics and the groups with the most lag are reported.
+    /// Maximum number of topics, and of consumer groups, that get their own label value in <c>/metrics</c>. The oldest topics and the
+    /// groups with the most lag are chosen.
     /// </summary>
     public const int NamesInMetricsMax = 1_000;
 
     /// <summary>Timeout for collecting consumer lag during a scrape, after which cached values are used.</summary>
     public static readonly TimeSpan MetricsPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a single node keeps running after a storage failure, so that health probes can report it.</summary>
+    /// <summary>How long a standalone broker keeps running after a fatal error, so that health probes can read the cause.</summary>
     public static readonly TimeSpan FailureShownFor = TimeSpan.FromSeconds(2);
 
     /// <summary>Interval between checks for changed certificate files.</summary>

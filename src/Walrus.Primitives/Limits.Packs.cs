@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <content>Packs and reading: indexes, reads and the cache of decoded entries.</content>
+/// <content>Limits for packs (immutable data files), compression and reads.</content>
 public static partial class Limits
 {
     /// <summary>Bytes between the items of the sparse offset index in a pack (an immutable data file).</summary>
@@ -10,8 +10,8 @@ public static partial class Limits
     public const int PackWriteBytes = 1024 * 1024;
 
     /// <summary>
-    /// Bytes between flushes while writing a pack (an immutable data file). Keeps journal flushes from waiting for a whole pack in the disk
-    /// cache.
+    /// How many bytes of a pack (an immutable data file) are written between flushes. Otherwise a journal flush could have to wait until
+    /// the disk has written the whole pack from its cache.
     /// </summary>
     public const int PackFlushBytes = 16 * PackWriteBytes;
 
@@ -60,7 +60,8 @@ public static partial class Limits
     public const int KeptBatchBytesMin = 512;
 
     /// <summary>
-    /// While consumers are reading, this many bytes of the newest journal files kept as long-term storage stay in the page cache.
+    /// A full journal file can be kept as long-term storage. While consumers are reading, up to this many bytes of the newest such files
+    /// stay in the page cache.
     /// </summary>
     public const int KeptCachedBytes = 256 * 1024 * 1024;
 
@@ -73,7 +74,10 @@ public static partial class Limits
     /// <summary>Minimum size of a read from a pack (an immutable data file): twice the interval of its sparse index.</summary>
     public const int PackReadBytesMin = 128 * 1024;
 
-    /// <summary>Maximum size of a merged batch before compression. Every read decompresses a whole batch.</summary>
+    /// <summary>
+    /// Maximum uncompressed size of a record batch formed by joining small batches while writing a compressed data file. Kept small because
+    /// every read decompresses a whole batch.
+    /// </summary>
     public const int PackJoinedBytesMax = 256 * 1024;
 
     /// <summary>Maximum size of a record batch formed by joining small batches while writing an uncompressed data file.</summary>
@@ -88,7 +92,7 @@ public static partial class Limits
     /// <summary>Default Brotli compression level.</summary>
     public const int BrotliLevelDefault = 1;
 
-    /// <summary>Capacity of each codec context pool.</summary>
+    /// <summary>Maximum idle compression or decompression contexts that each pool keeps for reuse.</summary>
     public const int CodecContextsKept = 16;
 
     /// <summary>Maximum sequential readers tracked for read-ahead.</summary>
@@ -97,7 +101,9 @@ public static partial class Limits
     /// <summary>Read-ahead window for sequential pack reads.</summary>
     public const int ReadAheadBytes = 4 * 1024 * 1024;
 
-    /// <summary>Kernel read-ahead size at which the engine disables its own read-ahead.</summary>
+    /// <summary>
+    /// If the kernel's read-ahead setting for the disk is at least this large, the storage engine disables its own read-ahead.
+    /// </summary>
     public const long ReadAheadKernelBytes = 1024 * 1024;
 
     /// <summary>Size of each read-ahead request to the kernel.</summary>
@@ -109,6 +115,6 @@ public static partial class Limits
     /// <summary>Number of decoded batches cached for single-entry reads.</summary>
     public const int EntryCacheBatches = 32;
 
-    /// <summary>Largest read whose decoded entries are cached.</summary>
+    /// <summary>A single-entry read caches the other entries of its batch only if the batch is at most this large.</summary>
     public const int EntryCacheBatchBytesMax = 1024 * 1024;
 }

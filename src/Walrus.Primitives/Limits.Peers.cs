@@ -12,7 +12,7 @@ public static partial class Limits
     /// <summary>Maximum length of a peer host name (RFC 1035).</summary>
     public const int PeerHostCharsMax = 253;
 
-    /// <summary>Maximum length of a rejection message. Longer messages are truncated.</summary>
+    /// <summary>Maximum length of the error text in a response to a peer. Longer text is truncated.</summary>
     public const int PeerRefusalTextBytesMax = 512;
 
     /// <summary>Default send queue size per peer connection. A single larger frame is allowed.</summary>
@@ -65,19 +65,26 @@ public static partial class Limits
     /// <summary>Maximum peers tracked, including former members.</summary>
     public const int PeersKnownMax = 1_024;
 
-    /// <summary>Maximum removed node ids on the deny list. The oldest are evicted.</summary>
+    /// <summary>
+    /// Maximum IDs of removed nodes that a node remembers in order to reject their connections. The oldest are evicted first.
+    /// </summary>
     public const int PeersRemovedMax = 4_096;
 
     /// <summary>Minimum interval between timeout and keep-alive checks.</summary>
     public static readonly TimeSpan PeerSweepInterval = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>Maximum interval between timeout and keep-alive checks. Shorter request timeouts may fire this late.</summary>
+    /// <summary>
+    /// Maximum interval between timeout and keep-alive checks. A request timeout shorter than this may take this long to fire.
+    /// </summary>
     public static readonly TimeSpan PeerSweepIntervalMax = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Multiplier for the keep-alive interval and idle timeout of lower-priority peer connections.</summary>
     public const int PeerQuietLaneFactor = 4;
 
-    /// <summary>Timer delay that is treated as a local process pause instead of peer inactivity.</summary>
+    /// <summary>
+    /// If the periodic timeout check runs more than this late, the node assumes that its own process was paused. The pause then does not
+    /// count toward peers' idle timeouts.
+    /// </summary>
     public static readonly TimeSpan PeerPauseMin = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Default peer keep-alive interval.</summary>

@@ -6,11 +6,15 @@ public static partial class Limits
     /// <summary>The longest timeout that a transactional producer may request: Kafka's <c>transaction.max.timeout.ms</c>.</summary>
     public static readonly TimeSpan TransactionTimeoutMax = TimeSpan.FromMinutes(15);
 
-    /// <summary>A transaction that is idle this long has outlived every timeout, so its coordinator may have lost it.</summary>
+    /// <summary>
+    /// Idle time after which an open transaction counts as abandoned by its coordinator and is aborted. Longer than the maximum transaction
+    /// timeout.
+    /// </summary>
     public static readonly TimeSpan TransactionAbandonedAfter = TimeSpan.FromMinutes(16);
 
     /// <summary>
-    /// Sequence ranges retained per producer and partition. Twice the in-flight limit, because failover may truncate that many batches.
+    /// How many ranges of sequence numbers are remembered per producer and partition, to detect duplicates. Twice the limit on batches in
+    /// flight, because a failover may truncate as many batches as were in flight.
     /// </summary>
     public const int ProducerRunsKept = 2 * ProducerBatchesInFlightMax;
 
@@ -21,17 +25,21 @@ public static partial class Limits
     public const int ProducersPerPartitionMax = 100_000;
 
     /// <summary>
-    /// Producers retained per partition regardless of idle time. At format level 0, also the number carried over to the next segment.
+    /// How many producers a partition remembers however long they have been idle. At format level 0, a new segment also inherits the state
+    /// of only this many producers.
     /// </summary>
     public const int ProducersKeptSilentMax = 1_024;
 
-    /// <summary>Maximum length of a sequence range. Well below half of the sequence space, so wraparound is unambiguous.</summary>
+    /// <summary>
+    /// Maximum length of one remembered range of a producer's sequence numbers. Far below half of the 2^31 possible numbers, so that
+    /// comparisons stay unambiguous when the numbers wrap around.
+    /// </summary>
     public const int ProducerRunEntriesMax = 1 << 28;
 
     /// <summary>Maximum entries per producer batch.</summary>
     public const int ProducerBatchEntriesMax = 10_000;
 
-    /// <summary>Number of producer ids that a node allocates per metadata commit.</summary>
+    /// <summary>Number of producer IDs that a node reserves with one cluster metadata change.</summary>
     public const int ProducerIdBlock = 1_000;
 
     /// <summary>Maximum size of a partition's producer state snapshot. Fits one peer frame.</summary>
@@ -50,23 +58,25 @@ public static partial class Limits
     public const int ClientServersMax = 64;
 
     /// <summary>
-    /// Minimum retention of an idle producer's state, subject to <see cref="ProducersPerPartitionMax"/>. Exceeds
-    /// <see cref="ProducerDeliveryMax"/>.
+    /// How long an idle producer's state is kept at least, unless the partition reaches <see cref="ProducersPerPartitionMax"/>. Longer than
+    /// <see cref="ProducerDeliveryMax"/>, so that every retry can be deduplicated.
     /// </summary>
     public static readonly TimeSpan ProducerIdleMin = TimeSpan.FromMinutes(15);
 
     /// <summary>Maximum delivery timeout. Must be shorter than the retention of producer state.</summary>
     public static readonly TimeSpan ProducerDeliveryMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>Initial timeout of a producer state request. Grows linearly with each retry.</summary>
+    /// <summary>
+    /// Initial timeout of a new segment leader's request to other nodes for idempotent producer state. Grows linearly with each retry.
+    /// </summary>
     public static readonly TimeSpan ProducerAskPatience = TimeSpan.FromSeconds(1);
 
     /// <summary>The largest factor by which retries lengthen the timeout of a request for idempotent producer state.</summary>
     public const int ProducerAsksGrowing = 10;
 
-    /// <summary>Timeout of the proposal that marks a segment as having idempotent producers.</summary>
+    /// <summary>Timeout of the Raft proposal that marks a segment as accepting writes from idempotent producers.</summary>
     public static readonly TimeSpan ProducerMarkMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Backoff between producer state requests.</summary>
+    /// <summary>Backoff between a new segment leader's attempts to recover idempotent producer state.</summary>
     public static readonly TimeSpan ProducerAskPause = TimeSpan.FromMilliseconds(50);
 }

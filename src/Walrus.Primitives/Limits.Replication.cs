@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <content>Walrus.Cluster: how entries get from a segment's leader to its followers.</content>
+/// <content>Limits for replication from a segment's leader to its followers.</content>
 public static partial class Limits
 {
     /// <summary>Maximum stored length of an OS boot id.</summary>
@@ -18,10 +18,10 @@ public static partial class Limits
     /// <summary>Maximum appends awaiting replication per segment. Further appends are rejected.</summary>
     public const int ReplicationWaitersMax = 16_384;
 
-    /// <summary>Maximum appends queued while a segment's log is created.</summary>
+    /// <summary>Maximum appends that a leader queues while it creates the local log of a new segment.</summary>
     public const int ReplicationOpeningAppendsMax = 1_024;
 
-    /// <summary>Maximum bytes queued while a segment's log is created.</summary>
+    /// <summary>Maximum bytes of appends that a leader queues while it creates the local log of a new segment.</summary>
     public const int ReplicationOpeningBytesMax = 8 * 1024 * 1024;
 
     /// <summary>Capacity of the pool of pending append objects.</summary>
@@ -36,10 +36,10 @@ public static partial class Limits
     /// <summary>Replication response timeout, after which the leader probes the follower's end offset.</summary>
     public static readonly TimeSpan ReplicationAnswerPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>Initial backoff after a follower reports an unknown segment or a full disk.</summary>
+    /// <summary>Initial backoff before a leader resends to a follower that reported an unknown segment or a full disk.</summary>
     public static readonly TimeSpan ReplicationPauseMin = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Maximum follower backoff.</summary>
+    /// <summary>Maximum backoff before a leader resends to a follower that reported an error.</summary>
     public static readonly TimeSpan ReplicationPauseMax = TimeSpan.FromSeconds(1);
 
     /// <summary>

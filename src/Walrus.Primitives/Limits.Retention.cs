@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <content>Retention, and the background work on packs.</content>
+/// <content>Limits for retention, and for merging and rewriting data files in the background.</content>
 public static partial class Limits
 {
     /// <summary>Maximum retention time: 100 years.</summary>
@@ -13,8 +13,8 @@ public static partial class Limits
     public static readonly TimeSpan StoredTimeStep = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Limits the append times stored for retention: neighbouring offset ranges are merged if their times differ by less than 1/n of their
-    /// age.
+    /// Retention stores an append time per offset range. To save space, two adjacent ranges are merged once their times differ by less than
+    /// 1/n of their age.
     /// </summary>
     public const int StoredTimeShare = 16;
 
@@ -22,13 +22,14 @@ public static partial class Limits
     public const int StoredSpansMax = 512;
 
     /// <summary>
-    /// Maximum fraction (1/n) of a journal file that its metadata snapshot may use for the append times that retention needs.
+    /// Maximum fraction (1/n) of a journal file that the append times of offset ranges, which time-based retention needs, may take in the
+    /// metadata checkpoint at the start of the file.
     /// </summary>
     public const int StoredTimesShareOfFile = 64;
 
     /// <summary>
-    /// Largest trusted gap between the newest entry and the system clock at open. A larger gap suspends time-based retention for
-    /// <see cref="ClockDoubt"/>.
+    /// If the system clock is more than this far ahead of the newest entry when a store is opened, the clock may be wrong. Time-based
+    /// retention is then suspended for <see cref="ClockDoubt"/>.
     /// </summary>
     public static readonly TimeSpan ClockGapMax = TimeSpan.FromDays(1);
 
@@ -56,7 +57,7 @@ public static partial class Limits
     /// <summary>The number of packs (immutable data files) above which they are merged even if their data is not fragmented.</summary>
     public const int PacksLeftMax = 1_024;
 
-    /// <summary>Size at which a partition's contiguous data in a pack no longer counts as fragmented.</summary>
+    /// <summary>A contiguous range of one partition's data in a data file counts as fragmented if it is smaller than this.</summary>
     public const int PackRunLongBytes = 1024 * 1024;
 
     /// <summary>Data files are worth merging if at least this fraction (1/n) of their data lies in small per-partition pieces.</summary>
@@ -68,7 +69,7 @@ public static partial class Limits
     /// <summary>Percentage of deleted data at which a pack (an immutable data file) is rewritten.</summary>
     public const int PackDeadPercentMax = 50;
 
-    /// <summary>Minimum deleted range for which a hole is punched.</summary>
+    /// <summary>Minimum size of deleted data in a data file that justifies freeing its disk space, by hole punching or a rewrite.</summary>
     public const int PackHoleBytesMin = 256 * 1024;
 
     /// <summary>Default I/O rate limit for merging and rewriting data files in the background.</summary>
@@ -85,7 +86,10 @@ public static partial class Limits
     /// </summary>
     public static readonly TimeSpan TenderPatience = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Maximum delay after a maintenance pass that found little work.</summary>
+    /// <summary>
+    /// Maximum pause between two passes of background storage maintenance. The pause is proportional to the duration of the last pass, to
+    /// limit CPU use.
+    /// </summary>
     public static readonly TimeSpan TenderRestMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Backoff after a merge fails for lack of disk space.</summary>

@@ -3,34 +3,42 @@ namespace Walrus;
 /// <content>Walrus.Cluster: request routing and shared cursors.</content>
 public static partial class Limits
 {
-    /// <summary>Maximum requests per destination waiting for a leader.</summary>
+    /// <summary>
+    /// Maximum requests that a node queues per partition, cursor or consumer group while its leader or coordinator is unavailable.
+    /// </summary>
     public const int RouteWaitersMax = 16_384;
 
-    /// <summary>Maximum request bytes per node waiting for a leader.</summary>
+    /// <summary>Maximum total bytes of the requests that a node queues while leaders or coordinators are unavailable.</summary>
     public const long RouteWaitingBytesMax = 256L * 1024 * 1024;
 
-    /// <summary>Partition count of the internal cursor topic.</summary>
+    /// <summary>Partition count of the internal topic that stores consumer positions, like Kafka's <c>__consumer_offsets</c>.</summary>
     public const int CursorTopicPartitions = 8;
 
-    /// <summary>Maximum entries per segment of the cursor topic. Limits a new coordinator's load time to about a second.</summary>
+    /// <summary>
+    /// Maximum entries per segment of the internal topic that stores consumer positions. Limits a new coordinator's load time to about a
+    /// second.
+    /// </summary>
     public const long CursorSegmentEntriesMax = 200_000;
 
-    /// <summary>Maximum bytes per segment of the cursor topic.</summary>
+    /// <summary>Maximum bytes per segment of the internal topic that stores consumer positions.</summary>
     public const long CursorSegmentBytesMax = 64L * 1024 * 1024;
 
     /// <summary>
-    /// How many pipelines of forwarded appends with a rejected append a leader remembers before it evicts expired ones. The leader rejects
-    /// later appends of such a pipeline to preserve their order.
+    /// When a leader rejects a forwarded append, it remembers the sender and partition, and rejects the appends pipelined behind it to
+    /// preserve their order. Expired entries are evicted once the leader remembers this many.
     /// </summary>
     public const int BrokenRunsKept = 4096;
 
-    /// <summary>Maximum cursors per partition of the cursor topic, at about 100 bytes each.</summary>
+    /// <summary>
+    /// Maximum cursors and consumer groups per partition of the internal topic that stores their positions. Each takes about 100 bytes of
+    /// memory.
+    /// </summary>
     public const int CursorsPerOwnerMax = 250_000;
 
-    /// <summary>Target chunk size of a cursor snapshot.</summary>
+    /// <summary>Target size of each record into which a coordinator splits a snapshot of its consumer positions.</summary>
     public const int CursorSnapshotPieceBytes = 64 * 1024;
 
-    /// <summary>Maximum cursor snapshot chunks in flight.</summary>
+    /// <summary>Maximum records of a snapshot of consumer positions that a coordinator appends concurrently.</summary>
     public const int CursorSnapshotPiecesInFlight = 8;
 
     /// <summary>Read size when a coordinator loads cursors.</summary>
@@ -50,7 +58,7 @@ public static partial class Limits
     /// </summary>
     public static readonly TimeSpan RouteWaitMax = TimeSpan.FromSeconds(8);
 
-    /// <summary>Minimum response timeout of a forwarded request.</summary>
+    /// <summary>Minimum timeout of one attempt to forward a request, even if less time remains until the request's deadline.</summary>
     public static readonly TimeSpan RouteAnswerMin = TimeSpan.FromSeconds(1);
 
     /// <summary>Initial routing retry backoff.</summary>
@@ -60,11 +68,12 @@ public static partial class Limits
     public static readonly TimeSpan RoutePauseMax = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// How long a retry queue waits for the leader to reject its first request before it sends the other queued requests.
+    /// When a node retries queued requests, it sends the first one alone. If the leader has not rejected that request within this time, the
+    /// node sends the rest.
     /// </summary>
     public static readonly TimeSpan RouteProbeMax = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long a cursor or group waits for one partition before it tries others.</summary>
+    /// <summary>How long a consumer read waits for one partition before it tries the topic's other partitions.</summary>
     public static readonly TimeSpan PartitionReadPatience = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How long a consumer read waits for a partition that is known to respond slowly, before it tries other partitions.</summary>
@@ -73,9 +82,9 @@ public static partial class Limits
     /// <summary>Idle time after which a cursor's prefetched entries are discarded.</summary>
     public static readonly TimeSpan CursorIdleMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Backoff after a failure to load or trim the cursor topic.</summary>
+    /// <summary>Backoff after a failure to load or trim the internal topic that stores consumer positions.</summary>
     public static readonly TimeSpan CursorLoadPause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Timeout of a proposal to trim the cursor topic.</summary>
+    /// <summary>Timeout of the Raft proposal that deletes old records of the internal topic that stores consumer positions.</summary>
     public static readonly TimeSpan CursorTrimMax = TimeSpan.FromSeconds(10);
 }

@@ -12,10 +12,13 @@ public static partial class Limits
     /// <summary>Maximum Raft tick interval.</summary>
     public static readonly TimeSpan RaftTickMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Maximum ticks applied after a process pause, so that queued heartbeats are handled before an election starts.</summary>
+    /// <summary>
+    /// Maximum Raft ticks that one loop iteration processes. The excess after a process pause is dropped, so that the pause does not
+    /// trigger an election before queued heartbeats are handled.
+    /// </summary>
     public const int RaftTicksAtOnceMax = 2;
 
-    /// <summary>Maximum queued inbound Raft messages. Further messages are dropped and retransmitted.</summary>
+    /// <summary>Maximum queued inbound Raft messages. Further messages are dropped, and Raft resends them.</summary>
     public const int RaftInboxMessagesMax = 4_096;
 
     /// <summary>Maximum bytes of queued inbound Raft messages.</summary>
@@ -24,13 +27,15 @@ public static partial class Limits
     /// <summary>Maximum queued local Raft requests. Further callers wait.</summary>
     public const int RaftRequestsMax = 4_096;
 
-    /// <summary>Maximum inputs per Raft loop iteration. They share one flush.</summary>
+    /// <summary>Maximum messages and requests that one iteration of the Raft loop handles. Their writes share one disk flush.</summary>
     public const int RaftInputsAtOnceMax = 8_192;
 
     /// <summary>Maximum unapplied proposals. Further proposals are rejected as busy.</summary>
     public const int ProposalsPendingMax = 65_536;
 
-    /// <summary>Election timeouts after which a deposed leader reports its pending proposals' outcome as unknown.</summary>
+    /// <summary>
+    /// How many election timeouts a former leader waits before it reports the outcome of its pending proposals as unknown.
+    /// </summary>
     public const int OutcomeElectionTimes = 4;
 
     /// <summary>Entries applied between two snapshots by default.</summary>
@@ -39,7 +44,9 @@ public static partial class Limits
     /// <summary>Default bytes applied between snapshots.</summary>
     public const long SnapshotAfterBytesDefault = 64L * 1024 * 1024;
 
-    /// <summary>Default number of log entries retained before a snapshot.</summary>
+    /// <summary>
+    /// Default number of Raft log entries kept below a snapshot's index, so that a slightly lagging follower needs no snapshot transfer.
+    /// </summary>
     public const int EntriesKeptDefault = 10_000;
 
     /// <summary>Size of the in-memory cache of recent Raft entries.</summary>
@@ -48,7 +55,7 @@ public static partial class Limits
     /// <summary>Maximum size of one storage batch of Raft entries.</summary>
     public const int RaftBatchBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Maximum stored length of the reason that a node may not vote.</summary>
+    /// <summary>Maximum stored length of the text that explains why a node may not vote in Raft elections, such as a data loss.</summary>
     public const int RaftLossCharsMax = 400;
 
     /// <summary>Timeout of a proposal or read that is forwarded to the leader.</summary>

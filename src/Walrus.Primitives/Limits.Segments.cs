@@ -24,13 +24,15 @@ public static partial class Limits
     /// <summary>Timeout of a remote read, after which another replica is tried.</summary>
     public static readonly TimeSpan SegmentReadPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>Maximum long-poll time for new entries. Limits the delay after a lost notification.</summary>
+    /// <summary>How long a long poll for a remote leader's high watermark waits. Limits the delay if a notification is lost.</summary>
     public static readonly TimeSpan SegmentWaitMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Maximum long polls in flight to leaders, per node. Further readers poll periodically.</summary>
+    /// <summary>
+    /// Maximum long polls for high watermarks that a node has in flight to segment leaders. Further readers poll periodically.
+    /// </summary>
     public const int SegmentWaitsMax = 1_024;
 
-    /// <summary>Poll interval while the segment leader is unreachable.</summary>
+    /// <summary>Delay before a segment leader is polled again, after a response in which its high watermark had not advanced.</summary>
     public static readonly TimeSpan SegmentWaitRetry = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Timeout of a failover's request to fence a replica or to copy missing records to it.</summary>
@@ -43,8 +45,8 @@ public static partial class Limits
     public static readonly TimeSpan SealStragglerPatience = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// How long a failover tries to get the complete segment onto a majority of its replicas. After that, half of the replicas suffice if
-    /// their count is even.
+    /// How long a failover tries to copy the complete segment to a majority of its replicas. After this time, a segment with an even number
+    /// of replicas may be sealed once half of them are complete.
     /// </summary>
     public static readonly TimeSpan SealCopiesPatience = TimeSpan.FromSeconds(1);
 
@@ -60,7 +62,7 @@ public static partial class Limits
     /// <summary>How long a leader may be disconnected before its segments fail over.</summary>
     public static readonly TimeSpan LeaderSilenceMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>Failover check interval while a node is unresponsive or a segment is in backoff.</summary>
+    /// <summary>Interval between failover checks while a node is unreachable or a segment's failover is waiting to be retried.</summary>
     public static readonly TimeSpan FailoverInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Failover check interval when the cluster is healthy.</summary>
@@ -81,7 +83,9 @@ public static partial class Limits
     /// <summary>How long topic creation waits for enough live nodes before it fails.</summary>
     public static readonly TimeSpan PlacementWaitMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Default rate of checksum verification of sealed replicas: about a terabyte in 36 hours.</summary>
+    /// <summary>
+    /// Default rate at which a node scrubs (verifies the checksums of) its sealed replicas: about a terabyte in 36 hours.
+    /// </summary>
     public const long ScrubBytesPerSecondDefault = 8L * 1024 * 1024;
 
     /// <summary>Maximum configurable scrub rate.</summary>
@@ -102,13 +106,18 @@ public static partial class Limits
     /// <summary>Maximum interval between checks for data to scrub.</summary>
     public static readonly TimeSpan ScrubPauseMax = TimeSpan.FromMinutes(1);
 
-    /// <summary>How many replicas a node concurrently marks as having lost records, after its data directory was replaced.</summary>
+    /// <summary>
+    /// After a node's data directory was replaced, the node marks its replicas of open segments as having lost records. This is the maximum
+    /// number that it marks concurrently.
+    /// </summary>
     public const int SegmentDoubtsAtOnceMax = 256;
 
-    /// <summary>Maximum missing segments listed in a repair report. Keeps the report within 1 MiB.</summary>
+    /// <summary>
+    /// Maximum incomplete or corrupt replicas that a node lists when it reports its repair progress. Keeps the report within 1 MiB.
+    /// </summary>
     public const int RepairReportSegmentsMax = 65_536;
 
-    /// <summary>Timeout of a repair report request.</summary>
+    /// <summary>Timeout of a request for another node's replica repair progress.</summary>
     public static readonly TimeSpan RepairReportPatience = TimeSpan.FromSeconds(2);
 
     /// <summary>Inbound replica repair rate per node: half of a gigabit link.</summary>
@@ -120,7 +129,7 @@ public static partial class Limits
     /// <summary>Maximum concurrent re-replications in the cluster.</summary>
     public const int RepairsAtOnceMax = 16;
 
-    /// <summary>Maximum replica reassignments collected by one scan.</summary>
+    /// <summary>Maximum replica reassignments that one scan of the cluster's segments schedules.</summary>
     public const int RepairMovesPerLookMax = 1_024;
 
     /// <summary>Backoff after a failed segment repair.</summary>
@@ -132,14 +141,17 @@ public static partial class Limits
     /// <summary>How long a node may be down before its replicas are replaced. Longer than a restart.</summary>
     public static readonly TimeSpan ReplicaAwayMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long a node works on a request to copy a segment replica before it reports progress.</summary>
+    /// <summary>
+    /// How long a node copies a segment replica for one request. If the copy is unfinished by then, the node responds with its progress.
+    /// </summary>
     public static readonly TimeSpan CopyTurnMax = TimeSpan.FromSeconds(10);
 
     /// <summary>Timeout of a request that tells a node to copy a segment replica, including queueing time.</summary>
     public static readonly TimeSpan CopyPatience = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long a node keeps a replica that the metadata does not assign to it yet, after the last request to copy that segment.
+    /// A node copies a segment before the metadata lists the node as a replica. The copy is protected from deletion for this long after the
+    /// last request to copy it.
     /// </summary>
     public static readonly TimeSpan CopyKeptMax = TimeSpan.FromMinutes(1);
 

@@ -17,7 +17,10 @@ public static partial class Limits
     /// <summary>Maximum value of <c>--max-frame-bytes</c>. An entry of this size must still fit in one batch.</summary>
     public const int FrameBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>An oversized frame up to this size is discarded. A larger frame closes the connection.</summary>
+    /// <summary>
+    /// The broker skips a native protocol frame that exceeds the configured limit, if the frame is at most this large. A larger frame
+    /// closes the connection.
+    /// </summary>
     public const int DroppedFrameBytesMax = 64 * 1024 * 1024;
 
     /// <summary>Maximum headers per entry.</summary>

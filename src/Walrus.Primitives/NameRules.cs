@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Walrus;
 
-/// <summary>Validates topic, cursor and value names.</summary>
+/// <summary>Validates the names of topics and cursors, and the keys of the storage engine's key-value store.</summary>
 internal static class NameRules
 {
     /// <summary>The rule for valid topic and cursor names, as text for error messages.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>An entry's number in its partition, from 0, never reused. Never negative.</summary>
+/// <summary>An entry's position in its partition. Offsets start at 0, are never negative and are never reused.</summary>
 public readonly record struct Offset : IComparable<Offset>
 {
     /// <summary>Wraps <paramref name="value"/>.</summary>

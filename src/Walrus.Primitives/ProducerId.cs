@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus;
 
-/// <summary>An idempotent producer (KIP-98), from 1. Assigned by the cluster, never twice.</summary>
+/// <summary>The ID of an idempotent producer (KIP-98). The cluster assigns IDs from 1 and never reuses them.</summary>
 public readonly record struct ProducerId(long Value) : IComparable<ProducerId>
 {
     /// <inheritdoc cref="CompareTo"/>

@@ -1,6 +1,6 @@
 namespace Walrus;
 
-/// <summary>The format of a schema in the schema registry. The values are stored.</summary>
+/// <summary>The format of a schema in the schema registry. The numeric values are persisted and must not change.</summary>
 public enum SchemaType
 {
     /// <summary>Apache Avro.</summary>

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// A producer's number of an entry in one partition, from 0 to 2^31 - 1, wrapping to 0 as in Kafka. Sequence numbers therefore have a
-/// distance but no order.
+/// The sequence number that an idempotent producer gives an entry in one partition. It runs from 0 to 2^31 - 1 and then wraps to 0, as in
+/// Kafka. Sequence numbers can therefore be subtracted, but not ordered.
 /// </summary>
 public readonly record struct SequenceNumber
 {
@@ -22,7 +22,7 @@ public readonly record struct SequenceNumber
     /// <summary>The number itself, 0 or more.</summary>
     public int Value { get; }
 
-    /// <summary>Adds a non-negative count, wrapping to 0.</summary>
+    /// <summary>Advances a sequence number by a non-negative count. Wraps to 0 after 2^31 - 1.</summary>
     public static SequenceNumber operator +(SequenceNumber number, int entries) =>
         new((int)(((long)number.Value + entries) & int.MaxValue));
 

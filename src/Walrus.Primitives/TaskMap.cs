@@ -3,7 +3,8 @@ using System.Threading.Tasks.Sources;
 namespace Walrus;
 
 /// <summary>
-/// Maps task results with pooled continuations, avoiding an async state machine allocation per pending call. Thread-safe.
+/// Applies a function to the results of pending tasks. Uses pooled continuations, to avoid allocating an async state machine per call.
+/// Thread-safe.
 /// </summary>
 /// <typeparam name="TFrom">The source result type.</typeparam>
 /// <typeparam name="TWith">The caller's state type.</typeparam>
@@ -26,7 +27,7 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
         return waiter.Begin(task, with);
     }
 
-    /// <summary>A pending mapping. Returns to the pool when its result is consumed.</summary>
+    /// <summary>The continuation of one pending task. It returns itself to the pool once the mapped result has been read.</summary>
     private sealed class Waiter : IValueTaskSource<TTo>
     {
         private readonly TaskMap<TFrom, TWith, TTo> _owner;
@@ -87,7 +88,7 @@ public sealed class TaskMap<TFrom, TWith, TTo>(Func<TFrom, TWith, TTo> map, int 
                 return;
             }
 
-            _core.SetResult(result); // Outside the try block because continuations run inline.
+            _core.SetResult(result); // Outside the try block, which must not catch exceptions of continuations that run inline.
         }
     }
 

@@ -14,7 +14,7 @@ public readonly record struct TopicId(long Value) : IComparable<TopicId>
     /// <summary>The first topic of a cluster.</summary>
     public static TopicId First => new(1);
 
-    /// <summary>The id that is given out after this one.</summary>
+    /// <summary>The ID that is assigned after this one.</summary>
     public TopicId Next => new(Value + 1);
 
     /// <inheritdoc cref="CompareTo"/>

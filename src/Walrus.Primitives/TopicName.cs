@@ -22,7 +22,7 @@ public readonly record struct TopicName
     /// <summary>The name as a string. Empty only for the <c>default</c> instance, which is not a valid name.</summary>
     public string Value => _value ?? string.Empty;
 
-    /// <summary>True for names that begin with <c>__</c>: a store keeps its own records under such names.</summary>
+    /// <summary>True if the name begins with <c>__</c>. The storage engine uses such topics for internal records.</summary>
     public bool IsInternal => Value.StartsWith(InternalPrefix, StringComparison.Ordinal);
 
     /// <summary>
@@ -37,7 +37,8 @@ public readonly record struct TopicName
     public bool IsPlain => NameRules.IsPlain(Value);
 
     /// <summary>
-    /// False when <paramref name="value"/> is not a topic name. Internal names parse: to reject them, check <see cref="IsInternal"/>.
+    /// Parses a name. Returns false if <paramref name="value"/> is not a valid topic name. Names of internal topics are accepted; check
+    /// <see cref="IsInternal"/> to reject them.
     /// </summary>
     public static bool TryParse([NotNullWhen(true)] string? value, out TopicName name)
     {

@@ -12,7 +12,7 @@ public sealed class ChangeSignal
     private TaskCompletionSource? _next;
     private Exception? _ended;
 
-    /// <summary>Completes at the next <see cref="Raise"/>; faults after <see cref="End"/>.</summary>
+    /// <summary>Returns a task that completes at the next <see cref="Raise"/>, or faults once <see cref="End"/> is called.</summary>
     public Task Next()
     {
         if (Volatile.Read(ref _ended) is { } ended)
@@ -35,7 +35,7 @@ public sealed class ChangeSignal
         return current.Task;
     }
 
-    /// <summary>Wakes the present waiters, on the thread pool.</summary>
+    /// <summary>Wakes all current waiters. Their continuations run on the thread pool.</summary>
     public void Raise()
     {
         // The fence orders the caller's change before the check for waiters. Volatile access does not order a store before a later load, so

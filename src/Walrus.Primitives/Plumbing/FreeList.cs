@@ -41,8 +41,8 @@ public sealed class FreeList<T>(int keptMax)
         [.. Enumerable.Range(0, count).Select(_ => new ProcessorStack(Math.Clamp(keptMax / count, 0, StackItemsMax)))];
 
     /// <summary>
-    /// One processor's stack of pooled objects. Its array is allocated at full size, which keeps two stacks on separate cache lines. No
-    /// code under its lock can throw.
+    /// One processor's stack of pooled objects. Its array is allocated at full size up front, which separates the stacks in memory and
+    /// avoids false sharing. No code under its lock can throw.
     /// </summary>
     private sealed class ProcessorStack(int capacity)
     {

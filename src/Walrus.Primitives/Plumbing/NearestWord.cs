@@ -9,7 +9,9 @@ public static class NearestWord
     /// <summary>The maximum edit distance of a suggestion.</summary>
     private const int EditsMax = 2;
 
-    /// <summary>Returns the closest word by case-insensitive edit distance, or null.</summary>
+    /// <summary>
+    /// Returns the candidate that is closest to <paramref name="word"/> by case-insensitive edit distance, or null if none is close enough.
+    /// </summary>
     public static string? Find(string word, IEnumerable<string> words)
     {
         string? nearest = null;
@@ -35,7 +37,7 @@ public static class NearestWord
     /// </summary>
     public static int Edits(string left, string right)
     {
-        // Long input cannot be near any command, and the table below grows with it.
+        // The distance is at least the difference in length. Returning early avoids allocating a large table for very long input.
         if (Math.Abs(left.Length - right.Length) > EditsMax)
         {
             return EditsMax + 1;

@@ -12,7 +12,7 @@ public ref struct SpanReader(ReadOnlySpan<byte> from)
 {
     private ReadOnlySpan<byte> _rest = from;
 
-    /// <summary>True once the bytes ended too early or <see cref="Fail"/> was called.</summary>
+    /// <summary>True after a read past the end of the input, or after <see cref="Fail"/> was called.</summary>
     public bool IsFailed { get; private set; }
 
     /// <summary>True when nothing failed and all bytes were read.</summary>

@@ -4,8 +4,8 @@ using System.ComponentModel;
 namespace Walrus;
 
 /// <summary>
-/// Writes fields one after another into a span that the caller has measured, little-endian. Running past the end is a broken invariant and
-/// throws <see cref="ArgumentException"/> or <see cref="IndexOutOfRangeException"/>.
+/// Writes little-endian fields sequentially into a span, which the caller must make large enough. Writing past the end throws
+/// <see cref="ArgumentException"/> or <see cref="IndexOutOfRangeException"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct SpanWriter(Span<byte> into)
@@ -18,7 +18,7 @@ public ref struct SpanWriter(Span<byte> into)
     /// <summary>The unwritten part of the buffer.</summary>
     public readonly Span<byte> Rest => _into[Written..];
 
-    /// <summary>Counts bytes that the caller put into <see cref="Rest"/>.</summary>
+    /// <summary>Advances the write position past bytes that the caller wrote directly into <see cref="Rest"/>.</summary>
     public void Advance(int bytes) => Written += bytes;
 
     /// <summary>Writes one byte.</summary>

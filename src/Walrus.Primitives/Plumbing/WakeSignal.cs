@@ -4,7 +4,8 @@ using System.Threading.Tasks.Sources;
 namespace Walrus;
 
 /// <summary>
-/// An auto-reset signal for one waiter at a time that allocates nothing. Setting it twice before the wait counts once.
+/// An allocation-free auto-reset event for one asynchronous waiter at a time. Raising it several times before a wait completes only that
+/// one wait.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WakeSignal : IValueTaskSource
@@ -41,7 +42,7 @@ public sealed class WakeSignal : IValueTaskSource
         return new ValueTask(this, _core.Version);
     }
 
-    /// <summary>Wakes the waiter, or lets the next wait pass. From any thread.</summary>
+    /// <summary>Wakes the waiter. If there is none, the next wait completes immediately. Thread-safe.</summary>
     public void Raise()
     {
         if (Interlocked.CompareExchange(ref _state, Set, Idle) != Waiting)
@@ -49,7 +50,8 @@ public sealed class WakeSignal : IValueTaskSource
             return;
         }
 
-        // Only one concurrent caller wakes the waiter, which sees the earlier writes of all callers.
+        // If several threads call Raise concurrently, only one wakes the waiter. The waiter still sees every write that any of those
+        // threads made before its call.
         if (Interlocked.CompareExchange(ref _state, Idle, Waiting) == Waiting)
         {
             _core.SetResult(true);

@@ -2,7 +2,10 @@ using System.Buffers.Binary;
 
 namespace Walrus;
 
-/// <summary>The record batch header fields that a portable segment uses (docs/internals/formats/record-batch.md).</summary>
+/// <summary>
+/// The fields of a Kafka record batch header that are needed to write and verify a segment's backup file
+/// (docs/internals/formats/record-batch.md).
+/// </summary>
 /// <param name="Bytes">The batch size.</param>
 /// <param name="Base">The first offset.</param>
 /// <param name="End">The end offset (exclusive).</param>

@@ -4,7 +4,8 @@ using System.Globalization;
 namespace Walrus;
 
 /// <summary>
-/// The header of a portable segment file. Identifies a range of a segment independently of how replicas batch its entries.
+/// The header of a portable segment: the self-contained file in which a backup stores a range of a segment's offsets. The header is the
+/// same on every replica, even if the replicas divide the entries into different batches.
 /// </summary>
 /// <param name="Topic">The globally unique topic id.</param>
 /// <param name="Partition">The partition.</param>
@@ -14,7 +15,7 @@ namespace Walrus;
 public readonly record struct PortableSegment(
     Guid Topic, PartitionNumber Partition, SegmentNumber Segment, SegmentEpoch Epoch, Offset First)
 {
-    /// <summary>Bytes of the header, which come first in the file.</summary>
+    /// <summary>The size of the header, which is at the start of the file.</summary>
     public const int HeaderBytes = 64;
 
     private const int ChecksumAt = HeaderBytes - sizeof(uint);
@@ -29,7 +30,7 @@ public readonly record struct PortableSegment(
         string.Create(CultureInfo.InvariantCulture, $"{Partition}-{Segment}.{Epoch}-{First}-{end}.segment");
 
     /// <summary>Writes the header.</summary>
-    /// <param name="into">At least <see cref="HeaderBytes"/>.</param>
+    /// <param name="into">The destination, at least <see cref="HeaderBytes"/> long.</param>
     public void Write(Span<byte> into)
     {
         into[..HeaderBytes].Clear();

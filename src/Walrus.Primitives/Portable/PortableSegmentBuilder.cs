@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Walrus;
 
 /// <summary>
-/// Tracks the batches of a portable segment as they are written or read, and produces the index and trailer that follow them. A file is
-/// verified by adding its batches again and comparing index and trailer. Memory: 16 bytes for every 64 KiB of batches.
+/// Builds the index and trailer of a portable segment (a segment's backup file) from the batches that the caller writes or reads. To verify
+/// a file, add its batches again and compare the resulting index and trailer. Uses 16 bytes of memory per 64 KiB of batches.
 /// </summary>
 /// <param name="segment">The file header.</param>
 public sealed class PortableSegmentBuilder(PortableSegment segment)
@@ -26,8 +26,9 @@ public sealed class PortableSegmentBuilder(PortableSegment segment)
     public long BatchBytes => _so.BatchBytes;
 
     /// <summary>
-    /// Adds the next whole batches. False when they are corrupt or do not continue the previous ones; the file must then not be used. A
-    /// batch may begin before <see cref="End"/>, since nodes regroup entries over time: readers skip the entries that they already have.
+    /// Adds the file's next complete record batches. Returns false if a batch is corrupt or does not extend past <see cref="End"/>; the
+    /// file must then not be used. A batch may overlap the previous one, because nodes merge batches over time. Readers skip the repeated
+    /// entries.
     /// </summary>
     public bool TryAdd(ReadOnlySpan<byte> batches)
     {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Walrus;
 
-/// <summary>The trailer of a portable segment file.</summary>
+/// <summary>The trailer of a portable segment (a segment's backup file).</summary>
 /// <param name="End">The end offset (exclusive).</param>
 /// <param name="Entries">The entry count.</param>
 /// <param name="BatchBytes">The total size of the batches.</param>
@@ -13,10 +13,10 @@ namespace Walrus;
 public readonly record struct PortableSegmentTrailer(
     Offset End, long Entries, long BatchBytes, EntryTimestamp Latest, int IndexCount, uint BatchChecksum, uint IndexChecksum)
 {
-    /// <summary>Bytes of the trailer, which come last in the file.</summary>
+    /// <summary>The size of the trailer, which is at the end of the file.</summary>
     public const int Bytes = 52;
 
-    /// <summary>Bytes of an item of the index: an offset and the position of its batch in the file.</summary>
+    /// <summary>The size of one index item, which holds an offset and the file position of its batch.</summary>
     public const int IndexItemBytes = 16;
 
     private const int MagicAt = 44;
@@ -24,10 +24,12 @@ public readonly record struct PortableSegmentTrailer(
 
     private static ReadOnlySpan<byte> Magic => "GESW"u8;
 
-    /// <summary>Bytes of the whole file.</summary>
+    /// <summary>The size of the whole file in bytes.</summary>
     public long FileBytes => PortableSegment.HeaderBytes + BatchBytes + ((long)IndexCount * IndexItemBytes) + Bytes;
 
-    /// <summary>Reads a trailer; false when the bytes are not one, or do not match the file's length, as in a truncated copy.</summary>
+    /// <summary>
+    /// Parses a trailer. Returns false if it is invalid or does not match the file's length, for example because the file was truncated.
+    /// </summary>
     /// <param name="trailer">The last <see cref="Bytes"/> of the file.</param>
     /// <param name="fileBytes">The file's length.</param>
     /// <param name="read">The trailer.</param>
@@ -56,7 +58,6 @@ public readonly record struct PortableSegmentTrailer(
         return read.FileBytes == fileBytes;
     }
 
-    /// <summary>Writes the trailer.</summary>
     internal void Write(Span<byte> into)
     {
         BinaryPrimitives.WriteInt64LittleEndian(into, End.Value);
