@@ -6,8 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Listens on the peer port. It binds before the network exists, so that an ephemeral port can be advertised. It closes after the client
-/// ports, whose in-flight requests need other nodes. Connections wait until <see cref="Serve"/> is called.
+/// Listens on the peer port. Create the listener before the <see cref="PeerNetwork"/>, so that the node can advertise an ephemeral port.
+/// Dispose it after the client ports have closed, because client requests in flight need other nodes. Connections wait until
+/// <see cref="Serve"/> is called.
 /// </summary>
 /// <exception cref="System.Net.Sockets.SocketException">The address is in use or not local.</exception>
 public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time, ILoggerFactory loggers) : IAsyncDisposable
@@ -23,8 +24,8 @@ public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time,
     public IPEndPoint EndPoint => (IPEndPoint)_listener.EndPoint;
 
     /// <summary>
-    /// Passes new connections to <paramref name="network"/>. A joining node calls this again once it has its identity; open connections
-    /// stay with the old network. Not thread-safe.
+    /// Passes new connections to <paramref name="network"/>. A joining node calls this method again with a new network once it has a node
+    /// ID. Connections that are already open stay with the old network. Not thread-safe.
     /// </summary>
     public void Serve(PeerNetwork network)
     {
@@ -37,7 +38,8 @@ public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time,
     }
 
     /// <summary>
-    /// Stops accepting and waits a limited time for open connections. Stop the network first, because this does not close them.
+    /// Stops accepting connections, and waits a limited time for the open ones to end. This method does not close them, so stop the
+    /// <see cref="PeerNetwork"/> first.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -22,7 +22,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private readonly PeerAcceptor _reception;
     private readonly Random _jitter;
     private readonly Lock _drawing = new();
-    // Replaced under the lock.
+    // Read without the lock. Writers replace the dictionary while they hold the lock.
     private volatile ImmutableSortedDictionary<NodeId, PeerLink> _links = ImmutableSortedDictionary<NodeId, PeerLink>.Empty;
     private bool _isStarted;
     private Task? _stopping;
@@ -109,8 +109,9 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sets a peer's address as of <paramref name="incarnation"/>. The address from a newer incarnation's handshake takes precedence, so
-    /// that stale metadata cannot disconnect this node from the Raft leader.
+    /// Sets the address that a peer had in the given <paramref name="incarnation"/> (start counter). If the peer has since advertised an
+    /// address in a later incarnation's handshake, that address is used instead. Stale metadata therefore cannot disconnect this node from
+    /// the Raft leader.
     /// </summary>
     /// <exception cref="ArgumentException">The ID is invalid or is this node's own.</exception>
     /// <exception cref="InvalidOperationException">The network has stopped.</exception>
@@ -140,7 +141,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         return link is not null;
     }
 
-    /// <summary>Returns the format level from a peer's last handshake, or null before its first handshake.</summary>
+    /// <summary>Returns the highest format level that a peer reported in its last handshake, or null before its first handshake.</summary>
     public FormatLevel? LevelOf(NodeId node) => _context.Roster.Newest(node)?.Level;
 
     /// <summary>Disconnects and rejects peers that do not support the format level <paramref name="level"/>.</summary>
@@ -151,7 +152,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// Uses the cluster secret in later handshakes. If it is required, closes the connections that lack it within 2 s.
+    /// Sets the cluster secret for future handshakes. If the secret is required, also closes existing unauthenticated connections within 2
+    /// seconds.
     /// </summary>
     public void Authenticate(PeerAuthentication authentication) => _context.Authenticate(authentication);
 
@@ -183,7 +185,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
 
     private async Task StopOnceAsync(PeerLink[] links, CancellationToken cancellationToken)
     {
-        await Task.Yield(); // The caller holds the lock.
+        await Task.Yield(); // Yield so that the rest runs outside the caller's lock.
         Task[] draining = [.. links.Select(link => link.DrainAsync()), _reception.DrainAsync()];
         try
         {
@@ -228,8 +230,8 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     }
 
     /// <summary>
-    /// Learns a peer's address from its inbound handshake. Local metadata may not know a moved or newly joined node, and cannot catch up if
-    /// that node is the Raft leader and gets no responses.
+    /// Learns a peer's address from its inbound handshake, because this node's metadata may not have the address of a moved or new node. If
+    /// that peer is the Raft leader, the metadata cannot catch up until this node can send it responses.
     /// </summary>
     private void OnCaller(PeerIdentity caller, bool isNewer)
     {
@@ -242,7 +244,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         {
             if (_stopping is not null || !_context.Roster.IsNewest(caller))
             {
-                return; // Stopping, or the peer was removed or restarted since the handshake.
+                return; // The network is stopping, or the peer was removed or has restarted since the handshake.
             }
 
             if (!_links.TryGetValue(caller.Node, out PeerLink? link))

@@ -16,7 +16,9 @@ public sealed record PeerOptions
     /// </summary>
     public bool TakesOnlyGuests { get; init; }
 
-    /// <summary>Mutual TLS settings, or null for plaintext. Must be consistent across the cluster.</summary>
+    /// <summary>
+    /// Mutual TLS settings, or null for plaintext. Nodes with and without TLS can connect only if <see cref="PeerTls.TakesPlain"/> is set.
+    /// </summary>
     public PeerTls? Tls { get; init; }
 
     /// <summary>
@@ -25,7 +27,9 @@ public sealed record PeerOptions
     /// </summary>
     public int SendQueueBytes { get; init; } = Limits.PeerSendQueueBytesDefault;
 
-    /// <summary>The largest payload, sent or received, at most <see cref="Limits.PeerFrameBytesMax"/>. The same on all nodes.</summary>
+    /// <summary>
+    /// The maximum payload size of a sent or received frame, up to <see cref="Limits.PeerFrameBytesMax"/>. Must be the same on all nodes.
+    /// </summary>
     public int FrameBytesMax { get; init; } = Limits.PeerFrameBytesMax;
 
     /// <summary>The idle time after which a keep-alive ping is sent.</summary>

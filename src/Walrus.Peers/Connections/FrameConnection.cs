@@ -21,7 +21,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _waitingSince = Liveness.NotWaiting;
     private long _sentAt = context.Time.GetTimestamp();
-    private long _excusedAt = long.MinValue; // _sentAt, shifted by process pauses. Used only by Sweep.
+    private long _excusedAt = long.MinValue; // The time of the last send, moved forward by process pauses. Used only by Sweep.
     private int _reason;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isMidFrame;
@@ -30,7 +30,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
 
     public PeerLane Lane => lane;
 
-    /// <summary>True if both sides proved the cluster secret in the handshake.</summary>
+    /// <summary>True if both sides authenticated with the cluster secret in the handshake.</summary>
     public bool IsAuthenticated { get; init; }
 
     public SendQueue Queue { get; } = new(Limits.PeerSendQueueFramesMax, context.Options.SendQueueBytes);
@@ -41,7 +41,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     /// <summary>Completes once the connection ends.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>True if this node opened the connection and sends its requests.</summary>
+    /// <summary>True if this node opened the connection. Only the side that opened a connection sends requests on it.</summary>
     public virtual bool IsOutbound => false;
 
     /// <summary>The close reason, or None while the connection is open.</summary>
@@ -50,18 +50,21 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     /// <summary>The number of queued frames that were not fully sent when the connection closed.</summary>
     public int FramesLost { get; private set; }
 
-    /// <summary>The exception that caused <see cref="LinkEndReason.Defect"/>.</summary>
+    /// <summary>The unexpected exception that closed the connection, or null.</summary>
     public Exception? Defect { get; private set; }
 
     protected PeerContext Context => context;
 
-    /// <summary>Runs until either side closes, or until the queue drains after <see cref="SendQueue.Finish"/>.</summary>
+    /// <summary>
+    /// Runs the read and write loops, and returns the close reason. Ends when either side closes the connection, or when the send queue is
+    /// empty after <see cref="SendQueue.Finish"/>.
+    /// </summary>
     public virtual async Task<LinkEndReason> RunAsync()
     {
         Task writing = WriteAsync();
         Close(await GuardAsync(ReadAsync()));
         await writing;
-        await _ended.Task; // The thread that closed it may still be finishing.
+        await _ended.Task; // Another thread may still be inside Close.
         await CompleteAsync(() => transport.Input.CompleteAsync());
 
         // With TLS, completing the pipe flushes leftover bytes, which could block on a peer that has stopped reading.
@@ -100,7 +103,10 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         _closed.Dispose();
     }
 
-    /// <summary>Sends a keep-alive or closes a timed-out connection. Returns the next idle deadline.</summary>
+    /// <summary>
+    /// Sends a keep-alive ping if one is due, or closes the connection if it has timed out. Returns the timestamp at which the idle timeout
+    /// next expires.
+    /// </summary>
     public virtual long Sweep(long now)
     {
         switch (_liveness.Judge(Volatile.Read(ref _waitingSince), Volatile.Read(ref _sentAt), now, context.Time))
@@ -128,7 +134,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         long since = Volatile.Read(ref _waitingSince);
         if (since != Liveness.NotWaiting)
         {
-            // If the reader changed the value first, data has arrived and no extension is needed.
+            // If the read loop has changed the timestamp meanwhile, data has arrived and the idle timeout needs no extension.
             Interlocked.CompareExchange(ref _waitingSince, Liveness.After(since, pause, context.Time), since);
         }
     }
@@ -161,7 +167,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         catch (Exception broken)
             when (broken is IOException or OperationCanceledException or ObjectDisposedException or InvalidOperationException)
         {
-            // The underlying stream was already broken, which the close reason reports.
+            // The underlying stream had already failed. The connection's close reason reports that failure.
         }
     }
 
@@ -251,7 +257,8 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
                     return LinkEndReason.PeerClosed;
                 }
 
-                context.Meter.Sent(lane, frames, bytes); // Counted only once the frames have left the queue and cannot suppress a ping.
+                // Count after the frames have left the queue, because queued frames suppress pings.
+                context.Meter.Sent(lane, frames, bytes);
             }
         }
 

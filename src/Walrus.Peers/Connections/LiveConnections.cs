@@ -35,7 +35,7 @@ internal sealed class LiveConnections : IDisposable
 
     public bool IsConnected(NodeId node) => All.Exists(connection => connection.Peer.Node == node);
 
-    /// <summary>Closes the matching connections. Outbound links then reconnect.</summary>
+    /// <summary>Closes the connections that match <paramref name="which"/>. Outbound connections are then reopened automatically.</summary>
     public void Close(LinkEndReason reason, Predicate<FrameConnection> which) =>
         All.FindAll(which).ForEach(connection => connection.Close(reason));
 

@@ -11,8 +11,8 @@ internal enum LivenessAction
 }
 
 /// <summary>
-/// The keep-alive and idle timeout policy. Only time spent waiting in a read counts as idle. Each side pings independently and pings have
-/// no response, so the receiving side detects a one-way network failure.
+/// Decides when to send a keep-alive ping and when a connection has timed out. Only time spent waiting in a read counts as idle. Each side
+/// sends its own pings, which get no response. If the network fails in one direction, the side that stops receiving detects it.
 /// </summary>
 internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
 {
@@ -20,7 +20,8 @@ internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
     public const long NotWaiting = long.MinValue;
 
     /// <summary>
-    /// How early a keep-alive ping may be sent, so that the periodic timeout check can send pings and they need no timer of their own.
+    /// How long before it is due a keep-alive ping may be sent. This lets the periodic timeout check send the pings, so they need no timer
+    /// of their own.
     /// </summary>
     public TimeSpan Early { get; init; }
 
@@ -44,7 +45,7 @@ internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
         return time.GetElapsedTime(sentAt, now) >= KeepAlive - Early ? LivenessAction.Ping : LivenessAction.None;
     }
 
-    /// <summary>Returns the idle deadline, or the maximum value if no read is pending.</summary>
+    /// <summary>Returns the timestamp at which the idle timeout expires, or <see cref="long.MaxValue"/> if no read is pending.</summary>
     public long Deadline(long waitingSince, TimeProvider time) =>
         waitingSince == NotWaiting ? long.MaxValue : After(waitingSince, Idle, time);
 }

@@ -5,7 +5,9 @@ namespace Walrus.Peers;
 /// <summary>The dependencies shared by all inbound and outbound peer connections.</summary>
 internal sealed record PeerContext(PeerOptions Options, PeerServices Services, TimeProvider Time, ILogger Log) : IDisposable
 {
-    /// <summary>How long an outbound connection that has not proved the cluster secret may take to finish its in-flight requests.</summary>
+    /// <summary>
+    /// When the cluster secret becomes required, outbound connections opened without it get this long to finish their in-flight requests.
+    /// </summary>
     private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(1);
 
     private PeerAuthentication? _authentication;
@@ -18,7 +20,7 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
 
     public LiveConnections Live { get; } = new(Time);
 
-    /// <summary>The cluster secret, and whether peers must prove it. Null while this node has no cluster secret.</summary>
+    /// <summary>The cluster secret, and whether peers must authenticate with it. Null while this node has no cluster secret.</summary>
     public PeerAuthentication? Authentication => Volatile.Read(ref _authentication);
 
     public void Authenticate(PeerAuthentication authentication)
@@ -27,7 +29,10 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
         Live.All.FindAll(LacksRequiredProof).ForEach(connection => _ = RetireAsync(connection));
     }
 
-    /// <summary>Adds a connection to <see cref="Live"/>. Closes it if the secret became required during its handshake.</summary>
+    /// <summary>
+    /// Starts tracking an established connection. Closes the connection if it is unauthenticated and authentication became required during
+    /// its handshake.
+    /// </summary>
     public void Register(FrameConnection connection)
     {
         Live.Add(connection);
@@ -44,8 +49,8 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
     }
 
     /// <summary>
-    /// Closes a connection that has not proved the cluster secret, without leaving the outcome of an append unknown. Only the client knows
-    /// when it has no request in flight, so the server gives the client time to close first.
+    /// Gracefully closes a connection that was not authenticated with the cluster secret. Closing it with requests in flight would leave
+    /// their outcome unknown. Only the client side knows when none are in flight, so the server side waits for the client to close first.
     /// </summary>
     private async Task RetireAsync(FrameConnection connection)
     {

@@ -1,7 +1,8 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// The result of a peer request. Transport failures are outcomes, not exceptions. Dispose it to return the payload's pooled buffer.
+/// The result of a request to another node. Transport failures are reported in <see cref="Outcome"/>, not thrown. Dispose the result to
+/// return its payload buffer to the pool.
 /// </summary>
 public sealed class PeerResponse : IDisposable
 {

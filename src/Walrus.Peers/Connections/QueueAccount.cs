@@ -23,7 +23,7 @@ internal sealed class QueueAccount(int itemsMax, long bytesMax)
         return true;
     }
 
-    /// <summary>Reserves capacity beyond the limits, for frames whose number is limited elsewhere.</summary>
+    /// <summary>Counts an item even if the queue is full. Use only for frames whose number is limited elsewhere.</summary>
     public void Force(int bytes)
     {
         Items++;

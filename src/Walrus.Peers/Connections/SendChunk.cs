@@ -11,7 +11,7 @@ internal sealed class SendChunk(int bytes)
 
     public int Bytes { get; private set; }
 
-    /// <summary>True for a standard-size chunk. Larger chunks are not reused.</summary>
+    /// <summary>True if the chunk has the standard size and can be reused. Larger chunks are not reused.</summary>
     public bool IsShared => _buffer.Length == Limits.PeerSendChunkBytes;
 
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, Bytes);

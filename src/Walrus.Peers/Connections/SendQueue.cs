@@ -29,7 +29,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         }
     }
 
-    /// <summary>Frames that wait or are being written.</summary>
+    /// <summary>The number of frames that are queued or being written.</summary>
     public int Frames => _account.Items;
 
     /// <summary>
@@ -77,7 +77,10 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         return outcome == SendOutcome.QueueFull ? WaitAsync(header, payload, cancellationToken) : new ValueTask<SendOutcome>(outcome);
     }
 
-    /// <summary>Dequeues the oldest chunk. It counts against the limit until <see cref="Release"/>.</summary>
+    /// <summary>
+    /// Dequeues the oldest buffer of encoded frames, or returns null if there is none. The buffer counts against the queue's limits until
+    /// <see cref="Release"/>.
+    /// </summary>
     public SendChunk? Take()
     {
         lock (_gate)
@@ -109,7 +112,9 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         Ready.Raise();
     }
 
-    /// <summary>Discards the queued frames and returns their count, including a chunk that may be partly written.</summary>
+    /// <summary>
+    /// Closes the queue and discards its frames. Returns their count, including frames that may have been partly written.
+    /// </summary>
     public int Close()
     {
         lock (_gate)
@@ -167,7 +172,8 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
     }
 
     /// <summary>
-    /// Queues waiting frames in order while there is capacity. Continuations run asynchronously, so this is safe under the lock.
+    /// Queues the frames of blocked senders, in order, while there is capacity. Safe to call under the lock, because the senders'
+    /// continuations run asynchronously.
     /// </summary>
     private void AdmitWaiters()
     {

@@ -29,19 +29,22 @@ internal enum FrameKind : byte
     /// <summary>A keep-alive. It has no response.</summary>
     Ping = 4,
 
-    /// <summary>The server's response to a hello with a nonce: its own nonce and its proof of the cluster secret.</summary>
+    /// <summary>
+    /// The server's authentication challenge, sent if the client's <see cref="Hello"/> has a nonce. Contains the server's nonce and a
+    /// signature made with the cluster secret.
+    /// </summary>
     Challenge = 5,
 
-    /// <summary>The client's proof of the cluster secret.</summary>
+    /// <summary>The client's response to a <see cref="Challenge"/>: a signature made with the cluster secret.</summary>
     Proof = 6,
 
     /// <summary>A one-way message.</summary>
     Message = 16,
 
-    /// <summary>A request. An <see cref="Answer"/> or <see cref="Refusal"/> frame returns its correlation ID.</summary>
+    /// <summary>A request. The response, an <see cref="Answer"/> or <see cref="Refusal"/> frame, has the same correlation ID.</summary>
     Request = 17,
 
-    /// <summary>The caller has stopped waiting for this request.</summary>
+    /// <summary>Cancels the request with the same correlation ID, because the caller has stopped waiting.</summary>
     Cancel = 18,
 
     /// <summary>A successful response.</summary>
@@ -51,7 +54,10 @@ internal enum FrameKind : byte
     Refusal = 20,
 }
 
-/// <summary>The result of decoding a frame. All values but the first two are fatal for the connection.</summary>
+/// <summary>
+/// The result of decoding a frame. Any value except <see cref="FrameStatus.Frame"/> and <see cref="FrameStatus.NeedMore"/> closes the
+/// connection.
+/// </summary>
 internal enum FrameStatus
 {
     Frame,

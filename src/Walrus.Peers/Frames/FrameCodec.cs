@@ -12,10 +12,10 @@ namespace Walrus.Peers;
 /// </summary>
 internal static class FrameCodec
 {
-    /// <summary>Bytes before the payload.</summary>
+    /// <summary>The size of the frame header, including the checksum.</summary>
     public const int HeaderBytes = ChecksumAt + sizeof(uint);
 
-    /// <summary>The only version of this layout so far.</summary>
+    /// <summary>The version of the frame format.</summary>
     public const byte Version = 1;
 
     private const int VersionAt = 3;

@@ -18,7 +18,7 @@ public readonly record struct PeerChannel(ushort Number, PeerLane Lane)
 /// </summary>
 public enum PeerLane
 {
-    /// <summary>Small and urgent: Raft, leases, seals.</summary>
+    /// <summary>Small, latency-sensitive messages: Raft, node status and requests to seal segments.</summary>
     Urgent = 0,
 
     /// <summary>Traffic that clients wait for: replication and forwarded requests.</summary>

@@ -1,8 +1,8 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// The reason for a failed handshake. Values up to 99 are sent on the wire (docs/internals/formats/peer-frames.md); a newer node may send
-/// unknown values.
+/// The reason why the handshake between two nodes failed. Values up to 99 are sent to the peer (docs/internals/formats/peer-frames.md), and
+/// a newer node may send values that are not listed here. Values from 100 are never sent.
 /// </summary>
 public enum HandshakeError
 {
@@ -32,13 +32,13 @@ public enum HandshakeError
     /// <summary>The node was removed from the cluster.</summary>
     Removed = 7,
 
-    /// <summary>Too many connections or nodes.</summary>
+    /// <summary>The limit on peer connections or on known nodes has been reached.</summary>
     TooMany = 8,
 
-    /// <summary>The hello or welcome frame is malformed.</summary>
+    /// <summary>The handshake frame that carries a node's identity (hello or welcome) is malformed.</summary>
     Malformed = 9,
 
-    /// <summary>The TLS certificate does not name the node.</summary>
+    /// <summary>The TLS certificate was not issued for the node ID that the peer claims.</summary>
     Certificate = 10,
 
     /// <summary>The node is stopping.</summary>
@@ -53,15 +53,15 @@ public enum HandshakeError
     /// <summary>The peer did not prove that it has the cluster secret.</summary>
     Unauthenticated = 14,
 
-    /// <summary>The handshake timed out. Local only.</summary>
+    /// <summary>The handshake timed out. Never sent to the peer.</summary>
     TimedOut = 100,
 
-    /// <summary>The connection failed or was closed by the peer. Local only.</summary>
+    /// <summary>The connection failed or was closed by the peer. Never sent to the peer.</summary>
     Unreachable = 101,
 
-    /// <summary>The remote endpoint does not use the peer protocol. Local only.</summary>
+    /// <summary>The remote endpoint does not use the peer protocol. Never sent to the peer.</summary>
     NoPeer = 102,
 
-    /// <summary>The TLS handshake failed: only one side uses TLS, or a certificate is not trusted. Local only.</summary>
+    /// <summary>The TLS handshake failed: only one side uses TLS, or a certificate is not trusted. Never sent to the peer.</summary>
     Tls = 103,
 }

@@ -3,9 +3,9 @@ using System.Security.Cryptography;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Mutual challenge-response with the cluster secret (docs/internals/formats/peer-frames.md). Both signatures cover the hello and a nonce
-/// of each side, so a recorded handshake cannot be replayed. The client and the server sign with different labels, so one side's signature
-/// cannot be sent back as the other's.
+/// Mutual challenge-response authentication with the cluster secret (docs/internals/formats/peer-frames.md). Both signatures cover the
+/// client's first frame (the hello) and a nonce from each side, so a recorded handshake cannot be replayed. The client and the server sign
+/// with different labels, so one side's signature cannot be sent back as the other's.
 /// </summary>
 /// <param name="secret">This node's secret.</param>
 /// <param name="hello">The payload of the hello frame as it was sent, including the client's nonce.</param>
@@ -22,7 +22,9 @@ internal readonly struct MembershipProof(ClusterSecret secret, byte[] hello)
         return [.. bytes, .. secret.Sign(ServerMessage(bytes))];
     }
 
-    /// <summary>The payload of the client's proof frame. Null if the challenge was not signed with the secret.</summary>
+    /// <summary>
+    /// Verifies the server's challenge and returns the client's signature. Returns null if the challenge was not signed with the secret.
+    /// </summary>
     public byte[]? Respond(ReadOnlySpan<byte> challenge) =>
         challenge.Length > NonceBytes && secret.Verify(ServerMessage(challenge), challenge[NonceBytes..])
             ? secret.Sign(ClientMessage(challenge))

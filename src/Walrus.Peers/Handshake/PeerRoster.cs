@@ -23,8 +23,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     }
 
     /// <summary>
-    /// Rejects the handshake of a client that has not proved the cluster secret, naming the most likely cause. Records nothing about the
-    /// client.
+    /// Returns the rejection for a client that has not authenticated with the cluster secret. A wrong cluster ID or an unsupported format
+    /// level is reported as the cause if there is one. Records nothing about the client.
     /// </summary>
     public Verdict RejectUnauthenticated(Introduction hello)
     {
@@ -46,7 +46,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     }
 
     /// <summary>
-    /// Validates an inbound peer. <paramref name="isConnected"/> reports whether a node's latest incarnation is connected.
+    /// Validates a client's handshake request. <paramref name="isConnected"/> returns whether the latest known incarnation (process start)
+    /// of a node is still connected.
     /// </summary>
     internal Verdict ValidateHello(Introduction hello, Func<NodeId, bool> isConnected)
     {
@@ -69,7 +70,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
                 : Verdict.Refuse(HandshakeError.NoGuests, $"node {own.Node} does not accept nodes without an id");
         }
 
-        // A peer of another cluster, or with this node's ID, gets a more specific error below.
+        // Skip the check of the expected node ID if the client belongs to another cluster or has this node's ID. ValidateIdentity returns a
+        // more specific error for those cases.
         bool isFellow = hello.Identity.Cluster == own.Cluster && hello.Identity.Node != own.Node;
         if (isFellow && !hello.Expected.IsNone && hello.Expected != own.Node)
         {
@@ -81,7 +83,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         return ValidateIdentity(hello.Identity, version, isConnected);
     }
 
-    /// <summary>Validates the server's response to this node's hello.</summary>
+    /// <summary>Validates the server's response to this node's handshake request.</summary>
     internal Verdict ValidateWelcome(Introduction welcome, NodeId expected, Func<NodeId, bool> isConnected)
     {
         if (welcome.Versions.Min != welcome.Versions.Max || versions.Common(welcome.Versions) is not { } version)
@@ -98,7 +100,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 
         if (own.Node.IsNone)
         {
-            return Verdict.Accept(version); // A joining node has no identity to compare with.
+            return Verdict.Accept(version); // This node is still joining, so it has no cluster or node ID to check the server against.
         }
 
         if (welcome.Identity.Cluster == own.Cluster && welcome.Identity.Node != expected)
@@ -121,7 +123,10 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>Records an identity. Returns true if it supersedes an older incarnation, whose connections must be closed.</summary>
+    /// <summary>
+    /// Records a peer's identity. Returns true if the peer has restarted since its last recorded identity, so that its older connections
+    /// must be closed.
+    /// </summary>
     internal bool Accept(PeerIdentity identity)
     {
         bool isNewer = _newest.TryGetValue(identity.Node, out PeerIdentity? known) && identity.Incarnation > known.Incarnation;
@@ -157,7 +162,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         }
     }
 
-    /// <summary>Reverts <see cref="Remove"/>.</summary>
+    /// <summary>Accepts a removed node's handshakes again.</summary>
     public void Restore(NodeId node)
     {
         lock (_gate)
@@ -216,19 +221,19 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     }
 }
 
-/// <summary>One side's handshake result.</summary>
+/// <summary>The result of a handshake, as seen by this node.</summary>
 /// <param name="Refusal">The failure reason, or None.</param>
 /// <param name="Text">The error message for the peer and the log.</param>
 /// <param name="IsOurs">True if this side rejected the handshake.</param>
 /// <param name="Version">The negotiated protocol version.</param>
-/// <param name="Other">The peer's hello or welcome. Null on failure.</param>
-/// <param name="IsNewer">True if connections of the peer's older incarnation must be closed.</param>
+/// <param name="Other">The peer's handshake message, with its identity. Null on failure.</param>
+/// <param name="IsNewer">True if the peer has restarted, so that its older connections must be closed.</param>
 internal readonly record struct Verdict(
     HandshakeError Refusal, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
 {
     public bool IsAccepted => Refusal == HandshakeError.None;
 
-    /// <summary>True if both sides proved the cluster secret.</summary>
+    /// <summary>True if both sides authenticated with the cluster secret.</summary>
     public bool IsAuthenticated { get; init; }
 
     public static Verdict Unauthenticated(NodeId node) => Refuse(

@@ -12,7 +12,7 @@ public sealed class ClusterSecret : IEquatable<ClusterSecret>
 
     private ClusterSecret(byte[] key) => _key = key;
 
-    /// <summary>The key, for storage and for a node that joins. Never log it.</summary>
+    /// <summary>The raw key, to persist or to send to a joining node. Never log it.</summary>
     public ReadOnlySpan<byte> Key => _key;
 
     /// <summary>Creates a key from the system's cryptographic random number generator.</summary>
@@ -42,6 +42,6 @@ public sealed class ClusterSecret : IEquatable<ClusterSecret>
 }
 
 /// <summary>How a node authenticates its peers.</summary>
-/// <param name="Secret">Proved on every connection to a peer that also has a secret.</param>
+/// <param name="Secret">The cluster secret. It authenticates every connection to a peer that also has a secret.</param>
 /// <param name="IsRequired">Rejects peers without the secret. False only while an upgraded cluster distributes its new secret.</param>
 public sealed record PeerAuthentication(ClusterSecret Secret, bool IsRequired);

@@ -1,8 +1,8 @@
 namespace Walrus.Peers;
 
 /// <summary>
-/// The identity that a node presents in every handshake. The incarnation increases with each restart, and the advertised address may change
-/// only with it.
+/// The identity that a node presents in every handshake. The incarnation is a counter that increases with each restart. The advertised
+/// address may change only when the incarnation does.
 /// </summary>
 public sealed record PeerIdentity(ClusterId Cluster, NodeId Node, Incarnation Incarnation, PeerAddress Advertised)
 {

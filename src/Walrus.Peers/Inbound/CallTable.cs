@@ -28,7 +28,7 @@ internal sealed class CallTable
         lock (_gate)
         {
             _calls.Remove(call.Header.Correlation);
-            call.Dispose(); // Within the lock, so that it is not cancelled while it is disposed.
+            call.Dispose(); // Under the lock, so that Cancel cannot run on a call that is being disposed.
         }
 
         _places.Leave(call.Payload.Length);
@@ -59,7 +59,7 @@ internal sealed class RunningCall(FrameHeader header, PooledPayload payload, Can
     /// <summary>Cancelled when the client cancels or the connection closes.</summary>
     public CancellationToken Cancelled => _cancelled.Token;
 
-    /// <summary>Cancels the handler. Its callbacks run asynchronously.</summary>
+    /// <summary>Cancels the handler's token. The token's callbacks run asynchronously.</summary>
     public void Cancel() => _ = _cancelled.CancelAsync();
 
     public void Dispose()

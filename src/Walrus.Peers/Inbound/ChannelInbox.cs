@@ -39,7 +39,7 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
         }
     }
 
-    /// <summary>Handles items until <see cref="Close"/>. The handling function does not throw.</summary>
+    /// <summary>Passes queued items to the handler, one at a time, until <see cref="Close"/>. The handler must not throw.</summary>
     public async Task RunAsync()
     {
         while (!_isClosed)
@@ -102,6 +102,8 @@ internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<Inb
 /// <summary>A queued one-way message, or a request if <paramref name="Call"/> is set.</summary>
 internal readonly record struct InboxItem(FrameHeader Header, Registration Registration, PooledPayload Payload, RunningCall? Call)
 {
-    /// <summary>The size charged to the inbox. Zero for requests, which <see cref="CallTable"/> accounts for.</summary>
+    /// <summary>
+    /// The bytes that count toward the queue's limit. Zero for a request, because <see cref="CallTable"/> limits request bytes.
+    /// </summary>
     public int Bytes => Payload.Length;
 }

@@ -3,7 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>Invokes handlers and never throws. Their exceptions are counted, logged and converted to error responses.</summary>
+/// <summary>
+/// Invokes message and request handlers, and never throws. A handler's exception is counted and logged, and becomes the error response if a
+/// request was being handled.
+/// </summary>
 internal sealed partial class HandlerInvoker(PeerIdentity peer, X509Certificate2? certificate, PeerContext context)
 {
     public async ValueTask TakeAsync(InboxItem item, CancellationToken closed)
@@ -26,7 +29,7 @@ internal sealed partial class HandlerInvoker(PeerIdentity peer, X509Certificate2
         }
     }
 
-    /// <summary>Applies the handler's backpressure. Returns false if the connection closes first.</summary>
+    /// <summary>Waits until the request's handler can accept another request. Returns false if the connection closes first.</summary>
     public async ValueTask<bool> WaitForRoomAsync(InboxItem item, CancellationToken closed)
     {
         try

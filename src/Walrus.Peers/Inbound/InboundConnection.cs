@@ -116,7 +116,7 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
         {
             _inboxes[channel] = inbox = new ChannelInbox(HandleAsync, Drop);
 
-            // Closing the connection must unblock a reader that waits on a full inbox.
+            // Closing the connection must unblock the read loop if it is waiting for space in this channel's queue.
             Closed.UnsafeRegister(static state => ((ChannelInbox)state!).Close(), inbox);
             _loops.Add(inbox.RunAsync());
         }
@@ -150,12 +150,13 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
             PeerPayload payload = reply.Refusal is null ? reply.Payload : PeerErrorText.Write(reply.Text);
             if (await Queue.AddAsync(header, payload, Closed) == SendOutcome.QueueFull)
             {
-                Queue.TryAdd(header, payload, isForced: true); // A response must not be dropped. The request limit caps the excess.
+                // Exceed the queue's limit, because a response must not be dropped. The limit on requests in flight bounds the excess.
+                Queue.TryAdd(header, payload, isForced: true);
             }
         }
         catch (OperationCanceledException)
         {
-            // The connection closed. The client reports an unknown outcome.
+            // The connection closed before the response was queued. The client reports the request's outcome as unknown.
         }
         finally
         {
@@ -182,7 +183,7 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
         }
         catch (OperationCanceledException)
         {
-            // The connection has gone.
+            // The connection closed, so the rejection cannot be sent.
         }
     }
 }

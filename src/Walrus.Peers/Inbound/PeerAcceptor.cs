@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Accepts and serves inbound peer connections, isolating their failures. <paramref name="onCaller"/> receives each accepted peer, and
-/// whether it supersedes an older incarnation.
+/// Accepts and serves inbound peer connections. The failure of one connection does not affect the others. <paramref name="onCaller"/> is
+/// called with each accepted peer's identity, and with true if that peer has restarted since its previous handshake.
 /// </summary>
 internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdentity, bool> onCaller) : IDisposable
 {
@@ -18,7 +18,7 @@ internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdent
     /// <summary>Starts serving. Connections accepted earlier wait for this call.</summary>
     public void Open() => _open.TrySetResult();
 
-    /// <summary>Cancels handshakes, rejects new connections and completes in-flight requests.</summary>
+    /// <summary>Cancels handshakes, rejects new connections and waits for in-flight requests to finish.</summary>
     public Task DrainAsync()
     {
         _ = _closing.CancelAsync();

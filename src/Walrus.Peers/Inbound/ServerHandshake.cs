@@ -4,7 +4,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Peers;
 
-/// <summary>The server side of the handshake: TLS, hello, authentication, and then a welcome or a rejection.</summary>
+/// <summary>
+/// The server side of the peer handshake. Negotiates TLS, reads the client's identity, authenticates the client, and then accepts or
+/// rejects it.
+/// </summary>
 internal sealed partial class ServerHandshake(ConnectionContext connection, PeerContext context) : IAsyncDisposable
 {
     /// <summary>The established transport. Valid from a successful handshake until disposal.</summary>
@@ -27,7 +30,8 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
     public async Task<Verdict> ShakeHandsAsync(Task open, CancellationToken stopping)
     {
         using CancellationTokenSource timeout = new(context.Options.HandshakeTimeout, context.Time);
-        // ConnectionClosed is not used: it fires on a half-close, when the data already sent still needs a response.
+        // Do not link the connection's ConnectionClosed token. It also fires when the client half-closes the connection, and such a client
+        // still needs a response.
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
         try
         {

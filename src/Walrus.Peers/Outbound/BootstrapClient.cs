@@ -14,7 +14,8 @@ public sealed class BootstrapClient
     private readonly TimeProvider _time;
 
     /// <summary>
-    /// Creates the client. The identity must contain only the advertised address. The caller owns <paramref name="connections"/>.
+    /// Creates the client. The identity in <paramref name="options"/> must have an advertised address but no IDs or incarnation. The caller
+    /// owns <paramref name="connections"/>.
     /// </summary>
     /// <exception cref="ArgumentException">An option is out of range, or the identity has a node ID, incarnation or cluster ID.</exception>
     public BootstrapClient(PeerOptions options, IConnectionFactory connections, TimeProvider time)
@@ -31,8 +32,9 @@ public sealed class BootstrapClient
     }
 
     /// <summary>
-    /// Sends one request, and returns the response and the identity that the member claims. If the connection fails, calls
-    /// <paramref name="unreached"/> and returns <see cref="PeerOutcome.LinkDown"/> with a null identity.
+    /// Sends one request to the cluster member at <paramref name="member"/>. Returns the response and the identity from that member's
+    /// handshake. If connecting fails, calls <paramref name="unreached"/> and returns <see cref="PeerOutcome.LinkDown"/> with a null
+    /// identity.
     /// </summary>
     public async Task<(PeerResponse Answer, PeerIdentity? Member)> AskAsync(
         PeerAddress member,

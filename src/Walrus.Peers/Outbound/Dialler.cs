@@ -83,7 +83,10 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         return verdict;
     }
 
-    /// <summary>Sends the hello, responds to a challenge if there is one, and returns the server's welcome or rejection.</summary>
+    /// <summary>
+    /// Sends the handshake request, responds to the server's authentication challenge if there is one, and returns the server's acceptance
+    /// or rejection.
+    /// </summary>
     private async Task<Verdict> ExchangeAsync(IDuplexPipe pipes, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
     {
         PeerAuthentication? authentication = context.Authentication;
@@ -95,7 +98,8 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         HandshakeFrame frame = await HandshakeIo.ReceiveAsync(pipes.Input, cancellationToken);
         if (authentication is null || frame.Header.Kind != FrameKind.Challenge)
         {
-            // Removed, StaleIncarnation and NodeTwice make this node shut down, so they need the same authentication as a welcome.
+            // The server has not authenticated. If authentication is required, distrust its acceptance, and also the rejections Removed,
+            // StaleIncarnation and NodeTwice, because those would make this node shut down.
             Verdict received = frame.ReadIntroduction(FrameKind.Welcome);
             bool needsTrust = received.IsAccepted
                 || received.Refusal is HandshakeError.Removed or HandshakeError.StaleIncarnation or HandshakeError.NodeTwice;

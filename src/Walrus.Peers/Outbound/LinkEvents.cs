@@ -29,7 +29,10 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
         Tell(observer => observer.Disconnected(peer, lane, ended.Reason, ended.FramesLost));
     }
 
-    /// <summary>Counts a failed attempt. Logs it and notifies observers only if the reason changed (<paramref name="isNew"/>).</summary>
+    /// <summary>
+    /// Counts a failed connection attempt. Also logs it and notifies observers if <paramref name="isNew"/> is true, which means that the
+    /// previous attempt had a different result.
+    /// </summary>
     public void Refused(Verdict verdict, bool isNew)
     {
         context.Meter.Refused(verdict.Refusal, verdict.IsOurs);

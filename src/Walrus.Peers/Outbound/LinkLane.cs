@@ -34,7 +34,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
             }
             catch (OperationCanceledException)
             {
-                // Stopping, or the address changed in the middle of an attempt.
+                // The attempt was cancelled because reconnecting was stopped or the peer's address changed.
             }
             catch (Exception defect)
             {
@@ -106,7 +106,9 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
     /// <summary>Call only after <see cref="RunAsync"/> has completed.</summary>
     public void Dispose() => _stopping.Dispose();
 
-    /// <summary>Connects once and runs the connection until it closes. Returns its lifetime.</summary>
+    /// <summary>
+    /// Connects once and runs the connection until it closes. Returns how long it was open, or zero if connecting failed.
+    /// </summary>
     private async Task<TimeSpan> ConnectAsync()
     {
         using CancellationTokenSource attempt = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);

@@ -8,7 +8,7 @@ internal sealed class OutboundConnection(
     : FrameConnection(transport.Pipes, peer, lane, context)
 {
     private readonly Lock _gate = new();
-    // Only the code that removes a request from this table may complete it.
+    // The pending requests. To complete a request exactly once, only the code that removes it from this table may complete it.
     private readonly RequestTable<TaskCompletionSource<PeerResponse>> _requests = new(Limits.PeerRequestsInFlightMax);
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isClosed;
@@ -42,7 +42,9 @@ internal sealed class OutboundConnection(
         await ConnectionEnding.CloseAsync(socket, isOrderly, Context.Time);
     }
 
-    /// <summary>Sends a request. The payload may change once this method has returned its task.</summary>
+    /// <summary>
+    /// Sends a request. The payload is copied before this method returns its task, so the caller can then reuse the buffer.
+    /// </summary>
     public async ValueTask<PeerResponse> RequestAsync(
         FrameHeader header, PeerPayload payload, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -66,8 +66,8 @@ public sealed class PeerLink
     /// yields <see cref="PeerOutcome.QueueFull"/> without waiting.
     /// </summary>
     /// <remarks>
-    /// The timeout is at most <see cref="Limits.PeerWaitMax"/> and accurate to <see cref="Limits.PeerSweepInterval"/>. A very short timeout
-    /// may take up to <see cref="Limits.PeerSweepIntervalMax"/>.
+    /// The timeout may be at most <see cref="Limits.PeerWaitMax"/>. It fires up to <see cref="Limits.PeerSweepInterval"/> late, and a very
+    /// short timeout may take up to <see cref="Limits.PeerSweepIntervalMax"/> to fire.
     /// </remarks>
     /// <exception cref="ArgumentException">The payload is too large or the timeout is out of range.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The peer is notified, but may have executed the request.</exception>

@@ -15,7 +15,9 @@ internal sealed class RequestTable<T>(int inFlightMax)
     /// <summary>True if this correlation ID was ever assigned.</summary>
     public bool WasIssued(ulong correlation) => correlation > 0 && correlation <= _issued;
 
-    /// <summary>Adds a request and returns its correlation ID. <paramref name="deadline"/> is a timestamp.</summary>
+    /// <summary>
+    /// Adds a request and returns its correlation ID. <paramref name="deadline"/> is a <see cref="TimeProvider"/> timestamp.
+    /// </summary>
     public ulong Add(T item, long deadline)
     {
         ulong correlation = ++_issued;

@@ -20,8 +20,9 @@ public interface IPeerObserver
     }
 
     /// <summary>
-    /// Called on the first failed connection attempt and whenever the reason changes. <paramref name="isOurs"/> is true if this node
-    /// rejected the peer. Removed, StaleIncarnation and NodeTwice mean that the rejected node does not belong in the cluster.
+    /// Called when a connection attempt fails, unless the previous attempt failed for the same reason. <paramref name="isOurs"/> is true if
+    /// this node rejected the peer. The reasons <see cref="HandshakeError.Removed"/>, <see cref="HandshakeError.StaleIncarnation"/> and
+    /// <see cref="HandshakeError.NodeTwice"/> mean that the rejected node does not belong in the cluster.
     /// </summary>
     void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text)
     {

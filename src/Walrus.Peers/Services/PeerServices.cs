@@ -82,21 +82,22 @@ public interface IPeerMessageHandler
 public interface IPeerRequestHandler
 {
     /// <summary>
-    /// Handles a request. Code before the first await runs in the channel's order; the rest runs concurrently. An exception is returned as
-    /// <see cref="PeerErrorCode.HandlerFailed"/>. The payload is valid until the task completes, and the token is cancelled when the client
-    /// stops waiting.
+    /// Handles a request. A channel's requests start in the order in which they were sent, and run concurrently after their first await. An
+    /// exception is returned as <see cref="PeerErrorCode.HandlerFailed"/>. The payload is valid until the task completes. The token is
+    /// cancelled when the client stops waiting.
     /// </summary>
     ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// A backpressure hook, awaited before each <see cref="HandleAsync"/>. It also delays the channel's later requests. Must throw only on
-    /// cancellation, which means that the connection closed and the request is dropped.
+    /// Awaited before each <see cref="HandleAsync"/>, so that the handler can apply backpressure. The channel's later requests wait too.
+    /// Must throw only if the token is cancelled, which means that the connection closed and the request is dropped.
     /// </summary>
     ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     /// <summary>
-    /// Reports a request that was rejected before dispatch, so that an order-sensitive handler can reject its successors. Called before any
-    /// later request, possibly concurrently with earlier ones. Must not block or keep the payload.
+    /// Called for a request that the transport rejected without calling <see cref="HandleAsync"/>. A handler that must preserve order can
+    /// then reject the requests that follow. The call comes before any later request is handled, but earlier requests may still be running.
+    /// Must not block or keep the payload.
     /// </summary>
     void NotTaken(PeerMessage request)
     {

@@ -5,7 +5,10 @@ namespace Walrus.Peers;
 /// <summary>Closes connections with a timeout, so that a peer that does not read cannot keep them open.</summary>
 internal static class ConnectionEnding
 {
-    /// <summary>Flushes for up to <see cref="Limits.PeerCloseMax"/> if <paramref name="isOrderly"/> is set, and aborts otherwise.</summary>
+    /// <summary>
+    /// Closes a connection. If <paramref name="isOrderly"/> is true, first flushes pending data for up to
+    /// <see cref="Limits.PeerCloseMax"/>. Otherwise aborts the connection.
+    /// </summary>
     public static async Task CloseAsync(ConnectionContext connection, bool isOrderly, TimeProvider time)
     {
         if (!isOrderly)

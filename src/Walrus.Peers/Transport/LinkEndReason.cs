@@ -21,19 +21,19 @@ public enum LinkEndReason
     /// <summary>The received data is not the peer protocol.</summary>
     BadMagic,
 
-    /// <summary>Frames of an unknown version.</summary>
+    /// <summary>A frame had an unknown format version.</summary>
     BadVersion,
 
-    /// <summary>A frame longer than allowed.</summary>
+    /// <summary>A frame exceeded the size limit.</summary>
     TooLong,
 
     /// <summary>A frame checksum did not match.</summary>
     BadChecksum,
 
-    /// <summary>Unknown kind, flags or reserved bits.</summary>
+    /// <summary>A frame header had an unknown type, flags or reserved bits.</summary>
     BadHeader,
 
-    /// <summary>An unexpected frame arrived, such as an unsolicited response or a second hello.</summary>
+    /// <summary>An unexpected frame arrived, such as an unsolicited response or a second handshake request.</summary>
     WrongState,
 
     /// <summary>The client rejected the server's handshake response (the welcome frame).</summary>

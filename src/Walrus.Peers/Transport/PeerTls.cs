@@ -14,7 +14,7 @@ namespace Walrus.Peers;
 /// </summary>
 public sealed class PeerTls : IDisposable
 {
-    private const byte TlsHandshake = 0x16; // Plaintext frames start with 'W'.
+    private const byte TlsHandshake = 0x16; // The first byte of a TLS connection. Plaintext frames start with 'W'.
 
     private readonly ConcurrentDictionary<NodeId, bool> _withoutTls = [];
     private volatile Certificates _now;
@@ -22,7 +22,8 @@ public sealed class PeerTls : IDisposable
     private PeerTls(Certificates read) => _now = read;
 
     /// <summary>
-    /// Accepts plaintext connections and falls back to plaintext when connecting, for a rolling migration to TLS. False by default.
+    /// Whether to accept plaintext connections, and to fall back to plaintext when connecting. Allows a rolling migration to TLS. False by
+    /// default.
     /// </summary>
     public bool TakesPlain { get; init; }
 
@@ -39,8 +40,8 @@ public sealed class PeerTls : IDisposable
         new(Read(certificatePath, keyPath, authoritiesPath)) { TakesPlain = takesPlain };
 
     /// <summary>
-    /// Reloads the certificates for future handshakes. The old certificates are not disposed, because handshakes may be using them. Throws
-    /// like <see cref="FromPemFiles"/>, and then keeps the old certificates.
+    /// Reloads the certificates for future handshakes. The old certificates are not disposed, because handshakes may be using them. On
+    /// failure, throws the same exceptions as <see cref="FromPemFiles"/> and keeps the old certificates.
     /// </summary>
     public void Reread(string certificatePath, string keyPath, string authoritiesPath) =>
         _now = Read(certificatePath, keyPath, authoritiesPath);
@@ -94,7 +95,10 @@ public sealed class PeerTls : IDisposable
         }
     }
 
-    /// <summary>Performs the server TLS handshake. <see cref="Names"/> checks the node name after the hello.</summary>
+    /// <summary>
+    /// Performs the server TLS handshake, unless the connection may use plaintext. The client's node ID is not known yet, so
+    /// <see cref="Names"/> later checks it against the certificate.
+    /// </summary>
     /// <exception cref="AuthenticationException">The certificate is missing or untrusted.</exception>
     /// <exception cref="IOException">The peer does not use TLS or disconnected.</exception>
     internal static async ValueTask<SecuredTransport> AcceptAsync(
@@ -166,7 +170,8 @@ public sealed class PeerTls : IDisposable
         X509Certificate2 own = X509Certificate2.CreateFromPemFile(certificatePath, keyPath);
         if (OperatingSystem.IsWindows())
         {
-            // Schannel rejects the ephemeral key of a PEM import. A PKCS #12 import stores the key until the certificate is disposed.
+            // Schannel (Windows TLS) rejects the ephemeral private key of a certificate loaded from PEM. Reimporting the certificate as
+            // PKCS #12 persists the key until the certificate is disposed.
             using X509Certificate2 ephemeral = own;
             own = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
         }
@@ -182,7 +187,7 @@ public sealed class PeerTls : IDisposable
 
         public X509ChainPolicy ChainPolicy()
         {
-            // The remote side chooses the URLs in its certificate, so neither issuers nor revocation lists are downloaded.
+            // Do not download issuer certificates or revocation lists, because the untrusted remote side controls their URLs.
             X509ChainPolicy policy = new()
             {
                 TrustMode = X509ChainTrustMode.CustomRootTrust,

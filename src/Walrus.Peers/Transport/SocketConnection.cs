@@ -46,7 +46,8 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     public override IDictionary<object, object?> Items { get; set; } = new ConnectionItems();
 
     /// <summary>
-    /// The first access starts reading the socket. End of input cancels <see cref="BaseConnectionContext.ConnectionClosed"/>.
+    /// The connection's pipes. The first access starts reading from the socket. The end of input then cancels
+    /// <see cref="BaseConnectionContext.ConnectionClosed"/>.
     /// </summary>
     public override IDuplexPipe Transport
     {

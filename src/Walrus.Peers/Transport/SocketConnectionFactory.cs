@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Peers;
 
-/// <summary>Connects over TCP. Takes IP and DNS end points.</summary>
+/// <summary>Opens TCP connections to IP or DNS endpoints.</summary>
 public sealed class SocketConnectionFactory : IConnectionFactory
 {
     /// <summary>Opens a connection, which the caller disposes.</summary>

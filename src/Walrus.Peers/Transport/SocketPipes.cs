@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Pipes over a socket. Kestrel's pipes make a system call per 4 KiB received; these use large buffers under load and send on the caller's
-/// thread. An idle connection holds no buffer.
+/// A duplex pipe over a socket. Replaces Kestrel's pipes, which make a system call per 4 KiB received. This class uses large buffers under
+/// load and sends on the caller's thread. An idle connection holds no buffer.
 /// </summary>
 internal sealed class SocketPipes : IDuplexPipe
 {
@@ -29,7 +29,7 @@ internal sealed class SocketPipes : IDuplexPipe
 
     public PipeWriter Output { get; }
 
-    /// <summary>Completes when the socket is no longer read, at the latest after it was closed. Never fails.</summary>
+    /// <summary>Completes when the receive loop ends, at the latest when the socket is closed. Never faults.</summary>
     public Task Receiving { get; }
 
     /// <summary>Flushes pending output if still connected, and releases the buffers.</summary>
@@ -42,7 +42,7 @@ internal sealed class SocketPipes : IDuplexPipe
         }
         catch (Exception gone) when (gone is IOException or ObjectDisposedException)
         {
-            // Nothing can be sent any more.
+            // The connection is already closed, so the pending output is dropped.
         }
     }
 
