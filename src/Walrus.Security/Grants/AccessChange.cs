@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Security;
 
-/// <summary>One change to users and grants.</summary>
+/// <summary>One change to the users and grants (ACLs) of a cluster.</summary>
 public abstract record AccessChange
 {
     private protected AccessChange()
@@ -16,7 +16,10 @@ public sealed record SetUser(User User) : AccessChange;
 /// <summary>Deletes a user and all its grants. Superseded by <see cref="RevokeUser"/> from format level 2.</summary>
 public sealed record DropUser(string Name) : AccessChange;
 
-/// <summary>Deletes a user and its allow grants, and revokes the name. Deny grants remain. Needs format level 2.</summary>
+/// <summary>
+/// Deletes a user and its allow grants, and rejects certificates and tokens with that name from then on. Deny grants remain. Requires
+/// format level 2.
+/// </summary>
 public sealed record RevokeUser(string Name) : AccessChange;
 
 /// <summary>Adds a grant.</summary>
@@ -51,8 +54,8 @@ public enum AccessRefusal
 public static class AccessChanges
 {
     /// <summary>
-    /// Applies the changes in order if the table's version is <paramref name="expected"/>. Returns the same instance if they are rejected
-    /// or have no effect.
+    /// Applies the changes in order, if the table's version is <paramref name="expected"/>. Returns the new table, or the original table if
+    /// the changes are rejected or have no effect.
     /// </summary>
     public static (AccessTable Table, AccessRefusal Refusal) Apply(AccessTable table, long expected, ImmutableArray<AccessChange> changes)
     {
@@ -74,7 +77,7 @@ public static class AccessChanges
         return (refusal == AccessRefusal.None ? after with { Version = table.Version + 1 } : table, refusal);
     }
 
-    /// <summary>The changes that delete a user in a cluster at <paramref name="level"/>.</summary>
+    /// <summary>Returns the changes that delete a user. They depend on the cluster's format level, <paramref name="level"/>.</summary>
     public static IEnumerable<AccessChange> DeleteUser(AccessTable table, string name, FormatLevel level)
     {
         if (level >= FormatLevel.Two)
@@ -82,7 +85,8 @@ public static class AccessChanges
             return [new RevokeUser(name)];
         }
 
-        // Level 1 cannot store a revocation, so the name's certificates and tokens still log in. Deny what they would still be allowed.
+        // Format level 1 cannot record that a name is revoked, so certificates and tokens with that name can still log in. Keep the user's
+        // deny grants, and deny it every resource type that a wildcard or certificate subject grant could allow.
         IEnumerable<Grant> denials = table.Grants
             .Where(grant => grant.IsDenied ? grant.User == name : grant.User == Grant.Any || SubjectName.Normalize(grant.User) is not null)
             .Select(grant => grant.IsDenied ? grant : DenyAll(grant.Resource));

@@ -26,7 +26,8 @@ public sealed class AccessRules
             .ToDictionary(group => group.Key, group => group.ToArray());
         _prefixLengths = [.. _prefixed.Keys.Select(key => key.Item2.Length).Distinct().Order()];
 
-        // Subjects and IPv6 addresses have several spellings. Grants keep theirs, and are compared in the canonical one.
+        // A certificate subject or an IPv6 address can be written in several ways. Grants keep the text as entered, so map each text to its
+        // canonical form for comparisons.
         _subjects = table.Grants.Select(static grant => grant.User).Distinct(StringComparer.Ordinal)
             .ToDictionary(static user => user, SubjectName.Normalize, StringComparer.Ordinal);
         _hosts = table.Grants.Select(static grant => grant.Host).Distinct(StringComparer.Ordinal)
@@ -85,8 +86,8 @@ public sealed class AccessRules
         : (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
 
     /// <summary>
-    /// Whether a grant applies to this user or certificate subject. An allow rule must match the whole subject. A deny rule may list only
-    /// some of its attributes, so that leaving one out does not disable the rule.
+    /// Whether a grant applies to this user or certificate subject. An allow grant must match the whole subject. A deny grant matches if
+    /// the subject has all attributes that the grant lists, so that omitting an attribute does not disable the grant.
     /// </summary>
     private bool Names(in Grant grant, string user, string? subject) =>
         grant.User == user || grant.User == Grant.Any

@@ -16,7 +16,8 @@ public enum AccessMode : byte
 public sealed record AccessTable
 {
     /// <summary>
-    /// The maximum number of deleted user names that are remembered. Beyond it the oldest is forgotten, so deleting a user never fails.
+    /// The maximum number of deleted user names that are remembered in order to reject their certificates and tokens. At the limit, the
+    /// oldest name is evicted, so deleting a user never fails.
     /// </summary>
     public const int RevocationsMax = 50_000;
 
@@ -65,8 +66,11 @@ public sealed record AccessTable
     /// <summary>Returns a user's credential for a SCRAM mechanism, or null.</summary>
     public ScramCredential? FindCredential(string user, ScramMechanism mechanism) => Users.GetValueOrDefault(user)?.Find(mechanism);
 
-    /// <summary>Whether the name was deleted and not created again. Its certificates and tokens are then rejected.</summary>
-    /// <remarks>A name that no stored user can have, such as a token's <c>system:app</c>, is enabled again by an allow grant.</remarks>
+    /// <summary>Whether the user was deleted and not created again. Certificates and tokens with that name are then rejected.</summary>
+    /// <remarks>
+    /// Some token names, such as <c>system:app</c>, are not valid user names and so cannot be created again. Adding an allow grant for such
+    /// a name ends its revocation.
+    /// </remarks>
     public bool IsRevoked(string name) => Revocations.ContainsKey(name) && !Users.ContainsKey(name)
         && (new User(name).IsValid || !Grants.Any(grant => grant.User == name && !grant.IsDenied));
 

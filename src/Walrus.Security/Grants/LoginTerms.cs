@@ -1,8 +1,10 @@
 namespace Walrus.Security;
 
-/// <summary>The circumstances of a login, which decide how long it stays valid.</summary>
+/// <summary>The facts about a login that determine how long it stays valid.</summary>
 /// <param name="TableVersion">The version of the access table that the login was checked against.</param>
-/// <param name="WasStored">Whether that table had the user. Users of certificates and tokens need not be stored.</param>
+/// <param name="WasStored">
+/// Whether the access table contained the user. A user who logs in with a certificate or token need not be in the table.
+/// </param>
 public readonly record struct LoginTerms(long TableVersion, bool WasStored)
 {
     /// <summary>The subject of the client certificate; null for other logins.</summary>

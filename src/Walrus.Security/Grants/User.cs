@@ -3,10 +3,15 @@ using System.Collections.Immutable;
 namespace Walrus.Security;
 
 /// <summary>A user that can log in.</summary>
-/// <param name="Name">The name: any text without control characters, up to <see cref="Limits.UserNameBytesMax"/> bytes.</param>
+/// <param name="Name">
+/// The name: up to <see cref="Limits.UserNameBytesMax"/> bytes without colons or control characters, and not <c>*</c>.
+/// </param>
 public sealed record User(string Name)
 {
-    /// <summary>At most one credential per mechanism, the newest first. Empty for a user of certificates or tokens.</summary>
+    /// <summary>
+    /// The user's password credentials, newest first, at most one per SCRAM mechanism. Empty if the user logs in only with certificates or
+    /// tokens.
+    /// </summary>
     public ImmutableArray<ScramCredential> Credentials { get; init; } = [];
 
     /// <summary>True for administrators, who may do everything.</summary>

@@ -2,7 +2,7 @@ namespace Walrus.Security;
 
 /// <summary>The server side of SASL PLAIN (RFC 4616). Use it only on secure connections.</summary>
 /// <param name="find">Looks up stored credentials.</param>
-/// <param name="decoy">Checked for unknown users, so that timing does not reveal which users exist.</param>
+/// <param name="decoy">A dummy credential that is verified for unknown users, so that timing does not reveal which users exist.</param>
 public sealed class PlainServer(CredentialLookup find, ScramCredential decoy) : ILoginExchange
 {
     private bool _isOver;
@@ -17,7 +17,9 @@ public sealed class PlainServer(CredentialLookup find, ScramCredential decoy) : 
             : LoginStep.Failed;
     }
 
-    /// <summary>Parses the message. Null when it is malformed or requests another user's identity.</summary>
+    /// <summary>
+    /// Parses a PLAIN message. Returns null if it is malformed, or if its authorization identity differs from the user name.
+    /// </summary>
     public static (string User, string Password)? Parse(ReadOnlySpan<byte> message) =>
         ScramText.Read(message)?.Split('\0') is [var identity, { Length: > 0 } user, { Length: > 0 } password]
         && (identity.Length == 0 || identity == user)

@@ -27,7 +27,8 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
 
     private LoginStep Begin(string message)
     {
-        // The GS2 header. Channel binding is not supported, and an authorization identity must equal the user name.
+        // The message starts with the GS2 header (RFC 5802). Channel binding is not supported, and an authorization identity must equal the
+        // user name.
         string[] parts = message.Split(',', 3);
         if (parts.Length < 3
             || parts[0] is not ("n" or "y")
@@ -60,8 +61,8 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
     }
 
     /// <summary>
-    /// Tolerates librdkafka versions that repeat the client nonce. This is safe: the server nonce prevents replay, and the proof covers the
-    /// text as sent.
+    /// Whether the client-final message has the expected nonce. Some librdkafka versions prepend the client nonce a second time, which is
+    /// accepted. That is safe, because the server nonce prevents replay and the client's proof covers the text as sent.
     /// </summary>
     private bool IsNonce(string? text) =>
         text is not null && text.StartsWith(_theirs, StringComparison.Ordinal) && text.EndsWith(_nonce, StringComparison.Ordinal);

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Walrus.Security;
 
-/// <summary>The messages of SCRAM (RFC 5802): attributes with a letter each, separated by commas.</summary>
+/// <summary>Helpers for SCRAM messages (RFC 5802), which are comma-separated lists of <c>letter=value</c> attributes.</summary>
 internal static class ScramText
 {
     /// <summary>The GS2 header of a client that does not use channel binding.</summary>
@@ -30,7 +30,10 @@ internal static class ScramText
         }
     }
 
-    /// <summary>The value of the attribute at <paramref name="index"/>, when it has that letter.</summary>
+    /// <summary>
+    /// Returns the value of the attribute at <paramref name="index"/>, or null if that attribute is missing, empty or not named
+    /// <paramref name="letter"/>.
+    /// </summary>
     public static string? Value(string[] attributes, int index, char letter) =>
         index < attributes.Length && attributes[index].Length > 2 && attributes[index][0] == letter && attributes[index][1] == '='
             ? attributes[index][2..]
