@@ -2,22 +2,25 @@ using System.Buffers.Binary;
 
 namespace Walrus.Schemas;
 
-/// <summary>A key or value that a schema registry serializer wrote.</summary>
+/// <summary>A record key or value written by a schema registry serializer, split into its schema identifier and its payload.</summary>
 /// <param name="Id">The schema's ID, or 0 if <paramref name="Guid"/> identifies it.</param>
 /// <param name="Guid">The schema's GUID, or empty.</param>
-/// <param name="Payload">The encoded value. For Protobuf, it begins with the message indexes.</param>
+/// <param name="Payload">The encoded value. For Protobuf, it begins with the indexes that select the message type.</param>
 public readonly record struct SchemaFrame(int Id, Guid Guid, ReadOnlyMemory<byte> Payload)
 {
-    /// <summary>The header that can identify the schema of a key.</summary>
+    /// <summary>The name of the record header that can carry the schema ID of the key.</summary>
     public const string KeyHeader = "__key_schema_id";
 
-    /// <summary>The header that can identify the schema of a value.</summary>
+    /// <summary>The name of the record header that can carry the schema ID of the value.</summary>
     public const string ValueHeader = "__value_schema_id";
 
     private const int IdBytes = 1 + sizeof(int);
     private const int GuidBytes = 1 + 16;
 
-    /// <summary>Finds the schema in <paramref name="header"/>, or else in a prefix of the bytes. Returns null if neither has one.</summary>
+    /// <summary>
+    /// Reads the schema ID from the record header <paramref name="header"/>, or else from the prefix of <paramref name="bytes"/>. Returns
+    /// null if neither contains an ID.
+    /// </summary>
     public static SchemaFrame? Find(ReadOnlyMemory<byte> bytes, ReadOnlyMemory<byte>? header) =>
         header is { } named && Find(named) is { } frame
             ? frame with { Payload = frame.Payload.IsEmpty ? bytes : (byte[])[.. frame.Payload.Span, .. bytes.Span] }

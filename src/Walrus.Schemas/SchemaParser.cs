@@ -2,10 +2,15 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Walrus.Schemas;
 
-/// <summary>Parses schemas. References are resolved only from the source, never from a disk or the network.</summary>
+/// <summary>
+/// Parses schemas. References are resolved only from the given <see cref="SchemaSource"/>, never from disk or the network.
+/// </summary>
 public static class SchemaParser
 {
-    /// <summary>Parses a schema. With <paramref name="normalizes"/>, its canonical text also ignores the order of attributes.</summary>
+    /// <summary>
+    /// Parses a schema. On failure, returns false and sets <paramref name="problem"/>. If <paramref name="normalizes"/> is true, schemas
+    /// that differ only in the order of attributes get the same canonical text.
+    /// </summary>
     public static bool TryParse(
         SchemaSource source, bool normalizes, [NotNullWhen(true)] out Schema? schema, [NotNullWhen(false)] out string? problem)
     {

@@ -1,6 +1,8 @@
 namespace Walrus.Schemas;
 
-/// <summary>Applies the schema resolution rules of the Avro specification to all values that a writer can produce.</summary>
+/// <summary>
+/// Checks that a reader schema can read every value of a writer schema, using the schema resolution rules of the Avro specification.
+/// </summary>
 internal sealed class AvroCompatibility(SchemaBudget budget)
 {
     private readonly Dictionary<(AvroType Reader, AvroType Writer), ProblemList> _known = [];
@@ -49,7 +51,8 @@ internal sealed class AvroCompatibility(SchemaBudget budget)
 
     private ProblemList CheckNamed(AvroType reader, AvroType writer, SchemaPath path)
     {
-        // A pair that is still being checked counts as compatible, which ends the recursion of recursive types.
+        // Record the reader and writer types as compatible while they are being checked. This ends the recursion for types that refer to
+        // themselves.
         if (!_known.TryAdd((reader, writer), []))
         {
             return _known[(reader, writer)];

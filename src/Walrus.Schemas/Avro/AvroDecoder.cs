@@ -10,7 +10,7 @@ namespace Walrus.Schemas;
 /// </summary>
 internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
 {
-    /// <summary>Longer decimals are shown as bytes, because formatting a huge integer is slow.</summary>
+    /// <summary>A decimal with more bytes than this is output as raw bytes, because formatting a huge integer is slow.</summary>
     private const int DecimalBytesMax = 64;
 
     public void Decode(AvroType type)
@@ -79,7 +79,7 @@ internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
         {
             if (count < 0)
             {
-                _ = from.Zigzag(); // The size of the block in bytes.
+                _ = from.Zigzag(); // Skip the block's size in bytes.
             }
 
             for (; count != 0; count -= Math.Sign(count))

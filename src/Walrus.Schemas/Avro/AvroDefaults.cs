@@ -19,7 +19,7 @@ internal sealed class AvroDefaults
         }
     }
 
-    /// <summary>Describes the first default that does not match its type. Null if all do.</summary>
+    /// <summary>Returns an error message for the first default value that does not match its type, or null if all match.</summary>
     public string? FindDefect() => _defaults
         .Where(item => !Matches(item.Type, item.Value))
         .Select(static item => $"the default of {item.Owner} is not a valid {item.Type}")
@@ -27,7 +27,7 @@ internal sealed class AvroDefaults
 
     private bool Matches(AvroType type, JsonElement value) => _budget.Descend(() => (type.Kind, value.ValueKind) switch
     {
-        (AvroKind.Union, _) => type.Members.Any(branch => Matches(branch, value)), // Any branch, since Avro 1.12.
+        (AvroKind.Union, _) => type.Members.Any(branch => Matches(branch, value)), // Avro 1.12 lets a default match any branch.
         (AvroKind.Null, JsonValueKind.Null) or (AvroKind.Boolean, JsonValueKind.True or JsonValueKind.False) => true,
         (AvroKind.Int, JsonValueKind.Number) => value.TryGetInt32(out _),
         (AvroKind.Long, JsonValueKind.Number) => value.TryGetInt64(out _),

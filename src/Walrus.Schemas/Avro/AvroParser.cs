@@ -4,8 +4,8 @@ using static Walrus.Schemas.SchemaException;
 namespace Walrus.Schemas;
 
 /// <summary>
-/// Parses an Avro schema and writes its canonical text in the same pass. Attributes get the order of Avro's Java library, so clients
-/// read back the text that they would get from Confluent's registry.
+/// Parses an Avro schema and writes its canonical text in the same pass. Attributes are written in the same order as by Avro's Java
+/// library, so that clients get the same text as from Confluent's registry.
 /// </summary>
 internal sealed class AvroParser(Dictionary<string, AvroType> named, AvroDefaults defaults, Utf8JsonWriter into, bool sorts)
 {
@@ -95,7 +95,8 @@ internal sealed class AvroParser(Dictionary<string, AvroType> named, AvroDefault
         into.WriteStringValue(type.Name.Length == 0 ? name : SpaceOf(type.Name) == space ? type.ShortName : Unambiguous(type.Name));
         return type;
 
-        // Without the dot, a type of the null namespace would resolve to its namesake in the enclosing namespace.
+        // Prefix a name without a namespace with a dot if the enclosing namespace has a type of the same name. Otherwise the name would
+        // resolve to that type.
         string Unambiguous(string full) => !full.Contains('.') && named.ContainsKey(Qualify(full, space)) ? "." + full : full;
     }
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 
 namespace Walrus.Schemas;
 
-/// <summary>An Avro schema.</summary>
 internal sealed class AvroSchema : Schema
 {
     private readonly AvroType _root;

@@ -27,7 +27,7 @@ internal sealed class AvroType(AvroKind kind)
 {
     public AvroKind Kind => kind;
 
-    /// <summary>The full name of a record, enum or fixed type. Empty for the others.</summary>
+    /// <summary>The full name of a record, enum or fixed type. Empty for all other types.</summary>
     public string Name { get; init; } = "";
 
     /// <summary>The full names of the aliases.</summary>
@@ -35,7 +35,7 @@ internal sealed class AvroType(AvroKind kind)
 
     public OrderedDictionary<string, AvroField> Fields => field ??= new(StringComparer.Ordinal);
 
-    /// <summary>The symbols of an enum, in order. The values are unused.</summary>
+    /// <summary>The symbols of an enum, in order. The dictionary serves as an ordered set, so its values are unused.</summary>
     public OrderedDictionary<string, bool> Symbols => field ??= new(StringComparer.Ordinal);
 
     public bool HasDefaultSymbol { get; set; }

@@ -6,12 +6,15 @@ namespace Walrus.Schemas;
 /// </summary>
 internal sealed record JsonCase(JsonKinds Kind, JsonRules[] Rules)
 {
-    /// <summary>The canonical text of this case's only value, if the writer has an <c>enum</c> or <c>const</c>. Otherwise null.</summary>
+    /// <summary>
+    /// The canonical JSON text of the single value that this subset contains, if it comes from an <c>enum</c> or <c>const</c> in the writer
+    /// schema. Otherwise null.
+    /// </summary>
     public string? Value => Rules is [.., var last] ? last.Value : null;
 
     /// <summary>
-    /// Splits the values that satisfy all of <paramref name="writer"/> into cases. There is one case for each combination of <c>anyOf</c>
-    /// or <c>oneOf</c> branches, JSON type and enum value.
+    /// Splits the values that satisfy every schema in <paramref name="writer"/> into subsets that can be checked separately. There is one
+    /// subset for each combination of <c>anyOf</c> or <c>oneOf</c> branches, JSON type and enum value.
     /// </summary>
     public static List<JsonCase> Split(IEnumerable<JsonRules> writer, SchemaBudget budget)
     {

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Schemas;
 
-/// <content>The keywords of objects.</content>
+/// <content>Compatibility checks for the keywords that apply to JSON objects.</content>
 internal sealed partial class JsonCompatibility
 {
     private const int PatternCharsMax = 500;

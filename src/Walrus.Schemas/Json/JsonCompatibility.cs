@@ -3,14 +3,18 @@ using System.Globalization;
 namespace Walrus.Schemas;
 
 /// <summary>
-/// Checks that a reader accepts each value that a writer allows. The writer is split into cases, and the reader must accept each case
-/// as a whole. Like Confluent's registry, the check treats <c>oneOf</c> as <c>anyOf</c>, and ignores <c>format</c>.
+/// Checks that a reader schema accepts every value that a writer schema allows. The writer's values are split into subsets
+/// (<see cref="JsonCase"/>), and the reader must accept each subset entirely. Like Confluent's registry, the check treats <c>oneOf</c> as
+/// <c>anyOf</c>, and ignores <c>format</c>.
 /// </summary>
 internal sealed partial class JsonCompatibility(SchemaBudget budget)
 {
     private readonly Dictionary<(JsonRules Reader, JsonCase Writer), ProblemList> _known = [];
 
-    /// <summary>Checks the values that satisfy all of <paramref name="writer"/>. An empty list allows any value.</summary>
+    /// <summary>
+    /// Checks that <paramref name="reader"/> accepts the values that satisfy every schema in <paramref name="writer"/>, and returns the
+    /// problems found. An empty <paramref name="writer"/> list allows any value.
+    /// </summary>
     public ProblemList Check(JsonRules reader, IEnumerable<JsonRules> writer, SchemaPath path)
     {
         ProblemList problems = [];
@@ -35,7 +39,8 @@ internal sealed partial class JsonCompatibility(SchemaBudget budget)
 
     private ProblemList Check(JsonRules reader, JsonCase writer, SchemaPath path) => budget.Descend(() =>
     {
-        // A pair that is still being checked counts as compatible, which ends the recursion of recursive schemas.
+        // Record the reader and writer as compatible while they are being checked. This ends the recursion for schemas that refer to
+        // themselves.
         budget.Spend(writer.Rules.Length);
         if (!_known.TryAdd((reader, writer), []))
         {
@@ -143,7 +148,7 @@ internal sealed partial class JsonCompatibility(SchemaBudget budget)
                 "if" => own.Any(one => Accepts(one, rules) && Accepts(rules, one)),
                 "contains" => own.Length > 0 && Accepts(rules, own),
                 "propertyNames" or "unevaluatedItems" or "unevaluatedProperties" => Accepts(rules, own),
-                _ => Accepts(rules, [.. writer.Rules, .. own]), // The others apply to the value itself.
+                _ => Accepts(rules, [.. writer.Rules, .. own]), // These keywords constrain the same value as the writer's rules.
             };
             if (!isCompatible)
             {

@@ -28,7 +28,9 @@ internal sealed class JsonKeywords(JsonElement schema, JsonRules rules, Func<str
         }
     }
 
-    /// <summary>Converts an enum value to rules, so that the value can be checked like any other writer schema.</summary>
+    /// <summary>
+    /// Builds the rules of a schema that describes one <c>enum</c> value, so that the value can be checked like any other writer schema.
+    /// </summary>
     private static JsonRules Describe(JsonElement value)
     {
         decimal? exact = value.ValueKind == JsonValueKind.Number && value.TryGetDecimal(out decimal number) ? number : null;
@@ -69,7 +71,7 @@ internal sealed class JsonKeywords(JsonElement schema, JsonRules rules, Func<str
                 rules.Values = values;
                 break;
             case "minimum" or "maximum":
-                bool isExclusive = schema.Find("exclusiveM" + name[1..]) is { ValueKind: JsonValueKind.True }; // Draft 4.
+                bool isExclusive = schema.Find("exclusiveM" + name[1..]) is { ValueKind: JsonValueKind.True }; // A boolean in draft 4.
                 rules.Bounds.Add(new JsonBound(name, JsonKinds.Number, NumberOf(keyword), isExclusive));
                 break;
             case "exclusiveMinimum" or "exclusiveMaximum" when value.ValueKind is not (JsonValueKind.True or JsonValueKind.False):
@@ -84,7 +86,7 @@ internal sealed class JsonKeywords(JsonElement schema, JsonRules rules, Func<str
                     ? divisor
                     : throw Invalid(name, "a number greater than 0");
                 break;
-            case "required" when value.ValueKind is not (JsonValueKind.True or JsonValueKind.False): // Draft 3 had a flag.
+            case "required" when value.ValueKind is not (JsonValueKind.True or JsonValueKind.False): // Skip draft 3's boolean form.
                 rules.Required.UnionWith(NamesOf(keyword).Select(static required => ((string?)null, required)));
                 break;
             case "default":

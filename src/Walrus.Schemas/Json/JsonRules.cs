@@ -18,7 +18,7 @@ internal enum JsonKinds
 
 /// <summary>A lower or upper limit of a number, a length or a count.</summary>
 /// <param name="Keyword">The inclusive keyword, such as <c>minimum</c> or <c>maxLength</c>.</param>
-/// <param name="Kinds">The values that it applies to.</param>
+/// <param name="Kinds">The JSON types that the limit applies to.</param>
 /// <param name="Value">The limit.</param>
 /// <param name="IsExclusive">Whether the limit itself is rejected.</param>
 internal sealed record JsonBound(string Keyword, JsonKinds Kinds, double Value, bool IsExclusive = false)
@@ -40,10 +40,10 @@ internal sealed record JsonBound(string Keyword, JsonKinds Kinds, double Value, 
     };
 }
 
-/// <summary>The keywords of one JSON schema object, with the differences between drafts removed.</summary>
+/// <summary>The parsed keywords of one JSON schema object, in a form that is the same for all JSON Schema drafts.</summary>
 internal sealed class JsonRules
 {
-    /// <summary>The allowed kinds. None for the schema <c>false</c>.</summary>
+    /// <summary>The allowed JSON types. <see cref="JsonKinds.None"/> for the boolean schema <c>false</c>, which allows no value.</summary>
     public JsonKinds Kinds { get; set; } = JsonKinds.All;
 
     /// <summary>
@@ -52,7 +52,9 @@ internal sealed class JsonRules
     /// </summary>
     public Dictionary<string, JsonRules>? Values { get; set; }
 
-    /// <summary>The canonical text, if these rules describe one of <see cref="Values"/>.</summary>
+    /// <summary>
+    /// If these rules describe a single <c>enum</c> or <c>const</c> value, that value's canonical JSON text. Otherwise null.
+    /// </summary>
     public string? Value { get; init; }
 
     public List<JsonBound> Bounds { get; } = [];
@@ -67,7 +69,10 @@ internal sealed class JsonRules
 
     public JsonRules? AdditionalProperties { get; set; }
 
-    /// <summary>The required properties. <c>If</c> is null, or the property whose presence requires <c>Name</c>.</summary>
+    /// <summary>
+    /// The required properties. <c>Name</c> is always required if <c>If</c> is null, and otherwise only when the property <c>If</c> is
+    /// present.
+    /// </summary>
     public HashSet<(string? If, string Name)> Required { get; } = [];
 
     public List<JsonRules> PrefixItems { get; } = [];
@@ -78,7 +83,7 @@ internal sealed class JsonRules
     /// <summary>The members of <c>allOf</c>, and the target of <c>$ref</c>.</summary>
     public List<JsonRules> All { get; } = [];
 
-    /// <summary>The members of <c>anyOf</c>, and those of <c>oneOf</c>.</summary>
+    /// <summary>The alternatives of the schema's <c>anyOf</c> and <c>oneOf</c> keywords, one array per keyword.</summary>
     public List<JsonRules[]> Choices { get; } = [];
 
     /// <summary>Other keywords that hold a schema, such as <c>not</c> and <c>contains</c>.</summary>

@@ -3,13 +3,16 @@ using System.Text.Json;
 
 namespace Walrus.Schemas;
 
-/// <summary>Parses a JSON schema with its references, and resolves each <c>$ref</c> among them.</summary>
+/// <summary>Parses a JSON schema and the schemas that it references, and resolves every <c>$ref</c> within those documents.</summary>
 internal sealed class JsonSchemaParser
 {
-    /// <summary>The base of relative names. Nothing is ever loaded from a URI.</summary>
+    /// <summary>A placeholder base URI against which relative schema names are resolved. Nothing is ever loaded from a URI.</summary>
     private static readonly Uri Origin = new("registry://schemas/");
 
-    /// <summary>The documents and embedded schemas by URI: a reference's name, an <c>$id</c> or an anchor.</summary>
+    /// <summary>
+    /// The schemas that a <c>$ref</c> can target, by URI. Each URI comes from a registry reference's name, an <c>$id</c> or an
+    /// <c>$anchor</c>.
+    /// </summary>
     private readonly Dictionary<string, Location> _resources = new(StringComparer.Ordinal);
     private readonly Dictionary<(Location Parent, string Key), Location> _children = [];
     private readonly Queue<(Location From, string Target)> _references = [];
@@ -93,8 +96,8 @@ internal sealed class JsonSchemaParser
     }
 
     /// <summary>
-    /// Finds the target of a <c>$ref</c>. A referenced schema is found by its reference name even if an <c>$id</c> has changed the base
-    /// URI.
+    /// Finds the target of a <c>$ref</c>. A schema listed in the registry references is found by its name there, even if an <c>$id</c> has
+    /// changed the base URI.
     /// </summary>
     private Location Find(Location from, string target)
     {
@@ -115,7 +118,7 @@ internal sealed class JsonSchemaParser
             $"{from}: the $ref '{target}' does not resolve; register its schema, and add a reference with that name");
     }
 
-    /// <summary>A value in a document.</summary>
+    /// <summary>A JSON value in a schema document, with its path and base URI.</summary>
     private sealed class Location(Location? parent, string key, JsonElement json, Uri uri)
     {
         public JsonElement Json => json;

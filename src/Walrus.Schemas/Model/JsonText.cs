@@ -16,7 +16,7 @@ internal static class JsonText
             JsonDocumentOptions options =
                 new() { MaxDepth = Limits.SchemaDepthMax, CommentHandling = JsonCommentHandling.Skip, AllowDuplicateProperties = false };
             JsonElement root = JsonElement.Parse(text, options);
-            _ = Write(writer => Copy(root, writer, sorts: true)); // Unescapes each string, so that no later read can fail.
+            _ = Write(writer => Copy(root, writer, sorts: true)); // Fail now on an invalid string escape, not in a later read.
             return root;
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
@@ -40,7 +40,9 @@ internal static class JsonText
         return Encoding.UTF8.GetString(bytes.WrittenSpan);
     }
 
-    /// <summary>Writes a value, with the keys of its objects in the given or in ordinal order.</summary>
+    /// <summary>
+    /// Writes a JSON value. Object keys are sorted ordinally if <paramref name="sorts"/> is true, and otherwise keep their order.
+    /// </summary>
     public static void Copy(JsonElement value, Utf8JsonWriter into, bool sorts)
     {
         if (sorts && value.ValueKind == JsonValueKind.Object)
@@ -78,7 +80,7 @@ internal static class JsonText
     public static JsonElement? Find(this JsonElement parent, string name) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out JsonElement value) ? value : null;
 
-    /// <summary>Returns the value if it is a string.</summary>
+    /// <summary>Returns the value as a string, or null if it is not a JSON string.</summary>
     public static string? AsString(this JsonElement? value) => value is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
 
     /// <summary>Writes a floating-point number. JSON has no literal for NaN and the infinities, so they become strings.</summary>
@@ -98,7 +100,7 @@ internal static class JsonText
         }
     }
 
-    /// <summary>Stops a decoder whose output is too deep or too large.</summary>
+    /// <summary>Throws if the JSON written so far exceeds the depth or size limit for a decoded record.</summary>
     public static void CheckLimits(Utf8JsonWriter writer)
     {
         if (writer.CurrentDepth > Limits.SchemaDepthMax || writer.BytesCommitted + writer.BytesPending > Limits.DecodedBytesMax)

@@ -16,7 +16,7 @@ internal sealed record SchemaProblem(SchemaPath Path, string Reason)
     public override string ToString() => $"{Path}: {Reason}";
 }
 
-/// <summary>The first problems that a check has found.</summary>
+/// <summary>The problems that a compatibility check has found. Keeps only the first ten distinct problems.</summary>
 internal sealed class ProblemList : List<SchemaProblem>
 {
     private const int CountMax = 10;

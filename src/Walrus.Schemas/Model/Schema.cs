@@ -13,15 +13,18 @@ public abstract class Schema
     public string Text { get; }
 
     /// <summary>
-    /// Describes a defect that does not prevent reading data, such as an invalid Avro default. Other registries contain schemas with such
-    /// defects.
+    /// Describes an error that does not prevent reading data, such as an invalid Avro default. Null if there is none. Such schemas still
+    /// parse, because other registries contain them.
     /// </summary>
     public string? Defect { get; private protected init; }
 
     /// <summary>The base64 <c>FileDescriptorProto</c> of a Protobuf schema. Null for the other formats.</summary>
     public virtual string? Serialize() => null;
 
-    /// <summary>Lists the first reasons why this schema cannot read data of <paramref name="writer"/>. Empty if it can.</summary>
+    /// <summary>
+    /// Returns the reasons why this schema cannot read data written with <paramref name="writer"/>, up to a limit. Empty if the schemas are
+    /// compatible.
+    /// </summary>
     public IReadOnlyList<string> FindProblemsReading(Schema writer, SchemaBudget budget)
     {
         try
@@ -36,7 +39,7 @@ public abstract class Schema
         }
     }
 
-    /// <summary>Decodes a payload to compact UTF-8 JSON.</summary>
+    /// <summary>Decodes a payload to compact UTF-8 JSON. On failure, returns false and sets <paramref name="problem"/>.</summary>
     public bool TryDecode(ReadOnlyMemory<byte> payload, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? problem)
     {
         ArrayBufferWriter<byte> bytes = new();

@@ -1,9 +1,12 @@
 namespace Walrus.Schemas;
 
-/// <summary>Bounds the work and the recursion of the compatibility checks of one request.</summary>
+/// <summary>Limits the total steps and the recursion depth of one request's schema compatibility checks.</summary>
 public sealed class SchemaBudget
 {
-    /// <summary>Exceeds the nesting limit of schema text, because references to named types add depth without nesting the text.</summary>
+    /// <summary>
+    /// The recursion limit. Higher than the nesting limit of schema text, because references to named types add depth without nesting the
+    /// text.
+    /// </summary>
     private const int DepthMax = 4 * Limits.SchemaDepthMax;
 
     private long _steps;
@@ -17,7 +20,7 @@ public sealed class SchemaBudget
         }
     }
 
-    /// <summary>Runs one level of a recursion.</summary>
+    /// <summary>Runs <paramref name="step"/> one recursion level deeper. Throws if the step or depth limit is exceeded.</summary>
     internal T Descend<T>(Func<T> step)
     {
         Spend();

@@ -1,6 +1,8 @@
 namespace Walrus.Schemas;
 
-/// <summary>The text of a schema and the schemas that it references, by the names that the text uses.</summary>
+/// <summary>
+/// The unparsed text of a schema, with the schemas that it references. Each reference is keyed by the name that the text uses for it.
+/// </summary>
 public sealed class SchemaSource(SchemaType type, string text, IReadOnlyList<KeyValuePair<string, SchemaSource>>? references = null)
 {
     /// <summary>The format.</summary>

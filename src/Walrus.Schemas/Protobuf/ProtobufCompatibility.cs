@@ -98,7 +98,7 @@ internal sealed class ProtobufCompatibility(ProtobufFile reader, ProtobufFile wr
             }
         }
 
-        // The reader keeps one field of a oneof, so the writer must be unable to set two of them.
+        // A reader keeps only one field of a oneof. Data would be lost if the writer could set two of those fields in one message.
         foreach (IGrouping<int,
             FieldDescriptorProto> oneof in read.Fields.Where(ProtobufFile.IsInOneof).GroupBy(static field => field.OneofIndex))
         {

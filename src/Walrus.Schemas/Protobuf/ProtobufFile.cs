@@ -2,7 +2,9 @@ using Google.Protobuf.Reflection;
 
 namespace Walrus.Schemas;
 
-/// <summary>A file's descriptor, and the types of that file and its imports by full name, such as <c>.shop.Order</c>.</summary>
+/// <summary>
+/// The descriptor of a <c>.proto</c> file. Also indexes the types of the file and its imports by full name, such as <c>.shop.Order</c>.
+/// </summary>
 internal sealed class ProtobufFile
 {
     private readonly Dictionary<(string Message, int Number), (string Name, FieldDescriptorProto Field)> _extensions = [];
@@ -40,7 +42,7 @@ internal sealed class ProtobufFile
     public DescriptorProto MessageOf(FieldDescriptorProto field) =>
         Messages.GetValueOrDefault(field.TypeName) ?? throw new SchemaException($"the type '{field.TypeName}' is not defined");
 
-    /// <summary>Returns the key and value of a map field, or null for another field.</summary>
+    /// <summary>Returns the key and value fields of a map field, or null if the field is not a map.</summary>
     public (FieldDescriptorProto Key, FieldDescriptorProto Value)? MapOf(FieldDescriptorProto field) =>
         Messages.GetValueOrDefault(field.TypeName) is { Options.MapEntry: true, Fields: [var key, var value] } ? (key, value) : null;
 

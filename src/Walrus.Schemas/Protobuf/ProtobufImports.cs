@@ -3,8 +3,8 @@ using Google.Protobuf.Reflection;
 namespace Walrus.Schemas;
 
 /// <summary>
-/// Supplies imports from memory: a schema's references, and the well-known files that serializers do not register. The parser has the
-/// rest of <c>google/protobuf</c> and <c>google/type</c> built in.
+/// Supplies imported <c>.proto</c> files from memory: a schema's references, and well-known files that serializers import without
+/// registering them. The parser has the remaining <c>google/protobuf</c> and <c>google/type</c> files built in.
 /// </summary>
 internal sealed class ProtobufImports(List<(string Name, string Text)> dependencies) : IFileSystem
 {

@@ -6,7 +6,8 @@ using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Type;
 namespace Walrus.Schemas;
 
 /// <summary>
-/// Prints standard and custom options alike, by decoding their binary form against <c>descriptor.proto</c> and its extensions.
+/// Prints Protobuf options as <c>.proto</c> text. Both standard and custom options are decoded from their binary form, using
+/// <c>descriptor.proto</c> and its extensions.
 /// </summary>
 internal sealed class ProtobufOptions(ProtobufFile file)
 {

@@ -63,7 +63,8 @@ internal static class ProtobufParser
     }
 
     /// <summary>
-    /// Removes comments and checks the nesting depth. Without comments, protobuf-net sees exactly the brackets that this method counted.
+    /// Removes comments and checks the nesting depth. Comments are removed so that protobuf-net cannot interpret them differently and see
+    /// brackets that this method did not count.
     /// </summary>
     private static string StripComments(string text)
     {

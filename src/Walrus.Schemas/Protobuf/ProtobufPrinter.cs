@@ -5,7 +5,9 @@ using Label = Google.Protobuf.Reflection.FieldDescriptorProto.Label;
 
 namespace Walrus.Schemas;
 
-/// <summary>Prints a descriptor as <c>.proto</c> text. Messages keep their order, because payloads name them by index.</summary>
+/// <summary>
+/// Prints a descriptor as <c>.proto</c> text. Message types keep their order, because a serialized record identifies its type by index.
+/// </summary>
 internal sealed class ProtobufPrinter(ProtobufFile file, bool sorts)
 {
     private const int FieldNumberMax = (1 << 29) - 1;
@@ -17,7 +19,7 @@ internal sealed class ProtobufPrinter(ProtobufFile file, bool sorts)
     /// <summary>Prints a file. With <paramref name="sorts"/>, imports are ordered by name, and fields and enum values by number.</summary>
     public static string Print(ProtobufFile file, bool sorts) => new ProtobufPrinter(file, sorts).Print(file.Descriptor);
 
-    /// <summary>Returns a field's type as the text names it.</summary>
+    /// <summary>Returns a field's type name as written in <c>.proto</c> text.</summary>
     public static string TypeOf(FieldDescriptorProto field) =>
         field.TypeName.Length > 0 ? field.TypeName : field.type.ToString().Replace("Type", "", StringComparison.Ordinal).ToLowerInvariant();
 
@@ -124,7 +126,7 @@ internal sealed class ProtobufPrinter(ProtobufFile file, bool sorts)
 
         if (field.ShouldSerializeDefaultValue())
         {
-            // A descriptor holds the default of bytes in escaped form.
+            // A descriptor stores the default value of a bytes field already escaped, so that value only needs quotes.
             options.Insert(0, "default = " + field.type switch
             {
                 FieldType.TypeString => ProtobufOptions.Quote(field.DefaultValue),

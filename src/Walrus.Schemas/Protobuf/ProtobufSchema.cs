@@ -40,8 +40,8 @@ internal sealed class ProtobufSchema(string text, ProtobufFile file) : Schema(te
     }
 
     /// <summary>
-    /// Reads the message indexes that precede the payload, and returns the message type that they select. Returns null if the bytes are not
-    /// valid indexes.
+    /// Reads the message indexes, the prefix with which Confluent's wire format selects a message type in the file. Returns that type, or
+    /// null if the bytes are not valid indexes.
     /// </summary>
     private DescriptorProto? ReadMessageIndexes(PayloadReader from)
     {

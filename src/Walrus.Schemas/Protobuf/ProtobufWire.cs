@@ -14,10 +14,13 @@ internal enum WireType
     Fixed32 = 5,
 }
 
-/// <summary>One encoded value. A number is in <paramref name="Bits"/>, and anything else in <paramref name="Bytes"/>.</summary>
+/// <summary>
+/// One encoded value of the field <paramref name="Number"/>. A varint or fixed-width value is in <paramref name="Bits"/>, and any other
+/// value in <paramref name="Bytes"/>.
+/// </summary>
 internal readonly record struct WireValue(int Number, WireType Wire, ulong Bits, ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>Interprets an integer or enum of the given type.</summary>
+    /// <summary>Decodes the value as an integer or enum of the given field type.</summary>
     public Int128 ToInteger(FieldType type) => type switch
     {
         FieldType.TypeUint64 or FieldType.TypeFixed64 => Bits,
@@ -48,7 +51,10 @@ internal sealed class ProtobufWire
         return values.ToLookup(static value => value.Number);
     }
 
-    /// <summary>Unpacks the values of a field, and checks that they have the wire type of <paramref name="type"/>.</summary>
+    /// <summary>
+    /// Returns a field's values with packed repeated values expanded. Throws if a value does not have the wire type of
+    /// <paramref name="type"/>.
+    /// </summary>
     public List<WireValue> Unpack(IEnumerable<WireValue> values, FieldType type)
     {
         WireType expected = type switch
