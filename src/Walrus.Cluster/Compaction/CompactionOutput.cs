@@ -111,7 +111,8 @@ internal sealed class CompactionOutput
 
         return complete >= _segment.Replicas.AckQuorum
             ? null
-            : $"only {complete} of {_segment.Replicas.Count} replicas stored the output, and {_segment.Replicas.AckQuorum} are needed";
+            : $"only {complete} of {_segment.Replicas.Count} replicas stored the compacted segment, "
+                + $"but {_segment.Replicas.AckQuorum} are needed";
     }
 
     /// <summary>

@@ -11,7 +11,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap keys, CompactionLog log, PartitionId id)
 {
-    private const string Obsolete = "the partition changed during the pass";
+    private const string Obsolete = "the partition changed during the compaction pass";
 
     private readonly long _startedAt = parts.Time.GetTimestamp();
     private readonly RepairThrottle _throttle = new(parts.Options.BytesPerSecond, parts.Time);
@@ -59,7 +59,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
         return spare <= needed
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"the output needs about {needed} bytes, but the disk has {spare} to spare; free disk space or enlarge the disk")
+                $"the compacted segment needs about {needed} bytes, but only {spare} are available; free disk space or enlarge the disk")
             : replicas.Nodes.Count(CanStore) < replicas.AckQuorum ? "too few replicas are reachable and have free disk space"
             : null;
     }

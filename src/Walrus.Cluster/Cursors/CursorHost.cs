@@ -78,7 +78,7 @@ internal sealed class CursorHost : IAsyncDisposable
             turn.Complete(
                 turn.Question.Topic < state.NextTopic
                     ? TResponse.Gone
-                    : TResponse.Unmoved($"the {TRequest.Noun}'s coordinator does not know the topic yet"));
+                    : TResponse.Unmoved($"the topic's metadata has not reached the {TRequest.Noun}'s coordinator yet"));
             return null;
         }
 
@@ -86,7 +86,8 @@ internal sealed class CursorHost : IAsyncDisposable
         CursorCoordinator? ownership = shares == 0 ? null : _owners.Find(turn.Question.ShareOf(shares));
         if (ownership is null)
         {
-            turn.Complete(TResponse.Unmoved($"node {_parts.View.Own.Node} does not own the {TRequest.Noun}, or has not loaded it yet"));
+            turn.Complete(TResponse.Unmoved(
+                $"node {_parts.View.Own.Node} is not the {TRequest.Noun}'s coordinator, or has not loaded its state yet"));
         }
 
         return ownership;

@@ -35,7 +35,8 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
             + "because saving a position failed: {Reason}")]
     private static partial void LogBroken(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string reason);
 
-    [LoggerMessage(EventId = 2303, Level = LogLevel.Error, Message = "Node {Node}: serving cursor {Cursor} failed")]
+    [LoggerMessage(
+        EventId = 2303, Level = LogLevel.Error, Message = "Node {Node}: unexpected exception while serving cursor {Cursor}")]
     private static partial void LogCursorDied(ILogger logger, NodeId node, CursorKey cursor, Exception cause);
 
     [LoggerMessage(EventId = 2306, Level = LogLevel.Error, Message = "Node {Node}: cannot decode {What} from node {From} ({Count} so far)")]
@@ -44,12 +45,14 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
     [LoggerMessage(EventId = 2307, Level = LogLevel.Error, Message = "Node {Node}: a cursor request failed")]
     private static partial void LogCallDied(ILogger logger, NodeId node, Exception cause);
 
-    [LoggerMessage(EventId = 2308, Level = LogLevel.Error, Message = "Node {Node}: serving consumer group {Group} failed")]
+    [LoggerMessage(
+        EventId = 2308, Level = LogLevel.Error, Message = "Node {Node}: unexpected exception while serving consumer group {Group}")]
     private static partial void LogGroupDied(ILogger logger, NodeId node, GroupKey group, Exception cause);
 
     [LoggerMessage(
         EventId = 2309,
         Level = LogLevel.Warning,
-        Message = "Node {Node}: {Partition} has lost entries that were already delivered: consumers at offset {Place} resume at {End}")]
+        Message = "Node {Node}: partition {Partition} has lost entries that were already delivered. "
+            + "Consumers at offset {Place} are rewound to the new log end offset {End}")]
     private static partial void LogWasCut(ILogger logger, NodeId node, PartitionId partition, Offset place, Offset end);
 }

@@ -12,10 +12,10 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
 
     private readonly Counter<long> _sealsBegun =
         meter.CreateCounter<long>(
-            "walrus.failover.seals.begun", "{segment}", "Segment failovers that this node started as the controller, by reason.");
+            "walrus.failover.seals.begun", "{segment}", "Segment failovers that this node started as the metadata leader, by reason.");
     private readonly Counter<long> _sealsEnded =
         meter.CreateCounter<long>(
-            "walrus.failover.seals.ended", "{segment}", "Segment failovers that this node finished as the controller, by outcome.");
+            "walrus.failover.seals.ended", "{segment}", "Segment failovers that this node finished as the metadata leader, by outcome.");
     private readonly Histogram<double> _sealDuration =
         meter.CreateHistogram<double>(
             "walrus.failover.seal.duration",
@@ -45,7 +45,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         {
             (NodeId leader, SealReason reason) = taken.Key;
             List<NodeId> successors = [.. taken];
-            string continuation = $"{(successors.Count == 1 ? "its segment continues" : $"its {successors.Count} segments continue")} on "
+            string continuation = $"{(successors.Count == 1 ? "its segment" : $"its {successors.Count} segments")} failed over to "
                 + $"{DisplayNames.ListOf(successors)}";
             switch (reason)
             {
@@ -167,7 +167,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(
         2212,
         LogLevel.Debug,
-        "Sealed segment {Segment} at {End} in epoch {Epoch} ({Reason}), after {Took}; next leader {Leader}, replicas {Replicas}")]
+        "Sealed segment {Segment} at offset {End} in epoch {Epoch} ({Reason}), after {Took}; next leader {Leader}, replicas {Replicas}")]
     private static partial void LogCompleted(
         ILogger logger,
         SegmentId segment,
@@ -187,7 +187,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(
         2214,
         LogLevel.Warning,
-        "Sealing segment {Segment} ({Reason}) has taken {Took} and starts over: too few replicas are reachable and known to be complete")]
+        "Sealing segment {Segment} ({Reason}) has not finished after {Took} and is retried: too few replicas are both reachable and known "
+            + "to have lost no records")]
     private static partial void LogTooLong(ILogger logger, SegmentId segment, SealReason reason, TimeSpan took);
 
     [LoggerMessage(2215, LogLevel.Debug, "Aborted sealing segment {Segment} in epoch {Epoch}: {Reason}")]
@@ -196,10 +197,13 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(2216, LogLevel.Debug, "Copied segment {Segment} (offsets {From} to {Next}) from node {Source} to node {Target}")]
     private static partial void LogCopied(ILogger logger, SegmentId segment, Offset from, Offset next, NodeId source, NodeId target);
 
-    [LoggerMessage(2217, LogLevel.Information, "This node now leads the cluster and runs failovers")]
+    [LoggerMessage(2217, LogLevel.Information, "This node is now the metadata leader and runs failovers")]
     public partial void Leads();
 
-    [LoggerMessage(2218, LogLevel.Information, "Another node now leads the cluster; {Running} failovers in progress are left to it")]
+    [LoggerMessage(
+        2218,
+        LogLevel.Information,
+        "This node is no longer the metadata leader; the next leader takes over its {Running} unfinished failovers")]
     private static partial void LogLeadsNoMore(ILogger logger, int running);
 
     [LoggerMessage(2220, LogLevel.Error, "Unexpected exception while sealing segment {Segment}; retrying")]
@@ -208,8 +212,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     [LoggerMessage(
         2221,
         LogLevel.Error,
-        "Too few replicas of segment {Segment} are known to be complete, and no others remain. It is sealed at offset {End}, "
-            + "the end of the longest replica. Any acknowledged records after that offset are lost")]
+        "Possible data loss: too few of the remaining replicas of segment {Segment} are known to be complete. The segment is sealed at "
+            + "offset {End}, the end of the longest replica. Any acknowledged records after that offset are lost")]
     public partial void Doubtful(SegmentId segment, Offset end);
 
     [LoggerMessage(

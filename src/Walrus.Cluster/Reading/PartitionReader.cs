@@ -248,7 +248,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
                     return Ended(PartitionReadStatus.AtEnd, chain.Start);
                 }
 
-                problem = $"the segment's leader, node {node}, cannot confirm that it still leads";
+                problem = $"the segment's leader, node {node}, cannot confirm that it is still the leader";
                 continue;
             }
 
@@ -264,7 +264,9 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
                 return read with { Start = chain.Start, IsCompacted = chain.Compaction.Last?.Segment == segment.Number };
             }
 
-            problem = piece is null ? "it is in the object store, but this node was started without --tier" : piece.Problem ?? problem;
+            problem = piece is null
+                ? "its records are in the object store, but this node was started without --tier"
+                : piece.Problem ?? problem;
         }
 
         return Ended(PartitionReadStatus.Unavailable, chain.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");

@@ -26,7 +26,7 @@ internal sealed partial class TierLog : IDisposable
         _errors = Meter.CreateCounter<long>("walrus.tier.errors", "{error}", "Failed operations on the object store, by operation.");
         Meter.CreateObservableGauge(
             "walrus.tier.failing", () => (long)_problems.Count, "{operation}",
-            "Kinds of object store operations whose last attempt failed.");
+            "Number of object store operation types (such as upload) whose last attempt failed.");
     }
 
     public Meter Meter { get; }
@@ -80,10 +80,10 @@ internal sealed partial class TierLog : IDisposable
 
     public void Dispose() => Meter.Dispose();
 
-    [LoggerMessage(2800, LogLevel.Warning, "Tiered storage: the {Operation} failed and will be retried: {Problem}")]
+    [LoggerMessage(2800, LogLevel.Warning, "Tiered storage: operation '{Operation}' failed and will be retried: {Problem}")]
     private static partial void LogFailed(ILogger logger, string operation, string problem);
 
-    [LoggerMessage(2801, LogLevel.Information, "Tiered storage: the {Operation} works again")]
+    [LoggerMessage(2801, LogLevel.Information, "Tiered storage: operation '{Operation}' works again")]
     private static partial void LogRecovered(ILogger logger, string operation);
 
     [LoggerMessage(2802, LogLevel.Error, "Tiered storage: {Problem}")]

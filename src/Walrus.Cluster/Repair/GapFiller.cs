@@ -26,7 +26,8 @@ internal sealed class GapFiller(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using SegmentJobs runs = new(Limits.RepairsPerNodeMax, Limits.RepairRest, time) { Ended = Trigger, Failed = _log.Failed };
-        await runs.RunAsync(_loop, _ => LookAsync(runs), defect => _log.Died("Filling gaps", defect), cancellationToken);
+        await runs.RunAsync(
+            _loop, _ => LookAsync(runs), defect => _log.Died("Fetching missing records for local replicas", defect), cancellationToken);
     }
 
     /// <summary>Releases the metrics. Call only after <see cref="RunAsync"/> has completed.</summary>
@@ -69,7 +70,9 @@ internal sealed class GapFiller(
             (CopyProgress fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
             if (fate != CopyProgress.Whole)
             {
-                return fate == CopyProgress.NotNow ? "the replica does not accept writes now" : $"node {source} cannot serve the segment";
+                return fate == CopyProgress.NotNow
+                    ? "the local replica cannot be written to at the moment"
+                    : $"node {source} cannot serve the segment";
             }
 
             if (from < gap.SealedEnd)
@@ -115,7 +118,7 @@ internal sealed class GapFiller(
             }
 
             return fate is CopyProgress.NotNow or CopyProgress.Whole
-                ? "the replacement replica does not accept writes now"
+                ? "the replacement replica cannot be written to at the moment"
                 : $"node {source} cannot serve the segment";
         });
         if (retryReason is not null && copies.ServeDamaged(segment))

@@ -62,8 +62,8 @@ internal sealed class ReassignmentOperation(
 
         return whole >= move.Wanted.AckQuorum
             ? null
-            : $"of the {move.Wanted.Count} replicas that would remain, {whole} {(whole == 1 ? "is" : "are")} known to be complete; "
-                + $"{move.Wanted.AckQuorum} are needed before others are dropped";
+            : $"the old replicas are kept until {move.Wanted.AckQuorum} of the {move.Wanted.Count} target replicas are known to be "
+                + $"complete; so far {whole} {(whole == 1 ? "is" : "are")}";
     }
 
     /// <summary>Makes <paramref name="node"/> complete its replica. Returns null on success, or an error message.</summary>

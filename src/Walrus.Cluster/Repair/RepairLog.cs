@@ -72,7 +72,8 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
     [LoggerMessage(2231, LogLevel.Warning, "The local replica of segment {Segment} is still missing offsets {From} to {End}: {Reason}")]
     private static partial void LogGapStays(ILogger logger, SegmentId segment, Offset from, Offset end, string reason);
 
-    [LoggerMessage(2232, LogLevel.Information, "Replicas of segment {Segment} are now {Wanted} instead of {Expected}, after {Took}")]
+    [LoggerMessage(
+        2232, LogLevel.Information, "Reassigned the replicas of segment {Segment} to {Wanted} (previously {Expected}) in {Took}")]
     private static partial void LogMoved(ILogger logger, SegmentId segment, string wanted, string expected, TimeSpan took);
 
     [LoggerMessage(
@@ -81,10 +82,11 @@ internal sealed partial class RepairLog(ILogger log, NodeId node, string instrum
         "Reassigning segment {Segment} to replicas {Wanted} (currently {Expected}) has not succeeded yet: {Reason}")]
     private static partial void LogNotMoved(ILogger logger, SegmentId segment, string wanted, string expected, string reason);
 
-    [LoggerMessage(2234, LogLevel.Information, "Retention trimmed {Partitions} partitions; the first, {Partition}, now starts at {Start}")]
+    [LoggerMessage(
+        2234, LogLevel.Information, "Retention trimmed {Partitions} partitions; for example, {Partition} now starts at offset {Start}")]
     private static partial void LogTrimmed(ILogger logger, int partitions, PartitionId partition, Offset start);
 
-    [LoggerMessage(2235, LogLevel.Warning, "Retention could not trim {Partitions} partitions, the first of them {Partition}: {Reason}")]
+    [LoggerMessage(2235, LogLevel.Warning, "Retention could not trim {Partitions} partitions, including {Partition}: {Reason}")]
     private static partial void LogNotTrimmed(ILogger logger, int partitions, PartitionId partition, string reason);
 
     [LoggerMessage(2237, LogLevel.Error, "Unexpected exception while repairing segment {Segment}; retrying")]

@@ -61,7 +61,7 @@ internal sealed partial class ReplicationLog(ILogger logger)
     [LoggerMessage(
         2000,
         LogLevel.Information,
-        "Loaded replicas of {Copies} segments; {Promised} are fenced because they are being sealed, {Doubted} may be truncated")]
+        "Loaded replicas of {Copies} segments; {Promised} are fenced for a failover, and {Doubted} may have lost their last records")]
     public partial void Started(int copies, int promised, int doubted);
 
     [LoggerMessage(
@@ -88,8 +88,8 @@ internal sealed partial class ReplicationLog(ILogger logger)
     [LoggerMessage(
         2009,
         LogLevel.Error,
-        "This node led segment {Segment} before it restarted. A restarted node never resumes writing, "
-            + "so the partition waits for a failover")]
+        "This node led segment {Segment} before it restarted. A restarted leader does not resume its old segment, so writes to the "
+            + "partition wait for a failover")]
     public partial void NotResumed(SegmentId segment);
 
     [LoggerMessage(
@@ -102,7 +102,8 @@ internal sealed partial class ReplicationLog(ILogger logger)
     [LoggerMessage(
         2011,
         LogLevel.Warning,
-        "The replica of segment {Segment} may have lost its tail when the operating system restarted; it is marked as possibly truncated")]
+        "The replica of segment {Segment} may have lost unflushed records when the operating system restarted; it is marked as possibly "
+            + "truncated")]
     public partial void Doubted(SegmentId segment);
 
     [LoggerMessage(2012, LogLevel.Error, "A replication loop has stopped")]

@@ -47,7 +47,7 @@ public sealed partial class SegmentHost
         {
             Volatile.Write(ref _isSettling, true);
             running.Work.Begin(
-                "Recording the data loss after a disk replacement",
+                "Marking the open replicas as incomplete after a disk replacement",
                 default,
                 cancellationToken => SettleAsync(running, state, cancellationToken));
         }

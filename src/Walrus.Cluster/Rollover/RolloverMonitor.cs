@@ -163,7 +163,7 @@ internal sealed partial class RolloverMonitor(
     {
         string[] names = [.. successors.Distinct().Order().Select(node => view.State.NameOf(node))];
         string nodes = names.Length == 1 ? $"node {names[0]}" : $"nodes {string.Join(", ", names[..^1])} and {names[^1]}";
-        return successors.Length == 1 ? $"1 segment continues on {nodes}" : $"{successors.Length} segments continue on {nodes}";
+        return successors.Length == 1 ? $"1 partition is now led by {nodes}" : $"{successors.Length} partitions are now led by {nodes}";
     }
 
     private static bool IsRoutine(RolloverReason reason) =>
@@ -278,12 +278,15 @@ internal sealed partial class RolloverMonitor(
     [LoggerMessage(2503, LogLevel.Information, "Node {Node} {Why}; {What} ({Reason})")]
     private partial void LogMoved(NodeId node, string why, string what, RolloverReason reason);
 
-    [LoggerMessage(EventId = 2500, Message = "Segment {Segment} rolled over at {End} ({Reason}); {Leader} leads the next one")]
+    [LoggerMessage(EventId = 2500, Message = "Segment {Segment} rolled over at offset {End} ({Reason}); {Leader} leads the next segment")]
     private partial void LogRolled(LogLevel level, SegmentId segment, Offset end, RolloverReason reason, NodeIncarnation leader);
 
     [LoggerMessage(2501, LogLevel.Warning, "Segment {Segment} could not be rolled over: {Why}")]
     private partial void LogRefused(SegmentId segment, string why);
 
-    [LoggerMessage(2502, LogLevel.Warning, "Segment {Segment} could not be rolled over within {Max}; it accepts appends again")]
+    [LoggerMessage(
+        2502,
+        LogLevel.Warning,
+        "Segment {Segment} could not be rolled over within {Max}; the rollover is aborted, and the segment accepts appends again")]
     private partial void LogTookTooLong(SegmentId segment, TimeSpan max);
 }

@@ -56,7 +56,7 @@ public readonly record struct RoutedAppend(RoutingOutcome Fate, Offset Offset = 
             RoutingOutcome.Unknown,
             default,
             outcome.Failure?.Message
-                ?? "the write was not acknowledged: too few replicas responded, or the segment was sealed first; it may be stored"),
+                ?? "the write was not acknowledged: too few replicas responded, or the segment was sealed first; the entry may be stored"),
         AppendStatus.OutOfOrder => new RoutedAppend(RoutingOutcome.OutOfOrder) { Number = outcome.Number },
         AppendStatus.Fenced => new RoutedAppend(RoutingOutcome.Fenced) { Number = outcome.Number },
         AppendStatus.TooManyProducers => new RoutedAppend(RoutingOutcome.TooManyProducers),

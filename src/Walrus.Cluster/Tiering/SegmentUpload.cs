@@ -55,7 +55,7 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         SegmentTimes? known = Segment.Facts.Times ?? (await parts.Clock.ReadAsync(cancellationToken) is { } now ? new(now, now) : null);
         if (known is not { } times)
         {
-            return "too few nodes are reachable and trust their clocks";
+            return "cannot determine the current time for the segment's retention: too few reachable nodes have a reliable clock";
         }
 
         await parts.Store.PutAsync($"{Key}", WriteAsync(times, cancellationToken), cancellationToken);
@@ -97,7 +97,8 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
                 : await parts.Reader.ReadStoredAsync(id, next, Limits.SegmentPieceBytesMax, cancellationToken);
             if (read.Fate != PartitionReadStatus.Entries)
             {
-                throw new ObjectStoreException($"cannot upload segment {parts.View.State.NameOf(id)}: {read.Reason ?? "it has changed"}");
+                throw new ObjectStoreException(
+                    $"cannot upload segment {parts.View.State.NameOf(id)}: {read.Reason ?? "it was changed or deleted during the upload"}");
             }
 
             Index(read.Batches.Span);

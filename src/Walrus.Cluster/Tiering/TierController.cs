@@ -36,10 +36,11 @@ internal sealed class TierController
         _sweeper = new TierSweeper(parts, Ownership);
         _retention = new LocalRetention(parts, Ownership);
         parts.Log.Meter.CreateObservableGauge(
-            "walrus.tier.pending", () => Totals.PendingBytes, "By", "Bytes of the cluster's sealed segments that wait for their upload.");
+            "walrus.tier.pending", () => Totals.PendingBytes, "By",
+            "Bytes of the cluster's sealed segments that are not yet uploaded to the object store.");
         parts.Log.Meter.CreateObservableGauge(
             "walrus.tier.pending.age", () => (long)Totals.PendingAge.TotalSeconds, "s",
-            "Age of the oldest segment that waits for its upload.");
+            "Age of the oldest segment that is not yet uploaded to the object store.");
     }
 
     public TierOwnership Ownership { get; }

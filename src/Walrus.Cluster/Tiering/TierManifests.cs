@@ -50,7 +50,7 @@ internal sealed class TierManifests(TierDependencies parts)
             (byte[]? manifest, string? problem) = await describe().WaitAsync(cancellationToken);
             if (manifest is null)
             {
-                return $"cannot describe the cluster for its manifest: {problem}";
+                return $"cannot collect the cluster's metadata for the manifest in the object store: {problem}";
             }
 
             await parts.Store.PutAsync(owner.ManifestKey(state.Version.Value, parts.Time.GetUtcNow()), manifest, cancellationToken);

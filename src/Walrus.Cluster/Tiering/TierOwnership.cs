@@ -43,7 +43,7 @@ internal sealed class TierOwnership(TierDependencies parts)
     public async Task<string?> BeginAdoptionAsync(CancellationToken cancellationToken) =>
         await TierOwner.ReadAsync(parts.Store, cancellationToken) is not { IsAdopting: true } owner
         || owner.Cluster != parts.View.State.Cluster.ToString()
-            ? $"this node's --tier is {Location}, which is not the store that is being adopted"
+            ? $"this node's --tier is {Location}, which is not the object store given to `restore --adopt`"
             : parts.View.State.TierId == owner.Tier ? null
             : await parts.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken) is { IsSuccess: false } failed
             ? failed.Describe()
@@ -84,7 +84,8 @@ internal sealed class TierOwnership(TierDependencies parts)
         state = parts.View.State;
         return owner is not null && owner.Cluster != state.Cluster.ToString()
             ? (null, $"{Location} belongs to cluster {owner.Cluster}: change --tier, or rebuild that cluster with `restore --adopt`")
-            : owner is { IsAdopting: true } ? (null, $"the adoption of {Location} is not complete: finish `restore --adopt`")
+            : owner is { IsAdopting: true }
+                ? (null, $"the transfer of {Location} to this cluster is not complete: finish `restore --adopt`")
             : state.TierId == Guid.Empty ? (null, null)
             : owner?.Tier != state.TierId ? (null, $"{Location} is not this cluster's object store: set the same --tier on all nodes")
             : (owner, null);

@@ -60,7 +60,7 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
         // metadata could lack a listed topic, whose objects would then appear obsolete.
         if (await ownership.CheckAsync(mayClaim: false, cancellationToken) is null || !await parts.CatchUp(cancellationToken))
         {
-            return "obsolete objects are kept while the store or the metadata leader is unavailable";
+            return "obsolete objects cannot be deleted while the object store or the metadata leader is unavailable";
         }
 
         isObsolete = TestOf(parts.View.State);

@@ -61,7 +61,7 @@ public sealed class FetchTests
             () => cluster.Logs);
         await Task.WhenAny(
             cluster.Running.Select(node =>
-                cluster[node].FindLogAsync(line => line.Contains("rolled over at 1 ", StringComparison.Ordinal))));
+                cluster[node].FindLogAsync(line => line.Contains("rolled over at offset 1 ", StringComparison.Ordinal))));
         await producer.ProduceAsync(Topic, other);
         JsonArray batches = (await consumer.ReceivePartitionsAsync())[1]["records"]!.AsArray();
 
@@ -86,7 +86,7 @@ public sealed class FetchTests
         await line.SendAsync("ApiVersions", 3, new JsonObject { ["software"] = software, ["version"] = "1" });
         await line.ReceiveAsync();
         await line.ProduceAsync(Topic, 0);
-        await cluster[1].FindLogAsync(logged => logged.Contains("rolled over at 1 ", StringComparison.Ordinal));
+        await cluster[1].FindLogAsync(logged => logged.Contains("rolled over at offset 1 ", StringComparison.Ordinal));
         JsonNode withNothingBehind = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 0);
         await line.ProduceAsync(Topic, 0);
 

@@ -27,6 +27,7 @@ public sealed class HandOverLogTests
 
         node.Log.Split('\n').Where(static line => line.Contains("LeaderDrains", StringComparison.Ordinal)).ShouldHaveSingleItem()
             .ShouldMatch(
-                @"Node 2 \(orders-b\) is transferring its leaderships; \d+ segments continue on nodes 1 \(orders-a\) and 3 \(orders-c\)");
+                @"Node 2 \(orders-b\) is transferring its leaderships; "
+                    + @"\d+ partitions are now led by nodes 1 \(orders-a\) and 3 \(orders-c\)");
     }
 }

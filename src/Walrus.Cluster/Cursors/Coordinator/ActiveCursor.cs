@@ -123,7 +123,8 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             {
                 Complete(
                     _turns.TakeNext(waiting),
-                    CursorRpcResponse.Unmoved("the partition lost entries, and rewinding the consumer cursor to the new end was rejected"));
+                    CursorRpcResponse.Unmoved(
+                        "the cursor is past the partition's end because entries were lost, and it could not be rewound to that end"));
             }
 
             return false;
@@ -285,7 +286,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         : "saving the consumer position was not acknowledged; the cursor may have moved");
 
     private static CursorRpcResponse TooMany() =>
-        new(CursorStatus.Refused, Reason: $"there are {Limits.CursorsPerOwnerMax} cursors already; delete some");
+        new(CursorStatus.Refused, Reason: $"the coordinator has reached its limit of {Limits.CursorsPerOwnerMax} cursors; delete some");
 
     private static void Complete(List<QueuedCursorRequest> turns, in CursorRpcResponse response)
     {

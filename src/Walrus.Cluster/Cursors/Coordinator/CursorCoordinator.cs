@@ -107,7 +107,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         lock (_gate)
         {
             return _table.Count + _table.Groups.Count >= Limits.CursorsPerOwnerMax
-                ? $"there are {Limits.CursorsPerOwnerMax} cursors and groups already; delete some"
+                ? $"the coordinator has reached its limit of {Limits.CursorsPerOwnerMax} cursors and groups; delete unused ones"
                 : _table.Groups.CountOf(key.Topic) >= Limits.GroupsPerTopicMax
                     ? $"the topic has {Limits.GroupsPerTopicMax} groups on this coordinator already, which is the limit; delete some"
                 : null;

@@ -69,9 +69,10 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
             {
                 case NodeResponseStatus.Unlinked:
                     return new RetryReason(
-                        state, $"node {owner}, which owns the {TRequest.Noun}, cannot be reached: {result.Reason}", owner);
+                        state, $"node {owner}, the {TRequest.Noun}'s coordinator, cannot be reached: {result.Reason}", owner);
                 case NodeResponseStatus.NotTaken:
-                    return new RetryReason(state, $"node {owner}, which owns the {TRequest.Noun}, rejected the request: {result.Reason}");
+                    return new RetryReason(
+                        state, $"node {owner}, the {TRequest.Noun}'s coordinator, rejected the request: {result.Reason}");
             }
 
             answer = result.Outcome == NodeResponseStatus.Lost
@@ -90,7 +91,8 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
 
         if (Repeats(answer))
         {
-            return new RetryReason(state, $"node {owner}, which owns {TRequest.Noun} {Question.Subject}: {answer.Reason}");
+            return new RetryReason(
+                state, $"node {owner}, the coordinator of {TRequest.Noun} {Question.Subject}, cannot serve the request: {answer.Reason}");
         }
 
         Complete(answer);

@@ -21,12 +21,16 @@ public static class MetadataInvariants
             CheckChain(state, id, partition, found);
             if (!IsCompactionValid(state, partition))
             {
-                found.Add($"CompactionConsistency: partition {id} has an invalid slot or pending pass");
+                found.Add(
+                    $"CompactionConsistency: partition {id} has an invalid segment reserved for compaction output, or invalid pending "
+                        + $"compaction output");
             }
 
             if (partition.Segments.Find(segment => !IsStored(state, segment)) is { } lost)
             {
-                found.Add($"ReplicasOrObject: {id} segment {lost.Number} has an invalid object, or records but no replica and no object");
+                found.Add(
+                    $"ReplicasOrObject: {id} segment {lost.Number} has invalid tiered storage metadata, or its records are neither on a "
+                        + $"replica nor in the object store");
             }
         }
 
@@ -41,7 +45,7 @@ public static class MetadataInvariants
             || state.Level > FormatLevel.Newest
             || !state.Configuration.TopicDefaults.IsValid)
         {
-            found.Add("DomainConsistency: the cluster's own fields");
+            found.Add("DomainConsistency: the cluster's ID, format level or configuration is invalid");
         }
 
         foreach ((NodeId id, NodeMetadata node) in state.Nodes)
@@ -49,7 +53,7 @@ public static class MetadataInvariants
             if (node.Id != id || id.Value < 1 || id >= state.NextNode || id.Value > Limits.NodeIdMax
                 || node.StoreNumber is < 0 or > Limits.NodeStoresMax || node.Incarnation.Value < 1 || node.Store.Value == Guid.Empty)
             {
-                found.Add($"DomainConsistency: node {id}");
+                found.Add($"DomainConsistency: node {id} has an invalid ID, incarnation or store identity");
             }
         }
     }
@@ -63,7 +67,7 @@ public static class MetadataInvariants
             && (access.Mode == AccessMode.Open || access.HasAdministrator);
         if (!isSound || (state.Level == FormatLevel.First && access != AccessTable.Empty))
         {
-            found.Add("DomainConsistency: users and grants");
+            found.Add("DomainConsistency: users and grants are invalid");
         }
     }
 
@@ -77,7 +81,7 @@ public static class MetadataInvariants
                 && topic.Configuration.IsValid && topic.Partitions.Length is > 0 and <= Limits.TopicPartitionsMax;
             if (!isSound)
             {
-                found.Add($"DomainConsistency: topic {id} ({topic.Name})");
+                found.Add($"DomainConsistency: topic {id} ({topic.Name}) has an invalid ID, configuration or partition count");
             }
 
             if (topic.Uuid == TopicUuid.None != (state.Level == FormatLevel.First))
@@ -106,7 +110,7 @@ public static class MetadataInvariants
 
         if (state.Level == FormatLevel.First && partition.Trimmed > 0)
         {
-            found.Add($"LevelKept: partition {id} starts inside a segment, which format level {state.Level} does not allow");
+            found.Add($"LevelKept: partition {id} is trimmed to the middle of a segment, which format level {state.Level} does not allow");
         }
 
         SegmentMetadata? before = null;
@@ -114,9 +118,7 @@ public static class MetadataInvariants
         {
             if (!IsKnown(state, segment))
             {
-                found.Add(
-                    $"DomainConsistency: invariant violated. Partition {id} segment {segment.Number} has an invalid node ID or an "
-                        + $"out-of-range field");
+                found.Add($"DomainConsistency: partition {id} segment {segment.Number} has an invalid node ID or an out-of-range field");
             }
 
             if (!IsOfLevel(state, segment))
@@ -132,7 +134,7 @@ public static class MetadataInvariants
 
             if (!before.IsSealed)
             {
-                found.Add($"NoWritesPastOpenSegment: {id} has segment {segment.Number} after {before.Number}, which is not sealed");
+                found.Add($"NoWritesPastOpenSegment: {id} has segment {segment.Number}, but segment {before.Number} is not sealed");
             }
 
             if (segment.Number != before.Number.Next
@@ -145,14 +147,14 @@ public static class MetadataInvariants
 
             if (segment.Epoch <= before.Epoch)
             {
-                found.Add($"EpochsNeverDecrease: {id} segment {segment.Number} has epoch {segment.Epoch} after {before.Epoch}");
+                found.Add($"EpochsNeverDecrease: {id} segment {segment.Number} has epoch {segment.Epoch}; it must exceed {before.Epoch}");
             }
 
             if (segment.LeaderEpoch < before.LeaderEpoch || (state.Level > FormatLevel.First && segment.Serial <= before.Serial))
             {
                 found.Add(
-                    $"EpochsNeverDecrease: {id} segment {segment.Number} has leader epoch {segment.LeaderEpoch} after "
-                        + $"{before.LeaderEpoch}, and serial {segment.Serial} after {before.Serial}");
+                    $"EpochsNeverDecrease: {id} segment {segment.Number} has leader epoch {segment.LeaderEpoch} and serial number "
+                        + $"{segment.Serial}, but the previous segment has {before.LeaderEpoch} and {before.Serial}");
             }
 
             before = segment;
@@ -160,7 +162,7 @@ public static class MetadataInvariants
 
         if (before is null || before.IsSealed)
         {
-            found.Add($"OneOpenSegment: {id} has none");
+            found.Add($"OneOpenSegment: {id} has no open segment");
         }
     }
 

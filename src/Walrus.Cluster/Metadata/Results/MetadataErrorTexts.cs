@@ -12,8 +12,8 @@ public static class MetadataErrorTexts
         MetadataError.UnknownCommandVersion =>
             "this cluster version does not support the encoding of the requested metadata change; upgrade all nodes",
         MetadataError.NotFounded => "the cluster has not been bootstrapped yet",
-        MetadataError.WrongCluster => "this is another cluster",
-        MetadataError.InvalidConfiguration => "the configuration has a value outside its range",
+        MetadataError.WrongCluster => "the request's cluster ID does not match this cluster's ID",
+        MetadataError.InvalidConfiguration => "a configuration value is outside its allowed range",
         MetadataError.ConfigurationChanged => $"the configuration was changed concurrently and is at version {result.Version}",
         MetadataError.InvalidValue => "a value in the requested metadata change is outside its allowed range",
         MetadataError.LevelTooLow =>
@@ -22,7 +22,7 @@ public static class MetadataErrorTexts
         MetadataError.SchemasChanged => "the schema registry was changed concurrently; try again",
         MetadataError.TooManySchemas => $"the schema registry holds at most {Limits.SchemaVersionsMax} versions and "
             + $"{Limits.SchemaRegistryBytesMax} bytes; permanently delete unused subjects",
-        MetadataError.NoAdministrator => "clients have to log in, and no administrator would be left; create another one first: "
+        MetadataError.NoAdministrator => "authentication is required, and no administrator would be left; create one first: "
             + "`walrus-cli users create NAME --role admin`",
         MetadataError.TooManyGrants =>
             $"the cluster has {Limits.UsersMax} users or {Limits.GrantsMax} grants already, which is the limit; delete some first",
@@ -31,25 +31,25 @@ public static class MetadataErrorTexts
             $"node {result.Node.Node} was removed from the cluster; a node that comes back needs a new id and an empty data directory",
         MetadataError.NodeNotActive => $"node {result.Node.Node} has not joined completely yet",
         MetadataError.StaleIncarnation =>
-            $"node {result.Node.Node} is registered with incarnation {result.Node.Incarnation} (its start counter)",
+            $"node {result.Node.Node} is already registered with incarnation {result.Node.Incarnation} (its start counter)",
         MetadataError.NodeIdTaken => $"node id {result.Node.Node} belongs to another data directory; give each node an id of its own",
         MetadataError.TooManyNodes => $"the cluster has reached its limit of {Limits.ClusterNodesMax} nodes",
         MetadataError.NodeInUse =>
-            $"{result.Count} segments need node {result.Node.Node}; drain it first, so that their replicas move to other nodes",
-        MetadataError.LastNode => $"node {result.Node.Node} is the last active node",
+            $"node {result.Node.Node} still has replicas of {result.Count} segments; drain it first, so that they move to other nodes",
+        MetadataError.LastNode => $"node {result.Node.Node} is the last active node and cannot be removed",
         MetadataError.UnknownTopic => "the topic is not known",
         MetadataError.PartitionCountDiffers => $"the topic exists with {result.Count} partitions",
-        MetadataError.InvalidPartitionCount => $"a topic has 1 to {Limits.TopicPartitionsMax} partitions",
+        MetadataError.InvalidPartitionCount => $"a topic must have 1 to {Limits.TopicPartitionsMax} partitions",
         MetadataError.TooManyTopics => $"the cluster has reached its limit of {Limits.ClusterTopicsMax} topics",
         MetadataError.TooManySegments => "the cluster has reached its limit of segments; shorten the retention or delete topics",
-        MetadataError.InternalTopic => "the topic is internal",
+        MetadataError.InternalTopic => "the topic is internal, so it cannot be deleted or given more partitions",
         MetadataError.UnknownPartition => "the topic has no such partition",
         MetadataError.UnknownSegment => "the partition has no such segment yet",
         MetadataError.SegmentTrimmed => "the segment was trimmed",
         MetadataError.SegmentSealed => $"the segment is already sealed at offset {result.Segment?.SealedEnd}",
-        MetadataError.SegmentNotSealed => "the segment is not sealed yet; this operation needs a closed segment",
+        MetadataError.SegmentNotSealed => "the segment is not sealed yet; this operation needs a sealed segment",
         MetadataError.WrongEpoch => $"the request's epoch does not match the segment's epoch {result.Segment?.Epoch}",
-        MetadataError.NotTheLeader => $"the segment is led by {result.Segment?.Leader}",
+        MetadataError.NotTheLeader => $"the request did not come from the segment's current leader, {result.Segment?.Leader}",
         MetadataError.NotTheCoordinator => $"the segment is being sealed by {result.Segment?.Coordinator}",
         MetadataError.EndBeforeBase => $"the requested end offset is before the segment's base offset {result.Segment?.Base}",
         MetadataError.LeaderNotReplica => $"leader {result.Node} is not among the replicas",
@@ -58,7 +58,7 @@ public static class MetadataErrorTexts
         MetadataError.NotCompacted => "the topic's cleanup.policy does not include compact",
         MetadataError.SlotUnavailable => "the compaction pass was cancelled or replaced",
         MetadataError.ObjectChanged => "another upload of the segment was committed first",
-        MetadataError.OtherTier => "the cluster already uses another object store; adopt this one into a new cluster",
-        _ => "it was refused",
+        MetadataError.OtherTier => "the cluster already uses another object store; run `restore --adopt` against a new cluster instead",
+        _ => "the metadata change was rejected",
     };
 }

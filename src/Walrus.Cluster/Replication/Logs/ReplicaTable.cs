@@ -120,7 +120,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
 
             _ = noted.TrySetResult(true);
             onLog(copy);
-            work.Begin("Trimming the fence records", copy.Id, Notes.TrimAsync);
+            work.Begin("Trimming the log of replica fences after a change to the replica", copy.Id, Notes.TrimAsync);
         });
         return copy;
     }
@@ -197,7 +197,9 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         if (copy.Log is { } log && log.Start < start)
         {
             work.Begin(
-                "Trimming the front", copy.Id, cancellationToken => log.TrimAsync(Offset.Min(start, log.End), cancellationToken).AsTask());
+                "Deleting the records below the log start offset",
+                copy.Id,
+                cancellationToken => log.TrimAsync(Offset.Min(start, log.End), cancellationToken).AsTask());
         }
     }
 
@@ -209,7 +211,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     {
         if (Notes.Forget(id))
         {
-            work.Begin("Trimming the fence records", id, Notes.TrimAsync);
+            work.Begin("Trimming the log of replica fences after a change to the replica", id, Notes.TrimAsync);
         }
     }
 

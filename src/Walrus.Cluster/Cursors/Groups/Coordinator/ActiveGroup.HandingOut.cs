@@ -90,7 +90,7 @@ internal sealed partial class ActiveGroup
         if (search.Began.FindTopic(_key.Topic) is not { } topic)
         {
             search.IsGone = _key.Topic < search.Began.NextTopic;
-            search.Problem = "the group's coordinator does not know the topic";
+            search.Problem = "the topic is not in the group coordinator's metadata";
             return;
         }
 

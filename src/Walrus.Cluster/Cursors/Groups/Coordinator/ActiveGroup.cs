@@ -64,7 +64,8 @@ internal sealed partial class ActiveGroup
             {
                 if (_waiting.Count >= Limits.CursorTurnsMax)
                 {
-                    turn.Complete(GroupRpcResponse.Unmoved($"{Limits.CursorTurnsMax} requests are already waiting for the group"));
+                    turn.Complete(GroupRpcResponse.Unmoved(
+                        $"{Limits.CursorTurnsMax} requests are already waiting for the group, which is the limit; retry later"));
                     return true;
                 }
 

@@ -39,7 +39,7 @@ public readonly record struct GroupRpcResponse(CursorStatus Fate, string? Reason
     public static GroupRpcResponse Changing { get; } = Unmoved("the group's coordinator is changing");
 
     /// <summary>A retriable failure: a quorum did not confirm this node as the coordinator.</summary>
-    internal static GroupRpcResponse Unconfirmed { get; } = Unmoved("the group's coordinator cannot confirm that it still owns the group");
+    internal static GroupRpcResponse Unconfirmed { get; } = Unmoved("the node cannot confirm that it is still the group's coordinator");
 
     /// <summary>The request was cancelled before it started.</summary>
     public static GroupRpcResponse Abandoned { get; } = Unmoved("the caller stopped waiting");

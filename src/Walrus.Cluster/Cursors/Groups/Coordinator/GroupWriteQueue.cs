@@ -135,7 +135,7 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
         bool holds = owner.Finish(move.Record!, outcome);
         move.Turn?.Complete(holds ? move.Answer : GroupRpcResponse.Unknown(outcome.Failure is { } failure
             ? $"writing the group's state failed: {failure.Message}"
-            : "the group's state update was not acknowledged; it may be stored"));
+            : "the group's state update was not acknowledged; it may still have been stored"));
     }
 
     /// <summary>

@@ -26,7 +26,7 @@ internal sealed class GroupCall(CoordinatorRoute route, GroupLongPolls waits, Gr
     }
 
     public override void GiveUp(string reason) =>
-        Complete(_lost is null ? GroupRpcResponse.Unmoved(reason) : GroupRpcResponse.Unknown($"{_lost}; then {reason}"));
+        Complete(_lost is null ? GroupRpcResponse.Unmoved(reason) : GroupRpcResponse.Unknown($"{_lost}; the retry failed: {reason}"));
 
     protected override bool Repeats(GroupRpcResponse response)
     {
