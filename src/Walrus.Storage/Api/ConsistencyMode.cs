@@ -43,5 +43,7 @@ public sealed record ConsistencyMode
 
     /// <summary>Formats the consistency mode as readable text.</summary>
     public override string ToString() =>
-        IsStrict ? "strictly at once" : string.Create(CultureInfo.InvariantCulture, $"at least once, recorded every {PersistEvery}");
+        IsStrict
+            ? "at most once"
+            : string.Create(CultureInfo.InvariantCulture, $"at least once, position saved every {PersistEvery} entries");
 }

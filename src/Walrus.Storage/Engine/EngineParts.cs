@@ -161,7 +161,8 @@ internal sealed class EngineParts : IDisposable
         {
             var publication = new PublishPackCommand(pack.Body, Context.Catalog, flushes: false);
             Invariant.Holds(
-                publication.TryWrite(Context.Writer), "the reserved journal space must fit one PackPublished record per journal file");
+                publication.TryWrite(Context.Writer),
+                "the journal's reserved space must be large enough for the record that registers a new pack file");
             Context.Writer.WriteOut();
             Context.Flusher.Flush();
         }

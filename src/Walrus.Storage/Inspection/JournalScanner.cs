@@ -118,7 +118,8 @@ internal sealed class JournalScanner(
         {
             JournalVerdict.Corrupt =>
                 $"the data is corrupt, not a torn write: a later record shows that the journal was flushed up to {flushed}",
-            JournalVerdict.Torn => "no later record shows that this data was flushed: it is a torn write that was never confirmed",
+            JournalVerdict.Torn =>
+                "no later record shows that this data was flushed: it is a torn write that was never acknowledged as durable",
             _ => null,
         };
         if (walk.Verdict == JournalVerdict.Corrupt)

@@ -87,7 +87,7 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
             return Framed(record);
         }
 
-        Reason = Position >= window.End ? "the records end here" : record.Reason;
+        Reason = Position >= window.End ? "the file has no more records after this position" : record.Reason;
 
         // No record follows a clean-shutdown record, even if stale bytes happen to look like the start of one.
         WasBegun = Frame.Kind != RecordKind.Closed && RecordFrame.Names(record.Bytes, generation);

@@ -205,7 +205,7 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             string? reason = file.State switch
             {
                 JournalFileState.Foreign => $"the file belongs to store {file.Header.Store.Id}, not to {Identity?.Id}",
-                JournalFileState.Duplicate => $"generation {file.Generation} exists twice",
+                JournalFileState.Duplicate => $"two journal files have the same generation (sequence number) {file.Generation}",
                 JournalFileState.Unreadable when Identity is null =>
                     $"the journal file's header is corrupt ({file.Check}) and no valid records follow",
                 JournalFileState.Unreadable when file.Check == HeaderCheck.BadVersion => "the file has an unsupported format version",

@@ -89,7 +89,9 @@ internal sealed class JournalRing(
     /// <summary>Removes the oldest full file from rotation, to retain it as long-term storage.</summary>
     public void Keep(JournalFile file)
     {
-        Invariant.Holds(_full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file), "journal files must be kept in order");
+        Invariant.Holds(
+            _full.TryDequeue(out JournalFile? oldest) && ReferenceEquals(oldest, file),
+            "full journal files must be moved to long-term storage oldest first");
         Close(file.File);
     }
 

@@ -105,7 +105,7 @@ internal static class PackDecompression
     private static StoreCorruptException Fault(DecompressFault fault, in BatchLocation at, in BatchHeader header) => new(
         at.Path,
         at.Position,
-        $"a compressed batch (code {(int)header.Compression}) cannot be decompressed ({fault})",
+        $"a compressed batch (codec ID {(int)header.Compression}) cannot be decompressed ({fault})",
         at.Topic,
         header.BaseOffset);
 }

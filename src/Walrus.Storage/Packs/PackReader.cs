@@ -66,7 +66,7 @@ internal sealed class PackReader : IDisposable
         PackHeader header = ReadHeader(file, identity, id);
         IReadOnlyFile? kept = header.KeptFile is not { } number ? null
             : openKept?.Invoke(number)
-                ?? throw file.Corrupt(0, $"this index file refers to records in journal file {number}, which is missing or unreadable");
+                ?? throw file.Corrupt(0, $"this pack file refers to records in journal file {number}, which is missing or unreadable");
         try
         {
             if (kept is not null)
@@ -333,7 +333,7 @@ internal sealed class PackReader : IDisposable
 
     private int RowOf(in PackRun run) =>
         FindRow(run.Partition)
-        ?? throw new InvalidOperationException("Internal error: an index entry of one data file was used to read another data file.");
+        ?? throw new InvalidOperationException("Internal error: an index entry of one pack file was used to read another pack file.");
 
     private long CheckFound(in PackRun run, long found) =>
         found >= run.Position && found < run.End && found % RecordFrame.Alignment == 0

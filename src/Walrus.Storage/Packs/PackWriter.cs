@@ -109,7 +109,7 @@ internal sealed class PackWriter : IDisposable
     private StoreCorruptException Refused(PartitionId partition, BatchFault fault, in BatchHeader header) => new(
         _output.Path,
         _output.Position,
-        $"a corrupt batch of partition {partition} in journal generation {_header.Source} cannot be copied to a data file ({fault})",
+        $"a corrupt batch of partition {partition} in journal generation {_header.Source} cannot be copied to a pack file ({fault})",
         topic: null,
         fault is BatchFault.Truncated or BatchFault.BadMagic ? null : header.BaseOffset);
 

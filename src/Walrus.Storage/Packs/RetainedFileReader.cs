@@ -24,8 +24,8 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source || header.FileBytes > kept.Length)
         {
             throw kept.Corrupt(0, check == HeaderCheck.Good
-                ? $"this index file does not match its journal file, which has sequence number {header.Generation} and {header.FileBytes} "
-                    + $"bytes; expected sequence number {pack.Source}"
+                ? $"this journal file does not match the pack file that indexes it: its header has sequence number {header.Generation} and "
+                    + $"size {header.FileBytes} bytes; expected sequence number {pack.Source}"
                 : $"the journal file that this pack file refers to has a corrupt header ({check})");
         }
     }

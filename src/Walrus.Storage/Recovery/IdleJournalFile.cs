@@ -26,5 +26,6 @@ internal sealed class IdleJournalFile(string path, long length) : IJournalFile
         // Nothing is open.
     }
 
-    private InvalidOperationException NotOpen() => new($"'{path}' is not part of the journal and is not open.");
+    private InvalidOperationException NotOpen() => new(
+        $"'{path}' cannot be read or written: it is an archived journal file, which is not kept open.");
 }

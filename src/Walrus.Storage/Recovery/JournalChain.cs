@@ -52,7 +52,8 @@ internal static class JournalChain
 
         if (!good.TryAdd(file.Header.Generation, file))
         {
-            throw new StoreCorruptException(file.File.Path, 0, $"generation {file.Header.Generation} exists twice");
+            throw new StoreCorruptException(
+                file.File.Path, 0, $"two journal files have the same generation (sequence number) {file.Header.Generation}");
         }
     }
 

@@ -83,7 +83,9 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         return position == end && (!isLast || _checkpoint.State == CheckpointState.Complete)
             ? null
             : new Failure(
-                position, "the journal is corrupt: this file's last record ends later than the next file's header says", WasBegun: true);
+                position,
+                "the journal is corrupt: this file's last record extends past the end position recorded in the next file's header",
+                WasBegun: true);
     }
 
     /// <summary>

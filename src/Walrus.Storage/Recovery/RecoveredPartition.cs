@@ -102,7 +102,7 @@ internal sealed class RecoveredPartition(PartitionId id, TopicName topic, int nu
         Offset lowest = Offset.Max(Start, SealedEnds.Count > 0 ? SealedEnds[^1] : FirstBase);
         if (cut.End < lowest || cut.End > End)
         {
-            return $"a journal record truncates partition {Id.Value} to offset {cut.End}, outside of {lowest} to {End}";
+            return $"a journal record truncates partition {Id.Value} to offset {cut.End}, outside the allowed range of {lowest} to {End}";
         }
 
         CutTo(cut.End);

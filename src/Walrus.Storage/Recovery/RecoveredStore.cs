@@ -188,7 +188,7 @@ internal sealed class RecoveredStore
         {
             if (_packs.RemoveAll(pack => pack.Pack == id) == 0)
             {
-                return $"the journal is corrupt: a record of a file merge refers to the unknown data file {id}";
+                return $"the journal is corrupt: the record of a pack file merge refers to the unknown pack file {id}";
             }
         }
 

@@ -147,8 +147,8 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
                 || written.Missing.Count > 0)
             {
                 throw new RepairFailedException(
-                    $"The new store in '{_to.Root}' does not hold offsets {planned.Offsets} of partition {planned.Id.Value} as it should. "
-                        + $"This is a defect.");
+                    $"The new store in '{_to.Root}' does not hold offsets {planned.Offsets} of partition {planned.Id.Value}. "
+                        + "This is a bug in the repair.");
             }
         }
 

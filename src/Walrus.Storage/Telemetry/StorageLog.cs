@@ -33,13 +33,15 @@ internal sealed partial class StorageLog(ILogger logger)
     public partial void RoomIsBack();
 
     [LoggerMessage(
-        6, LogLevel.Warning, "The journal was not archived at shutdown ({Reason}); archiving resumes at the next start. No data is lost.")]
+        6,
+        LogLevel.Warning,
+        "The journal was not converted to pack files at shutdown ({Reason}); the conversion resumes at the next start. No data is lost.")]
     public partial void NotPacked(string reason);
 
     [LoggerMessage(
         9,
         LogLevel.Error,
-        "{Codec} produced a batch that does not decompress to its input; pack files are written uncompressed until the next open. "
+        "{Codec} produced a batch that does not decompress to its input; pack files are written uncompressed until the store is reopened. "
             + "Nothing is lost.")]
     public partial void CodecDistrusted(CompressionCode codec);
 

@@ -46,7 +46,7 @@ internal sealed class StorageMeter : IDisposable
         _appends = _meter.CreateHistogram<double>(
             "walrus.storage.append.duration", "s", "Time from the first append of a batch to its acknowledgement.");
         _flushes = _meter.CreateHistogram<double>("walrus.storage.flush.duration", "s", "How long each flush of the journal took.");
-        _packBytes = _meter.CreateCounter<long>("walrus.storage.pack.bytes", "By", "Bytes of packs written.");
+        _packBytes = _meter.CreateCounter<long>("walrus.storage.pack.bytes", "By", "Bytes written to pack files.");
         _packPlainBytes = _meter.CreateCounter<long>(
             "walrus.storage.pack.plain.bytes", "By", "Uncompressed size of the entries written to pack files.");
         _cutBytes =

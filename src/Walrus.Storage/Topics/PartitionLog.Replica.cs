@@ -86,7 +86,9 @@ public sealed partial class PartitionLog
             || (batch.Gap > 0 && (_context.Writer.Level < StoreLevels.Holes || batch.Gap > Limits.StartOffsetMax - End.Value)))
         {
             throw new BatchRefusedException(
-                Topic, 0, $"a gap of {batch.Gap} offsets is out of range or needs store level {StoreLevels.Holes}");
+                Topic,
+                0,
+                $"the gap of {batch.Gap} offsets before the batch is out of range, or requires store format level {StoreLevels.Holes}");
         }
 
         return Submit(
@@ -100,7 +102,7 @@ public sealed partial class PartitionLog
         using RecordBuffer plain = new();
         Invariant.Holds(
             _context.Decompressor.TryDecompress(batch.Bytes.Span, header, plain) == DecompressFault.None,
-            "a validated batch can be decompressed");
+            "decompressing a validated batch must succeed");
         return plain.FirstBatch.ToArray();
     }
 
@@ -140,7 +142,7 @@ public sealed partial class PartitionLog
         if (recordBytes > _context.Writer.RecordBytesMax)
         {
             throw new EntryTooLargeException(
-                "The size in bytes of batches that are appended at once", recordBytes, _context.Writer.RecordBytesMax);
+                "The total size in bytes of the batches in this append", recordBytes, _context.Writer.RecordBytesMax);
         }
 
         _context.Budget.Take(recordBytes);

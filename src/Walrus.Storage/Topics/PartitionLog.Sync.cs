@@ -33,6 +33,6 @@ public sealed partial class PartitionLog
         Offset end = End;
         return start <= end
             ? new TrimCommand(this, start, _context)
-            : throw new ArgumentOutOfRangeException(nameof(start), start, $"The partition ends at {end}.");
+            : throw new ArgumentOutOfRangeException(nameof(start), start, $"Cannot trim beyond the partition's end offset {end}.");
     }
 }

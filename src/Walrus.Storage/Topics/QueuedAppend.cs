@@ -63,7 +63,7 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
     /// </summary>
     protected int Store(JournalWriter writer, ReadOnlySpan<byte> batches)
     {
-        Invariant.Holds(BatchHeader.TryRead(batches, out BatchHeader header), "a queued batch has a header");
+        Invariant.Holds(BatchHeader.TryRead(batches, out BatchHeader header), "a queued batch must have a valid header");
         ReadOnlySpan<byte> batch = batches[..header.TotalBytes];
         context.Flusher.AwaitBound();
         JournalFile file = writer.Current;

@@ -70,7 +70,7 @@ public sealed class InspectionTests
         found.IsIntact.ShouldBeTrue(string.Join('\n', found.Damages));
         JournalFileInspection file = found.Journal.Single(file => file.State == JournalFileState.InUse);
         file.Verdict.ShouldBe(JournalVerdict.Torn);
-        file.Evidence.ShouldNotBeNull().ShouldContain("never confirmed");
+        file.Evidence.ShouldNotBeNull().ShouldContain("never acknowledged");
         RecoveryReport report = found.Opening.Report.ShouldNotBeNull();
         report.BytesCut.ShouldBePositive();
         report.CutReason.ShouldNotBeNull().ShouldContain("checksum");

@@ -32,7 +32,7 @@ public sealed class CutRefusedException(TopicName topic, Offset end, CutRefusal 
     private static string Why(CutRefusal reason, Offset endMin) => reason switch
     {
         CutRefusal.BelowStart => $"the log starts at offset {endMin}",
-        CutRefusal.Hole => "the preceding offset has no entry",
+        CutRefusal.Hole => "the log would end in an offset gap, because the preceding offset has no entry",
         _ => $"segments are sealed up to offset {endMin}",
     };
 }

@@ -5,8 +5,8 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed class TooManyTopicsException(TopicName topic)
     : StorageException(
-        $"Cannot add metadata for topic '{topic}': the checkpoint or cursor limit is reached. Delete topics or cursors, "
-            + $"or use larger journal files.")
+        $"Cannot add metadata for topic '{topic}': the store's metadata checkpoint is full, or the partition has too many cursors. Delete "
+            + $"topics or cursors, or use larger journal files.")
 {
     /// <summary>The rejected topic.</summary>
     public TopicName Topic { get; } = topic;

@@ -44,7 +44,9 @@ internal static class JournalBackends
     /// <summary>Disables mapped writes on copy-on-write file systems, where a full volume raises SIGBUS.</summary>
     public static JournalBackendInUse OnCopying(JournalBackendInUse before) =>
         before.Backend is JournalBackend.Mapped or JournalBackend.IoUring
-            ? before.Replace(JournalBackend.MappedReads, "overwrites on a copy-on-write file system can run out of space")
+            ? before.Replace(
+                JournalBackend.MappedReads,
+                "memory-mapped writes are unsafe on a copy-on-write file system, where a full disk crashes the process")
             : before;
 
     /// <summary>True if mmap failed because the file system does not support it.</summary>

@@ -205,7 +205,7 @@ public sealed partial class Cursor
         Offset end = _log.VisibleEnd(_visibility);
         if (to < _log.Start || to > end)
         {
-            throw new ArgumentOutOfRangeException(nameof(to), to, $"A cursor of this partition must be between {_log.Start} and {end}.");
+            throw new ArgumentOutOfRangeException(nameof(to), to, $"The cursor's new offset must be between {_log.Start} and {end}.");
         }
 
         lock (_gate)

@@ -33,7 +33,7 @@ internal static class ReplicaCheck
             if (!BatchHeader.TryRead(rest, out BatchHeader header) || header.TotalBytes > rest.Length)
             {
                 return rest.Length < BatchHeader.Bytes
-                    ? "its header is truncated"
+                    ? "the batch header is truncated"
                     : "the batch header is invalid, or the batch is truncated";
             }
 
@@ -52,8 +52,8 @@ internal static class ReplicaCheck
             if (fault != BatchFault.None)
             {
                 return fault == BatchFault.Compressed
-                    ? $"the batch is compressed, which requires store level {StoreLevels.Compression}: raise the store's level"
-                    : $"it is corrupt ({fault})";
+                    ? $"the batch is compressed, which requires format level {StoreLevels.Compression}: raise the store's format level"
+                    : $"the batch is corrupt ({fault})";
             }
 
             if (next is { } wanted && (header.BaseOffset < wanted || (header.BaseOffset > wanted && !rules.MayLeaveOut)))
@@ -63,7 +63,7 @@ internal static class ReplicaCheck
 
             if (!rules.MayHaveHoles && (header.HasHoles || header.BaseOffset > next))
             {
-                return $"the batch has offsets without an entry, which requires store level {StoreLevels.Holes}: raise the store's level";
+                return $"the batch has offset gaps, which require format level {StoreLevels.Holes}: raise the store's format level";
             }
 
             next = header.NextOffset;
