@@ -22,7 +22,7 @@ public sealed partial class RaftNode
     public bool TryTakeReady([NotNullWhen(true)] out Ready? ready)
     {
         Enter();
-        Invariant.Holds(!_isReadyOut, "one Ready at a time");
+        Invariant.Holds(!_isReadyOut, "Advance must be called before the next TryTakeReady");
         _leadership?.Dispatch(_endedReads);
         FillPersistence();
         _snapshots.MoveTo(_ready);
@@ -45,7 +45,7 @@ public sealed partial class RaftNode
     public void Advance()
     {
         Enter();
-        Invariant.Holds(_isReadyOut, "Advance follows TryTakeReady");
+        Invariant.Holds(_isReadyOut, "Advance must be called only after TryTakeReady has returned a batch");
         _isReadyOut = false;
         _persisted = _ready.HardState ?? _persisted;
         _told = _ready.SoftState ?? _told;

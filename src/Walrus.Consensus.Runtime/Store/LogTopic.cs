@@ -83,7 +83,7 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
             if (read.Outcome != Storage.ReadOutcome.Entries)
             {
                 throw new RestoredStateException(
-                    $"Entry {at} of the Raft log is missing: {partition.Topic} holds {read.Start} to {read.End}.");
+                    $"Entry {at} of the Raft log is missing: its topic {partition.Topic} holds only offsets {read.Start} to {read.End}.");
             }
 
             foreach (EntryView view in read.Entries)

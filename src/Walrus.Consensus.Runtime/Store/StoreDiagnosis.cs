@@ -56,7 +56,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
 
         if (state.Store != facts.Store)
         {
-            return Lost("The node's store was rebuilt by a repair, so entries may be missing.");
+            return Lost("The node's store was rebuilt by a repair, so Raft log entries may be missing.");
         }
 
         return LossOfLog(facts, state) ?? LossOfSnapshot(facts, state) ?? new StoreDiagnosis(StoreVerdict.Resume);
@@ -66,17 +66,18 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
     {
         if (Find(facts, StoreTopicKind.Log, state.Log) is not { } found)
         {
-            return Lost("Its Raft log is missing.");
+            return Lost("The node's Raft log is missing.");
         }
 
         long first = state.Base.Index.Value + 1;
         if (found.Start.Value > first || found.End.Value < first)
         {
-            return Lost($"The node's Raft log should begin at {first}, but holds {found.Start} to {found.End}. Entries were lost.");
+            return Lost(
+                $"The node's Raft log should begin at index {first}, but holds indexes {found.Start} to {found.End}. Entries were lost.");
         }
 
         return state.HardState.Committed.Value >= Math.Max(found.End.Value, (state.Snapshot?.Snapshot.Position.Index.Value ?? 0) + 1)
-            ? Lost($"The node's Raft log ends before {found.End}, but entries through {state.HardState.Committed} were committed.")
+            ? Lost($"The node's Raft log ends before index {found.End}, but entries through {state.HardState.Committed} were committed.")
             : null;
     }
 
@@ -86,11 +87,11 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
         {
             return state.Base == LogPosition.Zero
                 ? null
-                : Lost($"The node's Raft log begins after {state.Base}, but the snapshot before it is missing.");
+                : Lost($"The node's Raft log was compacted up to {state.Base}, but the snapshot of the compacted entries is missing.");
         }
 
         return Find(facts, StoreTopicKind.Snapshot, snapshot.Number) is null
-            ? Lost($"Its snapshot at {snapshot.Snapshot.Position} is missing.")
+            ? Lost($"The node's Raft snapshot at {snapshot.Snapshot.Position} is missing.")
             : null;
     }
 

@@ -33,7 +33,7 @@ internal sealed partial class RuntimeLog(ILogger logger)
         }
     }
 
-    [LoggerMessage(1, LogLevel.Information, "Node {Node} starts in term {Term} with a log up to {Last}; members {Members}")]
+    [LoggerMessage(1, LogLevel.Information, "Node {Node} starts in term {Term} with its Raft log ending at {Last}; members {Members}")]
     public partial void Started(NodeId node, Term term, LogPosition last, MemberSet members);
 
     [LoggerMessage(
@@ -67,7 +67,8 @@ internal sealed partial class RuntimeLog(ILogger logger)
         8, LogLevel.Warning, "Node {Node} received a snapshot at {Position} that does not match its checksum; fetching it again")]
     public partial void SnapshotDamaged(NodeId node, LogPosition position);
 
-    [LoggerMessage(9, LogLevel.Warning, "Node {Node} could not take a snapshot ({Reason}); its log grows until it can")]
+    [LoggerMessage(
+        9, LogLevel.Warning, "Node {Node} could not take a snapshot ({Reason}); its Raft log is not compacted until a snapshot succeeds")]
     public partial void SnapshotFailed(NodeId node, string reason);
 
     [LoggerMessage(10, LogLevel.Error, "Raft has stopped on node {Node}: {Reason}")]

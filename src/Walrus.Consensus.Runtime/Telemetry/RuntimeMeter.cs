@@ -29,15 +29,18 @@ internal sealed class RuntimeMeter : IDisposable
         _dropped = _meter.CreateCounter<long>(
             "walrus.raft.messages.dropped", "{message}", "Messages from other nodes that were dropped because the queue was full.");
         _unreadable = _meter.CreateCounter<long>(
-            "walrus.raft.messages.unreadable", "{message}", "Messages that could not be decoded or named a wrong sender.");
+            "walrus.raft.messages.unreadable",
+            "{message}",
+            "Raft messages that could not be decoded, or whose sender ID did not match the sending node.");
         _proposals = _meter.CreateCounter<long>("walrus.raft.proposals", "{proposal}", "Proposals and membership changes, by outcome.");
-        _snapshots = _meter.CreateCounter<long>("walrus.raft.snapshots", "{snapshot}", "Snapshots, by outcome.");
+        _snapshots = _meter.CreateCounter<long>("walrus.raft.snapshots", "{snapshot}", "Raft snapshots, by outcome.");
         _persists =
             _meter.CreateHistogram<double>("walrus.raft.persist.duration", "s", "How long it took to make term, vote and entries durable.");
-        _ = _meter.CreateObservableGauge("walrus.raft.term", () => status().Term.Value, "{term}", "The newest term seen.");
+        _ = _meter.CreateObservableGauge("walrus.raft.term", () => status().Term.Value, "{term}", "This node's current Raft term.");
         _ = _meter.CreateObservableGauge(
             "walrus.raft.committed", () => status().Committed.Value, "{entry}", "Index of the last Raft entry known to be committed.");
-        _ = _meter.CreateObservableGauge("walrus.raft.applied", () => status().Applied.Value, "{entry}", "The last entry applied.");
+        _ = _meter.CreateObservableGauge(
+            "walrus.raft.applied", () => status().Applied.Value, "{entry}", "Index of the last Raft entry applied to the state machine.");
         _ = _meter.CreateObservableGauge(
             "walrus.raft.leader", () => status().IsLeader ? 1 : 0, "{node}", "1 on the Raft leader, otherwise 0.");
     }

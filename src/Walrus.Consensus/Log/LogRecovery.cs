@@ -17,8 +17,8 @@ internal static class LogRecovery
         TermRuns terms = ReadEntries(reader, memberships);
         Check(
             reader.Snapshot is not { } snapshot || (terms.TryGet(start, out Term term) && term == snapshot.Position.Term),
-            "log and snapshot differ");
-        Check(restored.HardState.Committed <= terms.Last.Index, "committed entries are missing");
+            "the Raft log and the snapshot have different terms at the snapshot's last index");
+        Check(restored.HardState.Committed <= terms.Last.Index, "committed entries are missing from the end of the Raft log");
         return new RaftLog(reader, terms, memberships, LogIndex.Max(start, restored.HardState.Committed));
     }
 
@@ -39,7 +39,9 @@ internal static class LogRecovery
                 terms.Add(entry.Position);
                 if (entry.Kind == EntryKind.Membership && entry.Index > memberships.CurrentIndex)
                 {
-                    Check(MembershipCodec.TryDecode(entry.Data.Span, out MemberSet? members), "a membership cannot be read");
+                    Check(
+                        MembershipCodec.TryDecode(entry.Data.Span, out MemberSet? members),
+                        "a membership change entry in the Raft log cannot be decoded");
                     memberships.Add(entry.Index, members!);
                 }
             }

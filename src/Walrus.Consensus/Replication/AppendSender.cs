@@ -34,7 +34,7 @@ internal sealed class AppendSender(NodeContext parts)
         LogIndex previous = to.Next.Previous;
         if (!parts.Log.TryGetTerm(previous, out Term previousTerm))
         {
-            Invariant.Holds(parts.Log.Snapshot is not null, "a compacted log has a snapshot");
+            Invariant.Holds(parts.Log.Snapshot is not null, "a compacted Raft log must have a snapshot");
             to.SendSnapshot(parts.Log.Snapshot);
             return false;
         }
@@ -72,7 +72,7 @@ internal sealed class AppendSender(NodeContext parts)
         byte[]? data = isOutOfDate ? null : parts.Log.ReadSnapshot(transfer.Snapshot, transfer.Next, parts.Options.SnapshotChunkBytes);
         if (data is null)
         {
-            Invariant.Holds(parts.Log.Snapshot is not null, "a compacted log has a snapshot");
+            Invariant.Holds(parts.Log.Snapshot is not null, "a compacted Raft log must have a snapshot");
             to.SendSnapshot(parts.Log.Snapshot);
             transfer = to.Transfer!;
             data = parts.Log.ReadSnapshot(transfer.Snapshot, 0, parts.Options.SnapshotChunkBytes);

@@ -46,7 +46,7 @@ public sealed record RaftOptions
             ElectionTicks is >= Limits.ElectionTicksMin and <= Limits.ElectionTicksMax,
             nameof(ElectionTicks),
             $"{Limits.ElectionTicksMin} to {Limits.ElectionTicksMax}");
-        Check(HeartbeatTicks > 0 && HeartbeatTicks < ElectionTicks, nameof(HeartbeatTicks), "positive and below the election ticks");
+        Check(HeartbeatTicks > 0 && HeartbeatTicks < ElectionTicks, nameof(HeartbeatTicks), "positive and less than ElectionTicks");
         Check(AppendBytes is > 0 and <= Limits.AppendBytesMax, nameof(AppendBytes), $"1 to {Limits.AppendBytesMax}");
         Check(AppendsInFlight is > 0 and <= Limits.AppendsInFlightMax, nameof(AppendsInFlight), $"1 to {Limits.AppendsInFlightMax}");
         Check(AppendBytesInFlight > 0, nameof(AppendBytesInFlight), "positive");

@@ -54,7 +54,7 @@ internal sealed class TermAndRole(RaftOptions options, SafetyRules rules, Electi
 
     public void Lead()
     {
-        Invariant.Holds(Role == Role.Candidate, "only candidates become leaders");
+        Invariant.Holds(Role == Role.Candidate, "only a candidate may become the Raft leader");
         Become(Role.Leader, options.Id);
     }
 
@@ -69,7 +69,7 @@ internal sealed class TermAndRole(RaftOptions options, SafetyRules rules, Electi
 
     private void Enter(Term term)
     {
-        Invariant.Holds(term >= Term, "terms never go back");
+        Invariant.Holds(term >= Term, "the Raft term must never decrease");
         if (term > Term)
         {
             Term = term;

@@ -63,8 +63,8 @@ public sealed class StoreDiagnosisTests
     public void LogBehindItsBase_IsALoss()
     {
         StateValue compacted = Compacted();
-        Loss(Facts(compacted, Log(1, 12, 20), Snap(2))).ShouldMention("begin at 11");
-        Loss(Facts(compacted, Log(1, 1, 10), Snap(2))).ShouldMention("begin at 11");
+        Loss(Facts(compacted, Log(1, 12, 20), Snap(2))).ShouldMention("begin at index 11");
+        Loss(Facts(compacted, Log(1, 1, 10), Snap(2))).ShouldMention("begin at index 11");
     }
 
     [Fact]
