@@ -1,3 +1,4 @@
+using Walrus.Cluster;
 using Walrus.Kafka;
 using static Walrus.Cluster.Tests.Scene;
 using static Walrus.Node.Tests.Fetching.FetchRig;
@@ -24,7 +25,7 @@ public sealed class FetchCostTests
         await using FetchRig rig = await StartAsync(node, Enumerable.Repeat(On(Leader, Follower), partitions));
         long[] offsets = new long[partitions];
         await rig.FetchAsync(Full(TimeSpan.Zero, offsets));
-        await Wait.UntilAsync(() => node == Leader || rig.Peers.Listed == partitions, rig.Time, TimeSpan.FromMilliseconds(100));
+        await UntilPollListsAsync(rig, node == Leader ? 0 : partitions);
         await rig.FetchAsync(Full(TimeSpan.Zero, offsets));
         (int requests, int polls, int timers, int lookups) = (rig.Peers.Requests, rig.Peers.Polls, rig.Timers.Created, rig.View.Lookups);
 
@@ -63,5 +64,23 @@ public sealed class FetchCostTests
         }
 
         rig.Reader.Watermarks.Count.ShouldBe(1);
+    }
+
+    /// <summary>
+    /// Advances the clock once for each pause of the poller. A free-running clock could expire the fetch session before the poller runs.
+    /// </summary>
+    private static Task UntilPollListsAsync(FetchRig rig, int segments)
+    {
+        int pauses = 0;
+        return Wait.UntilAsync(() =>
+        {
+            if (rig.Peers.Listed != segments && rig.Timers.Created > pauses)
+            {
+                pauses = rig.Timers.Created;
+                rig.Time.Advance(LeaderPoll.FollowerInterval);
+            }
+
+            return rig.Peers.Listed == segments;
+        });
     }
 }
