@@ -15,8 +15,7 @@ internal static class ClusterFaults
         .. cluster.Nodes.Where(IsSilent).Select(static node =>
             Line($"node {node.Id} ({node.Name}) does not respond: restart it, or remove it with `node remove {node.Id}`")),
         .. cluster.Nodes.Where(node => LacksVote(cluster, node)).Select(static node => Line(
-            $"node {node.Id} ({node.Name}) is not a Raft voter yet: let it catch up before you stop another node, "
-                + $"or run `node remove {node.Id}`")),
+            $"node {node.Id} ({node.Name}) cannot vote yet: let it catch up before you stop another node, or run `node remove {node.Id}`")),
         .. cluster.Nodes.Where(static node => node.Damaged > 0).Select(static node =>
             Line($"node {node.Id} ({node.Name}) has {node.Damaged} corrupt replicas, which are replaced if an intact replica exists")),
         .. cluster.UnderReplicatedSegments > 0

@@ -36,7 +36,7 @@ public sealed class OperatorCommandTests
         await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? Cluster : null };
 
         const string Faults =
-            "node 3 (node-3) is not a Raft voter yet: let it catch up before you stop another node, or run `node remove 3`\n"
+            "node 3 (node-3) cannot vote yet: let it catch up before you stop another node, or run `node remove 3`\n"
             + "node 1 (node-1) has 1 corrupt replicas, which are replaced if an intact replica exists\n"
             + "2 of 1060 segments are under-replicated\n";
         (await Run(broker, "cluster", "status")).ShouldBe((4, """

@@ -10,7 +10,7 @@ public sealed class UsageTests
     [InlineData("put logs hello world", "quote a payload")]
     [InlineData("put bad\u0001name x", "topic name")]
     [InlineData("get a\u0001 ", "topic name")]
-    [InlineData("get logs --count 0", "--count: '0'", "from 1")]
+    [InlineData("get logs --count 0", "--count: '0'", "at least 1")]
     [InlineData("get logs --count many", "--count: 'many'")]
     [InlineData("register logs --partitions 0", "from 1 to 1024")]
     [InlineData("register logs --partitions 1025", "from 1 to 1024")]

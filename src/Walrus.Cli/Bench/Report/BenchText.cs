@@ -32,7 +32,7 @@ internal static class BenchText
             {
                 text.Append(
                     CultureInfo.InvariantCulture,
-                    $"NOT SENT: {Quantity.Count(report.Unsent)} scheduled operations found no free connection: "
+                    $"NOT SENT: {Quantity.Count(report.Unsent)} operations found no free connection: "
                         + $"lower --rate or add --connections\n");
             }
         }
