@@ -62,7 +62,7 @@ internal sealed class CommandSession : IAsyncDisposable
     public WalrusProducerOptions ProducerOptions(TimeSpan retryFor)
     {
         var timeout = retryFor < Limits.ProducerDeliveryMax ? retryFor : Limits.ProducerDeliveryMax;
-        return new WalrusProducerOptions
+        var options = new WalrusProducerOptions
         {
             Servers = Settings.Address.Servers,
             DeliveryTimeout = timeout,
@@ -70,6 +70,8 @@ internal sealed class CommandSession : IAsyncDisposable
             TimeProvider = Time,
             Security = Settings.Security,
         };
+        options.ConnectTimeout = Settings.ConnectTimeout(options.ConnectTimeout);
+        return options;
     }
 
     /// <inheritdoc/>
@@ -79,7 +81,7 @@ internal sealed class CommandSession : IAsyncDisposable
     {
         Servers = Settings.Address.Servers,
         RequestTimeout = Settings.Timeout,
-        ConnectTimeout = Settings.Timeout < Limits.CliConnectTimeout ? Settings.Timeout : Limits.CliConnectTimeout,
+        ConnectTimeout = Settings.ConnectTimeout(Limits.CliConnectTimeout),
         MaxFrameBytes = Limits.DroppedFrameBytesMax, // The broker enforces each topic's limit.
         MaxInFlight = Limits.ImportWindowLines,
         TimeProvider = Context.Time,

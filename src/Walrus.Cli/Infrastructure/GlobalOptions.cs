@@ -87,6 +87,7 @@ internal sealed class GlobalOptions
             (shell?.Colours ?? context.Console.Facts.ColoursAllowed) && !result.GetValue(_noColor))
         {
             Security = _login.Read(result, context, said is null && shell is not null ? shell.Security : address.Security),
+            HasExplicitTimeout = result.GetValue(_timeout) is not null || shell is { HasExplicitTimeout: true },
         };
     }
 

@@ -55,6 +55,23 @@ public sealed class TerminalTests
         result.Error.ShouldMatch(@"\Awalrus-cli: .*output.*No space left on device\n\z");
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public async Task Connecting_WithALongTimeout_IsLimitedOnlyIfThereIsAnotherAddress(int addresses, bool isLimited)
+    {
+        await using var broker = new FakeBroker();
+        await using var other = new FakeBroker();
+        var clock = new RecordingClock();
+        using var harness = new CliHarness { Time = clock };
+
+        var result = await harness.RunAsync(
+            "topics", "--timeout", "2m", "--addr", string.Join(',', new[] { broker.Address, other.Address }.Take(addresses)));
+
+        result.Code.ShouldBe(0);
+        clock.Waits.Contains(Limits.CliConnectTimeout).ShouldBe(isLimited);
+    }
+
     [Fact]
     public async Task Connecting_WaitsNoLongerThanAPersonDoes()
     {

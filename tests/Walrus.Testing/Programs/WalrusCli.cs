@@ -30,8 +30,11 @@ public static class WalrusCli
 
     private static async Task<(int Code, string Output, string Errors)> EndAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
     {
+        // On a busy machine, a TLS handshake and a login can take longer than the CLI's default connect timeout.
+        string[] all = [.. arguments];
+        all = all.Contains("--addr") && !all.Contains("--timeout") ? ["--timeout", "1m", .. all] : all;
         using Process process =
-            Process.Start(BuiltProgram.StartInfo(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), [.. arguments], Path.GetTempPath()))!;
+            Process.Start(BuiltProgram.StartInfo(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), all, Path.GetTempPath()))!;
         await process.StandardInput.BaseStream.WriteAsync(input);
         process.StandardInput.Close();
         Task<string> errors = process.StandardError.ReadToEndAsync();
