@@ -43,7 +43,5 @@ public sealed record ConsistencyMode
 
     /// <summary>Formats the consistency mode as readable text.</summary>
     public override string ToString() =>
-        IsStrict
-            ? "at most once"
-            : string.Create(CultureInfo.InvariantCulture, $"at least once, position saved every {PersistEvery} entries");
+        IsStrict ? "strictly at once" : string.Create(CultureInfo.InvariantCulture, $"at least once, recorded every {PersistEvery}");
 }
