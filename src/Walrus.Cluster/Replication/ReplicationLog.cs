@@ -80,10 +80,10 @@ internal sealed partial class ReplicationLog(ILogger logger)
     public partial void SendingFailed(NodeId peer, Exception defect);
 
     [LoggerMessage(2007, LogLevel.Warning, "{What} of segment {Segment} failed and will be retried: {Reason}")]
-    public partial void WorkPostponed(string what, SegmentId segment, string reason);
+    public partial void WorkPostponed(string what, object segment, string reason);
 
     [LoggerMessage(2008, LogLevel.Error, "{What} of segment {Segment} failed: {Reason}")]
-    public partial void WorkFailed(string what, SegmentId segment, string reason);
+    public partial void WorkFailed(string what, object segment, string reason);
 
     [LoggerMessage(
         2009,

@@ -47,8 +47,8 @@ public sealed partial class SegmentHost
         {
             Volatile.Write(ref _isSettling, true);
             running.Work.Begin(
-                "Marking the open replicas as incomplete after a disk replacement",
-                default,
+                "After a disk replacement, marking the incomplete open replicas",
+                segment: null,
                 cancellationToken => SettleAsync(running, state, cancellationToken));
         }
 

@@ -84,7 +84,9 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             ? null
             : new Failure(
                 position,
-                "the journal is corrupt: this file's last record extends past the end position recorded in the next file's header",
+                position == end
+                    ? "the journal is corrupt: the newest file ends inside its checkpoint"
+                    : "the journal is corrupt: this file's last record extends past the end position recorded in the next file's header",
                 WasBegun: true);
     }
 

@@ -8,16 +8,21 @@ namespace Walrus.Cluster.Replication;
 /// </summary>
 internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, CancellationToken stop)
 {
+    private const string AllSegments = "(all)";
+
     private readonly ChangeSignal _ended = new();
     private int _running;
 
-    /// <summary>Starts a job, which is rerun after transient storage errors. <paramref name="what"/> describes it in logs.</summary>
-    public void Begin(string what, SegmentId segment, Func<CancellationToken, Task> work) => _ = RunAsync(what, segment, work);
+    /// <summary>Starts a job, which is rerun after transient storage errors.</summary>
+    /// <param name="what">Describes the job in logs.</param>
+    /// <param name="segment">The job's segment, or null if the job concerns all segments.</param>
+    /// <param name="work">The job.</param>
+    public void Begin(string what, SegmentId? segment, Func<CancellationToken, Task> work) => _ = RunAsync(what, segment, work);
 
     /// <summary>Waits until no job is running.</summary>
     public Task SettleAsync() => _ended.UntilAsync(() => Volatile.Read(ref _running) == 0, CancellationToken.None);
 
-    private async Task RunAsync(string what, SegmentId segment, Func<CancellationToken, Task> work)
+    private async Task RunAsync(string what, SegmentId? segment, Func<CancellationToken, Task> work)
     {
         _ = Interlocked.Increment(ref _running);
         try
@@ -31,7 +36,7 @@ internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, Cancell
                 }
                 catch (StorageException fault) when (fault.IsTransient || fault is TooManyTopicsException)
                 {
-                    log.WorkPostponed(what, segment, fault.Message);
+                    log.WorkPostponed(what, (object?)segment ?? AllSegments, fault.Message);
                 }
 
                 await Task.Delay(Limits.SegmentWorkRetry, time, stop);
@@ -43,7 +48,7 @@ internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, Cancell
         }
         catch (Exception fault)
         {
-            log.WorkFailed(what, segment, fault.Message);
+            log.WorkFailed(what, (object?)segment ?? AllSegments, fault.Message);
         }
         finally
         {
