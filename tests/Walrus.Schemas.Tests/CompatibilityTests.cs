@@ -43,7 +43,7 @@ public sealed class CompatibilityTests
     [InlineData("'minimum':1", "'type':'integer','exclusiveMinimum':0", null)]
     [InlineData("'minimum':0,'exclusiveMinimum':true", "'type':'number','minimum':0", "minimum 0 is stricter")]
     [InlineData("'multipleOf':0.1", "'type':'number','multipleOf':0.3", null)]
-    [InlineData("'pattern':'a'", "'pattern':'b'", "has pattern \"a\"")]
+    [InlineData("'pattern':'a'", "'pattern':'b'", "has the constraint pattern \"a\"")]
     [InlineData("'items':{'type':'string'}", "'type':'array','items':[{'type':'string'}]", "$[]:")]
     [InlineData("'items':{'type':'string'}", "'type':'array','items':[{'type':'string'}],'additionalItems':false", null)]
     [InlineData(Closed + ",'properties':{'a':{'type':'string'}}", Closed, null)]

@@ -22,7 +22,7 @@ public sealed class RegistryToolTests
         (await CliAsync("consume", "avro", "--decode", "--contains", "\"f1\":42")).ShouldBe("{\"f1\":42}\n");
         (await CliAsync("export", "avro", "--decode")).ShouldBe("{\"f0\":42}\n{\"f1\":42}\n\0\0\0\0c!\n");
         (await WalrusCli.NotesAsync("consume", "avro", "--decode", "--group", "cli", "--addr", broker.Address))
-            .ShouldContain("schema 99: it is not registered");
+            .ShouldContain("schema 99: the schema is not registered");
         (await CliAsync("schemas", "list")).ShouldMatch(@"avro-value.*AVRO.*BACKWARD.*1 \(1\), 2 \(3\)");
         (await CliAsync("schemas", "get", "avro-value", "--schema-version", "1")).Replace('"', '\'').ShouldBe(Record("f0?") + "\n");
         using HttpClient http = new() { BaseAddress = broker.HttpAddress };

@@ -48,7 +48,7 @@ public sealed class JoinServiceTests
         JoinResponse answer = await RegisterAsync(isLive: false, replaces: false);
 
         answer.ComeAs.ShouldBe(8);
-        answer.Refusal.ShouldMention("node id 2", "different data directory");
+        answer.Refusal.ShouldMention("node id 2", "another data directory");
         (answer.MayPass, answer.IsIdInUse).ShouldBe((true, false));
     }
 
