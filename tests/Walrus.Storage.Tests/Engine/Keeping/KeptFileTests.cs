@@ -49,7 +49,8 @@ public sealed class KeptFileTests
         store.FilesMax = filesMax;
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
-        for (int kept = 1; kept <= 2; kept++)
+        List<int> prepared = [];
+        for (int kept = 1; kept <= 6; kept++)
         {
             await log.FillAsync(1, Limits.JournalOpenBatchBytesMax / 3);
             Walrus.Storage.Journal.JournalFile filling = log.Index.Layout.Journaled[^1].File;
@@ -59,9 +60,13 @@ public sealed class KeptFileTests
             }
 
             await TendedStore.UntilAsync(() => Kept(store).Count == kept, "the full file is kept");
+            prepared.Add(JournalFiles(store.Disk) - kept - 1);
         }
 
-        JournalFiles(store.Disk).ShouldBe(Kept(store).Count + 1 + ahead);
+        // An archiver that runs during a switch of files can prepare one early, so only the minimum is exact.
+        // The first round does not count, because no file had been kept before it.
+        prepared.Skip(1).Min().ShouldBe(ahead);
+        prepared.Max().ShouldBeLessThanOrEqualTo(1);
     }
 
     [Theory]
