@@ -11,7 +11,8 @@ internal static class Volumes
     private const long Overlay = 0x794C7630;
 
     /// <summary>Magic numbers of copy-on-write file systems: btrfs, XFS (with reflinks), ZFS, bcachefs, F2FS and NILFS2.</summary>
-    private static readonly ImmutableArray<long> _copying = [0x9123683E, 0x58465342, 0x2FC12FC1, 0xCA451A4E, 0xF2F52010, 0x3434];
+    private static readonly ImmutableArray<long> CopyOnWriteTypes =
+        [0x9123683E, 0x58465342, 0x2FC12FC1, 0xCA451A4E, 0xF2F52010, 0x3434];
 
     /// <summary>True if the path is known to be on a network or FUSE file system.</summary>
     public static bool IsNetwork(string path)
@@ -32,7 +33,7 @@ internal static class Volumes
 
     /// <summary>True if the file is known to be on a copy-on-write file system, where overwrites can fail with ENOSPC.</summary>
     public static bool CopiesOnWrite(string file) =>
-        TypeOf(file) is { } type && (_copying.Contains(type) || (type == Overlay && SharesBlocks(file)));
+        TypeOf(file) is { } type && (CopyOnWriteTypes.Contains(type) || (type == Overlay && SharesBlocks(file)));
 
     /// <summary>
     /// True if the file system beneath overlayfs supports reflinks. Tests this by cloning the file onto itself, which changes nothing. Both

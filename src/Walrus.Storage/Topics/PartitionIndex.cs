@@ -12,7 +12,7 @@ namespace Walrus.Storage.Topics;
 /// </summary>
 internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset end, PartitionLayout found) : FlushedLog
 {
-    private static readonly ulong _timeStep = (ulong)Limits.StoredTimeStep.TotalMilliseconds;
+    private static readonly ulong TimeStep = (ulong)Limits.StoredTimeStep.TotalMilliseconds;
 
     /// <summary>Prevents the flusher from publishing a durable end that a concurrent truncation has removed.</summary>
     private readonly Lock _endGate = new();
@@ -134,7 +134,7 @@ internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset
     /// written about once a second during appends. Requires the journal write lock.
     /// </summary>
     public bool IsTimeDue(EntryTimestamp now) =>
-        TimedAt is not { } at || (ulong)(now.UnixMilliseconds - at.UnixMilliseconds) >= _timeStep;
+        TimedAt is not { } at || (ulong)(now.UnixMilliseconds - at.UnixMilliseconds) >= TimeStep;
 
     /// <summary>Records the append time of entries starting at <paramref name="from"/>. Requires the journal write lock.</summary>
     public void Stored(Offset from, long time, long? copiedAge = null) => ImmutableInterlocked.Update(

@@ -7,19 +7,19 @@ public sealed class CommitDelayTests
 {
     private const int Crowd = Limits.GatherWaitersMin;
     private const long GroupBytes = 8_000;
-    private static readonly TimeSpan _groupTime = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan GroupTime = TimeSpan.FromMilliseconds(2);
 
     [Theory]
     [InlineData(Crowd - 1, GroupBytes, "too few share a flush as it is")]
     [InlineData(Crowd, 0, "nothing was flushed for anybody")]
     public void Begin_WithoutACrowd_WaitsForNobody(int waiters, long groupBytes, string because) =>
-        new CommitDelay().Begin(waiters, groupBytes, _groupTime, 0).ShouldBeFalse(because);
+        new CommitDelay().Begin(waiters, groupBytes, GroupTime, 0).ShouldBeFalse(because);
 
     [Fact]
     public void ShouldWait_UntilHalfOfAllAreBack_ThenNot()
     {
         CommitDelay gathering = new();
-        gathering.Begin(Crowd, GroupBytes, _groupTime, stagedBytes: 500).ShouldBeTrue();
+        gathering.Begin(Crowd, GroupBytes, GroupTime, stagedBytes: 500).ShouldBeTrue();
         gathering.ShouldWait(500, TimeSpan.Zero).ShouldBeTrue();
         gathering.ShouldWait(4_249, TimeSpan.Zero).ShouldBeTrue();
         gathering.ShouldWait(4_250, TimeSpan.Zero).ShouldBeFalse("half of the group and of those who were staged before");
@@ -32,7 +32,7 @@ public sealed class CommitDelayTests
     public void ShouldWait_EachTimeSomebodyComes_BeginsToCountAnew()
     {
         CommitDelay gathering = new();
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue();
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue();
         for (int i = 1; i < Limits.GatherLooksMax; i++)
         {
             gathering.ShouldWait(0, TimeSpan.Zero).ShouldBeTrue();
@@ -45,17 +45,17 @@ public sealed class CommitDelayTests
         }
 
         gathering.ShouldWait(100, TimeSpan.Zero).ShouldBeFalse();
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue("somebody came, so it was not in vain");
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue("somebody came, so it was not in vain");
     }
 
     [Fact]
     public void ShouldWait_AsLongAsTheLastGroupTook_EndsThoughSomebodyComesAtEachLook()
     {
         CommitDelay gathering = new();
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue();
-        gathering.ShouldWait(100, _groupTime - TimeSpan.FromTicks(1)).ShouldBeTrue();
-        gathering.ShouldWait(200, _groupTime).ShouldBeFalse("another flush would have been over by now");
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue("somebody came, so it was not in vain");
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue();
+        gathering.ShouldWait(100, GroupTime - TimeSpan.FromTicks(1)).ShouldBeTrue();
+        gathering.ShouldWait(200, GroupTime).ShouldBeFalse("another flush would have been over by now");
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue("somebody came, so it was not in vain");
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class CommitDelayTests
         {
             Looks(gathering, 0).ShouldBe(Limits.GatherLooksMax);
             int skipped = 0;
-            while (!gathering.Begin(Crowd, GroupBytes, _groupTime, 0))
+            while (!gathering.Begin(Crowd, GroupBytes, GroupTime, 0))
             {
                 skipped++;
             }
@@ -80,18 +80,18 @@ public sealed class CommitDelayTests
     {
         CommitDelay gathering = new();
         _ = Looks(gathering, 0);
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeFalse();
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue();
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeFalse();
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue();
         gathering.ShouldWait(GroupBytes, TimeSpan.Zero).ShouldBeFalse();
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue();
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue();
         _ = Looks(gathering, 0);
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeFalse("in vain");
-        gathering.Begin(Crowd, GroupBytes, _groupTime, 0).ShouldBeTrue("for the first time since: one group");
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeFalse("in vain");
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue("for the first time since: one group");
     }
 
     private static int Looks(CommitDelay gathering, long stagedBytes)
     {
-        _ = gathering.Begin(Crowd, GroupBytes, _groupTime, stagedBytes);
+        _ = gathering.Begin(Crowd, GroupBytes, GroupTime, stagedBytes);
         int looks = 1;
         while (gathering.ShouldWait(stagedBytes, TimeSpan.Zero))
         {
