@@ -22,7 +22,8 @@ export DOTNET_GENERATE_ASPNET_CERTIFICATE := false
 
 QUIET := --nologo --verbosity quiet
 # Profile-guided optimization of the compiler itself would take a third of the build time.
-COMPILER = DOTNET_TieredPGO=0 $(DOTNET)
+# Write-xor-execute memory makes every JIT compilation map its code pages twice.
+COMPILER = DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 $(DOTNET)
 # msbuild itself, because dotnet build adds a summary that says nothing when all is well.
 COMPILE = $(COMPILER) msbuild -restore -maxcpucount -nologo -verbosity:quiet -property:Configuration=$(CONFIGURATION)
 
@@ -123,8 +124,8 @@ accept-api: ## Writes the libraries' public surface to src/*/PublicApi.txt; revi
 	@git -C '$(ROOT)' --no-pager diff --stat -- 'src/*/PublicApi.txt'
 
 accept-docs: ## Regenerates the configuration and CLI references from --help
-	@$(COMPILE) '$(ROOT)/tests/Walrus.ReadmeTests'
-	@WALRUS_ACCEPT=1 $(DOTNET) test '$(ROOT)/tests/Walrus.ReadmeTests' -c $(CONFIGURATION) --no-build $(QUIET) --filter ReferenceTests
+	@$(COMPILE) '$(ROOT)/tests/Walrus.Cli.Tests'
+	@WALRUS_ACCEPT=1 $(DOTNET) test '$(ROOT)/tests/Walrus.Cli.Tests' -c $(CONFIGURATION) --no-build $(QUIET) --filter ReferenceTests
 
 clean: ## Removes build output; keeps ./data and ./cluster
 	@rm -rf '$(OUT)' '$(ROOT)/BenchmarkDotNet.Artifacts'

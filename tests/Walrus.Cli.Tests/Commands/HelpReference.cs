@@ -1,7 +1,7 @@
 using System.Text;
 using Walrus.Testing.Programs;
 
-namespace Walrus.ReadmeTests;
+namespace Walrus.Cli.Tests.Commands;
 
 /// <summary>Generates the manual's reference pages from <c>--help</c> output.</summary>
 internal static class HelpReference

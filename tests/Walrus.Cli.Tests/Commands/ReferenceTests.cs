@@ -1,23 +1,25 @@
+using System.Diagnostics;
 using System.Text;
 using Walrus.Testing.Programs;
-using static Walrus.ReadmeTests.HelpReference;
+using static Walrus.Cli.Tests.Commands.HelpReference;
 
-namespace Walrus.ReadmeTests;
+namespace Walrus.Cli.Tests.Commands;
 
-public sealed class ReferenceTests : IDisposable
+public sealed class ReferenceTests
 {
-    private readonly Sandbox _sandbox = new();
-
-    public void Dispose() => _sandbox.Dispose();
-
     [Fact]
-    public async Task ConfigurationPage_ComparedWithHelp_ListsEveryFlag() =>
-        Check("docs/configuration.md", List(Rows(await HelpAsync("walrus", []), "Options:")));
+    public async Task ConfigurationPage_ComparedWithHelp_ListsEveryFlag()
+    {
+        using Process node =
+            Process.Start(BuiltProgram.StartInfo(BuiltProgram.PathOf("src/Walrus.Node", "walrus"), ["--help"], Path.GetTempPath()))!;
+
+        Check("docs/configuration.md", List(Rows(await node.StandardOutput.ReadToEndAsync().Soon(), "Options:")));
+    }
 
     [Fact]
     public async Task CliPage_ComparedWithHelp_ListsEveryCommand()
     {
-        string root = await HelpAsync("walrus-cli", []);
+        string root = await HelpAsync([]);
         StringBuilder page = new($"## Global options\n\n{List(Rows(root, "Options:"))}");
         await AddCommandsAsync([], root);
         Check("docs/cli-reference.md", page.ToString());
@@ -27,7 +29,7 @@ public sealed class ReferenceTests : IDisposable
             foreach ((string usage, string description) in Rows(parentHelp, "Commands:"))
             {
                 string[] path = [.. parents, usage.Split(' ', ',')[0]];
-                string help = await HelpAsync("walrus-cli", path);
+                string help = await HelpAsync(path);
                 string options = List(Rows(help, "Arguments:").Where(row => row.Name != "<TOPIC>")
                     .Concat(Rows(help, "Options:").Except(Rows(root, "Options:"))));
                 page.Append($"\n#{new string('#', path.Length)} `{string.Join(' ', [.. parents, usage])}`\n\n")
@@ -38,10 +40,10 @@ public sealed class ReferenceTests : IDisposable
         }
     }
 
-    private async Task<string> HelpAsync(string program, string[] command)
+    private static async Task<string> HelpAsync(string[] command)
     {
-        Finished run = await _sandbox.RunAsync(Path.Combine(_sandbox.Folder, "out", program), [.. command, "--help"]);
-        run.ExitCode.ShouldBe(0, run.Errors);
-        return run.Output;
+        CliResult run = await CliHarness.RunOnceAsync([.. command, "--help"]);
+        run.Code.ShouldBe(0, run.Error);
+        return run.Out;
     }
 }
