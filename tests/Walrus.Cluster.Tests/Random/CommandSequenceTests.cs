@@ -7,8 +7,9 @@ namespace Walrus.Cluster.Tests.Random;
 /// </summary>
 public sealed class CommandSequenceTests
 {
-    private const int Sequences = 2_000;
     private const int Commands = 120;
+
+    private static readonly int Sequences = Seeds.Count(700, all: 2_000);
 
     [Fact]
     public void Apply_AnySequence_KeepsTheInvariantsAndReplaysToTheSameBytes()

@@ -17,8 +17,14 @@ public sealed class FullDiskTests
     [SkippableTheory]
     [InlineData("each")]
     [InlineData("200ms")]
-    [InlineData("none")]
-    public async Task Put_OnAFullDisk_IsRefusedUntilThereIsRoom_AndNothingAcceptedIsLost(string fsync)
+    public Task Put_OnAFullDisk_IsRefusedUntilThereIsRoom_AndNothingAcceptedIsLost(string fsync) => FillAndFreeAsync(fsync);
+
+    /// <summary>This case differs from "200ms" only in having no background flush, which does nothing on tmpfs.</summary>
+    [SkippableFact]
+    [Trait("Run", "long")]
+    public Task Put_OnAFullDiskWithoutFlushes_IsRefusedUntilThereIsRoom_AndNothingAcceptedIsLost() => FillAndFreeAsync("none");
+
+    private static async Task FillAndFreeAsync(string fsync)
     {
         using TempMount? mount = TempMount.TryCreate("tmpfs", "size=32m", out string reason);
         Skip.If(mount is null, reason);

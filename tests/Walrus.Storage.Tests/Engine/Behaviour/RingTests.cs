@@ -2,6 +2,7 @@ using Walrus.Storage.Format;
 using Walrus.Storage.Packs;
 using Walrus.Storage.Recovery;
 using Walrus.Storage.Tests.Engine.Places;
+using Walrus.Testing;
 
 namespace Walrus.Storage.Tests.Engine.Behaviour;
 
@@ -17,7 +18,7 @@ public sealed class RingTests
         bool isQuick = kind is PlaceKind.Simulated or PlaceKind.SimulatedLinked;
         using TestStore store = new(kind) { FileBytes = 128 * 1024, FilesMax = 3, Fsync = FsyncSchedule.NoFsync };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        int entries = isQuick ? 40_000 : 6_000; // About 350 and 50 journal files.
+        int entries = isQuick ? Seeds.Count(12_000, all: 40_000) : 6_000; // About 115 entries fill a journal file.
         using CancellationTokenSource done = new();
         Task[] readers =
         [
