@@ -36,7 +36,8 @@ internal static class NodeServices
         services.AddSingleton<PrometheusExporter>();
         services.AddSingleton(provider => new TelemetryPipeline(
             provider.GetRequiredService<PrometheusExporter>(),
-            options.NodeId.ToString(),
+            new MeterOwner(
+                provider.GetRequiredService<IMeterFactory>(), options.NodeId, provider.GetRequiredService<NodeStore>().Directory),
             options.ExportsOtlp ? provider.GetRequiredService<ILogger<TelemetryPipeline>>() : null));
         services.AddSingleton(provider =>
             provider.GetRequiredService<IMeterFactory>().Create(TelemetryPipeline.NodeMeter, NodeVersion.Text));

@@ -34,18 +34,19 @@ internal sealed class TelemetryPipeline : IDisposable
     private readonly ExportFailures? _failures;
 
     /// <summary>
-    /// Starts collecting metrics. <paramref name="nodeId"/> is the default service instance ID. <paramref name="otlp"/> is the logger for
-    /// OTLP export failures; null disables OTLP export.
+    /// Starts collecting the metrics of <paramref name="owner"/>, whose node ID is the default service instance ID. <paramref name="otlp"/>
+    /// is the logger for OTLP export failures; null disables OTLP export.
     /// </summary>
-    public TelemetryPipeline(PrometheusExporter exporter, string nodeId, ILogger? otlp)
+    public TelemetryPipeline(PrometheusExporter exporter, MeterOwner owner, ILogger? otlp)
     {
+        string nodeId = owner.Node.ToString();
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
             .ConfigureServices(static services => services.AddSingleton<IConfiguration>(Environment()))
             // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES override these defaults.
             .ConfigureResource(resource =>
                 resource.AddService("walrus", serviceVersion: NodeVersion.Text, serviceInstanceId: nodeId).AddEnvironmentVariableDetector())
             .AddMeter(StorageMeter, NodeMeter, RepairMeter, ScrubMeter, RaftMeter, "System.Runtime")
-            .AddView(ViewOf)
+            .AddView(instrument => owner.Owns(instrument.Meter) ? ViewOf(instrument) : MetricStreamConfiguration.Drop)
             .AddReader(new BaseExportingMetricReader(exporter));
         if (otlp is not null)
         {

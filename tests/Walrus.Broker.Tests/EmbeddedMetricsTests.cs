@@ -1,0 +1,28 @@
+using Walrus.Client;
+
+namespace Walrus.Broker.Tests;
+
+public sealed class EmbeddedMetricsTests
+{
+    [Fact]
+    public async Task Metrics_OfTwoNodesInOneProcess_HaveOnlyTheirOwnSeries()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = 0 }, nodes: 2);
+        await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.AddressOf(1) });
+        await client.CreateTopicAsync("orders");
+        await client.PutAsync("orders", "record");
+        using HttpClient http = new();
+
+        foreach (int node in (int[])[1, 2])
+        {
+            string text = await http.GetStringAsync(new Uri(cluster.HttpAddressOf(node), "metrics"));
+            string[] series = [.. text.Split('\n').Where(line => line.StartsWith('w')).Select(line => line[..line.LastIndexOf(' ')])];
+
+            series.ShouldBeUnique();
+            series.ShouldContain("walrus_storage_appends_total");
+            series.ShouldContain("walrus_raft_persist_duration_seconds_count");
+            series.ShouldContain("walrus_compaction_blocked");
+            series.Contains("""walrus_node_requests_total{command="PUT",outcome="ok"}""").ShouldBe(node == 1);
+        }
+    }
+}
