@@ -32,6 +32,20 @@ public sealed class SegmentContentsTests
     public void Describe_ACopyWithFewerEntriesThanOffsets_CountsTheHoles() =>
         Describe(Copy(110, 1, 2) with { Entries = 97 }).Holes.ShouldBe(3);
 
+    /// <summary>Just after a rollover, the leader may not have created the replica of the new segment.</summary>
+    [Theory]
+    [InlineData(0, 0L)]
+    [InlineData(1, null)]
+    public async Task MeasureAsync_OpenSegmentWithoutAReplica_HasASizeOnlyIfItIsEmpty(long highWatermark, long? bytes)
+    {
+        Scene scene = Of(1, level: 2);
+        scene.Does(Create("logs", On(1)));
+        await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 1);
+        SegmentContents contents = new(nodes[1].View, nodes[1].Peers, TimeProvider.System);
+
+        (await contents.MeasureAsync(Partition(1), scene.State.FindPartition(Partition(1))!, new Offset(highWatermark))).ShouldBe(bytes);
+    }
+
     private static CompleteSeal Describe(params ReplicaStats[] copies) => SegmentContents.Describe(Seal, new Offset(10), copies);
 
     private static ReplicaStats Copy(long end, long first, long last) =>
