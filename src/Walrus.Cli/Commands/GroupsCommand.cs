@@ -92,7 +92,7 @@ internal static class GroupsCommand
             // An offset requires --partition, unless the topic has only one partition.
             var only = partition ?? (to.Place != SeekPlace.Offset ? null
                 : (await session.Client.StateAsync(topic, cancellationToken)).Partitions.Count == 1 ? 0
-                : throw new CliException(ExitCode.Usage, $"topic '{topic}' has several partitions: pass --partition with an offset"));
+                : throw new CliException(ExitCode.Usage, $"topic '{topic}' has several partitions: an offset also needs --partition"));
             _ = await session.Client.ResetOffsetsAsync(
                 new ResetOffsetsRequest(group, GroupKind.Kafka, topic, position, only is { } one ? [one] : null), cancellationToken);
         }

@@ -22,7 +22,7 @@ internal sealed class ConversionOptions
 
     private readonly Option<bool> _crlf = new("--crlf")
     {
-        Description = "Accept CRLF and CR line endings, and remove a byte order mark. Any input conversion implies this",
+        Description = "Accept CRLF and CR line endings, and remove a byte order mark. Implied by --key-field, --encoding, CSV and JSON",
     };
 
     private readonly Option<string?> _encoding = new("--encoding")
@@ -37,7 +37,7 @@ internal sealed class ConversionOptions
     };
 
     private readonly Option<long?> _skip =
-        Arguments.Number("--skip", "Records to skip, to continue an import that converts its input (default: 0)", "N", 0);
+        Arguments.Number("--skip", "Records to skip. Replaces --resume when --crlf is set or implied (default: 0)", "N", 0);
 
     public void AddTo(Command command)
     {

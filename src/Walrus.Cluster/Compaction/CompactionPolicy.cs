@@ -140,8 +140,8 @@ internal readonly record struct CompactionPolicy(
     {
         if (open.Entries == 0)
         {
-            // Segments sealed before compaction was enabled may lack the arrival times that decide when they can be compacted. Rolling over
-            // records a time that is later than all their records.
+            // Segments sealed before compaction was enabled may have no arrival times, which compaction needs. A rollover stores the
+            // current time, and compaction uses it as an upper bound for those segments.
             return Partition.Last.Base > DirtyStart && !Partition.Segments.Exists(static segment => segment.IsSlot);
         }
 

@@ -29,8 +29,8 @@ internal sealed record ArchiveThresholds(int StretchBytesMin = Limits.KeptStretc
     public int LivePercentMin { get; init; } = Limits.KeptLivePercentMin;
 
     /// <summary>
-    /// While appends wait for journal space, a full journal file is kept instead of rewritten if its contiguous single-partition ranges
-    /// average at least this many bytes.
+    /// Applies while appends wait for journal space. If a full journal file's runs of data for one partition average at least this many
+    /// bytes, the file is kept as it is. This saves copying it to a new file sorted by partition.
     /// </summary>
     public int LateStretchBytesMin { get; init; } = Limits.KeptLateStretchBytesMin;
 }
