@@ -26,6 +26,12 @@ internal sealed partial class ConsumerGroup
         Members.Select(static member => member.Subscription).Distinct().SelectMany(one => Resolve(one, topics()))
             .Select(static topic => topic.Name);
 
+    /// <summary>
+    /// True if the target assignment must be recomputed. A new catalog alone does not change <see cref="State"/>, because most changes
+    /// concern topics that the group does not subscribe to.
+    /// </summary>
+    private bool NeedsTarget => _isTargetStale || topics() != _catalog;
+
     public DescribedConsumerGroup Describe(TimeSpan now)
     {
         RefreshTarget(now);
@@ -62,8 +68,7 @@ internal sealed partial class ConsumerGroup
     private void RefreshTarget(TimeSpan now)
     {
         TopicCatalog catalog = topics();
-        _isTargetStale |= catalog != _catalog;
-        if (!_isTargetStale || !HasMembers || now - _targetAt < KafkaLimits.AssignmentInterval)
+        if (!NeedsTarget || !HasMembers || now - _targetAt < KafkaLimits.AssignmentInterval)
         {
             return;
         }

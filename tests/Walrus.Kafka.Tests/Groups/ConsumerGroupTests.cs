@@ -46,6 +46,16 @@ public sealed class ConsumerGroupTests
     }
 
     [Fact]
+    public void State_JustAfterAnUnrelatedTopicChanged_StaysStable()
+    {
+        _ = Join("a");
+
+        _catalog = new([Orders], static (_, _) => true);
+
+        _table.DescribeConsumers("g", _now).State.ShouldBe("Stable");
+    }
+
+    [Fact]
     public void Heartbeat_WithoutNews_StoresNothing()
     {
         int epoch = Join("a").Epoch;
