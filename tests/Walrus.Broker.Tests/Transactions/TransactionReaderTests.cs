@@ -27,7 +27,7 @@ public sealed class TransactionReaderTests
         Consume(broker.Address, from: 0).ShouldBe(Committed);
         Consume(broker.Address, from: 4).ShouldBe(Committed[2..]);
         (await client.StateAsync(Topic)).Partitions[0].StableOffset.ShouldBe(10);
-        (await client.TakeBatchAsync(Topic, "takers", 10)).Select(static taken => taken.Offset).ShouldBe([0, 1, 6]);
+        (await TakeAsync(client, 3)).ShouldBe([0, 1, 6]);
         (await CliAsync("export", Topic, "--quiet")).ShouldBe("1\n2\n3\n");
         (await CliAsync("tail", Topic)).ShouldBe("1\n2\n3\n");
         (await CliAsync("consume", Topic, "--from", "start", "--format", "%o,")).ShouldBe("0,1,6,");
@@ -50,7 +50,7 @@ public sealed class TransactionReaderTests
         (await next).ShouldBeTrue();
         Format(tail.Current).ShouldBe("10:d=4");
         (await client.ScanAsync()).ShouldBe([.. Committed, "10:d=4", "11:e=5", "12:plain=6"]);
-        (await client.TakeBatchAsync(Topic, "takers", 10)).Count.ShouldBe(3);
+        (await TakeAsync(client, 3)).ShouldBe([10, 11, 12]);
         (await client.GroupAsync(Topic, "takers")).Partitions[0].Lag.ShouldBe(0);
 
         Task<string> CliAsync(params string[] arguments) => WalrusCli.RunAsync([.. arguments, "--addr", broker.Address]);
@@ -118,5 +118,17 @@ public sealed class TransactionReaderTests
         await producer.BeginAsync("d=4", "e=5");
         await client.WriteAsync("plain=6");
         return producer;
+    }
+
+    /// <summary>Consumes at least <paramref name="count"/> records and returns their offsets. A batch may hold only some.</summary>
+    private static async Task<List<long>> TakeAsync(WalrusClient client, int count)
+    {
+        List<long> offsets = [];
+        await Wait.UntilAsync(async () =>
+        {
+            offsets.AddRange((await client.TakeBatchAsync(Topic, "takers", 10)).Select(static taken => taken.Offset));
+            return offsets.Count >= count;
+        });
+        return offsets;
     }
 }
