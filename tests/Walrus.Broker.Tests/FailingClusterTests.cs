@@ -105,6 +105,27 @@ public sealed class FailingClusterTests
         Read(cluster, "orders", Orders + 1).ShouldBe(Enumerable.Range(0, Orders + 1).Select(number => $"{number}"));
     }
 
+    /// <summary>The old leader still reaches a majority, but does not learn that its partition has failed over.</summary>
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task Producer_WhoseLeaderLosesItsLinkToTheMetadataLeader_MovesToTheNewLeader()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
+        await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.AddressOf(1) });
+        await client.CreateTopicAsync("orders", partitions: 3);
+        int[] leaders = await Task.WhenAll(Enumerable.Range(0, 3).Select(partition => cluster.LeaderOfAsync("orders", partition)));
+        TopicPartition moving = new("orders", Array.FindIndex(leaders, static node => node != 1));
+        int leader = leaders[moving.Partition];
+        using IProducer<Null, string> producer =
+            new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.AddressOf(leader) }).Build();
+        await producer.ProduceAsync(moving, new Message<Null, string> { Value = "before" });
+
+        cluster.CutLink(leader, 1);
+        await Wait.UntilAsync(async () => await cluster.LeaderOfAsync("orders", moving.Partition) != leader);
+
+        (await producer.ProduceAsync(moving, new Message<Null, string> { Value = "after" }).Soon()).Offset.Value.ShouldBeGreaterThan(0);
+    }
+
     [Fact]
     public async Task Clients_WhenALinkBetweenTwoNodesIsCut_NoticeNothing()
     {

@@ -6,6 +6,10 @@ internal static class Reachability
     /// <summary>The error text for a request that is rejected because of <see cref="IsCutOffFrom"/>.</summary>
     public const string CutOffReason = "this node cannot reach a majority of the cluster; retry on another node";
 
+    /// <summary>True if every member of the cluster is reachable from this node.</summary>
+    public static bool ReachesAllNodes(this IClusterView view) =>
+        view.State.Nodes.Values.All(node => node.Status == NodeStatus.Removed || view.IsLive(node.Id));
+
     /// <summary>
     /// True if this node cannot serve writes to the partition. It reaches neither the leader plus enough replicas to acknowledge a write,
     /// nor the cluster majority that a failover needs. The other nodes may already have chosen a new leader, so clients should retry on

@@ -35,7 +35,7 @@ public sealed class ProduceTests
         await cluster.StrongAsync();
         JsonNode behind = await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1);
 
-        ((ErrorCode)failed.Number("error")).ShouldBeOneOf(ErrorCode.NotEnoughReplicas, ErrorCode.RequestTimedOut);
+        ((ErrorCode)failed.Number("error")).ShouldBeOneOf(ErrorCode.NotLeaderForPartition, ErrorCode.RequestTimedOut);
         behind.Number("error").ShouldBe((long)ErrorCode.NotEnoughReplicas);
         (await line.ProduceAsync(Topic, 0, Producer, storedBefore)).Number("base").ShouldBe(storedBefore);
         (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("base").ShouldBe(storedBefore + 1);

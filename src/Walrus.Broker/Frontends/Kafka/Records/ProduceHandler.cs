@@ -40,7 +40,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         return RespondAsync(request, stored);
     }
 
-    private static async ValueTask<KafkaReply> RespondAsync(ProduceRequest request, Task<ProducedPartition>[][] stored)
+    private async ValueTask<KafkaReply> RespondAsync(ProduceRequest request, Task<ProducedPartition>[][] stored)
     {
         TopicItems<ProducedPartition>[] topics = new TopicItems<ProducedPartition>[stored.Length];
         for (int i = 0; i < topics.Length; i++)
@@ -49,11 +49,34 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         }
 
         return request.Acks != AcksNone
-            ? new KafkaReply(new ProduceResponse(topics))
+            ? new KafkaReply(new ProduceResponse(topics)) { EndsConnection = MayBeStaleLeader(topics) }
             : new KafkaReply(null)
             {
                 EndsConnection = topics.Any(static topic => topic.Partitions.Any(static partition => partition.Error != KafkaError.None)),
             };
+    }
+
+    /// <summary>
+    /// True if this node redirects a partition that its own metadata says it leads. That happens when it has lost only its link to the
+    /// metadata leader, and so has missed a failover. librdkafka sends its metadata request to another node only if the connection closes.
+    /// </summary>
+    private bool MayBeStaleLeader(TopicItems<ProducedPartition>[] topics)
+    {
+        IClusterView view = context.View;
+        foreach (TopicItems<ProducedPartition> topic in topics)
+        {
+            foreach (ProducedPartition partition in topic.Partitions)
+            {
+                if (partition.Error == KafkaError.NotLeader && view.HasMajority && !view.ReachesAllNodes()
+                    && TopicName.TryParse(topic.Topic, out TopicName name)
+                    && view.State.FindTopic(name)?.Find(new PartitionNumber(partition.Partition))?.Last.Leader.Node == view.Own.Node)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     private Task<ProducedPartition> Store(KafkaCall call, ProduceRequest request, string topicName, ProducePartition partition)
@@ -134,6 +157,9 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             return new ProducedPartition(partition.Number.Value, error) { Reason = $"the transaction check failed with {rejection}" };
         }
 
+        // While a peer is unreachable, the client may succeed on another node. Only NOT_LEADER_OR_FOLLOWER makes librdkafka refresh its
+        // metadata. It then assumes that the batch was not stored, so the code must not be used when the outcome is unknown.
+        bool redirects = end.Fate == RoutingOutcome.Unavailable && (!context.View.ReachesAllNodes() || produce.IsCutOffFrom(partition));
         if (end.Fate == RoutingOutcome.OutOfOrder && followsInFlight)
         {
             end = new RoutedAppend(RoutingOutcome.Unavailable, default,
@@ -142,9 +168,6 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         if (end.Fate != RoutingOutcome.Acknowledged)
         {
-            // An isolated node returns NOT_LEADER_OR_FOLLOWER, so that clients refresh their metadata and switch nodes. librdkafka assumes
-            // that such a batch was not stored, so the code must not be used when the outcome is unknown.
-            bool redirects = end.Fate == RoutingOutcome.Unavailable && produce.IsCutOffFrom(partition);
             return new ProducedPartition(
                 partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Fate)) { Reason = end.Reason };
         }
