@@ -45,7 +45,7 @@ public sealed class CommitDelayTests
         }
 
         gathering.ShouldWait(100, TimeSpan.Zero).ShouldBeFalse();
-        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue("somebody came, so it was not in vain");
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue("the delay let another append join");
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class CommitDelayTests
         gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue();
         gathering.ShouldWait(100, GroupTime - TimeSpan.FromTicks(1)).ShouldBeTrue();
         gathering.ShouldWait(200, GroupTime).ShouldBeFalse("another flush would have been over by now");
-        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue("somebody came, so it was not in vain");
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue("the delay let another append join");
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class CommitDelayTests
         gathering.ShouldWait(GroupBytes, TimeSpan.Zero).ShouldBeFalse();
         gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue();
         _ = Looks(gathering, 0);
-        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeFalse("in vain");
+        gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeFalse("no append joined during the delay");
         gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue("for the first time since: one group");
     }
 

@@ -10,7 +10,7 @@ namespace Walrus.Simulation.Cluster;
 /// </summary>
 internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, GroupClients? groups, CompactionWorkload? compaction)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(60);
 
     private readonly CopyCheck _copies = new(world);
 
@@ -18,30 +18,30 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
     {
         MemberEnding? members = world.Plan.HasMemberChanges ? new MemberEnding(world) : null;
         await (members?.DemandAsync() ?? Task.CompletedTask);
-        await world.UntilAsync(() => world.AreAllUp, "all nodes to take part", Patience);
+        await world.UntilAsync(() => world.AreAllUp, "all nodes to take part", StepTimeout);
         await (compaction?.StopAsync() ?? Task.CompletedTask);
         if (world.Plan.Disks.IsAnythingTrimmed)
         {
             RetentionEnd retention = new(world);
             if (world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops))
             {
-                await retention.DemandOldOnesGoneAsync(Patience);
+                await retention.DemandOldOnesGoneAsync(StepTimeout);
             }
 
-            await retention.StopAsync(Patience);
+            await retention.StopAsync(StepTimeout);
         }
 
         foreach (PartitionId partition in world.Partitions)
         {
-            await Task.WhenAll(world.Nodes.Select(node => clients.AppendUntilTakenAsync(node, partition, Patience)));
+            await Task.WhenAll(world.Nodes.Select(node => clients.AppendUntilTakenAsync(node, partition, StepTimeout)));
         }
 
-        await (world.Bucket?.WaitForIdleAndStopAsync(Patience) ?? Task.CompletedTask);
+        await (world.Bucket?.WaitForIdleAndStopAsync(StepTimeout) ?? Task.CompletedTask);
         await (members?.DemandCopiesAsync() ?? Task.CompletedTask);
-        await world.UntilAsync(() => world.AreAllUp && world.Partitions.All(_copies.AreWhole), "all copies to be whole", Patience);
+        await world.UntilAsync(() => world.AreAllUp && world.Partitions.All(_copies.AreWhole), "all copies to be whole", StepTimeout);
         if (world.Plan.Disks.AreDisksStruck)
         {
-            await _copies.UntilSoundAsync(Patience);
+            await _copies.UntilSoundAsync(StepTimeout);
         }
 
         ClusterMetadata whole = world.Oracle.Metadata.Newest; // What is sealed from here on may lack copies for a moment.
@@ -71,12 +71,12 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         {
             // A store whose packer met a flipped bit is read until its node is ended, so the node may have come back empty since the copies
             // were whole.
-            await world.UntilAsync(() => world.AreAllUp && _copies.AreWhole(partition), "all copies to be whole again", Patience);
+            await world.UntilAsync(() => world.AreAllUp && _copies.AreWhole(partition), "all copies to be whole again", StepTimeout);
         }
 
         _copies.Compare(partition, whole, first!);
-        await clients.DrainAsync(partition, first!, Patience);
-        await (groups?.DrainAsync(partition, first!.Start.Value, first.End.Value, Patience) ?? Task.CompletedTask);
+        await clients.DrainAsync(partition, first!, StepTimeout);
+        await (groups?.DrainAsync(partition, first!.Start.Value, first.End.Value, StepTimeout) ?? Task.CompletedTask);
     }
 
     private async Task<PartitionText> ReadAllAsync(SimNode node, PartitionId partition, Offset start)
@@ -91,7 +91,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         while (true)
         {
             PartitionRead? answer = await node.AskAsync(
-                asked => asked.Data.Reader.ReadAsync(partition, log.End, 1 << 20, CancellationToken.None), world.Clock, Patience);
+                asked => asked.Data.Reader.ReadAsync(partition, log.End, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
             if (answer is { } read)
             {
                 if (read.Fate is PartitionReadStatus.OutOfRange or PartitionReadStatus.Gone)
@@ -107,7 +107,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
                 }
             }
 
-            if (world.Clock.GetElapsedTime(began) > Patience)
+            if (world.Clock.GetElapsedTime(began) > StepTimeout)
             {
                 throw new ClusterViolationException(
                     "ReadProgress",
@@ -126,9 +126,9 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         await world.UntilAsync(
             () => node.View.State.FindPartition(partition) is { } known && known.Start >= start,
             $"node {node.Number} to hear where {partition} begins",
-            Patience);
+            StepTimeout);
         PartitionRead? answer = await node.AskAsync(
-            asked => asked.Data.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, Patience);
+            asked => asked.Data.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
         if (answer is not { Fate: PartitionReadStatus.OutOfRange } gone || gone.Start != start)
         {
             throw new ClusterViolationException(
