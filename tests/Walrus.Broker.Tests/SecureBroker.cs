@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Text;
 using Walrus.Testing;
 
 namespace Walrus.Broker.Tests;
@@ -31,23 +31,28 @@ public sealed class SecureBroker : IAsyncLifetime, IDisposable
         await WalrusCli.RunAsync("certs", "new", Certificates, "--node", "1=localhost");
         _broker = await WalrusBroker.StartAsync(
             new WalrusBrokerOptions { AdminPassword = AdminPassword, CertificatesDirectory = Path.Combine(Certificates, "node-1") });
-        await AdministerAsync("users", "create", "shop", "--new-password-file", Write("password", Password + "\n"));
-        await AdministerAsync("grants", "add", "shop", "produce", "orders*");
-        await AdministerAsync("grants", "add", "shop", "create", "orders*");
-        await AdministerAsync("grants", "add", "shop", "consume", "orders*", "--group", "billing");
-        await AdministerAsync("users", "create", "crawler", "--new-password-file", Write("password", Password + "\n"));
-        await AdministerAsync("grants", "add", "crawler", "produce", "orders*");
-        await AdministerAsync("grants", "add", "crawler", "create", "orders*");
-        await AdministerAsync("users", "limit", "crawler", "--send", CrawlerBytesMax.ToString(CultureInfo.InvariantCulture));
+        string password = Write("password", Password + "\n");
+        string script = $"""
+            users create shop --new-password-file "{password}"
+            grants add shop produce orders*
+            grants add shop create orders*
+            grants add shop consume orders* --group billing
+            users create crawler --new-password-file "{password}"
+            grants add crawler produce orders*
+            grants add crawler create orders*
+            users limit crawler --send {CrawlerBytesMax}
+            """;
+        await WalrusCli.RunAsync(Encoding.UTF8.GetBytes(script), AsAdministrator([]));
     }
 
     public async Task DisposeAsync() => await _broker.DisposeAsync();
 
     public void Dispose() => _folder.Dispose();
 
-    public Task<string> AdministerAsync(params string[] arguments) =>
-        WalrusCli.RunAsync(
-            [.. arguments, "--addr", Address, "--ca", Authority, "--user", "admin", "--password-file", Write("admin", AdminPassword)]);
+    public Task<string> AdministerAsync(params string[] arguments) => WalrusCli.RunAsync(AsAdministrator(arguments));
+
+    private string[] AsAdministrator(string[] arguments) =>
+        [.. arguments, "--addr", Address, "--ca", Authority, "--user", "admin", "--password-file", Write("admin", AdminPassword)];
 
     private string Write(string name, string text)
     {
