@@ -13,6 +13,7 @@ internal static class Browser
     {
         ExecutablePath = Find(),
         UserDataDir = profile,
+        Timeout = (int)Wait.Timeout.TotalMilliseconds,
         Args =
         [
             "--disable-gpu",

@@ -155,7 +155,7 @@ public sealed class ConsoleTests(Scene scene)
         await visitor.SeesAsync("New offset");
         await visitor.TabToAsync("Reset");
         await visitor.PressAsync("Enter");
-        await visitor.SeesAsync("slow were reset");
+        await visitor.IsNotifiedAsync("slow were reset");
         (await scene.Client.TakeBatchAsync("orders", "slow", 1)).ShouldBeEmpty();
     }
 }

@@ -89,7 +89,10 @@ internal sealed class KafkaShop(string servers, string topic) : IDisposable
     public void Dispose() => Admin.Dispose();
 
     private IProducer<byte[]?, byte[]?> Producer(Confluent.Kafka.Partitioner partitioner) => new ProducerBuilder<byte[]?, byte[]?>(
-        new ProducerConfig { BootstrapServers = servers, Partitioner = partitioner, CompressionType = CompressionType.Lz4 }).Build();
+        new ProducerConfig
+        {
+            BootstrapServers = servers, Partitioner = partitioner, CompressionType = CompressionType.Lz4, EnableIdempotence = true,
+        }).Build();
 
     private IConsumer<byte[]?, byte[]?> Consumer() => new ConsumerBuilder<byte[]?, byte[]?>(new ConsumerConfig
     {

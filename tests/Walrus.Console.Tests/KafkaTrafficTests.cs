@@ -61,10 +61,12 @@ public sealed class KafkaTrafficTests(Scene scene)
 
         await SearchAsync(visitor);
 
+        // The dialog names the partitioner only if the topic's document, which also lists the partitions, has arrived before it opens.
+        await visitor.UntilAsync("() => document.querySelector('.controls option[value=\"2\"]') !== null");
         await visitor.ClickAsync("button", "New message");
         await visitor.SeesAsync("partitioner: Murmur2");
         await visitor.SubmitAsync("Send", ("partition", "2"), ("key", "k"), ("tombstone", "on"));
-        await visitor.SeesAsync("Sent: partition 2, offset 10");
+        await visitor.IsNotifiedAsync("Sent: partition 2, offset 10");
         Content(shop.Read("by-console", KafkaShop.Orders + 1)[^1]).ShouldBe("6B null ");
 
         await ManageGroupInConsoleAsync(shop, visitor);
@@ -147,7 +149,7 @@ public sealed class KafkaTrafficTests(Scene scene)
             await visitor.SeesAsync("0, 1, 2");
             await visitor.ClickAsync("button", "Reset offsets");
             await visitor.SubmitAsync("Preview");
-            await visitor.SeesAsync("has live members");
+            await visitor.IsNotifiedAsync("has live members");
             member.Close();
         }
 
@@ -155,7 +157,7 @@ public sealed class KafkaTrafficTests(Scene scene)
         await visitor.SeesAsync("New offset");
         (await shop.CommittedAsync()).ShouldBe([4, 4, 4]);
         await visitor.SubmitAsync("Reset");
-        await visitor.SeesAsync("were reset");
+        await visitor.IsNotifiedAsync("were reset");
         (await shop.CommittedAsync()).ShouldBe([4, 7, 4]);
         await visitor.ClickAsync("button", "Delete group");
         await visitor.SubmitAsync("Delete permanently");

@@ -30,6 +30,7 @@ public sealed class LoginTests(Scene scene)
         {
             Address = node.Client.ToString(),
             Security = new ClientSecurity { User = "admin", Password = Password },
+            RequestTimeout = Wait.Timeout,
         });
         await Task.WhenAll(Enumerable.Range(0, Topics).Select(number => client.RegisterAsync($"topic-{number:0000}")));
 
@@ -39,7 +40,7 @@ public sealed class LoginTests(Scene scene)
         await visitor.Page.TypeAsync("input[name=user]", "admin");
         await visitor.Page.TypeAsync("input[name=password]", "wrong");
         await visitor.PressAsync("Enter");
-        await visitor.SeesAsync("wrong name or password");
+        await visitor.IsNotifiedAsync("wrong name or password");
         await visitor.Page.EvaluateExpressionAsync("document.querySelector('input[name=password]').select()");
         await visitor.Page.TypeAsync("input[name=password]", Password);
         await visitor.PressAsync("Enter");

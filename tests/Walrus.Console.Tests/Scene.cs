@@ -2,6 +2,7 @@ using PuppeteerSharp;
 using Walrus.Broker;
 using Walrus.Client;
 using Walrus.Testing;
+using Walrus.Testing.Processes;
 
 namespace Walrus.Console.Tests;
 
@@ -27,8 +28,10 @@ public sealed class Scene : IAsyncLifetime, IDisposable
         }
 
         Task<IBrowser> browser = Browser.StartAsync(_folder.File("profile"));
-        Cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = 0 });
-        Client = new WalrusClient(new WalrusClientOptions { Address = Cluster.ConnectionString });
+
+        // A restarted node binds its HTTP port again. The three consecutive ports are in this process's block, so nothing else takes one.
+        Cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = FreePorts.Next() });
+        Client = new WalrusClient(new WalrusClientOptions { Address = Cluster.ConnectionString, RequestTimeout = Wait.Timeout });
         await Client.RegisterAsync("orders", partitions: 3);
         foreach (
             string topic in ScreenshotTests.Folder is null ? ["payments", "a/b", "тема"] : (string[])["payments", "shipments", "customers"])

@@ -48,7 +48,7 @@ public sealed class SendAgainTests(Scene scene)
             await visitor.GoAsync($"/messages?topic=resent&partition=2&from=0&offset={offset}");
             await visitor.ClickAsync("button", "Send again");
             await visitor.ClickAsync("button[type=submit]", "Send");
-            await visitor.SeesAsync($"Sent: partition 2, offset {Records + offset}");
+            await visitor.IsNotifiedAsync($"Sent: partition 2, offset {Records + offset}");
         }
 
         string[] contents =

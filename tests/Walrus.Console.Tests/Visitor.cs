@@ -12,6 +12,30 @@ namespace Walrus.Console.Tests;
 /// </summary>
 internal sealed class Visitor : IAsyncDisposable
 {
+    /// <summary>Notifications disappear after a few seconds, so the page records them for a test that looks too late.</summary>
+    private const string RecordNotifications = """
+        window.notifications = new Set();
+        new MutationObserver(() => {
+            for (const one of document.querySelectorAll('.told:not(.gone), [role=alert]:not(.gone)')) {
+                notifications.add(one.textContent);
+            }
+        }).observe(document, { subtree: true, childList: true, characterData: true });
+        """;
+
+    /// <summary>
+    /// An open dialog blocks the rest of the page, as it does for a user. The frame delivers the close event of an earlier dialog, which
+    /// would otherwise close the next one.
+    /// </summary>
+    private const string TryClick = """
+        async (selector, text) => {
+            await new Promise(requestAnimationFrame);
+            const scope = document.querySelector('dialog[open]') ?? document;
+            const target = [...scope.querySelectorAll(selector)].find(one => one.innerText.includes(text));
+            target?.click();
+            return target !== undefined;
+        }
+        """;
+
     private static readonly string Axe = new BundledAxeScriptProvider().GetScript();
 
     private readonly IBrowserContext _context;
@@ -42,6 +66,8 @@ internal sealed class Visitor : IAsyncDisposable
     {
         IBrowserContext context = await browser.CreateBrowserContextAsync();
         IPage page = await context.NewPageAsync();
+        page.DefaultNavigationTimeout = (int)Wait.Timeout.TotalMilliseconds;
+        await page.EvaluateExpressionOnNewDocumentAsync(RecordNotifications);
         Visitor visitor = new(context, page, console);
         await page.SetViewportAsync(new ViewPortOptions { Width = width, Height = 860 });
         await page.EmulateMediaFeaturesAsync(
@@ -57,6 +83,9 @@ internal sealed class Visitor : IAsyncDisposable
 
     /// <summary>Waits until it does not say so any more.</summary>
     public Task SeesNoMoreAsync(string text) => UntilAsync("text => !document.body.innerText.includes(text)", text);
+
+    /// <summary>Waits until the page has shown a notification with this text, even if it is gone again.</summary>
+    public Task IsNotifiedAsync(string text) => UntilAsync("text => [...notifications].some(one => one.includes(text))", text);
 
     /// <summary>Waits until a function of the page is true.</summary>
     public async Task UntilAsync(string function, params object[] arguments)
@@ -77,12 +106,7 @@ internal sealed class Visitor : IAsyncDisposable
     public Task<string> TextAsync() => Page.EvaluateExpressionAsync<string>("document.body.innerText");
 
     /// <summary>Clicks the first element that fits and has this text.</summary>
-    public async Task ClickAsync(string selector, string text)
-    {
-        const string Find = "(selector, text) => [...document.querySelectorAll(selector)].find(one => one.innerText.includes(text))";
-        await UntilAsync($"(selector, text) => ({Find})(selector, text) !== undefined", selector, text);
-        await Page.EvaluateFunctionAsync($"(selector, text) => ({Find})(selector, text).click()", selector, text);
-    }
+    public Task ClickAsync(string selector, string text) => UntilAsync(TryClick, selector, text);
 
     /// <summary>Sets form controls by name, as if the user had typed the values.</summary>
     public async Task FillAsync(params (string Name, string Value)[] fields)
