@@ -243,8 +243,11 @@ public sealed class BenchCommandTests
 
     private static bool IsGet(string request) => request.StartsWith("GET", StringComparison.Ordinal);
 
-    private static Task<CliResult> RunAsync(FakeBroker broker, string words, params string[] more) =>
-        CliHarness.RunOnceAsync(Arguments(broker, words, more));
+    private static async Task<CliResult> RunAsync(FakeBroker broker, string words, params string[] more)
+    {
+        using CliHarness harness = new() { Time = new ClockWithoutStalls() };
+        return await harness.RunAsync(Arguments(broker, words, more));
+    }
 
     /// <summary>
     /// A millisecond passes with each request that <paramref name="counts"/>, and no other time: what is measured does not depend on how
@@ -301,5 +304,24 @@ public sealed class BenchCommandTests
         };
         asked = requests;
         return broker;
+    }
+
+    /// <summary>Counts at most a second between two readings, so that a stall does not use up <see cref="Limits.BenchDrainMax"/>.</summary>
+    private sealed class ClockWithoutStalls : LongConnectTimeout
+    {
+        private readonly Lock _gate = new();
+        private long _lastReading;
+        private long _now;
+
+        public override long GetTimestamp()
+        {
+            lock (_gate)
+            {
+                long reading = base.GetTimestamp();
+                _now += Math.Min(reading - _lastReading, TimestampFrequency);
+                _lastReading = reading;
+                return _now;
+            }
+        }
     }
 }

@@ -19,7 +19,7 @@ internal sealed class CliHarness : IDisposable
 
     public TerminalCapabilities Facts { get; set; } = TerminalCapabilities.None;
 
-    public TimeProvider Time { get; set; } = TimeProvider.System;
+    public TimeProvider Time { get; set; } = new LongConnectTimeout();
 
     public string? HistoryPath { get; set; }
 

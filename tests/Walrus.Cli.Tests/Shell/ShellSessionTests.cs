@@ -203,15 +203,8 @@ public sealed class ShellSessionTests
         using var harness = new CliHarness { Facts = Typing };
         IReadOnlyList<string> offered = [];
         harness.Editor = new ScriptedEditor(
-            new Func<CancellationToken, Task>(async _ =>
-            {
-                // Asking goes on in the background while one types.
-                while (offered.Count == 0)
-                {
-                    await Task.Yield();
-                    offered = harness.EditorParts!.Complete("GET ", "we");
-                }
-            }));
+            new Func<CancellationToken, Task>(
+                _ => Wait.UntilAsync(() => (offered = harness.EditorParts!.Complete("GET ", "we")).Count > 0)));
 
         await harness.RunAsync("--addr", broker.Address);
 
