@@ -151,7 +151,7 @@ public sealed class BackupTests : IDisposable
     private static long Committed(string address)
     {
         using IConsumer<Ignore, Ignore> consumer = Consumer(address);
-        return consumer.Committed([Partition], TimeSpan.FromSeconds(30)).ShouldHaveSingleItem().Offset.Value;
+        return consumer.Committed([Partition], Wait.Timeout).ShouldHaveSingleItem().Offset.Value;
     }
 
     private static IConsumer<Ignore, Ignore> Consumer(string address) =>

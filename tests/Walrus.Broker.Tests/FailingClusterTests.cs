@@ -16,7 +16,7 @@ public sealed class FailingClusterTests
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
         ProducerConfig patient = new() { BootstrapServers = cluster.BootstrapServers, MessageTimeoutMs = 2_000 };
         using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(patient).Build();
-        await producer.ProduceAsync("orders", new Message<Null, string> { Value = "before" });
+        await AgainAsync(() => producer.ProduceAsync("orders", new Message<Null, string> { Value = "before" }));
 
         cluster.Pause(1);
         cluster.Pause(2);
@@ -34,8 +34,8 @@ public sealed class FailingClusterTests
     public async Task Consumer_WhenTheLeaderMovesAndAFetchFails_ReadsEverythingOnce()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
-        using IProducer<Null, string> producer =
-            new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = cluster.BootstrapServers }).Build();
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(
+            new ProducerConfig { BootstrapServers = cluster.BootstrapServers, EnableIdempotence = true }).Build();
         await producer.ProduceAsync("orders", new Message<Null, string> { Value = "first" });
         using IConsumer<Ignore, string> consumer = Consumer(cluster, "orders");
         consumer.Consume(Wait.Timeout).Message.Value.ShouldBe("first");
@@ -55,7 +55,7 @@ public sealed class FailingClusterTests
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
         ProducerConfig patient = new() { BootstrapServers = cluster.BootstrapServers, MessageTimeoutMs = 2_000 };
         using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(patient).Build();
-        await producer.ProduceAsync("orders", new Message<Null, string> { Value = "before" });
+        await AgainAsync(() => producer.ProduceAsync("orders", new Message<Null, string> { Value = "before" }));
 
         cluster.FillDisk(1);
         ProduceException<Null, string> failure = await Should.ThrowAsync<ProduceException<Null, string>>(async () =>
@@ -143,6 +143,7 @@ public sealed class FailingClusterTests
         }
 
         cluster.HealLink(leader, (leader % 3) + 1);
+        await cluster.WaitForCopiesAsync().Soon();
         List<string?> read = [];
         await foreach (LogEntry entry in client.ReadAsync("orders", ReadFrom.Start))
         {
@@ -194,7 +195,7 @@ public sealed class FailingClusterTests
         return read;
     }
 
-    /// <summary>Until it succeeds: what was broken needs a moment.</summary>
+    /// <summary>Produces until a record is acknowledged. Even a healthy cluster can miss a short message timeout.</summary>
     private static async Task AgainAsync(Func<Task> produce)
     {
         using CancellationTokenSource patience = new(Wait.Timeout);

@@ -221,21 +221,20 @@ public sealed class HostedConsumerTests
     [Fact]
     public async Task HealthCheck_WithAndWithoutABroker_SaysWhich()
     {
-        using IHost host =
-            Application((await StartedAsync()).Address, services => services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus"));
+        int port = FreePorts.Next();
+        using IHost host = Application($"127.0.0.1:{port}", services => services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus"));
         HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
-        (await health.CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
+        await using (await WalrusBroker.StartAsync(new() { Port = port }))
+        {
+            (await health.CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
+        }
 
-        await _started!.DisposeAsync();
+        await Wait.UntilAsync(() => !host.Services.GetRequiredService<WalrusClient>().IsConnected);
 
         HealthReport report = await health.CheckHealthAsync();
         report.Status.ShouldBe(HealthStatus.Unhealthy);
         report.Entries["walrus"].Description.ShouldMention("No connection");
     }
-
-    private WalrusBroker? _started;
-
-    private async Task<WalrusBroker> StartedAsync() => _started = await WalrusBroker.StartAsync();
 
     private static async Task<LogEntry> FirstOfAsync(WalrusClient client, string topic)
     {
@@ -252,7 +251,8 @@ public sealed class HostedConsumerTests
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<Work>().AddScoped<Scope>().AddWalrusClient(options => options.Address = address);
+        builder.Services.AddSingleton<Work>().AddScoped<Scope>()
+            .AddWalrusClient(options => (options.Address, options.ConnectTimeout) = (address, Wait.Timeout));
         add(builder.Services);
         return builder.Build();
     }

@@ -26,8 +26,11 @@ public sealed class MemoryBudgetTests
         await FillAsync(node, partitions: 4, count: 40, bytes: 200_000);
         using RawConnection deaf = await RawConnection.ConnectAsync(node.Client);
         await deaf.SendAsync([.. Enumerable.Repeat($"READ {Topic} 0 0 0 1000000", 100)]);
-        await deaf.ReceiveBytesAsync();
-        await client.PutAsync(Topic, new string('x', 200_000));
+
+        // The node also closes the connection of a client that the machine has stalled for a second. The producer then resends.
+        _ = await deaf.IsClosedByNodeAsync();
+        await using WalrusProducer producer = new(new WalrusProducerOptions { Servers = [ServerAddress.Parse($"{node.Client}")] });
+        await producer.PutAsync(Topic, new EntryData(new string('x', 200_000)));
 
         await ConsumeAsync(node, consumers: 3, partitions: 4, count: 41);
         (await client.ReadAsync(Topic, ReadFrom.Start).CountAsync()).ShouldBeGreaterThanOrEqualTo(10);

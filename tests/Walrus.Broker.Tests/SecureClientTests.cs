@@ -99,8 +99,12 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
     {
         string others = Path.Combine(broker.Certificates, "others");
         await WalrusCli.RunAsync("certs", "new", others);
-        await using WalrusClient client = new(
-            new WalrusClientOptions { Address = broker.Address, Security = ClientSecurity.None.WithFiles(Path.Combine(others, "ca.crt")) });
+        await using WalrusClient client = new(new WalrusClientOptions
+        {
+            Address = broker.Address,
+            Security = ClientSecurity.None.WithFiles(Path.Combine(others, "ca.crt")),
+            ConnectTimeout = Wait.Timeout,
+        });
         (await Should.ThrowAsync<WalrusException>(client.ConnectAsync())).Message.ShouldContain("certificate");
     }
 

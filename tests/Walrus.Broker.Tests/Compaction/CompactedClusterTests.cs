@@ -15,17 +15,19 @@ public sealed class CompactedClusterTests
         await client.CompactAsync();
         await cluster.WaitForCopiesAsync();
 
-        cluster.Kill(3);
+        // A write that is forwarded to a dying leader has an unknown outcome.
+        int away = await cluster.LeaderOfAsync(Topic) == 3 ? 2 : 3;
+        cluster.Kill(away);
         await client.WriteAsync("a", "c=1");
         await client.CompactAsync();
         await client.WaitForAsync(static partition => partition.Compaction!.LastPass!.Kept == 2);
-        await cluster.RestartAsync(3);
+        await cluster.RestartAsync(away);
 
-        await using WalrusClient returned = Connect(cluster.AddressOf(3));
-        (await returned.ScanAsync()).ShouldBe(["1:b=1", "3:c=1"]);
+        await using WalrusClient returned = Connect(cluster.AddressOf(away));
+        (await returned.ScanAfterRestartAsync()).ShouldBe(["1:b=1", "3:c=1"]);
         await cluster.WaitForCopiesAsync();
         cluster.Kill(1);
-        Consume(cluster.AddressOf(3), from: 0).ShouldBe(["1:b=1", "3:c=1"]);
+        Consume(cluster.AddressOf(away), from: 0).ShouldBe(["1:b=1", "3:c=1"]);
     }
 
     [Fact]

@@ -37,7 +37,28 @@ internal static class Table
     }
 
     public static Task WaitForAsync(this WalrusClient client, Func<DescribedPartitionDocument, bool> condition) =>
-        Wait.UntilAsync(async () => condition((await client.DescribeAsync(Topic)).Partitions[0]));
+        Wait.UntilAsync(
+            async () => condition((await client.DescribeAsync(Topic)).Partitions[0]), "the partition meets the condition", static () => "");
+
+    /// <summary>Returns the first scan that succeeds. After a restart, a node is unavailable until it has caught up.</summary>
+    public static async Task<List<string>> ScanAfterRestartAsync(this WalrusClient client)
+    {
+        List<string>? records = null;
+        await Wait.UntilAsync(async () =>
+        {
+            try
+            {
+                records = await client.ScanAsync();
+            }
+            catch (WalrusException failure) when (failure.IsTransient)
+            {
+                return false;
+            }
+
+            return true;
+        });
+        return records!;
+    }
 
     /// <summary>Returns the records as <c>offset:key=value</c>.</summary>
     public static async Task<List<string>> ScanAsync(this WalrusClient client) =>

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Confluent.SchemaRegistry;
 using Walrus.Client;
 using Walrus.Testing;
@@ -26,8 +25,7 @@ public sealed class RegistryToolTests
         (await CliAsync("schemas", "list")).ShouldMatch(@"avro-value.*AVRO.*BACKWARD.*1 \(1\), 2 \(3\)");
         (await CliAsync("schemas", "get", "avro-value", "--schema-version", "1")).Replace('"', '\'').ShouldBe(Record("f0?") + "\n");
         using HttpClient http = new() { BaseAddress = broker.HttpAddress };
-        JsonElement.Parse(await http.GetStringAsync("api/v1/topics/avro/entries?contains=f1&in=value")).GetProperty("entries")
-            .EnumerateArray()
+        (await http.ReadEntriesAsync("avro", "contains=f1&in=value"))
             .ShouldHaveSingleItem().GetProperty("value").GetProperty("decoded").GetProperty("json").GetString().ShouldBe("{\"f1\":42}");
 
         Task<string> CliAsync(params string[] arguments) => WalrusCli.RunAsync([.. arguments, "--addr", broker.Address]);

@@ -90,7 +90,7 @@ public sealed class RebuildTests : IDisposable
         await using (RequestHook hook = new(broker.Address, "first_arrival", () => Task.FromResult(_store.IsDown = true)))
         {
             await WalrusCli.FailAsync(
-                "restore", _store.Location, "--adopt", "--drop-unknown", "--retry-for", "1ms", "--timeout", "2s", "--addr", hook.Address);
+                "restore", _store.Location, "--adopt", "--drop-unknown", "--retry-for", "1ms", "--addr", hook.Address);
         }
 
         _store.IsDown = false;

@@ -9,11 +9,14 @@ internal static class Payments
 {
     public const string Id = "payments";
 
-    public static IProducer<string, string> Start(string address, string id = Id, int timeoutMs = 60_000)
+    /// <summary>Some tests keep a transaction open while they run several CLI processes.</summary>
+    private const int TimeoutMs = 600_000;
+
+    public static IProducer<string, string> Start(string address, string id = Id)
     {
         ProducerConfig config = new()
         {
-            BootstrapServers = address, TransactionalId = id, TransactionTimeoutMs = timeoutMs, LingerMs = 0, ReconnectBackoffMaxMs = 200,
+            BootstrapServers = address, TransactionalId = id, TransactionTimeoutMs = TimeoutMs, LingerMs = 0, ReconnectBackoffMaxMs = 200,
         };
         IProducer<string, string> producer = new ProducerBuilder<string, string>(config).SetLogHandler(static (_, _) => { }).Build();
         producer.InitTransactions(Wait.Timeout);

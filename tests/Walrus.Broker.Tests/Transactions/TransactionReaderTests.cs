@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using Confluent.Kafka;
 using Walrus.Broker.Tests.Compaction;
 using Walrus.Client;
@@ -39,8 +38,7 @@ public sealed class TransactionReaderTests
 
         taken.ShouldBe(["1", "2", "3"]);
         using HttpClient http = new() { BaseAddress = broker.HttpAddress };
-        JsonElement.Parse(await http.GetStringAsync($"api/v1/topics/{Topic}/entries?from=0")).GetProperty("entries").EnumerateArray()
-            .Select(static entry => entry.GetProperty("offset").GetInt64()).Order().ShouldBe([0, 1, 6]);
+        (await http.ReadEntriesAsync(Topic)).Select(static entry => entry.GetProperty("offset").GetInt64()).Order().ShouldBe([0, 1, 6]);
 
         await using IAsyncEnumerator<LogEntry> tail =
             client.ReadAsync(Topic, ReadFrom.Offset(7), new ReadOptions { Follow = true }).GetAsyncEnumerator();

@@ -28,7 +28,7 @@ public sealed class TransactionTests
         await Task.WhenAll(nodes.Select(node => cluster.RestartAsync(node)));
         await producer.SendAsync("c=3");
         await using WalrusClient client = Connect(cluster.AddressOf(2));
-        (await client.ScanAsync()).ShouldBeEmpty();
+        (await client.ScanAfterRestartAsync()).ShouldBeEmpty();
         producer.CommitTransaction(Wait.Timeout);
 
         (await client.ScanAsync()).ShouldBe(["0:a=1", "1:b=2", "2:c=3"]);
