@@ -2,6 +2,7 @@ using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using Walrus.Broker;
 using Walrus.Client;
+using Walrus.Durable.Forwarding;
 using Walrus.Durable.Kafka;
 using Walrus.Durable.Outbox;
 using Walrus.Protocol;
@@ -34,11 +35,29 @@ public sealed class KafkaTargetTests
         await using KafkaTarget target =
             new(config, Guid.Empty, KafkaTimeouts.Default with { LateMax = TimeSpan.Zero }, TimeProvider.System);
 
-        (await target.CountPartitionsAsync(new TopicName("logs"), CancellationToken.None)).ShouldBe(1);
-        LaneState recovered =
-            await target.BeginAsync(new(new TopicName("logs"), 0), new LaneState(0, 0), 0, needsRescan: true, CancellationToken.None);
+        (await AnswerAsync(() => target.CountPartitionsAsync(new TopicName("logs"), CancellationToken.None))).ShouldBe(1);
+        LaneState recovered = await AnswerAsync(
+            () => target.BeginAsync(new(new TopicName("logs"), 0), new LaneState(0, 0), 0, needsRescan: true, CancellationToken.None));
 
         recovered.From.ShouldBe(1);
         config.ToArray().ShouldBe(before);
+    }
+
+    /// <summary>Repeats a call that exceeded the target's fixed timeout, as the forwarder does.</summary>
+    private static async Task<T> AnswerAsync<T>(Func<Task<T>> call)
+    {
+        using CancellationTokenSource timeout = new(Wait.Timeout);
+        while (true)
+        {
+            try
+            {
+                return await call();
+            }
+            catch (TargetException failure) when (!timeout.IsCancellationRequested
+                && failure.InnerException is KafkaException { Error.Code: ErrorCode.Local_TimedOut or ErrorCode.Local_Transport })
+            {
+                // The machine has stalled.
+            }
+        }
     }
 }
