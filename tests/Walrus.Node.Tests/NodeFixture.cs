@@ -24,7 +24,7 @@ internal sealed class NodeFixture : IAsyncDisposable
 
     private NodeFixture(NodeOptions options, TimeProvider? time, OpenEngine? openEngine)
     {
-        _time = time ?? TimeProvider.System;
+        _time = time ?? new NodeClock();
         _openEngine = openEngine;
         Options = options with
         {
@@ -86,5 +86,13 @@ internal sealed class NodeFixture : IAsyncDisposable
         _directory.Dispose();
     }
 
-    private async Task StartHostAsync() => Host = await NodeHost.StartAsync(Options, _time, CancellationToken.None, _openEngine);
+    private async Task StartHostAsync()
+    {
+        Host = await NodeHost.StartAsync(Options, _time, CancellationToken.None, _openEngine);
+        if (_time is NodeClock clock)
+        {
+            ClusterNode part = Part;
+            clock.IsAlone = () => part.View.State.Nodes.Count == 1;
+        }
+    }
 }

@@ -13,7 +13,7 @@ namespace Walrus.Node.Tests.Access;
 /// <summary>Clients that log in with a token of a service.</summary>
 public sealed class TokenTests : IAsyncLifetime
 {
-    private readonly ShiftedTime _time = new();
+    private readonly NodeClock _time = new();
     private TestIssuer _issuer = null!;
     private NodeFixture _node = null!;
 
@@ -206,12 +206,4 @@ public sealed class TokenTests : IAsyncLifetime
         ConnectTimeout = Wait.Timeout,
         RequestTimeout = Wait.Timeout,
     });
-
-    /// <summary>The machine's clock, and how far it is ahead.</summary>
-    private sealed class ShiftedTime : TimeProvider
-    {
-        public TimeSpan Shift { get; set; }
-
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Shift;
-    }
 }
