@@ -24,6 +24,19 @@ internal static class ClusterTopics
         return state.RootElement.GetProperty("leader_node").GetInt32();
     }
 
+    /// <summary>
+    /// Whether <paramref name="node"/> leads the metadata group. When <paramref name="other"/> does, it hands over first.
+    /// </summary>
+    public static async Task<bool> LeadsAsync(NodeFixture node, NodeFixture other)
+    {
+        if (other.Part.Group.Status.IsLeader)
+        {
+            _ = await other.Part.Group.TransferLeadershipAsync(node.Part.Group.Status.Id, CancellationToken.None);
+        }
+
+        return node.Part.Group.Status.IsLeader;
+    }
+
     /// <summary>Past the last entry of a topic's first partition.</summary>
     public static async Task<long> EndAsync(RawConnection client, string topic)
     {

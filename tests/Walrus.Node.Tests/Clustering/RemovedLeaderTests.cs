@@ -24,7 +24,7 @@ public sealed class RemovedLeaderTests
         });
         ClusterNode remaining = second.Part;
         await Wait.UntilAsync(() => remaining.Group.Status.Members.Voters.Length == 2);
-        first.Part.Group.Status.IsLeader.ShouldBeTrue();
+        await Wait.UntilAsync(() => ClusterTopics.LeadsAsync(first, second));
         using RawConnection client = await second.ConnectAsync();
         (await client.AskAsync("REGISTER before")).ShouldBe("OK");
 

@@ -44,23 +44,12 @@ public sealed class RemovedVoterTests
         await second.Host.DisposeAsync();
         // Or the third could do without the first at once.
         await Wait.UntilAsync(async () =>
-            await LeadsAsync(first, third) && !first.Part.View.IsLive(new NodeId(2)) && !third.Part.View.IsLive(new NodeId(2)));
+            await ClusterTopics.LeadsAsync(first, third)
+            && !first.Part.View.IsLive(new NodeId(2))
+            && !third.Part.View.IsLive(new NodeId(2)));
 
         (await client.AskAsync("REMOVE 1 force")).ShouldBe("OK draining 0");
 
         await Wait.UntilAsync(() => third.Part.Group.Status.IsLeader);
-    }
-
-    /// <summary>
-    /// Whether <paramref name="node"/> leads the metadata group. When <paramref name="other"/> does, it hands over first.
-    /// </summary>
-    private static async Task<bool> LeadsAsync(NodeFixture node, NodeFixture other)
-    {
-        if (other.Part.Group.Status.IsLeader)
-        {
-            _ = await other.Part.Group.TransferLeadershipAsync(node.Part.Group.Status.Id, CancellationToken.None);
-        }
-
-        return node.Part.Group.Status.IsLeader;
     }
 }

@@ -61,11 +61,11 @@ public sealed class GroupReadTests
 
         (await client.ReceiveAsync()).ShouldBe("OK 1\n0 0 1 - 1\nx\n");
         Task<string?> late = client.ReceiveAsync();
-        while (!late.IsCompleted)
+        await Wait.UntilAsync(() =>
         {
             _time.Advance(Limits.GroupLookMin); // When the node hears that the client sends nothing more cannot be known from here.
-            await Task.Yield();
-        }
+            return late.IsCompleted;
+        });
 
         (await late).ShouldBeError(ServerErrorCode.OutcomeUnknown, "disconnected");
     }

@@ -77,11 +77,11 @@ public sealed class SocketTests
 
         // When the node's socket has seen the bytes cannot be known from here, so time passes until it acts; the limit itself is
         // tested over pipes.
-        while (!closed.IsCompleted)
+        await Wait.UntilAsync(() =>
         {
             time.Advance(TimeSpan.FromSeconds(10));
-            await Task.Yield();
-        }
+            return closed.IsCompleted;
+        });
 
         (await closed).ShouldBeTrue();
         (await quiet.AskAsync("METRICS"))!.ShouldStartWith("{");

@@ -52,7 +52,7 @@ public sealed class FetchWaitTests
         await Wait.UntilAsync(() => rig.Reader.Watermarks.Find(Partition(1))?.HighWatermark.Value == 1);
 
         Task<FetchResponse> first = rig.FetchAsync(Full(LongWait, 0, 0));
-        rig.Time.Advance(TimeSpan.FromMilliseconds(50));
+        await AdvanceUntilResponseAsync(rig, first, TimeSpan.FromMilliseconds(50));
         (await first).WithRecords().ShouldBe([1]);
         gate.SetResult();
         FetchResponse second = await rig.FetchAsync(Full(LongWait, 0, 1));
@@ -87,7 +87,7 @@ public sealed class FetchWaitTests
         rig.Commit(1, end: 1);
         Task<FetchResponse> first = rig.FetchAsync(Full(LongWait, 0, 0));
         await Wait.UntilAsync(() => rig.Peers.EndResponses == 1);
-        rig.Time.Advance(TimeSpan.FromMilliseconds(250));
+        await AdvanceUntilResponseAsync(rig, first, TimeSpan.FromMilliseconds(250));
         (await first).Partitions()[0].Error.ShouldBe(KafkaError.NotLeader);
         rig.Commit(0, end: 1, nodes: [1]);
         await Wait.UntilAsync(() => rig.Reader.Watermarks.Find(Partition(1))?.HighWatermark.Value == 1);
@@ -106,7 +106,7 @@ public sealed class FetchWaitTests
         rig.Commit(1, end: 1);
 
         Task<FetchResponse> first = rig.FetchAsync(Full(LongWait, 0, 0));
-        rig.Time.Advance(TimeSpan.FromMilliseconds(250));
+        await AdvanceUntilResponseAsync(rig, first, TimeSpan.FromMilliseconds(250));
         (await first).WithRecords().ShouldBe([1]);
         rig.Commit(1, end: 2);
         FetchResponse second = await rig.FetchAsync(Full(LongWait, 0, 1));
@@ -184,6 +184,24 @@ public sealed class FetchWaitTests
         rig.Nodes.Cluster.Do(new DeleteTopic(new TopicId(1)));
 
         (await waiting).Partitions()[0].Error.ShouldBe(KafkaError.UnknownTopicOrPartition);
+    }
+
+    /// <summary>
+    /// Advances the clock once for each sleep of the request. A request that is awake during a step arms its timer only after that step.
+    /// </summary>
+    private static Task AdvanceUntilResponseAsync(FetchRig rig, Task<FetchResponse> request, TimeSpan step)
+    {
+        int sleeps = 0;
+        return Wait.UntilAsync(() =>
+        {
+            if (!request.IsCompleted && rig.Timers.Created > sleeps)
+            {
+                sleeps = rig.Timers.Created;
+                rig.Time.Advance(step);
+            }
+
+            return request.IsCompleted;
+        });
     }
 
     private static Task CommitAndAwaitSleepAsync(FetchRig rig, int partition, long end)

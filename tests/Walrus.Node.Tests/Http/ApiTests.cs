@@ -33,15 +33,14 @@ public sealed class ApiTests : IDisposable
             place.ToJsonString().ShouldBe($"{{\"partition\":1,\"offset\":{number}}}");
         }
 
-        JsonNode last = await GetAsync(node, $"{Topic}/entries?partition=1&from=-2");
+        JsonNode last = await ReadToEndAsync(node, $"{Topic}/entries?partition=1&from=-2");
         last["entries"]!.AsArray().Count.ShouldBe(2);
         last["entries"]![1]!["value"]!["text"]!.GetValue<string>().ShouldBe("{\"id\":9007199254740997,\"text\":\"<script>\"}");
         last["entries"]![1]!["headers"]![1]!["value"]!["base64"]!.GetValue<string>().ShouldBe("/w==");
-        last["at_end"]!.GetValue<bool>().ShouldBeTrue();
 
-        JsonNode found = await GetAsync(node, $"{Topic}/entries?partition=1&contains=740995");
+        JsonNode found = await ReadToEndAsync(node, $"{Topic}/entries?partition=1&contains=740995");
         found["entries"]!.AsArray().Count.ShouldBe(1);
-        (found["read"]!.GetValue<long>(), found["next"]!.GetValue<long>(), found["at_end"]!.GetValue<bool>()).ShouldBe((5, 5, true));
+        (found["read"]!.GetValue<long>(), found["next"]!.GetValue<long>()).ShouldBe((5, 5));
 
         // How many there are may be a second old.
         await Wait.UntilAsync(async () => (await GetAsync(node, Topic))["entries"]!.GetValue<long>() == 5);
@@ -77,17 +76,18 @@ public sealed class ApiTests : IDisposable
         await client.AskAsync("PUT orders two");
         (await client.AskAsync("RECEIVE orders billing 60000"))!.ShouldStartWith("OK");
 
-        JsonNode? group = null; // What it shows may be a second old.
+        JsonNode? group = null; // The sample may be a second old, and taken in the middle of the RECEIVE.
         await Wait.UntilAsync(async () =>
-            (group = (await GetAsync(node, "groups?points=10"))["groups"]!.AsArray().FirstOrDefault()) is not null);
+            (group = (await GetAsync(node, "groups?points=10"))["groups"]!.AsArray().FirstOrDefault()) is not null
+            && group["in_flight"]!.GetValue<int>() > 0);
         (group!["topic"]!.GetValue<string>(), group["group"]!.GetValue<string>(), group["lag"]!.GetValue<long>(),
             group["in_flight"]!.GetValue<int>()).ShouldBe(("orders", "billing", 2, 1));
 
         await SendAsync(node, HttpMethod.Post, "topics/orders/groups/billing", new JsonObject { ["place"] = "end" });
         (await client.AskAsync("GROUP orders billing"))!.ShouldContain("\"lag\":0");
         await SendAsync(node, HttpMethod.Delete, "topics/orders/groups/billing", []);
-        await SendAsync(node, HttpMethod.Patch, "topics/orders", new JsonObject { ["retention_age"] = 1000 });
-        (await GetAsync(node, "topics/orders"))["own_settings"]!["retention_age"]!.GetValue<long>().ShouldBe(1000);
+        await SendAsync(node, HttpMethod.Patch, "topics/orders", new JsonObject { ["retention_age"] = 3_600_000 });
+        (await GetAsync(node, "topics/orders"))["own_settings"]!["retention_age"]!.GetValue<long>().ShouldBe(3_600_000);
         await SendAsync(node, HttpMethod.Delete, "topics/orders", []);
         (await client.AskAsync("STATE orders")).ShouldBeError(ServerErrorCode.UnknownTopic, "orders");
         (await GetAsync(node, "events"))["events"]!.AsArray().Select(one => one!["text"]!.GetValue<string>()).Take(3)
@@ -205,6 +205,14 @@ public sealed class ApiTests : IDisposable
 
     private async Task<JsonNode> GetAsync(NodeFixture node, string path) =>
         JsonNode.Parse(await _http.GetStringAsync(Address(node, path)))!;
+
+    /// <summary>Returns a page with <c>at_end</c> set. A read beyond <see cref="Limits.SearchTimeMax"/> returns only a part.</summary>
+    private async Task<JsonNode> ReadToEndAsync(NodeFixture node, string path)
+    {
+        JsonNode page = null!;
+        await Wait.UntilAsync(async () => (page = await GetAsync(node, path))["at_end"]!.GetValue<bool>());
+        return page;
+    }
 
     private async Task<HttpStatusCode> StatusAsync(NodeFixture node, string path)
     {

@@ -75,15 +75,9 @@ public sealed class RolloverMonitorTests
     }
 
     /// <summary>Asks until the monitor has acted: the protocol has no other signal.</summary>
-    private static async Task WaitForSegmentAsync(RawConnection client, int segment)
+    private static Task WaitForSegmentAsync(RawConnection client, int segment) => Wait.UntilAsync(async () =>
     {
-        while (true)
-        {
-            using JsonDocument state = JsonDocument.Parse((await client.AskAsync("STATE logs"))!);
-            if (state.RootElement.GetProperty("current_segment").GetInt32() >= segment)
-            {
-                return;
-            }
-        }
-    }
+        using JsonDocument state = JsonDocument.Parse((await client.AskAsync("STATE logs"))!);
+        return state.RootElement.GetProperty("current_segment").GetInt32() >= segment;
+    });
 }
