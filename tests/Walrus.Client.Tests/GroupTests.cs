@@ -23,7 +23,9 @@ public sealed class GroupTests
             settled.Enqueue(request);
             return "OK 2";
         });
-        await using WalrusClient client = new(server.Options);
+        WalrusClientOptions options = server.Options;
+        options.TimeProvider = new ManualTime(); // So that the wait for the response to RELEASE does not run out.
+        await using WalrusClient client = new(options);
         using CancellationTokenSource cancel = new();
         await using IAsyncEnumerator<Delivery> entries =
             client.ReceiveAsync("logs", "billing", cancellationToken: cancel.Token).GetAsyncEnumerator();
@@ -184,6 +186,7 @@ public sealed class GroupTests
         });
         WalrusClientOptions options = server.Options;
         options.RequestTimeout = TimeSpan.FromSeconds(8);
+        options.TimeProvider = new ManualTime();
         await using WalrusClient client = new(options);
         (await client.TakeBatchAsync("logs", "billing", 1, Limits.GroupWaitMax).Soon()).ShouldBeEmpty();
         asked.ShouldBe("TAKE logs billing 1 4000");
