@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 
 namespace Walrus.ReadmeTests;
@@ -34,35 +35,24 @@ public sealed partial class CommandLineTests : IDisposable
 
         await File.WriteAllLinesAsync(Path.Combine(_sandbox.Folder, "access.log"), Enumerable.Range(0, 2_000).Select(i => $"line {i}"));
         await File.WriteAllLinesAsync(Path.Combine(_sandbox.Folder, "customers.csv"), ["id,name", "7,Walrus"]);
-        using System.Diagnostics.Process broker = _sandbox.Start(Path.Combine(_sandbox.Folder, "out", "walrus"));
-        try
+        await using ChildProcess broker = await _sandbox.StartBrokerAsync();
+        (await RunAsync(new TourStep("walrus-cli put logs 'hello world' && walrus-cli consume logs --group billing", []))).ExitCode
+            .ShouldBe(0);
+        List<string> differences = [];
+        foreach (TourStep step in steps.Skip(1))
         {
-            (await _sandbox.RunAsync(
-                "/bin/bash",
-                "-c",
-                "until out/walrus-cli topics >/dev/null 2>&1; do sleep 0.1; done; "
-                    + "out/walrus-cli put logs 'hello world' && out/walrus-cli consume logs --group billing")).ExitCode.ShouldBe(0);
-            List<string> differences = [];
-            foreach (TourStep step in steps.Skip(1))
+            Finished run = await RunAsync(step);
+            string said = Skeleton(run.Output + run.Errors);
+            if (run.ExitCode != 0
+                || (step.Expected.Count > 0 && !step.Expected.Any(line => said.Contains(Skeleton(line), StringComparison.Ordinal))))
             {
-                Finished run = await RunAsync(step);
-                string said = Skeleton(run.Output + run.Errors);
-                if (run.ExitCode != 0
-                    || (step.Expected.Count > 0 && !step.Expected.Any(line => said.Contains(Skeleton(line), StringComparison.Ordinal))))
-                {
-                    differences.Add(
-                        $"'{step.Command}' ended with {run.ExitCode} and said\n{run.Output}{run.Errors}but the document shows\n"
-                            + $"{string.Join('\n', step.Expected)}\n");
-                }
+                differences.Add(
+                    $"'{step.Command}' ended with {run.ExitCode} and said\n{run.Output}{run.Errors}but the document shows\n"
+                        + $"{string.Join('\n', step.Expected)}\n");
             }
+        }
 
-            string.Join('\n', differences).ShouldBeEmpty();
-        }
-        finally
-        {
-            broker.Kill();
-            await broker.WaitForExitAsync();
-        }
+        string.Join('\n', differences).ShouldBeEmpty();
     }
 
     /// <summary>The commands behind the prompts, with what follows each up to the next or the block's end.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Walrus.Client;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 
@@ -62,30 +63,19 @@ public sealed class SampleTests : IDisposable
     [InlineData("Kafka", "two herrings\n")]
     public async Task Client_AgainstABroker_PutsAndConsumes(string client, string prints)
     {
-        // Nobody waits for the broker: the client connects, again and again, within its request timeout.
-        using Process broker = _sandbox.Start(Path.Combine(_sandbox.Folder, "out", "walrus"));
-        Task<string> log = broker.StandardError.ReadToEndAsync();
-        Task<string> output = broker.StandardOutput.ReadToEndAsync();
-        Finished sample;
-        try
-        {
-            sample = await _sandbox.RunAsync(BuiltProgram.PathOf($"samples/{client}", $"Walrus.Samples.{client}"), _sandbox.ClientAddress);
-        }
-        finally
-        {
-            broker.Kill();
-            await broker.WaitForExitAsync();
-        }
+        await using ChildProcess broker = await _sandbox.StartBrokerAsync();
 
-        string said = client == "Kafka" ? "" : sample.Errors; // Kafka's client writes there each time that nothing listens yet.
-        (sample with { Errors = said }).ShouldBe(new Finished(0, prints, ""), $"{sample.Errors}{await output}{await log}");
+        Finished sample =
+            await _sandbox.RunAsync(BuiltProgram.PathOf($"samples/{client}", $"Walrus.Samples.{client}"), _sandbox.ClientAddress);
+
+        string said = client == "Kafka" ? "" : sample.Errors; // Kafka's client logs its retries there.
+        (sample with { Errors = said }).ShouldBe(new Finished(0, prints, ""), $"{sample.Errors}{broker.Errors.Text}");
     }
 
     [Fact]
     public async Task Service_AskedForAnOrder_StoresItAndHandlesIt()
     {
-        using Process broker = _sandbox.Start(Path.Combine(_sandbox.Folder, "out", "walrus"));
-        Task<string> log = broker.StandardError.ReadToEndAsync();
+        await using ChildProcess broker = await _sandbox.StartBrokerAsync();
         using Process service = _sandbox.Start(
             BuiltProgram.PathOf("samples/Service", "Walrus.Samples.Service"),
             "--urls",
@@ -95,12 +85,11 @@ public sealed class SampleTests : IDisposable
         try
         {
             string address = (await LineWithAsync(service, "Now listening on: ")).Split("on: ")[1];
-            using CancellationTokenSource patience = new(Wait.Timeout);
-            while ((await _sandbox.RunAsync(Path.Combine(_sandbox.Folder, "out", "walrus-cli"), "state", "orders")).ExitCode != 0)
-            {
-                // The broker starts at the same time, and then the service's consumer makes the topic.
-                patience.Token.ThrowIfCancellationRequested();
-            }
+            await using WalrusClient client = new(new WalrusClientOptions { Address = _sandbox.ClientAddress });
+            await Wait.UntilAsync(
+                async () => await client.StateAsync("orders") is not null,
+                "the service's consumer has created the topic",
+                () => broker.Errors.Text);
 
             using HttpClient http = new();
             (await http.PostAsync(new Uri($"{address}/orders/herrings"), content: null)).IsSuccessStatusCode.ShouldBeTrue();
@@ -109,8 +98,7 @@ public sealed class SampleTests : IDisposable
         finally
         {
             service.Kill();
-            broker.Kill();
-            await Task.WhenAll(service.WaitForExitAsync(), broker.WaitForExitAsync(), log);
+            await service.WaitForExitAsync();
         }
     }
 

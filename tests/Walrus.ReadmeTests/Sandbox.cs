@@ -10,7 +10,7 @@ namespace Walrus.ReadmeTests;
 
 /// <summary>
 /// A folder like a fresh clone after make build: out/walrus and out/walrus-cli run the executables of this build, on free ports instead of
-/// the default ones. That is the only thing that differs from what a reader of the README has.
+/// the default ones, and with a CLI timeout that suits a busy machine. Nothing else differs from what a reader of the README has.
 /// </summary>
 internal sealed class Sandbox : IDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class Sandbox : IDisposable
         ClientPort = FreePorts.Next();
         Directory.CreateDirectory(Path.Combine(Folder, "out"));
         Wrap("walrus", "src/Walrus.Node", $"--client-port {ClientPort} --http-port {FreePorts.Next()} --raft-port 0");
-        Wrap("walrus-cli", "src/Walrus.Cli", $"--addr {ClientAddress}");
+        Wrap("walrus-cli", "src/Walrus.Cli", $"--addr {ClientAddress} --timeout 1m");
     }
 
     /// <summary>The working folder of everything that runs here. Removed with the sandbox.</summary>
@@ -60,6 +60,22 @@ internal sealed class Sandbox : IDisposable
     {
         return Process.Start(BuiltProgram.StartInfo(program, arguments, Folder))
             ?? throw new InvalidOperationException($"{program} did not start.");
+    }
+
+    /// <summary>Starts out/walrus and waits until it is ready.</summary>
+    public async Task<ChildProcess> StartBrokerAsync()
+    {
+        ChildProcess broker = ChildProcess.Start("/bin/sh", ["out/walrus"], Folder);
+        try
+        {
+            _ = await broker.Output.FindAsync(static line => line.StartsWith("walrus ready ", StringComparison.Ordinal));
+            return broker;
+        }
+        catch
+        {
+            await broker.DisposeAsync();
+            throw;
+        }
     }
 
     public void Dispose() => Directory.Delete(Folder, recursive: true);
