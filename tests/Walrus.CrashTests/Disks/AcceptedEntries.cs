@@ -25,51 +25,20 @@ internal sealed class AcceptedEntries
     /// <summary>
     /// Sends, some ahead of their answers, until one is refused; gives the refusal. Others on their way may be accepted behind it.
     /// </summary>
-    public async Task<ServerErrorException> PutUntilRefusedAsync(WalrusClient client)
-    {
-        Queue<(long Number, Task Put)> inFlight = new();
-        ServerErrorException? refusal = null;
-        while (refusal is null || inFlight.Count > 0)
-        {
-            while (refusal is null && inFlight.Count < InFlight)
-            {
-                long number = _next++;
-                inFlight.Enqueue((number, client.PutAsync(Topic, NumberedLine.Of(Writer, number)).AsTask()));
-            }
-
-            (long sent, Task put) = inFlight.Dequeue();
-            try
-            {
-                await put;
-                _accepted.Add(sent);
-            }
-            catch (ServerErrorException refused)
-            {
-                refusal ??= refused;
-            }
-        }
-
-        return refusal;
-    }
+    public async Task<ServerErrorException> PutUntilRefusedAsync(WalrusClient client) => (await PutAsync(client, int.MaxValue))!;
 
     /// <summary>Sends one entry after another until one is accepted; gives up when that takes long enough to call it a hang.</summary>
-    public async Task PutUntilAcceptedAsync(WalrusClient client)
+    public Task PutUntilAcceptedAsync(WalrusClient client) => PutUntilAcceptedAsync(client, 1);
+
+    /// <summary>Sends entries, some ahead of their answers, until <paramref name="count"/> more are accepted.</summary>
+    public Task PutUntilAcceptedAsync(WalrusClient client, int count)
     {
-        using CancellationTokenSource hang = new(Wait.Timeout);
-        while (true)
+        int wanted = Count + count;
+        return Wait.UntilAsync(async () =>
         {
-            long number = _next++;
-            try
-            {
-                await client.PutAsync(Topic, NumberedLine.Of(Writer, number), hang.Token);
-                _accepted.Add(number);
-                return;
-            }
-            catch (ServerErrorException refused)
-            {
-                refused.Message.ShouldContain("No space left");
-            }
-        }
+            (await PutAsync(client, wanted))?.Message.ShouldContain("No space left");
+            return Count == wanted;
+        });
     }
 
     /// <summary>
@@ -133,17 +102,12 @@ internal sealed class AcceptedEntries
     /// </summary>
     public async Task GetUntilGivenAsync(WalrusClient client)
     {
-        long began = TimeProvider.System.GetTimestamp();
         int before = _taken;
-        while (true)
+        await Wait.UntilAsync(async () =>
         {
-            bool isLate = TimeProvider.System.GetElapsedTime(began) > Wait.Timeout;
-            await GetAsync(client, mayBeRefused: !isLate);
-            if (_taken > before)
-            {
-                return;
-            }
-        }
+            await GetAsync(client, mayBeRefused: true);
+            return _taken > before;
+        });
     }
 
     /// <summary>Reads the whole topic and checks that it holds exactly the accepted entries.</summary>
@@ -159,5 +123,33 @@ internal sealed class AcceptedEntries
         }
 
         place.ShouldBe(_accepted.Count, "accepted entries are missing");
+    }
+
+    /// <summary>Sends entries until <see cref="Count"/> is <paramref name="wanted"/>, or returns the first refusal.</summary>
+    private async Task<ServerErrorException?> PutAsync(WalrusClient client, int wanted)
+    {
+        Queue<(long Number, Task Put)> inFlight = new();
+        ServerErrorException? refusal = null;
+        while ((refusal is null && Count < wanted) || inFlight.Count > 0)
+        {
+            while (refusal is null && inFlight.Count < Math.Min(InFlight, wanted - Count))
+            {
+                long number = _next++;
+                inFlight.Enqueue((number, client.PutAsync(Topic, NumberedLine.Of(Writer, number)).AsTask()));
+            }
+
+            (long sent, Task put) = inFlight.Dequeue();
+            try
+            {
+                await put;
+                _accepted.Add(sent);
+            }
+            catch (ServerErrorException refused)
+            {
+                refusal ??= refused;
+            }
+        }
+
+        return refusal;
     }
 }

@@ -46,11 +46,7 @@ public sealed class FullDiskTests
             await CheckReadsGoOnAsync(client, entries, isFull: false);
 
             // More than the rest of the journal file that was being written: the engine has found the room that was made.
-            for (int accepted = 0; accepted < EntriesBeyondAFile; accepted++)
-            {
-                await entries.PutUntilAcceptedAsync(client);
-            }
-
+            await entries.PutUntilAcceptedAsync(client, EntriesBeyondAFile);
             await entries.PutUntilRefusedAsync(client);
             await CheckReadsGoOnAsync(client, entries, isFull: true);
             await node.KillAsync();

@@ -42,7 +42,16 @@ public sealed class NodeKillTests
             await KillWhileOpeningAsync(settings, round);
             await using NodeProcess node = await NodeProcess.StartAsync(settings);
             await load.VerifyAsync(node);
-            await load.RunUntilGoneAsync(node, new KillSwitch(node, Places[round % Places.Length]).Count);
+            KillSwitch kill = new(node, Places[round % Places.Length]);
+            bool isLast = round == kills - 1;
+            await load.RunUntilGoneAsync(node, () =>
+            {
+                // Otherwise one writer could cause every kill before the consumer has its first entry.
+                if (!isLast || load.Consumer > 0)
+                {
+                    kill.Count();
+                }
+            });
         }
 
         await using NodeProcess last = await NodeProcess.StartAsync(settings);
