@@ -9,14 +9,14 @@ using Walrus.Testing.Processes;
 namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>The client that .NET programs have for Kafka, unchanged, at the address that people know.</summary>
-public sealed class ConfluentTests
+public sealed class ConfluentTests(ConfluentTests.SharedNode shared) : IClassFixture<ConfluentTests.SharedNode>
 {
     private const int Entries = 200;
 
     [Fact]
     public async Task Consumer_OfWhatAnIdempotentProducerCompressed_ReadsAllInOrder()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        TestCluster cluster = shared.Cluster;
         CompressionType[] codecs = Enum.GetValues<CompressionType>();
         foreach ((int index, CompressionType codec) in codecs.Index())
         {
@@ -62,7 +62,7 @@ public sealed class ConfluentTests
     [Fact]
     public async Task TextClientAndKafkaClient_OfOneTopic_ReadEachOthersEntries()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        TestCluster cluster = shared.Cluster;
         await using WalrusClient client = cluster[1].Connect();
         await client.RegisterAsync("shared");
         await client.PutAsync("shared", "from text");
@@ -94,7 +94,7 @@ public sealed class ConfluentTests
     {
         const int Bytes = 900 * 1024;
         const int Each = 3;
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        TestCluster cluster = shared.Cluster;
         using IAdminClient admin = Admin(cluster);
         await admin.CreateTopicsAsync([new TopicSpecification { Name = "large", NumPartitions = 2 }]);
         using (IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(Settings(cluster)).Build())
@@ -120,7 +120,7 @@ public sealed class ConfluentTests
     [Fact]
     public async Task Offsets_ByTime_AreThoseOfTheFirstEntryThatIsNotOlder()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        TestCluster cluster = shared.Cluster;
         DateTime first = DateTime.UtcNow.AddMinutes(-10);
         using (IProducer<Null, string> producer = new ProducerBuilder<Null, string>(Settings(cluster)).Build())
         {
@@ -142,7 +142,7 @@ public sealed class ConfluentTests
     [Fact]
     public async Task Administrator_OfTopicsAndGroups_FindsWhatWasSet()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        await using TestCluster cluster = await StartNodeAsync(); // Not shared, because it lists all groups.
         using IAdminClient admin = Admin(cluster);
         await admin.CreateTopicsAsync(
         [
@@ -166,24 +166,33 @@ public sealed class ConfluentTests
         using (IConsumer<string, string> consumer = Consumer(cluster, "tools"))
         {
             consumer.Subscribe("set");
-            _ = consumer.Consume(TimeSpan.FromSeconds(4));
+            await Wait.UntilAsync(() => consumer.Consume(TimeSpan.Zero) is null && consumer.Assignment.Count == 3);
             consumer.Close();
         }
 
+        await Wait.UntilAsync(async () =>
+            (await admin.ListConsumerGroupsAsync()).Valid.TrueForAll(group => group.State == ConsumerGroupState.Empty));
         (await admin.ListConsumerGroupsAsync()).Valid.Select(group => group.GroupId).ShouldBe(["tools"]);
         await admin.DeleteGroupsAsync(["tools"]);
         await admin.DeleteTopicsAsync(["set"]);
         admin.GetMetadata(Wait.Timeout).Topics.Select(found => found.Topic).ShouldNotContain("set");
     }
 
+    private static Task<TestCluster> StartNodeAsync() =>
+        TestCluster.StartAsync(1, static settings => settings with { Flags = ["--kafka-rebalance-delay-ms", "0"] });
+
     private static ClientConfig Settings(TestCluster cluster) =>
         new() { BootstrapServers = string.Join(',', cluster.Running.Select(cluster.ClientAddress)) };
 
     private static IAdminClient Admin(TestCluster cluster) => new AdminClientBuilder(Settings(cluster)).Build();
 
-    private static IConsumer<string, string> Consumer(TestCluster cluster, string group) => new ConsumerBuilder<string, string>(
-        new ConsumerConfig(Settings(cluster)) { GroupId = group, AutoOffsetReset = AutoOffsetReset.Earliest, SessionTimeoutMs = 6_000 })
-            .Build();
+    private static IConsumer<string, string> Consumer(TestCluster cluster, string group, int? sessionTimeoutMs = null) =>
+        new ConsumerBuilder<string, string>(new ConsumerConfig(Settings(cluster))
+        {
+            GroupId = group,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            SessionTimeoutMs = sessionTimeoutMs,
+        }).Build();
 
     private static async Task ProduceAsync(TestCluster cluster, string topic, int count, CompressionType codec, int first = 0)
     {
@@ -201,7 +210,7 @@ public sealed class ConfluentTests
 
     private static void Work(TestCluster cluster, ConcurrentDictionary<string, int> read, CancellationToken end)
     {
-        IConsumer<string, string> consumer = Consumer(cluster, "workers");
+        IConsumer<string, string> consumer = Consumer(cluster, "workers", sessionTimeoutMs: 6_000);
         consumer.Subscribe("jobs");
         try
         {
@@ -215,5 +224,15 @@ public sealed class ConfluentTests
             consumer.Unsubscribe();
             consumer.Dispose();
         }
+    }
+
+    /// <summary>One node for the tests that use only their own topics and groups.</summary>
+    public sealed class SharedNode : IAsyncLifetime
+    {
+        internal TestCluster Cluster { get; private set; } = null!;
+
+        public async Task InitializeAsync() => Cluster = await StartNodeAsync();
+
+        public async Task DisposeAsync() => await Cluster.DisposeAsync();
     }
 }
