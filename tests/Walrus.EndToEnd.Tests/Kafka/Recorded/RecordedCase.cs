@@ -32,8 +32,13 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
     private readonly Dictionary<string, KafkaLine> _lines = [];
     private readonly List<string> _differences = [];
 
+    /// <summary>For each connection, the earliest time at which the last Fetch that was sent on it can reach its <c>maxWait</c>.</summary>
+    private readonly Dictionary<string, TimeSpan> _fetchDeadlines = [];
+
     /// <summary>Its name.</summary>
     public string Name => steps["case"]!.ToString();
+
+    private static TimeSpan Now => TimeProvider.System.GetElapsedTime(0);
 
     /// <summary>Where the broker differs; empty when it answers as it should.</summary>
     public async Task<IReadOnlyList<string>> PlayAsync()
@@ -81,6 +86,11 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         }
         else if (step["send"] is { } sent)
         {
+            if (step["with"]?["maxWait"] is { } maxWait)
+            {
+                _fetchDeadlines[on] = Now + TimeSpan.FromMilliseconds(Number(maxWait));
+            }
+
             await (await LineAsync(on)).SendAsync(sent.ToString(), Version(step), With(step));
         }
         else if (step["answer of"] is { } earlier)
@@ -89,8 +99,7 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         }
         else if (step["silent"] is { } silent)
         {
-            double seconds = step["for"]?.GetValue<double>() ?? 1;
-            Expect("silent", await (await LineAsync(silent.ToString())).ListenAsync(TimeSpan.FromSeconds(seconds)), place);
+            await ExpectSilenceAsync(silent.ToString(), TimeSpan.FromSeconds(step["for"]?.GetValue<double>() ?? 1), place);
         }
         else if (step["closed"] is { } closed)
         {
@@ -112,6 +121,16 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
         _lines.Remove(name);
     }
 
+    /// <summary>If this process stalls beyond the <c>maxWait</c> of a Fetch, the response that it then finds is not early.</summary>
+    private async Task ExpectSilenceAsync(string on, TimeSpan time, string place)
+    {
+        string heard = await (await LineAsync(on)).ListenAsync(time);
+        if (heard != "an answer" || Now < _fetchDeadlines.GetValueOrDefault(on, TimeSpan.MaxValue))
+        {
+            Expect("silent", heard, place);
+        }
+    }
+
     private void Expect(string wanted, string got, string place)
     {
         if (wanted != got)
@@ -129,6 +148,7 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
     {
         HashSet<long> again = [.. NotYet, .. (step["again"] as JsonArray ?? []).Select(error => Number(error!))];
         long began = TimeProvider.System.GetTimestamp();
+        using PeriodicTimer backoff = new(TimeSpan.FromMilliseconds(50));
         while (true)
         {
             await line.SendAsync(step["ask"]!.ToString(), Version(step), With(step));
@@ -148,6 +168,7 @@ internal sealed class RecordedCase(JsonObject steps, IPEndPoint broker, IReadOnl
                 return answer;
             }
 
+            _ = await backoff.WaitForNextTickAsync();
             foreach ((int kind, JsonNode? key) in new[] { step["with"]?["group"], step["with"]?["txn"] }.Index())
             {
                 if (key is not null)

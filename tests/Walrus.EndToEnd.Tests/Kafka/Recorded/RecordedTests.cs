@@ -40,8 +40,9 @@ public sealed class RecordedTests
     public async Task NodeThatWantsLogins_AskedWhatKafkaWasAsked_AnswersAlike()
     {
         using TempDirectory folder = new();
-        await using NodeProcess node = await NodeProcess.StartAsync(new NodeSettings(folder.File("data"))
+        await using NodeProcess node = await NodeProcess.StartAsync(NodeSettings.SmallJournal(folder.File("data")) with
         {
+            Flags = ["--kafka-rebalance-delay-ms", "0"],
             Variables = new Dictionary<string, string> { ["WALRUS_ADMIN_PASSWORD"] = "admin-secret" },
         });
         await using WalrusClient admin = new(new WalrusClientOptions
