@@ -126,7 +126,7 @@ public sealed class AppendRunTests
         {
             cluster[2].View.Looking = () => { };
             refused.SetResult();
-            SpinWait.SpinUntil(() => cluster.Time.ArmedTimers > 0, TimeSpan.FromSeconds(30)).ShouldBeTrue("it waits for its next attempt");
+            SpinWait.SpinUntil(() => cluster.Time.ArmedTimers > 0, Wait.Timeout).ShouldBeTrue("it waits for its next attempt");
         };
 
         Task<RoutedAppend> second = Put(cluster[2], 1);

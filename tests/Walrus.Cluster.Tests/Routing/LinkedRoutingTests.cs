@@ -12,6 +12,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
 {
     private static readonly PartitionId Logs = Partition(1);
 
+    private readonly NoDeadlines _time = new();
     private readonly MemoryNetwork _memory = new();
     private readonly FakeCluster _cluster = FakeCluster.WithCursors(2);
     private readonly List<PeerNetwork> _networks = [];
@@ -24,9 +25,8 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         {
             FakeNode node = _cluster[id];
             PeerRpcClient calls = new();
-            PartitionRouter router =
-                new(node.View, node.Appender, node.WaitForRoomAsync, calls, TimeProvider.System, NullLoggerFactory.Instance);
-            SharedCursors cursors = new(node.View, node.Host, calls, TimeProvider.System, NullLoggerFactory.Instance);
+            PartitionRouter router = new(node.View, node.Appender, node.WaitForRoomAsync, calls, _time, NullLoggerFactory.Instance);
+            SharedCursors cursors = new(node.View, node.Host, calls, _time, NullLoggerFactory.Instance);
             PeerServices services = new();
             router.RegisterWith(services);
             cursors.RegisterWith(services);
@@ -34,8 +34,9 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
             {
                 Identity = new PeerIdentity(Home, new NodeId(id), new Incarnation(1), new PeerAddress($"10.0.0.{id}", 7000)),
                 IdleTimeout = Limits.PeerWaitMax,
+                HandshakeTimeout = Limits.PeerWaitMax,
             };
-            PeerNetwork network = new(options, services, _memory, new System.Random(id), TimeProvider.System, NullLoggerFactory.Instance);
+            PeerNetwork network = new(options, services, _memory, new System.Random(id), _time, NullLoggerFactory.Instance);
             calls.Join(network);
             _routers.Add(router);
             _cursors.Add(cursors);
@@ -63,14 +64,14 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         Task<RoutedAppend>[] appends =
             [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
         Connect();
-        (await Task.WhenAll(appends)).Select(end => (end.Fate, end.Offset.Value))
+        (await Task.WhenAll(appends).Soon()).Select(end => (end.Fate, end.Offset.Value))
             .ShouldBe(Enumerable.Range(0, 20).Select(i => (RoutingOutcome.Acknowledged, (long)i)));
         _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
 
         Task<CursorRpcResponse>[] reads =
             [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
-        (await Task.WhenAll(reads)).Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 20));
-        (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
+        (await Task.WhenAll(reads).Soon()).Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 20));
+        (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).Soon()).Fate.ShouldBe(CursorStatus.Empty);
     }
 
     [Fact]
@@ -87,11 +88,11 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
             [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
         Connect();
 
-        await asked.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await asked.Task.Soon();
         _cluster.All(Logs).ShouldBeEmpty();
         room.SetResult();
 
-        (await Task.WhenAll(appends)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
+        (await Task.WhenAll(appends).Soon()).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
         _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
     }
 
@@ -107,10 +108,10 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
             return acknowledged.Task;
         };
         Task<RoutedAppend> append = _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([1])).AsTask();
-        await appended.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        await appended.Task.Soon();
 
         _memory.CutAll();
-        (await append).Fate.ShouldBe(RoutingOutcome.Unknown);
+        (await append.Soon()).Fate.ShouldBe(RoutingOutcome.Unknown);
         acknowledged.SetResult();
         _cluster.All(Logs).Length.ShouldBe(1);
     }
@@ -124,7 +125,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         foreach (PeerChannel channel in (PeerChannel[])[ClusterChannels.Appends, ClusterChannels.Cursors])
         {
             using PeerResponse answer =
-                await link.RequestAsync(channel, new MessageKind(1), new byte[] { 9, 9 }, TimeSpan.FromSeconds(30), CancellationToken.None);
+                await link.RequestAsync(channel, new MessageKind(1), new byte[] { 9, 9 }, Wait.Timeout, CancellationToken.None).Soon();
             answer.Outcome.ShouldBe(PeerOutcome.Refused);
             answer.Code.ShouldBe(AppendService.Malformed);
         }
@@ -139,5 +140,11 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
             network.Start();
             network.SetPeer(new NodeId(2 - i), _networks[1 - i].Options.Identity.Advertised);
         }
+    }
+
+    /// <summary>Pauses end in real time, but no time elapses, so a stalled machine cannot make a request time out.</summary>
+    private sealed class NoDeadlines : TimeProvider
+    {
+        public override long GetTimestamp() => 1;
     }
 }

@@ -18,8 +18,8 @@ public sealed class ScrubberTests
         using CancellationTokenSource stop = new();
         Task running = Task.Run(() => scrubber.RunAsync(stop.Token));
 
-        (await copies.Condemned.Task.WaitAsync(TimeSpan.FromSeconds(30))).ShouldBe(Broken);
-        await copies.ReadWhole.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        (await copies.Condemned.Task.Soon()).ShouldBe(Broken);
+        await copies.ReadWhole.Task.Soon();
 
         await stop.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(running);

@@ -11,7 +11,7 @@ public sealed class RubbishTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        _node = TestNode.OnSockets(TestNode.Options(77) with { FrameBytesMax = 100_000, HandshakeTimeout = TimeSpan.FromSeconds(20) });
+        _node = TestNode.OnSockets(TestNode.Options(77) with { FrameBytesMax = 100_000 });
         _node.Services.OnMessage(Normal, Kind, _node.Recorder).OnRequest(Normal, SecondKind, Echo);
         _node.Network.Start();
     }

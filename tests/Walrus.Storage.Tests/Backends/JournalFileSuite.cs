@@ -178,22 +178,26 @@ public abstract class JournalFileSuite : IDisposable
     [Fact]
     public async Task Dispose_BesideReadersAndAWriter_EndsThemWithObjectDisposed()
     {
+        byte[] read = new byte[Length];
+        byte[] written = new byte[Length];
         for (int round = 0; round < 20; round++)
         {
             using IJournalFile journal = Create();
             using CountdownEvent running = new(4);
+            using ManualResetEventSlim disposed = new();
             Task[] users =
             [
-                UntilDisposed(running, () => journal.Read(0, new byte[Length])),
-                UntilDisposed(running, () => journal.Read(Length / 2, new byte[100])),
-                UntilDisposed(running, () => journal.Write(0, new byte[Length])),
-                UntilDisposed(running, () => journal.WriteAndFlush(Length / 2, new byte[1000])),
+                UntilDisposed(running, disposed, () => journal.Read(0, read)),
+                UntilDisposed(running, disposed, () => journal.Read(Length / 2, new byte[100])),
+                UntilDisposed(running, disposed, () => journal.Write(0, written)),
+                UntilDisposed(running, disposed, () => journal.WriteAndFlush(Length / 2, new byte[1000])),
             ];
             running.Wait();
 
             journal.Dispose();
+            disposed.Set();
 
-            await Task.WhenAll(users);
+            await Task.WhenAll(users).Soon();
             Files.Delete(JournalPath);
         }
     }
@@ -238,16 +242,25 @@ public abstract class JournalFileSuite : IDisposable
 
     protected abstract void Dispose(bool disposing);
 
-    private static Task UntilDisposed(CountdownEvent running, Action use) => Task.Factory.StartNew(
+    private static Task UntilDisposed(CountdownEvent running, ManualResetEventSlim disposed, Action use) => Task.Factory.StartNew(
         () =>
         {
             use();
             running.Signal();
             try
             {
-                while (true)
+                while (!disposed.IsSet)
                 {
                     use();
+                }
+
+                // A disposed SafeHandle accepts calls until none is in progress, so overlapping calls could keep it open forever.
+                while (true)
+                {
+                    lock (disposed)
+                    {
+                        use();
+                    }
                 }
             }
             catch (ObjectDisposedException)

@@ -129,7 +129,8 @@ public sealed class VolumeTests
             return; // Nothing tells it there.
         }
 
-        StorageException failure = await engine.Failed.WaitAsync(TimeSpan.FromSeconds(10));
+        Limits.StorePlaceLookInterval.ShouldBeLessThan(TimeSpan.FromSeconds(10));
+        StorageException failure = await engine.Failed.Soon();
         failure.ShouldBeOfType<StoreGoneException>().Path.ShouldBe(data);
         _ = await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync([1]));
     }
