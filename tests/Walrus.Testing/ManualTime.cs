@@ -11,7 +11,6 @@ public sealed class ManualTime : TimeProvider
     private readonly List<(int Count, TaskCompletionSource Reached)> _waiters = [];
     private DateTimeOffset _now;
     private TimeSpan _elapsed;
-    private long _armings;
 
     /// <summary>Starts at <paramref name="start"/>, by default on 1 January 2025 UTC.</summary>
     public ManualTime(DateTimeOffset? start = null) => _now = start ?? new DateTimeOffset(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -164,7 +163,6 @@ public sealed class ManualTime : TimeProvider
             }
 
             timer.Due = _elapsed + dueTime;
-            timer.Armed = _armings++;
             _armed.Add(timer);
             foreach ((int count, TaskCompletionSource reached) in _waiters)
             {
@@ -194,7 +192,16 @@ public sealed class ManualTime : TimeProvider
     {
         lock (_gate)
         {
-            ManualTimer? next = _armed.Where(timer => timer.Due <= target).MinBy(timer => (timer.Due, timer.Armed));
+            ManualTimer? next = null;
+            foreach (ManualTimer timer in _armed)
+            {
+                // The list is in the order of arming, so the first of equal due times stays.
+                if (timer.Due <= target && (next is null || timer.Due < next.Due))
+                {
+                    next = timer;
+                }
+            }
+
             MoveTo(next is null ? target : next.Due);
             if (next is not null)
             {

@@ -9,9 +9,6 @@ internal sealed class ManualTimer(ManualTime time, TimerCallback callback, objec
     /// <summary>When it fires, in elapsed time. Guarded by the clock's lock.</summary>
     public TimeSpan Due { get; set; }
 
-    /// <summary>The order of arming, which decides between equal due times. Guarded by the clock's lock.</summary>
-    public long Armed { get; set; }
-
     /// <summary>It never fires again.</summary>
     public bool IsDisposed => _disposed;
 

@@ -24,7 +24,8 @@ public sealed class EntryLookupTests
     }
 
     [Fact]
-    public async Task Find_ManyAskedForAheadOfAnAnswer_AreOneRead()
+    // xunit's synchronization context would start a thread for each of the thousands of continuations.
+    public Task Find_ManyAskedForAheadOfAnAnswer_AreOneRead() => Task.Run(async () =>
     {
         TaskCompletionSource arrival = new();
         BatchReader reader = new(batchEntries: 5_000, end: 20_000) { Arrival = arrival.Task };
@@ -34,7 +35,7 @@ public sealed class EntryLookupTests
         (await Task.WhenAll(asked)).Select(read => read.Entry!.Offset.Value)
             .ShouldBe(Enumerable.Range(0, asked.Length).Select(at => (long)at));
         reader.Reads.ShouldBe(1);
-    }
+    });
 
     [Fact]
     public async Task Find_FarBehindAReadThatIsUnderWay_DoesNotWaitForIt()

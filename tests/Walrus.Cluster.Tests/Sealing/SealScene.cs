@@ -111,15 +111,11 @@ internal sealed class SealScene
                 _committed = proposed; // The metadata takes the end of the last epoch that began, once.
             }
 
-            if (_committed is { } end && _isWatched)
+            if (_committed is { } end && _isWatched && end.Value < Acknowledged)
             {
-                end.Value.ShouldBeGreaterThanOrEqualTo(
-                    Acknowledged,
-                    $"an acknowledged entry lies beyond the sealed end; replicas "
-                        + string.Join(
-                            ", ",
-                            _replicas.Values.Select(replica =>
-                                $"{replica.End}{(replica.IsLost ? " lost" : "")}, promised {replica.Promised}")));
+                IEnumerable<string> replicas =
+                    _replicas.Values.Select(replica => $"{replica.End}{(replica.IsLost ? " lost" : "")}, promised {replica.Promised}");
+                Assert.Fail($"{Acknowledged} are acknowledged, but the sealed end is {end}; replicas {string.Join(", ", replicas)}");
             }
         }
     }
@@ -144,8 +140,15 @@ internal sealed class SealScene
             }
         }
 
-        long[] ends = [.. _replicas.Values.Select(replica => replica.IsLost ? 0 : replica.Answered).OrderDescending()];
-        Acknowledged = Math.Max(Acknowledged, ends[_set.AckQuorum - 1]);
+        Span<long> ends = stackalloc long[_replicas.Count];
+        int count = 0;
+        foreach (Replica replica in _replicas.Values)
+        {
+            ends[count++] = replica.IsLost ? 0 : replica.Answered;
+        }
+
+        ends.Sort();
+        Acknowledged = Math.Max(Acknowledged, ends[^_set.AckQuorum]);
     }
 
     private void Deliver(Coordinator coordinator)

@@ -349,8 +349,7 @@ internal sealed class World : IAsyncDisposable
         RoutedAppend end;
         while ((end = await AppendAsync(node, partition, $"{1_000 + node}:{_tries++}")).Fate != RoutingOutcome.Acknowledged)
         {
-            (TimeProvider.System.GetElapsedTime(began) < Patience)
-                .ShouldBeTrue($"{partition} takes nothing through node {node}: {end}. {Describe(partition)}");
+            FailIfOverdue(began, () => $"{partition} takes nothing through node {node}: {end}. {Describe(partition)}");
         }
     }
 
@@ -372,8 +371,9 @@ internal sealed class World : IAsyncDisposable
                 return log;
             }
 
-            (TimeProvider.System.GetElapsedTime(began) < Patience).ShouldBeTrue(
-                $"{partition} cannot be read through node {node} at {log.Count}: {read.Fate}, {read.Reason}. {Describe(partition)}");
+            FailIfOverdue(
+                began,
+                () => $"{partition} cannot be read through node {node} at {log.Count}: {read.Fate}, {read.Reason}. {Describe(partition)}");
         }
     }
 
@@ -390,9 +390,16 @@ internal sealed class World : IAsyncDisposable
         using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(1));
         while (!condition())
         {
-            (TimeProvider.System.GetElapsedTime(began) < Patience)
-                .ShouldBeTrue($"waited in vain for {what}. {string.Join(' ', Partitions.Select(Describe))}");
+            FailIfOverdue(began, () => $"waited in vain for {what}. {string.Join(' ', Partitions.Select(Describe))}");
             _ = await poll.WaitForNextTickAsync();
+        }
+    }
+
+    private static void FailIfOverdue(long began, Func<string> message)
+    {
+        if (TimeProvider.System.GetElapsedTime(began) >= Patience)
+        {
+            Assert.Fail(message());
         }
     }
 

@@ -26,7 +26,7 @@ public sealed class BatchJoinerTests
                     BatchCheck.VerifyEntries(joined).ShouldBe(BatchFault.None);
                     List<Entry> expected = batches.SelectMany(batch => Samples.ReadAll(batch)).ToList();
                     List<Entry> entries = Samples.ReadAll(joined);
-                    entries.Select(Describe).ShouldBe(expected.Select(Describe));
+                    entries.Select(Describe).ShouldEqualSequence(expected.Select(Describe));
                     BatchHeader.TryRead(joined, out BatchHeader header).ShouldBeTrue();
                     header.MaxTimestamp.ShouldBe(expected.Max(entry => entry.Timestamp));
                     header.Count.ShouldBe(expected.Count);

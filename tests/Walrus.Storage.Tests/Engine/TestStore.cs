@@ -78,15 +78,21 @@ internal sealed class TestStore(Place place, IFileSystem? files = null) : IDispo
 /// <summary>Short forms that the engine's tests share.</summary>
 internal static class TestLog
 {
+    private const int Period = 256;
+
+    /// <summary>Two periods of the run in a value, so that a whole period follows each start.</summary>
+    private static readonly byte[] Run = [.. Enumerable.Range(0, 2 * Period).Select(i => (byte)(i * 7))];
+
     public static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 
     /// <summary>Bytes that tell who they are: number and a run that follows from it.</summary>
     public static byte[] Value(int number, int length)
     {
         byte[] value = new byte[length];
-        for (int i = 0; i < length; i++)
+        int start = Array.IndexOf(Run, (byte)((number * 31) + (number >> 8)));
+        for (int at = 0; at < length; at += Period)
         {
-            value[i] = (byte)((number * 31) + (i * 7) + (number >> 8));
+            Run.AsSpan(start, Math.Min(Period, length - at)).CopyTo(value.AsSpan(at));
         }
 
         if (length >= sizeof(int))

@@ -25,7 +25,8 @@ public sealed class PackTests
                 foreach (PackRun run in reader.Runs)
                 {
                     byte[][] expected = batches.Where(one => one.Partition == run.Partition).Select(one => one.Batch).ToArray();
-                    PackSamples.ReadRun(reader, run, bufferBytes).ShouldBe(expected);
+                    PackSamples.ReadRun(reader, run, bufferBytes).Select(Convert.ToHexString)
+                        .ShouldEqualSequence(expected.Select(Convert.ToHexString));
                     reader.FindRun(run.Partition).ShouldBe(run);
                     run.Batches.ShouldBe(expected.Length);
                     run.Entries.ShouldBe(run.Next - run.First);

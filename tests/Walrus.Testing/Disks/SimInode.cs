@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Walrus.Testing.Disks;
 
 /// <summary>
@@ -10,8 +12,8 @@ internal sealed class SimInode(int sectorBytes)
     /// <summary>States of one sector between two flushes that are remembered; older ones are forgotten, to bound memory.</summary>
     private const int SupersededMax = 4;
 
-    // The states since the last flush that are neither durable nor current, oldest first.
-    private readonly Dictionary<int, List<byte[]?>> _dirty = [];
+    // The states since the last flush that are neither durable nor current, oldest first; null for none.
+    private readonly Dictionary<int, List<byte[]?>?> _dirty = [];
     private readonly List<long> _supersededLengths = [];
     private List<byte[]?> _live = [];
     private List<byte[]?> _durable = [];
@@ -26,9 +28,9 @@ internal sealed class SimInode(int sectorBytes)
     public int Read(long position, Span<byte> into)
     {
         int count = (int)Math.Clamp(Length - position, 0, into.Length);
-        for (int done = 0; done < count;)
+        (int sector, int at) = Locate(position);
+        for (int done = 0; done < count; sector++, at = 0)
         {
-            (int sector, int at) = Locate(position + done);
             Span<byte> piece = into[done..Math.Min(count, done + sectorBytes - at)];
             if (Sector(_live, sector) is { } bytes)
             {
@@ -47,9 +49,9 @@ internal sealed class SimInode(int sectorBytes)
 
     public void Write(long position, ReadOnlySpan<byte> bytes)
     {
-        for (int done = 0; done < bytes.Length;)
+        (int sector, int at) = Locate(position);
+        for (int done = 0; done < bytes.Length; sector++, at = 0)
         {
-            (int sector, int at) = Locate(position + done);
             ReadOnlySpan<byte> piece = bytes[done..Math.Min(bytes.Length, done + sectorBytes - at)];
             Change(sector, Overlay(Sector(_live, sector), at, piece));
             done += piece.Length;
@@ -65,6 +67,7 @@ internal sealed class SimInode(int sectorBytes)
     public void Zero(long length)
     {
         int sectors = (int)((Math.Max(length, Length) + sectorBytes - 1) / sectorBytes);
+        _ = _dirty.EnsureCapacity(sectors);
         for (int sector = 0; sector < sectors; sector++)
         {
             Change(sector, null);
@@ -122,9 +125,9 @@ internal sealed class SimInode(int sectorBytes)
     {
         SimInode copy = new(sectorBytes) { Length = Length, _live = [.. _live], _durable = [.. _durable], _durableLength = _durableLength };
         copy._supersededLengths.AddRange(_supersededLengths);
-        foreach ((int sector, List<byte[]?> states) in _dirty)
+        foreach ((int sector, List<byte[]?>? states) in _dirty)
         {
-            copy._dirty.Add(sector, [.. states]);
+            copy._dirty.Add(sector, states is null ? null : [.. states]);
         }
 
         return copy;
@@ -137,7 +140,7 @@ internal sealed class SimInode(int sectorBytes)
             ? Length
             : dice.Choose(_durableLength, _supersededLengths, Length);
         SimInode left = new(sectorBytes) { Length = length, _durableLength = length, _live = [.. _durable] };
-        foreach ((int sector, List<byte[]?> states) in _dirty.OrderBy(pair => pair.Key))
+        foreach ((int sector, List<byte[]?>? states) in _dirty.OrderBy(pair => pair.Key))
         {
             Store(left._live, sector, dice.Choose(Sector(_durable, sector), states, Sector(_live, sector)));
         }
@@ -178,6 +181,11 @@ internal sealed class SimInode(int sectorBytes)
 
     private byte[] Overlay(byte[]? under, int at, ReadOnlySpan<byte> piece)
     {
+        if (piece.Length == sectorBytes)
+        {
+            return piece.ToArray();
+        }
+
         byte[] bytes = new byte[sectorBytes];
         under?.CopyTo(bytes, 0);
         piece.CopyTo(bytes.AsSpan(at));
@@ -186,18 +194,16 @@ internal sealed class SimInode(int sectorBytes)
 
     private void Change(int sector, byte[]? next)
     {
-        if (_dirty.TryGetValue(sector, out List<byte[]?>? superseded))
+        ref List<byte[]?>? superseded = ref CollectionsMarshal.GetValueRefOrAddDefault(_dirty, sector, out bool isDirty);
+        if (isDirty)
         {
+            superseded ??= [];
             if (superseded.Count == SupersededMax)
             {
                 superseded.RemoveAt(0);
             }
 
             superseded.Add(Sector(_live, sector));
-        }
-        else
-        {
-            _dirty.Add(sector, new List<byte[]?>(0));
         }
 
         Store(_live, sector, next);

@@ -46,10 +46,8 @@ public sealed class AckedOffsetsTests
 
     private static void Same(AckedOffsets acked, HashSet<long> model)
     {
-        for (long at = 0; at < Entries + 6; at++)
-        {
-            acked.Contains(new Offset(at)).ShouldBe(model.Contains(at));
-        }
+        IEnumerable<int> offsets = Enumerable.Range(0, Entries + 6);
+        offsets.Where(at => acked.Contains(new Offset(at))).ShouldEqualSequence(offsets.Where(at => model.Contains(at)));
 
         long position = acked.Position.Value;
         model.Contains(position).ShouldBeFalse("the position is not done with");

@@ -133,10 +133,8 @@ public sealed class DeliveriesTests
         deliveries.InFlight.ShouldBe(model.InFlight);
         deliveries.Returned.ShouldBe(model.Returned);
         deliveries.NextEnd.ShouldBe(model.NextEnd);
-        for (int at = 0; at < Entries; at++)
-        {
-            deliveries.Acked.Contains(new Offset(at)).ShouldBe(model.IsDone(at));
-        }
+        IEnumerable<int> offsets = Enumerable.Range(0, Entries);
+        offsets.Where(at => deliveries.Acked.Contains(new Offset(at))).ShouldEqualSequence(offsets.Where(at => model.IsDone(at)));
     }
 
     private sealed class Model

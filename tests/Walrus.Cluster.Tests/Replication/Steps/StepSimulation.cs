@@ -201,7 +201,7 @@ internal sealed class StepSimulation
         int holders = _leader.Durable >= _committed ? 1 : 0;
         foreach (SimFollower follower in _followers)
         {
-            follower.Entries.ShouldBe(_log.Take(follower.Entries.Count), "replicas are prefixes of one another");
+            follower.Entries.ShouldEqualSequence(_log.Take(follower.Entries.Count), "replicas are prefixes of one another");
             follower.Machine.Committed.ShouldBeLessThanOrEqualTo(_committed);
             holders += follower.Durable >= _committed ? 1 : 0;
         }

@@ -26,6 +26,7 @@ public sealed class StageTests
             var file = new JournalFile(content, new Generation(1), 4096, stage);
             byte[] expected = new byte[FileBytes];
             random.NextBytes(expected);
+            byte[] buffer = new byte[FileBytes];
             stage.Restart(4096);
             int next = 4096;
             while (next < FileBytes)
@@ -47,9 +48,10 @@ public sealed class StageTests
                 }
 
                 int from = random.Next(4096, next);
-                byte[] read = new byte[random.Next(next - from)];
+                Span<byte> read = buffer.AsSpan(0, random.Next(next - from));
+                read.Clear();
                 file.Read(from, read);
-                read.AsSpan().SequenceEqual(expected.AsSpan(from, read.Length))
+                read.SequenceEqual(expected.AsSpan(from, read.Length))
                     .ShouldBeTrue($"{read.Length} bytes at {from} of {next}, {file.Written} written");
             }
 
