@@ -1,3 +1,4 @@
+using Walrus.Broker.Tests.Compaction;
 using Walrus.Client;
 
 namespace Walrus.Broker.Tests;
@@ -24,5 +25,24 @@ public sealed class EmbeddedMetricsTests
             series.ShouldContain("walrus_compaction_blocked");
             series.Contains("""walrus_node_requests_total{command="PUT",outcome="ok"}""").ShouldBe(node == 1);
         }
+    }
+
+    [Fact]
+    public async Task Metrics_OfTwoBrokersWithTheSameNodeId_CountOnlyTheirOwnCompaction()
+    {
+        await using WalrusBroker idle = await WalrusBroker.StartAsync(new() { HttpPort = 0 });
+        await using WalrusBroker busy = await WalrusBroker.StartAsync(new() { HttpPort = 0 });
+        await using WalrusClient client = Table.Connect(busy.Address);
+        await client.CreateTableAsync();
+        await client.WriteAsync("a=1", "a=2");
+        using HttpClient http = new();
+
+        await client.CompactAsync();
+
+        await Wait.UntilAsync(async () => (await MetricsAsync(busy)).Contains("walrus_compaction_removed_total 1"));
+        (await MetricsAsync(idle)).ShouldContain("walrus_compaction_removed_total 0");
+
+        async Task<string[]> MetricsAsync(WalrusBroker broker) =>
+            (await http.GetStringAsync(new Uri(broker.HttpAddress!, "metrics"))).Split('\n');
     }
 }

@@ -5,7 +5,7 @@ namespace Walrus.Broker.Telemetry;
 /// <summary>Tells a broker's meters from those of other brokers and engines in its process. OpenTelemetry listens to all of them.</summary>
 internal sealed class MeterOwner(IMeterFactory factory, NodeId node, string storeDirectory)
 {
-    private readonly string _directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(storeDirectory));
+    private readonly string _directory = Normalize(storeDirectory);
 
     public NodeId Node => node;
 
@@ -15,7 +15,9 @@ internal sealed class MeterOwner(IMeterFactory factory, NodeId node, string stor
     private bool Matches(KeyValuePair<string, object?> tag) => tag.Key switch
     {
         "walrus.node.id" => Equals(tag.Value, node.Value),
-        "walrus.store.directory" => Equals(tag.Value, _directory),
+        "walrus.store.directory" => tag.Value is string path && Normalize(path) == _directory,
         _ => true,
     };
+
+    private static string Normalize(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 }

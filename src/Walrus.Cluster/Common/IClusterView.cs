@@ -12,6 +12,9 @@ public interface IClusterView
     /// <summary>Whether this node reaches a majority of the metadata voters. Without one, <see cref="State"/> may be stale.</summary>
     bool HasMajority => true;
 
+    /// <summary>Creates this node's meters.</summary>
+    internal NodeMeters Meters => new(Own.Node);
+
     /// <summary>True if the node is reachable from here. Always true for this node.</summary>
     bool IsLive(NodeId node);
 

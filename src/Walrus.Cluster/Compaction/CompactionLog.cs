@@ -12,10 +12,10 @@ internal sealed partial class CompactionLog : IDisposable
     private readonly Counter<long> _read;
     private readonly Counter<long> _removed;
 
-    public CompactionLog(ILogger log, NodeId node, Func<long> blocked)
+    public CompactionLog(ILogger log, NodeMeters meters, Func<long> blocked)
     {
         _log = log;
-        _meter = Meters.Of(FailoverLog.MeterName, node);
+        _meter = meters.Create(FailoverLog.MeterName);
         _passes = _meter.CreateCounter<long>("walrus.compaction.passes", "{pass}", "Compaction passes, by outcome.");
         _read = _meter.CreateCounter<long>("walrus.compaction.read", "By", "Uncompressed bytes that compaction has read.");
         _removed = _meter.CreateCounter<long>("walrus.compaction.removed", "{record}", "Records that compaction has removed.");

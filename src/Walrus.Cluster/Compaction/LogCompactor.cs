@@ -29,7 +29,7 @@ internal sealed class LogCompactor : IDisposable
     public LogCompactor(CompactionDependencies parts, ILedSegments led, RolloverMonitor rollover, ILoggerFactory loggers)
     {
         (_parts, _led, _rollover) = (parts, led, rollover);
-        _log = new CompactionLog(loggers.CreateLogger<LogCompactor>(), parts.View.Own.Node, () => _failed.Count);
+        _log = new CompactionLog(loggers.CreateLogger<LogCompactor>(), parts.View.Meters, () => _failed.Count);
         _keys = new KeyOffsetMap(parts.Options.MaxKeys);
         _loop = new TriggeredLoop(parts.Options.Interval, parts.Time);
     }

@@ -30,7 +30,7 @@ internal sealed class FailoverController : IDisposable
     {
         _view = view;
         _leads = leads;
-        _meter = Meters.Of(FailoverLog.MeterName, view.Own.Node);
+        _meter = view.Meters.Create(FailoverLog.MeterName);
         _log = new FailoverLog(loggers.CreateLogger<FailoverController>(), _meter);
         _loop = new TriggeredLoop(Limits.FailoverRestInterval, time);
         _silence = new FailureDetector(view, time) { Changed = Trigger };

@@ -49,7 +49,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         _store = new ProducerStore(engine, time);
         _log = new ProducerLog(loggers.CreateLogger("Walrus.Cluster.Producers"), view.Own.Node);
         _service = new ProducerService(_store, segments, time, _log);
-        _meter = new ProducerMeter(view.Own.Node);
+        _meter = new ProducerMeter(view.Meters);
         segments.Preparer = this;
     }
 

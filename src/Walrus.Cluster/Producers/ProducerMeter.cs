@@ -2,9 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace Walrus.Cluster.Producers;
 
-internal sealed class ProducerMeter(NodeId node) : IDisposable
+internal sealed class ProducerMeter(NodeMeters meters) : IDisposable
 {
-    private readonly Counter<long> _forgotten = Meters.Of(FailoverLog.MeterName, node).CreateCounter<long>(
+    private readonly Counter<long> _forgotten = meters.Create(FailoverLog.MeterName).CreateCounter<long>(
         "walrus.producers.forgotten",
         "{producer}",
         "Idempotent producers whose duplicate-detection state was evicted early, because their partition had too many producers.");

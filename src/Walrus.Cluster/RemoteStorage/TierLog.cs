@@ -15,10 +15,10 @@ internal sealed partial class TierLog : IDisposable
     private readonly Counter<long> _errors;
     private readonly ConcurrentDictionary<string, string> _problems = new(StringComparer.Ordinal);
 
-    public TierLog(ILogger log, NodeId node)
+    public TierLog(ILogger log, NodeMeters meters)
     {
         _log = log;
-        Meter = Meters.Of(FailoverLog.MeterName, node);
+        Meter = meters.Create(FailoverLog.MeterName);
         _uploaded = Meter.CreateCounter<long>("walrus.tier.uploaded", "By", "Bytes of segment objects that were uploaded and verified.");
         _downloaded = Meter.CreateCounter<long>("walrus.tier.downloaded", "By", "Bytes that reads have downloaded from the object store.");
         _reads = Meter.CreateCounter<long>("walrus.tier.reads", "{read}", "Reads of segment objects, by cache hit or miss.");

@@ -13,7 +13,7 @@ internal sealed class ClusterRetention(
 {
     private readonly RetentionScan _look = new(view, peers, time);
     private readonly RepairLog _log = new(
-        loggers.CreateLogger<ClusterRetention>(), view.Own.Node, "walrus.retention.segments", "Partitions that retention tried to trim.");
+        loggers.CreateLogger<ClusterRetention>(), view.Meters, "walrus.retention.segments", "Partitions that retention tried to trim.");
 
     /// <summary>The time between retention scans.</summary>
     internal TimeSpan Interval { get; init; } = Limits.ClusterRetentionInterval;

@@ -13,7 +13,7 @@ internal sealed class GapFiller(
 {
     private readonly RepairLog _log = new(
         loggers.CreateLogger<GapFiller>(),
-        view.Own.Node,
+        view.Meters,
         "walrus.repair.gaps",
         "Attempts to fetch missing records for local replicas, by outcome.");
     private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);

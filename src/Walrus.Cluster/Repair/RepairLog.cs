@@ -4,10 +4,10 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>Logs repair and retention events, and counts them by outcome in the counter <paramref name="instrument"/>.</summary>
-internal sealed partial class RepairLog(ILogger log, NodeId node, string instrument, string description) : IDisposable
+internal sealed partial class RepairLog(ILogger log, NodeMeters meters, string instrument, string description) : IDisposable
 {
     private readonly Counter<long> _segments =
-        Meters.Of(FailoverLog.MeterName, node).CreateCounter<long>(instrument, "{segment}", description);
+        meters.Create(FailoverLog.MeterName).CreateCounter<long>(instrument, "{segment}", description);
 
     public void GapFilled(ReplicaGap gap, NodeId source, TimeSpan took)
     {

@@ -12,7 +12,7 @@ internal sealed class ReplicaRepair(
 {
     private readonly RepairLog _log = new(
         loggers.CreateLogger<ReplicaRepair>(),
-        view.Own.Node,
+        view.Meters,
         "walrus.repair.moves",
         "Attempts to change the replicas of sealed segments, by outcome.");
     private readonly FailureDetector _silence = new(view, time);

@@ -12,9 +12,9 @@ internal sealed class ReplicationMeter : IDisposable
     private readonly Counter<long> _stored;
     private readonly Counter<long> _refused;
 
-    public ReplicationMeter(NodeId node, Func<IEnumerable<Measurement<long>>> lags, Func<int> led, Func<int> copies)
+    public ReplicationMeter(NodeMeters meters, Func<IEnumerable<Measurement<long>>> lags, Func<int> led, Func<int> copies)
     {
-        _meter = Meters.Of(Name, node);
+        _meter = meters.Create(Name);
         _sent = _meter.CreateCounter<long>("walrus.replication.sent", "By", "Bytes of batches sent to followers.");
         _stored = _meter.CreateCounter<long>(
             "walrus.replication.stored", "{entry}", "Entries that this node received from leaders and stored as a follower.");

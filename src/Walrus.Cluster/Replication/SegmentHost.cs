@@ -43,8 +43,9 @@ public sealed partial class SegmentHost
         _options = options;
         _log = new ReplicationLog(options.Logging.CreateLogger("Walrus.Cluster.Replication"));
         _ticks = new TriggeredLoop(Limits.ReplicationRestInterval, options.Time);
-        _scrub = new ScrubMeter(own.Node, () => Damaged.Count);
-        _meter = new ReplicationMeter(own.Node, Lags, () => _led.Count, () => Volatile.Read(ref _running)?.Copies.Count ?? 0);
+        NodeMeters meters = new(own.Node, options.StoreDirectory);
+        _scrub = new ScrubMeter(meters, () => Damaged.Count);
+        _meter = new ReplicationMeter(meters, Lags, () => _led.Count, () => Volatile.Read(ref _running)?.Copies.Count ?? 0);
     }
 
     /// <summary>A snapshot of the open segments that this node leads, as input for <see cref="RolloverPolicy"/>.</summary>

@@ -33,6 +33,9 @@ public sealed record SegmentHostOptions
     /// </summary>
     internal TimeSpan AppendWaitMax { get; init; } = Limits.RouteWaitMax;
 
+    /// <summary>The directory that the host's meters are tagged with.</summary>
+    internal string? StoreDirectory { get; init; }
+
     /// <summary>The clock for backoff and retransmission.</summary>
     public required TimeProvider Time { get; init; }
 

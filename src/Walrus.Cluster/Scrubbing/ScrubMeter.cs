@@ -11,9 +11,9 @@ internal sealed class ScrubMeter : IDisposable
     private readonly Counter<long> _found;
     private readonly Counter<long> _healed;
 
-    public ScrubMeter(NodeId node, Func<int> damaged)
+    public ScrubMeter(NodeMeters meters, Func<int> damaged)
     {
-        _meter = Meters.Of(Name, node);
+        _meter = meters.Create(Name);
         _found = _meter.CreateCounter<long>(
             "walrus.scrub.damaged", "{segment}", "Sealed local replicas that the scrubber or a read found corrupt.");
         _healed = _meter.CreateCounter<long>("walrus.scrub.healed", "{segment}", "Corrupt replicas that were replaced from another node.");

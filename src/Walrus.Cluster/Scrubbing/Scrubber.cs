@@ -9,12 +9,13 @@ namespace Walrus.Cluster;
 /// <see cref="GapFiller"/> then replaces.
 /// </summary>
 internal sealed partial class Scrubber(
-    NodeId node, ISealedReplicas copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers) : IDisposable
+    NodeMeters meters, ISealedReplicas copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers)
+    : IDisposable
 {
     private readonly ILogger _log = loggers.CreateLogger<Scrubber>();
     private readonly ScrubPlan _plan = new(options.Every);
     private readonly RepairThrottle _pace = new(Math.Max(1, options.BytesPerSecond), time);
-    private readonly Counters _counted = new(Meters.Of(ScrubMeter.Name, node));
+    private readonly Counters _counted = new(meters.Create(ScrubMeter.Name));
 
     /// <summary>Scrubs until cancelled, or returns immediately if disabled. Unexpected exceptions are logged and rethrown.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>

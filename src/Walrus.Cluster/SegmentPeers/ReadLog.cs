@@ -21,7 +21,7 @@ internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDi
     /// <summary>The number of failed local reads.</summary>
     public long Damages => Volatile.Read(ref _damages);
 
-    public static ReadLog Of(NodeId node, ILoggerFactory loggers) => new(Meters.Of(MeterName, node), loggers);
+    public static ReadLog Of(NodeMeters meters, ILoggerFactory loggers) => new(meters.Create(MeterName), loggers);
 
     /// <summary>Logs a failed local read. Throttled exponentially, because every consumer hits the same error.</summary>
     public void Unreadable(SegmentId segment, Offset from, StorageException failure)

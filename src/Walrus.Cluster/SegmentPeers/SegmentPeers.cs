@@ -28,7 +28,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         _view = view;
         _statuses = new StatusBatcher(SendStatusRequestAsync);
         _left = _leaving.Token;
-        Log = ReadLog.Of(_own, loggers);
+        Log = ReadLog.Of(view.Meters, loggers);
         _copies = new LocalReplicaReader(replicas, Progress, Log, time);
         _reads = new ReadService(_copies, new WatchService(replicas, time));
         Fill = new SegmentFill(

@@ -20,6 +20,12 @@ public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLive
     /// </summary>
     internal Func<bool>? MajorityCheck { get; init; }
 
+    /// <summary>The directory that this node's meters are tagged with.</summary>
+    internal string? StoreDirectory { get; init; }
+
+    /// <inheritdoc/>
+    NodeMeters IClusterView.Meters => new(own.Node, StoreDirectory);
+
     /// <inheritdoc/>
     public bool IsLive(NodeId node) => node == own.Node || liveness.IsLive(node);
 

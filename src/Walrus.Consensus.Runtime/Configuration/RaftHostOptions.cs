@@ -36,6 +36,9 @@ public sealed record RaftHostOptions
     /// <summary>The logger factory. Command payloads are never logged.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
 
+    /// <summary>The directory that the host's meter is tagged with. It distinguishes nodes with the same ID in one process.</summary>
+    public string? StoreDirectory { get; init; }
+
     internal void Check()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Tick, Limits.RaftTickMin, nameof(Tick));

@@ -25,7 +25,7 @@ internal sealed class HostContext : IDisposable
             MemberSet.Empty,
             [],
             store.Loss);
-        Meter = new RuntimeMeter(options.Raft.Id, () => Status);
+        Meter = new RuntimeMeter(options.Raft.Id, options.StoreDirectory, () => Status);
     }
 
     public RaftHostOptions Options { get; }

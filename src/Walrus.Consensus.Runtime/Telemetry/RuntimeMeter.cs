@@ -18,12 +18,12 @@ internal sealed class RuntimeMeter : IDisposable
     private readonly Counter<long> _snapshots;
     private readonly Histogram<double> _persists;
 
-    public RuntimeMeter(NodeId node, Func<RaftStatus> status)
+    public RuntimeMeter(NodeId node, string? storeDirectory, Func<RaftStatus> status)
     {
         _meter = new Meter(new MeterOptions(Name)
         {
             Version = Version,
-            Tags = [new KeyValuePair<string, object?>("walrus.node.id", RaftMember.NodeOf(node).Value)],
+            Tags = [new("walrus.node.id", RaftMember.NodeOf(node).Value), new("walrus.store.directory", storeDirectory)],
         });
         _steps = _meter.CreateCounter<long>("walrus.raft.messages", "{message}", "Raft messages received, by outcome.");
         _dropped = _meter.CreateCounter<long>(

@@ -41,7 +41,7 @@ public sealed class SealOperationTests
         };
         ManualTime time = new();
         Lines lines = new();
-        using Meter meter = Meters.Of(FailoverLog.MeterName, new NodeId(2));
+        using Meter meter = new NodeMeters(new NodeId(2)).Create(FailoverLog.MeterName);
         FakeView view = cluster.ViewOf(2);
         SealOperation run = new(view, cluster, peers, new SealPlacement(view, time), new FailoverLog(lines, meter), time);
         for (int attempt = 0; attempt < 3; attempt++)
@@ -85,7 +85,7 @@ public sealed class SealOperationTests
         FakeCluster cluster = new(scene);
         InstantPeers peers = new() { Promise = (_, request) => new SealResponse(fate, new Offset(end), request.Epoch) };
         ManualTime time = new();
-        using Meter meter = Meters.Of(FailoverLog.MeterName, new NodeId(1));
+        using Meter meter = new NodeMeters(new NodeId(1)).Create(FailoverLog.MeterName);
         FakeView view = cluster.ViewOf(1, 2);
         SealOperation run = new(view, cluster, peers, new SealPlacement(view, time), new FailoverLog(new Lines(), meter), time);
 
@@ -132,7 +132,7 @@ public sealed class SealOperationTests
         Scene scene = Of(3);
         scene.Does(Create("logs", On(2, 1, 3), On(2, 1, 3)));
         Lines lines = new();
-        using Meter meter = Meters.Of(FailoverLog.MeterName, new NodeId(1));
+        using Meter meter = new NodeMeters(new NodeId(1)).Create(FailoverLog.MeterName);
         FailoverLog log = new(lines, meter);
         foreach ((int partition, int heir) in ((int, int)[])[(0, 1), (1, 3)])
         {

@@ -11,7 +11,7 @@ public sealed class LeaderSequencesTests : IDisposable
     private static readonly ProducerStamp Third = First with { First = new SequenceNumber(6) };
 
     private readonly ManualTime _time = new();
-    private readonly ProducerMeter _meter = new(new NodeId(1));
+    private readonly ProducerMeter _meter = new(new NodeMeters(new NodeId(1)));
     private readonly LeaderSequences _sequences;
     private readonly List<ProducerStamp> _appended = [];
 

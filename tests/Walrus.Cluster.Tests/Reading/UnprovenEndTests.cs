@@ -134,7 +134,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         EntryTimestamp timestamp = new(1_000);
         _peers.FindTime = node => new TimeResponse(node.Value == 1 && leaderHasMatch ? (new Offset(7), timestamp) : null);
         _peers.Stand = _ => Task.FromResult<bool?>(isConfirmed);
-        using ReadLog log = ReadLog.Of(new NodeId(2), NullLoggerFactory.Instance);
+        using ReadLog log = ReadLog.Of(new NodeMeters(new NodeId(2)), NullLoggerFactory.Instance);
         PartitionReader reader = new(ClusterOf(AckPolicy.Quorum).ViewOf(2), _peers, _replicas, log, _time);
 
         Task<TimeSearch> search = reader.FindTimeAsync(Logs, timestamp, CancellationToken.None).AsTask();
@@ -159,7 +159,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
 
     private async Task<PartitionRead> ReadAsync(int reader, AckPolicy acks)
     {
-        using ReadLog log = ReadLog.Of(new NodeId(reader), NullLoggerFactory.Instance);
+        using ReadLog log = ReadLog.Of(new NodeMeters(new NodeId(reader)), NullLoggerFactory.Instance);
         PartitionReader partitions = new(ClusterOf(acks).ViewOf(reader), _peers, _replicas, log, _time);
         Task<PartitionRead> read = partitions.ReadAsync(Logs, Offset.Zero, 1024, CancellationToken.None).AsTask();
         await Wait.UntilAsync(() => read.IsCompleted, _time, Limits.ReadPause);

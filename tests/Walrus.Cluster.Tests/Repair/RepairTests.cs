@@ -239,7 +239,7 @@ public sealed class RepairTests
         nodes[2].Replicas.Make(Id, Offset.Zero, new Offset(20));
         nodes[3].Replicas.Make(Id, Offset.Zero, new Offset(60));
         cluster.Do(new DrainNode(new NodeId(3), true));
-        using RepairLog log = new(NullLogger.Instance, new NodeId(1), "test.moves", "");
+        using RepairLog log = new(NullLogger.Instance, new NodeMeters(new NodeId(1)), "test.moves", "");
         ReassignmentOperation run = new(nodes[1].View, cluster, nodes[1].Peers, log, TimeProvider.System);
         ReplicaMove move = new(Id, new Offset(60), Nodes(1, 2, 3), Nodes(1, 2));
 

@@ -42,7 +42,11 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Liveness = new PeerLiveness();
         _eviction = new EvictionMonitor(own);
         _disks = new FullDisks(parts.Engine, own.Node, parts.Time);
-        View = new ClusterView(own, _feed, Liveness, _disks.IsFull) { MajorityCheck = () => _group is null || Isolation is null };
+        View = new ClusterView(own, _feed, Liveness, _disks.IsFull)
+        {
+            MajorityCheck = () => _group is null || Isolation is null,
+            StoreDirectory = parts.Directory,
+        };
         (parts.Logging as NameResolvingLoggerFactory)?.Follow(View);
         _raft = new RaftClient(ClusterChannels.Proposals, new MetadataResultCodec(), parts.Time);
         Proposer = new RaftProposer(_raft, _feed);
@@ -353,6 +357,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Jitter = CreateJitter().Next,
         Time = _parts.Time,
         Logging = _parts.Logging,
+        StoreDirectory = _parts.Directory,
     };
 
     /// <summary>Creates a jitter source whose seed differs between nodes and starts.</summary>

@@ -32,6 +32,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             BootId = BootId.Read(),
             ReplacesStore = replacesStore,
             HasSuccessor = partition => RolloverPolicy.HasSuccessor(view, partition),
+            StoreDirectory = parts.Directory,
             Time = parts.Time,
             Logging = parts.Logging,
         });

@@ -28,7 +28,7 @@ internal sealed class SegmentMaintenance : IDisposable
         _gaps = new GapFiller(view, copies.Own, copies.Own, copies.Others.Fill, parts.Time, parts.Logging);
         _repair = new ReplicaRepair(view, proposer, copies.Others, leads, parts.Time, parts.Logging) { Progress = copies.Others.Progress };
         _scrubber = new Scrubber(
-            view.Own.Node,
+            view.Meters,
             copies.Own,
             parts.Options.Scrub,
             parts.Time,

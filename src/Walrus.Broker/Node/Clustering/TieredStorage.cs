@@ -9,7 +9,7 @@ internal sealed class TieredStorage : IDisposable
     public TieredStorage(TierOptions options, IClusterView view, NodeDependencies parts)
     {
         Options = options;
-        Log = new TierLog(parts.Logging.CreateLogger<TierController>(), view.Own.Node);
+        Log = new TierLog(parts.Logging.CreateLogger<TierController>(), view.Meters);
         Reader = new RemoteSegmentReader(view, options, Log, parts.Time);
         Log.Meter.CreateObservableGauge(
             "walrus.tier.cache", () => Reader.CachedBytes, "By", "Memory used to cache segments read from tiered storage.");

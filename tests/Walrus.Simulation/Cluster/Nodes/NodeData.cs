@@ -64,7 +64,7 @@ internal sealed class NodeData
             new ClusterRetention(
                 view, node.Proposer, others, leads, time, logs) { Interval = setting.World.Plan.Disks.RetentionInterval, Clock = _clock };
         _scrubber = setting.World.Plan.Disks.AreDisksStruck
-            ? new Scrubber(node.Life.Node, copies, DiskPlan.Scrubbing, time, new Random(setting.Draw()), logs)
+            ? new Scrubber(new(node.Life.Node), copies, DiskPlan.Scrubbing, time, new Random(setting.Draw()), logs)
             : null;
         _cursorHost = new CursorHost(
             view,
@@ -177,6 +177,7 @@ internal sealed class NodeData
 
     private static (TierOptions, TierLog)? TierOf(SimNode node, NodeSetting setting) =>
         setting.World is { Plan.Tier: { } plan, Bucket: { } bucket }
-        ? (plan.OptionsFor(bucket, setting.Mistake, bucket.Random), new TierLog(node.Logs.CreateLogger<TierController>(), node.Life.Node))
+        ? (plan.OptionsFor(bucket, setting.Mistake, bucket.Random),
+            new TierLog(node.Logs.CreateLogger<TierController>(), new(node.Life.Node)))
         : null;
 }
