@@ -85,12 +85,12 @@ public sealed partial class CommandLineTests : IDisposable
     /// <summary>The words: figures, units, one or many, and the widths of columns are others each time.</summary>
     private static string Skeleton(string text) => Blanks().Replace(Plurals().Replace(Figures().Replace(text, "#"), ""), " ").Trim();
 
-    [GeneratedRegex(@"[0-9][0-9.,:]*( ?(MiB|KiB|GiB|B|ms|s)\b)?", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"[0-9][0-9.,:]*( ?(MiB|KiB|GiB|B|ms|s)\b)?", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Figures();
 
-    [GeneratedRegex(@"(?<=[a-z])s\b", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"(?<=[a-z])s\b", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Plurals();
 
-    [GeneratedRegex(@"\s+", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"\s+", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Blanks();
 }

@@ -96,6 +96,6 @@ internal sealed partial class RecordFormat
 
     private static CliException Unknown(string token) => new(ExitCode.Usage, $"--format: '{token}' is not a placeholder: use {Syntax}");
 
-    [GeneratedRegex(@"%[kvsdT]\{[a-z0-9]+\}|%.?|\\[nrt\\]|.[^%\\]*", RegexOptions.Singleline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(@"%[kvsdT]\{[a-z0-9]+\}|%.?|\\[nrt\\]|.[^%\\]*", RegexOptions.Singleline, Timeout.Infinite)]
     private static partial Regex Tokens();
 }

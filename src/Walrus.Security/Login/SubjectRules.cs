@@ -60,7 +60,7 @@ public sealed partial class SubjectRules
     [GeneratedRegex(
         @"\G\s*(DEFAULT|RULE:(?<pattern>(\\.|[^\\/])+)/(?<name>(\\.|[^\\/])+)/(?<case>[LU]?))\s*(,|\z)",
         RegexOptions.ExplicitCapture,
-        1000)]
+        Timeout.Infinite)]
     private static partial Regex Syntax();
 
     private sealed record Rule(Regex Pattern, string Replacement, string Case)

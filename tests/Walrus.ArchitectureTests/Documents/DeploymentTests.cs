@@ -39,7 +39,7 @@ public sealed class DeploymentTests
 
     private static string[] Find(string path, string pattern)
     {
-        MatchCollection matches = Regex.Matches(Repository.Read(path), pattern, RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(10));
+        MatchCollection matches = Regex.Matches(Repository.Read(path), pattern, RegexOptions.ExplicitCapture, Regex.InfiniteMatchTimeout);
         matches.ShouldNotBeEmpty($"{path}: {pattern}");
         return [.. matches.Select(static match => match.Groups["value"].Value)];
     }

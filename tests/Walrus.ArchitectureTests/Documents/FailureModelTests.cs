@@ -43,9 +43,9 @@ public sealed partial class FailureModelTests
         }
     }
 
-    [GeneratedRegex(@"^(?<number>[0-9]+)\. ", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^(?<number>[0-9]+)\. ", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Row();
 
-    [GeneratedRegex(@"`(?<type>\w+Tests)\.(?<method>\w+)`", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"`(?<type>\w+Tests)\.(?<method>\w+)`", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Named();
 }

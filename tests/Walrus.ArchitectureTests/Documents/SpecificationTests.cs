@@ -24,14 +24,14 @@ public sealed partial class SpecificationTests
         foreach (Match row in rows)
         {
             string action = Name().Match(row.Groups["cells"].Captures[0].Value).Groups["name"].Value;
-            Regex.IsMatch(modules, $@"^{action}(\(| ==)", RegexOptions.Multiline, TimeSpan.FromSeconds(1))
+            Regex.IsMatch(modules, $@"^{action}(\(| ==)", RegexOptions.Multiline, Regex.InfiniteMatchTimeout)
                 .ShouldBeTrue($"{action} is in no module");
             explorer.ShouldContain($"const string {action} =", Case.Sensitive, action);
             foreach (Match name in Name().Matches(row.Groups["cells"].Captures[1].Value))
             {
                 foreach (string part in name.Groups["name"].Value.Split('.'))
                 {
-                    Regex.IsMatch(code, $@"\b{part}\b", RegexOptions.None, TimeSpan.FromSeconds(10))
+                    Regex.IsMatch(code, $@"\b{part}\b", RegexOptions.None, Regex.InfiniteMatchTimeout)
                         .ShouldBeTrue($"{part} is not in src/Walrus.Cluster");
                 }
             }
@@ -58,7 +58,7 @@ public sealed partial class SpecificationTests
                     Repository.Read($"spec/{module.Trim()}.tla"),
                     $"^{invariant} ==",
                     RegexOptions.Multiline,
-                    TimeSpan.FromSeconds(1)).ShouldBeTrue($"{invariant} is not in {module}");
+                    Regex.InfiniteMatchTimeout).ShouldBeTrue($"{invariant} is not in {module}");
                 string[] configurations =
                     [.. Directory.EnumerateFiles(Path.Combine(Repository.Root, "spec"), $"{module.Trim()}*.cfg").Select(File.ReadAllText)];
                 configurations.ShouldContain(
@@ -95,12 +95,12 @@ public sealed partial class SpecificationTests
         string.Concat(Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.cs", SearchOption.AllDirectories)
             .Where(path => !path.Contains("/obj/", StringComparison.Ordinal)).Select(File.ReadAllText));
 
-    [GeneratedRegex(@"^\|(?<cells>[^|]*[^|\-][^|]*)(\|(?<cells>[^|]*[^|\-][^|]*))+\|$", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"^\|(?<cells>[^|]*[^|\-][^|]*)(\|(?<cells>[^|]*[^|\-][^|]*))+\|$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Row();
 
-    [GeneratedRegex("`(?<name>[A-Za-z.]+)`", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("`(?<name>[A-Za-z.]+)`", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Name();
 
-    [GeneratedRegex(@"public const string (?<name>\w+) =", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"public const string (?<name>\w+) =", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Constant();
 }

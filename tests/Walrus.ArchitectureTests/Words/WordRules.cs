@@ -65,15 +65,18 @@ internal static partial class WordRules
     [GeneratedRegex(
         @"\b(TO" + @"DO|FIX" + @"ME|HA" + @"CK|X" + @"XX|NotImpl" + @"ementedException)\b|\b[Ff]or " + @"now\b",
         RegexOptions.ExplicitCapture,
-        1000)]
+        Timeout.Infinite)]
     private static partial Regex Leftover();
 
-    [GeneratedRegex(@"(?<!<c>|`)\b(patience|vouch(es|ed)?|anew|desk|door)\b", RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase, 1000)]
+    [GeneratedRegex(
+        @"(?<!<c>|`)\b(patience|vouch(es|ed)?|anew|desk|door)\b",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase,
+        Timeout.Infinite)]
     private static partial Regex NonstandardWord();
 
-    [GeneratedRegex(@"#pragma warning disable +[A-Za-z]+[0-9]+", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"#pragma warning disable +[A-Za-z]+[0-9]+", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex PragmaWithRule();
 
-    [GeneratedRegex(@"#pragma warning disable [^/]*// *\w+", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"#pragma warning disable [^/]*// *\w+", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex PragmaWithReason();
 }

@@ -108,6 +108,6 @@ internal sealed partial class StoreTalk : IDisposable
     private static string Short(string text) =>
         Run().Replace(text, run => string.Create(CultureInfo.InvariantCulture, $"{run.Value[0]}*{run.Length}"));
 
-    [GeneratedRegex(@"(?<one>[^\s])\k<one>{50,}", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"(?<one>[^\s])\k<one>{50,}", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Run();
 }

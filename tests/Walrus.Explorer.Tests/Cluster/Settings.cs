@@ -44,6 +44,6 @@ internal static partial class Settings
             words.TryGetValue(name, out string? value) ? [.. value.Select(digit => digit - '0')] : otherwise;
     }
 
-    [GeneratedRegex("(?<name>[a-z]+) (?<value>[0-9]+)", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("(?<name>[a-z]+) (?<value>[0-9]+)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Pair();
 }

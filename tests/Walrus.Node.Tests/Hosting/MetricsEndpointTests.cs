@@ -134,22 +134,22 @@ public sealed partial class MetricsEndpointTests
     private static Task<NodeFixture> StartWithTierAsync(TempDirectory tier) =>
         NodeFixture.StartAsync(new() { Tier = new(new FolderObjectStore(tier.Path), Guid.NewGuid) });
 
-    [GeneratedRegex("walrus_[a-z_]+", RegexOptions.None, 1000)]
+    [GeneratedRegex("walrus_[a-z_]+", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex MetricName();
 
     /// <summary>The names of a row's first cell; <c>walrus_node_recovery_*</c> stands for all that begin so.</summary>
-    [GeneratedRegex("`(?<name>walrus_[a-z_]+)", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("`(?<name>walrus_[a-z_]+)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex DocumentedName();
 
-    [GeneratedRegex("^# (HELP|TYPE) [a-zA-Z_:][a-zA-Z0-9_:]* .+$", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("^# (HELP|TYPE) [a-zA-Z_:][a-zA-Z0-9_:]* .+$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex CommentLine();
 
     [GeneratedRegex(
         """^(?<name>[a-zA-Z_:][a-zA-Z0-9_:]*)(\{([a-zA-Z_][a-zA-Z0-9_]*="([^"\\\n]|\\["\\n])*",?)+\})? (?<value>\S+)$""",
         RegexOptions.ExplicitCapture,
-        1000)]
+        Timeout.Infinite)]
     private static partial Regex SampleLine();
 
-    [GeneratedRegex("_(bucket|sum|count)$", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex("_(bucket|sum|count)$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex HistogramSuffix();
 }

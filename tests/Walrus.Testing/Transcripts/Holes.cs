@@ -56,7 +56,7 @@ internal sealed partial class Holes
             answer,
             pattern.Append(Regex.Escape(expected[at..])).Append("\\z").ToString(),
             RegexOptions.Singleline,
-            TimeSpan.FromSeconds(10));
+            Regex.InfiniteMatchTimeout);
         for (int i = 0; match.Success && i < names.Count; i++)
         {
             _words[names[i]] = match.Groups[i + 1].Value;
@@ -65,6 +65,6 @@ internal sealed partial class Holes
         return match.Success;
     }
 
-    [GeneratedRegex(@"\{(\*|[a-z][a-z0-9-]*)\}", RegexOptions.ExplicitCapture, 1000)]
+    [GeneratedRegex(@"\{(\*|[a-z][a-z0-9-]*)\}", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Hole();
 }
