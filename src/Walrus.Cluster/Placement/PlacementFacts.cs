@@ -8,6 +8,9 @@ namespace Walrus.Cluster;
 /// <param name="AreDraining">True if only draining nodes are reachable, and they are the candidates.</param>
 public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidates, ImmutableArray<NodeId> Away, bool AreDraining)
 {
+    /// <summary>Exceeds any real load.</summary>
+    private const int AvoidedLoad = int.MaxValue / 2;
+
     /// <summary>
     /// The nodes that may lead a new segment: the candidates with free disk space. If all disks are full, every candidate qualifies,
     /// because a leader is needed to report the full disk to clients.
@@ -73,6 +76,9 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
 
     /// <summary>Returns a copy without the load of a segment that is being replaced.</summary>
     public PlacementFacts Without(SegmentMetadata replaced) => Changed(replaced.Leader.Node, replaced.Replicas, -1);
+
+    /// <summary>Returns a copy in which <paramref name="nodes"/> are the last choice, both as leader and as follower.</summary>
+    internal PlacementFacts Avoiding(ReplicaSet nodes) => Loaded(node => nodes.Contains(node) ? (AvoidedLoad, AvoidedLoad) : (0, 0));
 
     private PlacementFacts Changed(NodeId leader, ReplicaSet replicas, int change) =>
         Loaded(node => replicas.Contains(node) ? (node == leader ? change : 0, change) : (0, 0));

@@ -62,7 +62,10 @@ internal sealed partial class RolloverMonitor(
             cancellationToken);
     }
 
-    /// <summary>Transfers all leaderships, or only that of one partition, to other live nodes. Does nothing if there are none.</summary>
+    /// <summary>
+    /// Transfers all leaderships to other live nodes before a shutdown, or only that of one partition. In the second case this node keeps
+    /// running and can stay a follower. Does nothing if there are no other nodes.
+    /// </summary>
     public Task HandOverAsync(CancellationToken cancellationToken, PartitionId? only = null)
     {
         ClusterMetadata state = view.State;
@@ -71,6 +74,11 @@ internal sealed partial class RolloverMonitor(
         if (placement.Candidates.IsEmpty)
         {
             return Task.CompletedTask;
+        }
+
+        if (only is not null)
+        {
+            placement = PlacementFacts.From(state, view.CanLead, view.IsFull).Avoiding(ReplicaSet.Of([view.Own.Node]));
         }
 
         ImmutableArray<RolloverDecision>.Builder decisions = ImmutableArray.CreateBuilder<RolloverDecision>();
