@@ -5,8 +5,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Seals the open segments of failed, removed or restarted leaders, and finishes interrupted seals. Active only on the Raft leader. It is
-/// safe if two controllers briefly overlap: each seal attempt has its own epoch, and only the first to commit takes effect.
+/// Seals the open segments of failed, removed or restarted leaders, and finishes interrupted seals. Runs failovers only on the Raft leader.
+/// It is safe if two controllers briefly overlap: each seal attempt has its own epoch, and only the first to commit takes effect.
 /// </summary>
 internal sealed class FailoverController : IDisposable
 {
@@ -75,13 +75,16 @@ internal sealed class FailoverController : IDisposable
                 await _runs.StopAsync();
             }
 
+            RequestFailovers(state);
             return;
         }
 
         if (!_isLeading)
         {
             _isLeading = true;
+            _backlog.Clear();
             _log.Leads();
+            await _runs.StopAsync();
         }
 
         UnreachableNode[] unreachable = FindUnreachable(state);
@@ -103,6 +106,30 @@ internal sealed class FailoverController : IDisposable
                 state.Nodes.Values.Where(
                     node => node.Status is NodeStatus.Alive or NodeStatus.Draining && _silence.Of(node.Id) >= Limits.LeaderSilenceMax)
                         .Select(node => node.Id));
+        }
+    }
+
+    /// <summary>
+    /// Requests a failover of each segment that this node leads and that cannot commit for lack of followers. The Raft leader does not
+    /// notice a broken link between two other nodes.
+    /// </summary>
+    private void RequestFailovers(ClusterMetadata state)
+    {
+        UnreachableNode[] unreachable = FindUnreachable(state);
+        if (!unreachable.Any(static node => node.IsOverdue))
+        {
+            _backlog.Clear();
+            return;
+        }
+
+        _ = _backlog.Update(state, unreachable);
+        foreach (SegmentToSeal wanted in _backlog.Segments.TakeWhile(_ => _runs.HasRoom))
+        {
+            if (wanted is { Reason: SealReason.FollowersUnreachable, Segment.Status: SegmentStatus.Open }
+                && wanted.Segment.Leader == _view.Own)
+            {
+                _runs.TryBegin(wanted.Id, stop => _run.RequestAsync(wanted, stop));
+            }
         }
     }
 

@@ -59,7 +59,8 @@ public static class FailoverPolicy
     {
         if (segment.Status == SegmentStatus.Sealing)
         {
-            return SealReason.Unfinished;
+            // A leader starts the seal of its own segment when it cannot reach its followers.
+            return segment.Coordinator == segment.Leader ? SealReason.FollowersUnreachable : SealReason.Unfinished;
         }
 
         if (state.FindNode(segment.Leader.Node) is not { Status: not NodeStatus.Removed } leader)

@@ -11,7 +11,7 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     private long _counted;
 
     /// <summary>Assigns the next segment's leader and replicas. Returns null if too few nodes are available.</summary>
-    public SegmentAssignment? Next(PartitionId partition, SegmentMetadata current)
+    public SegmentAssignment? Next(PartitionId partition, SegmentMetadata current, SealReason reason)
     {
         ClusterMetadata state = view.State;
         lock (_gate)
@@ -22,7 +22,9 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
                 _counted = time.GetTimestamp();
             }
 
-            SegmentAssignment? next = SegmentPlacement.AfterFailover(_facts, current, Factor(state, partition));
+            // This node may reach all of the old replicas although they cannot reach each other.
+            PlacementFacts facts = reason == SealReason.FollowersUnreachable ? _facts.Avoiding(current.Replicas) : _facts;
+            SegmentAssignment? next = SegmentPlacement.AfterFailover(facts, current, Factor(state, partition));
             _facts = next is null ? null : _facts.Without(current).With(next);
             return next;
         }

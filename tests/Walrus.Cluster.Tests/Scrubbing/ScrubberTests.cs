@@ -45,7 +45,7 @@ public sealed class ScrubberTests
     }
 
     private static Scrubber Make(ISealedReplicas copies, ScrubOptions options) =>
-        new(new NodeId(1), copies, options, TimeProvider.System, new System.Random(1), NullLoggerFactory.Instance);
+        new(new NodeMeters(new NodeId(1)), copies, options, TimeProvider.System, new System.Random(1), NullLoggerFactory.Instance);
 
     /// <summary>One copy of three pieces, and one whose second piece is damaged.</summary>
     private sealed class Copies : ISealedReplicas
