@@ -3,9 +3,6 @@ using static Walrus.Broker.Tests.Compaction.Table;
 
 namespace Walrus.Broker.Tests.Compaction;
 
-/// <summary>Runs alone, because the brokers of one process share their metrics.</summary>
-[Collection(nameof(CompactionMetricTests))]
-[CollectionDefinition(nameof(CompactionMetricTests), DisableParallelization = true)]
 public sealed class CompactionMetricTests
 {
     [Fact]
