@@ -22,13 +22,9 @@ internal sealed class Visitor : IAsyncDisposable
         }).observe(document, { subtree: true, childList: true, characterData: true });
         """;
 
-    /// <summary>
-    /// An open dialog blocks the rest of the page, as it does for a user. The frame delivers the close event of an earlier dialog, which
-    /// would otherwise close the next one.
-    /// </summary>
+    /// <summary>An open dialog blocks the rest of the page, as it does for a user.</summary>
     private const string TryClick = """
-        async (selector, text) => {
-            await new Promise(requestAnimationFrame);
+        (selector, text) => {
             const scope = document.querySelector('dialog[open]') ?? document;
             const target = [...scope.querySelectorAll(selector)].find(one => one.innerText.includes(text));
             target?.click();

@@ -120,7 +120,8 @@ function view(): Child[] {
         ),
         h(
             "dialog",
-            { key: "dialog", onclose: () => frame.ask(null) },
+            // The close event is delivered later, when the next dialog may already be open.
+            { key: "dialog", onclose: (event: Event) => (event.target as HTMLDialogElement).open || frame.ask(null) },
             dialog,
             dialog && told?.isBad && h("p", { class: "problem", role: "alert" }, told.text),
         ),

@@ -118,7 +118,12 @@ export function form(
                 event.preventDefault();
                 const target = event.target as HTMLFormElement;
                 submit(new FormData(target)).then(
-                    next => frame.ask(next ?? null),
+                    next => {
+                        // The user may have cancelled this dialog and opened another before the response arrived.
+                        if (next || target.isConnected) {
+                            frame.ask(next ?? null);
+                        }
+                    },
                     (problem: Error) => frame.tell(problem.message, true),
                 );
             },

@@ -1,0 +1,31 @@
+namespace Walrus.Console.Tests;
+
+[Collection(SceneCollection.Name)]
+public sealed class DialogTests(Scene scene)
+{
+    /// <summary>Runs within one task, so that the response and the close event both arrive after the second dialog has opened.</summary>
+    private const string SendCancelAndReopen = """
+        async () => {
+            const click = text => [...document.querySelectorAll('button')].find(one => one.textContent === text).click();
+            document.querySelector('dialog form').requestSubmit();
+            click('Cancel');
+            await Promise.resolve();
+            click('New message');
+        }
+        """;
+
+    [SkippableFact]
+    public async Task Dialog_OpenedBeforeTheResponseToTheLastOne_StaysOpen()
+    {
+        Skip.If(Browser.Missing is not null, Browser.Missing);
+        await scene.Client.RegisterAsync("dialogs");
+        await using Visitor visitor = await scene.VisitAsync("/messages?topic=dialogs");
+        await visitor.ClickAsync("button", "New message");
+        await visitor.FillAsync(("value", "record"));
+
+        await visitor.Page.EvaluateFunctionAsync(SendCancelAndReopen);
+        await visitor.IsNotifiedAsync("Sent: partition 0, offset 0");
+
+        (await visitor.Page.QuerySelectorAsync("dialog[open] form")).ShouldNotBeNull();
+    }
+}
