@@ -15,6 +15,9 @@ internal sealed partial class ClientTls : IDisposable
     /// </summary>
     private const string DedicatedAuthority = "CN=Walrus authority";
 
+    /// <summary>Kestrel's default. After a restart, all clients connect at once and their handshakes wait for the CPU.</summary>
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
+
     private readonly NodeCertificates? _certificates;
     private readonly TimeProvider _time;
 
@@ -46,7 +49,7 @@ internal sealed partial class ClientTls : IDisposable
     /// <exception cref="OperationCanceledException">The handshake timed out.</exception>
     public async ValueTask<SecuredTransport> AcceptAsync(IDuplexPipe pipes, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource timeout = new(Limits.PeerHandshakeDefault, _time);
+        using CancellationTokenSource timeout = new(HandshakeTimeout, _time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         return await _certificates!.Tls.AcceptClientAsync(pipes, either.Token);
     }
