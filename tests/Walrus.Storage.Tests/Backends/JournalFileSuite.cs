@@ -184,18 +184,16 @@ public abstract class JournalFileSuite : IDisposable
         {
             using IJournalFile journal = Create();
             using CountdownEvent running = new(4);
-            using ManualResetEventSlim disposed = new();
             Task[] users =
             [
-                UntilDisposed(running, disposed, () => journal.Read(0, read)),
-                UntilDisposed(running, disposed, () => journal.Read(Length / 2, new byte[100])),
-                UntilDisposed(running, disposed, () => journal.Write(0, written)),
-                UntilDisposed(running, disposed, () => journal.WriteAndFlush(Length / 2, new byte[1000])),
+                UntilDisposed(running, () => journal.Read(0, read)),
+                UntilDisposed(running, () => journal.Read(Length / 2, new byte[100])),
+                UntilDisposed(running, () => journal.Write(0, written)),
+                UntilDisposed(running, () => journal.WriteAndFlush(Length / 2, new byte[1000])),
             ];
             running.Wait();
 
             journal.Dispose();
-            disposed.Set();
 
             await Task.WhenAll(users).Soon();
             Files.Delete(JournalPath);
@@ -242,25 +240,16 @@ public abstract class JournalFileSuite : IDisposable
 
     protected abstract void Dispose(bool disposing);
 
-    private static Task UntilDisposed(CountdownEvent running, ManualResetEventSlim disposed, Action use) => Task.Factory.StartNew(
+    private static Task UntilDisposed(CountdownEvent running, Action use) => Task.Factory.StartNew(
         () =>
         {
             use();
             running.Signal();
             try
             {
-                while (!disposed.IsSet)
-                {
-                    use();
-                }
-
-                // A disposed SafeHandle accepts calls until none is in progress, so overlapping calls could keep it open forever.
                 while (true)
                 {
-                    lock (disposed)
-                    {
-                        use();
-                    }
+                    use();
                 }
             }
             catch (ObjectDisposedException)

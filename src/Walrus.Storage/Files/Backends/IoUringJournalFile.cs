@@ -49,6 +49,7 @@ internal sealed class IoUringJournalFile(MappedJournalFile file, SafeFileHandle 
     /// <inheritdoc/>
     public void WriteAndFlush(long position, ReadOnlySpan<byte> bytes)
     {
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _isDisposed) != 0, this);
         JournalRange.Check(position, bytes.Length, Length);
         if (bytes.Length > UringWriter.BytesMax)
         {

@@ -26,6 +26,9 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     private readonly SafeFileHandle? _pages;
     private volatile bool _isOwn;
 
+    // A disposed SafeHandle accepts calls until none is in progress, so overlapping calls could keep the file open forever.
+    private volatile bool _isDisposed;
+
     /// <summary>
     /// Maps the file and takes ownership of <paramref name="handle"/>, even on failure. Setting <paramref name="writesThroughMap"/> to
     /// false selects pwrite and requires Linux.
@@ -96,6 +99,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     /// <inheritdoc/>
     public void Write(long position, ReadOnlySpan<byte> bytes)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         JournalRange.Check(position, bytes.Length, Length);
         if (_writes is not null)
         {
@@ -112,6 +116,7 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     /// <inheritdoc/>
     public void Read(long position, Span<byte> into)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         JournalRange.Check(position, into.Length, Length);
         if (_writes is not null && (!_isOwn || into.Length >= MappedReadBytesMax))
         {
@@ -154,6 +159,8 @@ internal sealed unsafe class MappedJournalFile : IJournalFile
     /// </summary>
     public void Dispose()
     {
+        _isDisposed = true;
+
         // Do not call the view accessor's Dispose. On Unix it would first msync the whole map, and a failure of that unrequested flush
         // would be thrown here.
         _bytes.Dispose();

@@ -4,6 +4,7 @@ namespace Walrus.Storage.Files.Backends;
 internal sealed class PositionedJournalFile : IJournalFile
 {
     private readonly IFile _file;
+    private volatile bool _isDisposed;
 
     /// <summary>Verifies the length and takes ownership of <paramref name="file"/>, even on failure.</summary>
     public PositionedJournalFile(IFile file, long length)
@@ -33,6 +34,7 @@ internal sealed class PositionedJournalFile : IJournalFile
     /// <inheritdoc/>
     public void Write(long position, ReadOnlySpan<byte> bytes)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         JournalRange.Check(position, bytes.Length, Length);
         _file.Write(position, bytes);
     }
@@ -40,6 +42,7 @@ internal sealed class PositionedJournalFile : IJournalFile
     /// <inheritdoc/>
     public void Read(long position, Span<byte> into)
     {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
         JournalRange.Check(position, into.Length, Length);
         int read = _file.Read(position, into);
         if (read < into.Length)
@@ -52,5 +55,9 @@ internal sealed class PositionedJournalFile : IJournalFile
     public void Flush() => _file.Flush();
 
     /// <inheritdoc/>
-    public void Dispose() => _file.Dispose();
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _file.Dispose();
+    }
 }
