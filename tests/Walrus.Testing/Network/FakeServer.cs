@@ -24,7 +24,8 @@ public sealed class FakeServer : IAsyncDisposable
 
     public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
 
-    public WalrusClientOptions Options => new() { Host = "127.0.0.1", Port = Port, ReconnectJitterSeed = 1 };
+    public WalrusClientOptions Options =>
+        new() { Host = "127.0.0.1", Port = Port, ReconnectJitterSeed = 1, ConnectTimeout = Wait.Timeout };
 
     public void Listen() => _listener.Listen();
 

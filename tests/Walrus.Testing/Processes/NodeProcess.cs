@@ -1,5 +1,6 @@
 using System.Net;
 using Walrus.Client;
+using Walrus.Testing.Assertions;
 using Walrus.Testing.Programs;
 
 namespace Walrus.Testing.Processes;
@@ -76,6 +77,7 @@ public sealed class NodeProcess : IAsyncDisposable
         Host = Client.Address.ToString(),
         Port = Client.Port,
         MaxInFlight = inFlightMax,
+        ConnectTimeout = Wait.Timeout,
         Security = Security,
     });
 
