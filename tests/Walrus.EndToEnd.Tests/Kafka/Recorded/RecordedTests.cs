@@ -86,7 +86,15 @@ public sealed class RecordedTests
         cases.Length.ShouldBeGreaterThan(90);
         try
         {
-            return [.. (await Task.WhenAll(cases.Select(played => played.PlayAsync()))).SelectMany(differences => differences)];
+            // A Fetch waits only 250 ms for a leader on another node, so in a cluster the Fetch cases do not compete with the rest.
+            List<string> differences = [];
+            foreach (IEnumerable<RecordedCase> wave in
+                cases.GroupBy(played => others.Count > 0 && played.Name.StartsWith("fetch-", StringComparison.Ordinal)))
+            {
+                differences.AddRange((await Task.WhenAll(wave.Select(played => played.PlayAsync()))).SelectMany(found => found));
+            }
+
+            return differences;
         }
         finally
         {
