@@ -10,9 +10,7 @@ public sealed class ConnectingTests
     public async Task Connect_NobodyListens_SaysWhereAndWhatToDo()
     {
         await using FakeServer server = new(isListening: false);
-        WalrusClientOptions options = server.Options;
-        options.ConnectTimeout = Wait.Timeout;
-        await using WalrusClient client = new(options);
+        await using WalrusClient client = new(server.Options);
         ConnectionFailedException failure = await Should.ThrowAsync<ConnectionFailedException>(() => client.ConnectAsync().Soon());
         failure.Address.Port.ShouldBe(server.Port);
         failure.Message.ShouldMention($"127.0.0.1:{server.Port}", "--client-port");

@@ -10,9 +10,6 @@ namespace Walrus.Cluster.Tests.Worlds;
 /// </summary>
 internal sealed class World : IAsyncDisposable
 {
-    /// <summary>Only a detector of hangs.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
-
     private readonly CancellationTokenSource _stop = new();
     private readonly WorldPlan _plan;
     private readonly Dictionary<int, WorldNode> _nodes = [];
@@ -201,7 +198,7 @@ internal sealed class World : IAsyncDisposable
     {
         await HealAsync();
         await _stop.CancelAsync();
-        await Task.WhenAll(_clients).WaitAsync(Patience);
+        await Task.WhenAll(_clients).WaitAsync(Wait.Timeout);
         foreach (PartitionId partition in Partitions)
         {
             foreach (int node in _plan.Nodes)
@@ -397,7 +394,7 @@ internal sealed class World : IAsyncDisposable
 
     private static void FailIfOverdue(long began, Func<string> message)
     {
-        if (TimeProvider.System.GetElapsedTime(began) >= Patience)
+        if (TimeProvider.System.GetElapsedTime(began) >= Wait.Timeout)
         {
             Assert.Fail(message());
         }

@@ -25,7 +25,7 @@ internal static class ClusterTopics
     }
 
     /// <summary>
-    /// Whether <paramref name="node"/> leads the metadata group. When <paramref name="other"/> does, it hands over first.
+    /// Returns whether <paramref name="node"/> is the Raft leader, after transferring leadership to it from <paramref name="other"/>.
     /// </summary>
     public static async Task<bool> LeadsAsync(NodeFixture node, NodeFixture other)
     {
