@@ -33,7 +33,7 @@ internal sealed class BrokerServices
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
         Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups, new AdoptionService(view, Log, node.Tiering?.Ownership));
-        node.Tiering?.Manifests.Describe = Backup.DescribeForTierAsync;
+        node.Tiering?.Manifests.Describe = new TierManifestSource(view, lookup, Backup, time).DescribeAsync;
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
 
         bool HasVote(NodeId member) => GroupMembers.HasVote(node.Group.Status.Members, member);

@@ -15,6 +15,9 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
     private readonly CoordinatorStateReader _survey = new(reader, view);
     private readonly OffsetSnapshotReader _positions = new(new CoordinatorStateReader(reader, view), view);
 
+    /// <summary>The number of partitions that hold consumer offsets, which <see cref="PositionsAsync"/> reads one by one.</summary>
+    public int Shares => _positions.Shares + KafkaShares;
+
     private int KafkaShares => view.State.FindTopic(GroupTopic.Name)?.Partitions.Length ?? 0;
 
     public async ValueTask<Result<SavedClusterDocument>> DescribeAsync() =>
@@ -33,49 +36,12 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
             : BrokerError.Invalid(SavingErrors.UnknownShare);
     }
 
-    /// <summary>
-    /// Returns the manifest for tiered storage, or an error message. The manifest is a backup manifest that lists no files.
-    /// </summary>
-    public async Task<(byte[]? Manifest, string? Problem)> DescribeForTierAsync()
-    {
-        DateTimeOffset began = time.GetUtcNow();
-        List<PositionsDocument> shares = [];
-        BrokerError? error = await topics.CatchUpAsync();
-        while (error is null && shares.Count < _positions.Shares + KafkaShares)
-        {
-            Result<PositionsDocument> share = await PositionsAsync(shares.Count);
-            error = share.Error;
-            shares.AddRange(error is null ? [share.Value] : []);
-        }
-
-        ClusterMetadata state = view.State;
-        SavedClusterDocument cluster = Describe(state);
-        BackupManifest manifest = new(
-            BackupManifest.CurrentVersion,
-            began,
-            cluster with { Topics = [] },
-            new PositionsDocument(
-                [.. shares.SelectMany(static share => share.Cursors)],
-                [.. shares.SelectMany(static share => share.Groups)],
-                [.. shares.SelectMany(static share => share.KafkaGroups)]),
-            [
-                .. cluster.Topics.Select(topic => new BackupTopic(
-                    topic,
-                    [.. state.Topics[new(topic.Id)].Partitions.Select(
-                        static (chain, n) => new BackupPartition(n, chain.Start.Value, chain.Start.Value, []))])),
-            ])
-        {
-            Registry = SchemaAdmin.CopyOf(state.Schemas),
-        };
-        return error is null ? (ManifestFile.Encode(manifest), null) : (null, error.Message);
-    }
-
-    private SavedClusterDocument Describe(ClusterMetadata state)
+    public SavedClusterDocument Describe(ClusterMetadata state)
     {
         return new(
             state.Cluster.ToString(),
             state.Level.Value,
-            _positions.Shares + KafkaShares,
+            Shares,
             SettingsMapper.OwnOf(state.Configuration.TopicDefaults),
             [
                 .. state.Topics.Values.Where(static topic => !topic.IsInternal)

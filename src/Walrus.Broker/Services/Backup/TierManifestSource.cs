@@ -1,0 +1,46 @@
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Collects the metadata from which a lost cluster is rebuilt.</summary>
+internal sealed class TierManifestSource(IClusterView view, TopicLookup topics, BackupService backup, TimeProvider time)
+{
+    /// <summary>
+    /// Returns the manifest for tiered storage, or an error message. The manifest is a backup manifest that lists no files.
+    /// </summary>
+    public async Task<(byte[]? Manifest, string? Problem)> DescribeAsync()
+    {
+        DateTimeOffset began = time.GetUtcNow();
+        List<PositionsDocument> shares = [];
+        BrokerError? error = await topics.CatchUpAsync();
+        while (error is null && shares.Count < backup.Shares)
+        {
+            Result<PositionsDocument> share = await backup.PositionsAsync(shares.Count);
+            error = share.Error;
+            shares.AddRange(error is null ? [share.Value] : []);
+        }
+
+        ClusterMetadata state = view.State;
+        SavedClusterDocument cluster = backup.Describe(state);
+        BackupManifest manifest = new(
+            BackupManifest.CurrentVersion,
+            began,
+            cluster with { Topics = [] },
+            new PositionsDocument(
+                [.. shares.SelectMany(static share => share.Cursors)],
+                [.. shares.SelectMany(static share => share.Groups)],
+                [.. shares.SelectMany(static share => share.KafkaGroups)]),
+            [
+                .. cluster.Topics.Select(topic => new BackupTopic(
+                    topic,
+                    [.. state.Topics[new(topic.Id)].Partitions.Select(
+                        static (chain, n) => new BackupPartition(n, chain.Start.Value, chain.Start.Value, []))])),
+            ])
+        {
+            Registry = SchemaAdmin.CopyOf(state.Schemas),
+        };
+        return error is null ? (ManifestFile.Encode(manifest), null) : (null, error.Message);
+    }
+}
