@@ -14,6 +14,9 @@ internal sealed class GroupTransactions
     private readonly Dictionary<long, (long Number, TimeSpan At)> _ended = [];
     private int _sweepAt = IdleProducersMax;
 
+    /// <summary>Numbers the staged records in log order.</summary>
+    private long _sequence;
+
     public bool HasPending => _pending.Count > 0;
 
     public bool HasEnded(long producer, long number) => number <= _ended.GetValueOrDefault(producer).Number;
@@ -32,9 +35,10 @@ internal sealed class GroupTransactions
         }
 
         pending.At = now;
+        _sequence++;
         foreach ((PositionKey key, GroupPosition position) in record.Positions)
         {
-            pending.Positions[key] = position;
+            pending.Positions[key] = (position, _sequence);
         }
     }
 
@@ -49,32 +53,57 @@ internal sealed class GroupTransactions
         {
             foreach ((long producer, (_, TimeSpan at)) in _ended)
             {
-                _ = now - at >= Limits.TransactionAbandonedAfter && _ended.Remove(producer);
+                if (now - at >= Limits.TransactionAbandonedAfter)
+                {
+                    _ended.Remove(producer);
+                }
             }
 
             _sweepAt = Math.Max(IdleProducersMax, 2 * _ended.Count);
         }
 
-        return _pending.GetValueOrDefault(record.Producer) is { } pending && pending.Number <= record.Number
-            && _pending.Remove(record.Producer) && pending.Number == record.Number && record.IsCommit
-            ? pending.Positions
-            : [];
+        if (_pending.GetValueOrDefault(record.Producer) is not { } pending || pending.Number > record.Number)
+        {
+            return [];
+        }
+
+        _pending.Remove(record.Producer);
+        if (pending.Number != record.Number || !record.IsCommit)
+        {
+            return [];
+        }
+
+        // As in Kafka, the offset that was sent last wins, whatever the order of the commits.
+        foreach ((PositionKey key, (_, long sequence)) in pending.Positions)
+        {
+            Supersede(key, sequence);
+        }
+
+        return [.. pending.Positions.Select(static staged => KeyValuePair.Create(staged.Key, staged.Value.Position))];
     }
 
-    /// <summary>Drops a partition's pending transactional offsets, because a later plain commit or deletion overrides them.</summary>
-    public void Supersede(PositionKey key)
+    /// <summary>Drops a partition's pending offsets that were staged before a commit or deletion, which overrides them.</summary>
+    public void Supersede(PositionKey key, long sequence = long.MaxValue)
     {
         foreach (Pending pending in _pending.Values)
         {
-            _ = pending.Positions.Remove(key);
+            if (pending.Positions.TryGetValue(key, out (GroupPosition, long Sequence) staged) && staged.Sequence < sequence)
+            {
+                pending.Positions.Remove(key);
+            }
         }
     }
 
-    public IEnumerable<GroupRecord> Records(string group) =>
+    /// <summary>Returns records that reproduce this state, including the order in which the offsets were staged.</summary>
+    public IEnumerable<GroupRecord> Records(string name) =>
     [
-        .. _ended.Select(pair => new TransactionEnded(group, pair.Key, pair.Value.Number, IsCommit: false)),
-        .. _pending.SelectMany(pair => pair.Value.Positions.Chunk(KafkaLimits.PositionsInRecordMax)
-            .Select(positions => new PositionsStaged(group, pair.Key, pair.Value.Number, positions))),
+        .. _ended.Select(pair => new TransactionEnded(name, pair.Key, pair.Value.Number, IsCommit: false)),
+        .. from pair in _pending
+           from staged in pair.Value.Positions.GroupBy(
+               static item => item.Value.Sequence, static item => KeyValuePair.Create(item.Key, item.Value.Position))
+           orderby staged.Key
+           from positions in staged.Chunk(KafkaLimits.PositionsInRecordMax)
+           select new PositionsStaged(name, pair.Key, pair.Value.Number, positions),
     ];
 
     private sealed class Pending(long number)
@@ -83,6 +112,6 @@ internal sealed class GroupTransactions
 
         public TimeSpan At { get; set; }
 
-        public Dictionary<PositionKey, GroupPosition> Positions { get; } = [];
+        public Dictionary<PositionKey, (GroupPosition Position, long Sequence)> Positions { get; } = [];
     }
 }
