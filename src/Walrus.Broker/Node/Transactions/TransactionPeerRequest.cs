@@ -11,6 +11,8 @@ internal abstract record TransactionPeerRequest
     private const sbyte JoinKind = 1;
     private const sbyte GroupMarkerKind = 2;
     private const sbyte LookupKind = 3;
+    private const sbyte HoldKind = 4;
+    private const sbyte ReleaseKind = 5;
 
     /// <summary>Returns null if the request is malformed.</summary>
     public static TransactionPeerRequest? Decode(ReadOnlyMemory<byte> bytes)
@@ -22,6 +24,8 @@ internal abstract record TransactionPeerRequest
                 new JoinTransaction(from.Text(), ProducerIdentity.Read(ref from), Participant.Read(ref from), from.Bool(), from.Uuid()),
             GroupMarkerKind => new GroupMarker(new TransactionEnded(from.Text(), from.Int64(), from.Int64(), from.Bool())),
             LookupKind => new FindUnfinished(from.Int32(), from.Int64()),
+            HoldKind => new HoldCommits(from.Int32(), from.Uuid(), TimeSpan.FromMilliseconds(from.Int32())),
+            ReleaseKind => new ReleaseCommits(from.Int32(), from.Uuid()),
             _ => null,
         };
         return from.IsBroken || from.Remaining > 0 ? null : request;
@@ -53,6 +57,17 @@ internal abstract record TransactionPeerRequest
                 to.Int32(lookup.Partition);
                 to.Int64(lookup.Producer);
                 break;
+            case HoldCommits hold:
+                to.Int8(HoldKind);
+                to.Int32(hold.Partition);
+                to.Uuid(hold.Id);
+                to.Int32((int)hold.Lease.TotalMilliseconds);
+                break;
+            case ReleaseCommits release:
+                to.Int8(ReleaseKind);
+                to.Int32(release.Partition);
+                to.Uuid(release.Id);
+                break;
         }
 
         return bytes.WrittenMemory;
@@ -70,8 +85,14 @@ internal sealed record JoinTransaction(string Id, ProducerIdentity Producer, Par
 /// <summary>Ends a transaction in a consumer group.</summary>
 internal sealed record GroupMarker(TransactionEnded Marker) : TransactionPeerRequest;
 
-/// <summary>
-/// Queries the coordinator of one partition of the transaction topic for a producer's unfinished transaction. The response contains the
-/// transaction's number, or 0 if there is none.
-/// </summary>
-internal sealed record FindUnfinished(int Partition, long Producer) : TransactionPeerRequest;
+/// <summary>A request to the coordinator of one partition of the transaction topic.</summary>
+internal abstract record PartitionRequest(int Partition) : TransactionPeerRequest;
+
+/// <summary>Queries a producer's unfinished transaction. The response contains its number, or 0 if there is none.</summary>
+internal sealed record FindUnfinished(int Partition, long Producer) : PartitionRequest(Partition);
+
+/// <summary>See <see cref="TransactionCoordinator.HoldCommitsAsync"/>. Requires format level 3.</summary>
+internal sealed record HoldCommits(int Partition, Guid Id, TimeSpan Lease) : PartitionRequest(Partition);
+
+/// <summary>See <see cref="TransactionCoordinator.ReleaseCommits"/>. Requires format level 3.</summary>
+internal sealed record ReleaseCommits(int Partition, Guid Id) : PartitionRequest(Partition);

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
@@ -11,9 +13,10 @@ using Walrus.Storage;
 namespace Walrus.Broker.Node.Transactions;
 
 /// <summary>Connects transaction coordinators with their participants, on this node and others. Thread-safe.</summary>
-internal sealed class TransactionService : IPeerRequestHandler
+internal sealed partial class TransactionService : IPeerRequestHandler
 {
     private static readonly MessageKind Kind = new(6);
+    private static readonly TimeSpan FailurePauseMax = TimeSpan.FromSeconds(10);
 
     private readonly IClusterView _view;
     private readonly TimeProvider _time;
@@ -31,10 +34,32 @@ internal sealed class TransactionService : IPeerRequestHandler
         Func<MarkerWriter, MarkerWriter>? decorate = null)
     {
         (_view, _time, _calls, _router, _groups) = (parts.View, parts.Time, calls, router, groups);
-        Coordinators = new TransactionHost(parts, isLed, decorate?.Invoke(WriteMarkersAsync) ?? WriteMarkersAsync);
+        MarkerWriter writeMarkers = decorate?.Invoke(WriteMarkersAsync) ?? WriteMarkersAsync;
+        Coordinators = new TransactionHost(parts, isLed, Retrying(writeMarkers, parts.Time, parts.Log));
     }
 
     public TransactionHost Coordinators { get; }
+
+    /// <summary>Logs unexpected exceptions and writes the markers again, because a transaction without markers blocks consumers.</summary>
+    public static MarkerWriter Retrying(MarkerWriter write, TimeProvider time, ILogger log) => async (decided, cancellationToken) =>
+    {
+        for (Backoff? backoff = null; ;)
+        {
+            try
+            {
+                await write(decided, cancellationToken);
+                return;
+            }
+            catch (Exception failure)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                LogMarkersFailed(log, decided.Marker.Id, failure);
+            }
+
+            backoff ??= new Backoff(Limits.RoutePauseMax, FailurePauseMax, static () => 0);
+            await Task.Delay(backoff.Next(), time, cancellationToken);
+        }
+    };
 
     public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Groups, Kind, this);
 
@@ -46,7 +71,7 @@ internal sealed class TransactionService : IPeerRequestHandler
             JoinTransaction join => Coordinators.LeaderOf(join.Id),
             GroupMarker group => _groups.LeaderOf(group.Marker.Group),
             _ => CoordinatorTopics.LeaderOf(
-                _view, _view.State.FindTopic(TransactionTopic.Name)?.PartitionId(((FindUnfinished)request).Partition)),
+                _view, _view.State.FindTopic(TransactionTopic.Name)?.PartitionId(((PartitionRequest)request).Partition)),
         };
         PeerCall<TransactionResult> call =
             new(_calls, Kind, () => ExecuteAsync(request, CancellationToken.None), request.Encode, TransactionResult.Read);
@@ -110,15 +135,22 @@ internal sealed class TransactionService : IPeerRequestHandler
                     static error => new TransactionResult(error),
                     stopWaiting);
             default:
-                (int partition, long producer) = (FindUnfinished)request;
-                TransactionCoordinator? coordinator = await Coordinators.FindConfirmedAsync(partition, stopWaiting);
-                return coordinator?.Read((table, _) => new TransactionResult(KafkaError.None)
-                {
-                    Number =
-                        table.Unfinished.FirstOrDefault(state => state.Producer.Id == producer || state.Marker.Id == producer)?.Number ?? 0,
-                }) ?? new TransactionResult(KafkaError.NotCoordinator);
+                return await ExecuteAsync((PartitionRequest)request, stopWaiting) ?? new TransactionResult(KafkaError.NotCoordinator);
         }
     }
+
+    /// <summary>Returns null if this node is not the coordinator.</summary>
+    private async Task<TransactionResult?> ExecuteAsync(PartitionRequest request, CancellationToken stopWaiting) =>
+        await Coordinators.FindConfirmedAsync(request.Partition, stopWaiting) is not { } coordinator ? null : request switch
+        {
+            HoldCommits hold => new TransactionResult(await coordinator.HoldCommitsAsync(hold.Id, hold.Lease)),
+            ReleaseCommits release => new TransactionResult(coordinator.ReleaseCommits(release.Id)),
+            FindUnfinished { Producer: var id } => coordinator.Read((table, _) => new TransactionResult(KafkaError.None)
+            {
+                Number = table.Unfinished.FirstOrDefault(state => state.Producer.Id == id || state.Marker.Id == id)?.Number ?? 0,
+            }),
+            _ => throw new UnreachableException(),
+        };
 
     private Task WriteMarkersAsync(TransactionState decided, CancellationToken cancellationToken)
     {
@@ -133,4 +165,7 @@ internal sealed class TransactionService : IPeerRequestHandler
             }
         }));
     }
+
+    [LoggerMessage(1621, LogLevel.Error, "Writing the transaction markers of producer {Producer} failed unexpectedly, and will be retried")]
+    private static partial void LogMarkersFailed(ILogger logger, long producer, Exception failure);
 }
