@@ -13,6 +13,18 @@ public sealed partial class WalrusClient
     internal async Task<PositionsDocument> SavePositionsAsync(int share, CancellationToken cancellationToken) =>
         ParseDocument(await SaveAsync(share, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.PositionsDocument);
 
+    /// <inheritdoc cref="BackupCutRequest"/>
+    internal async Task<BackupCutDocument> BackupCutAsync(CancellationToken cancellationToken) => ParseDocument(
+        await AdminAsync(new BackupCutRequest(), cancellationToken).ConfigureAwait(false), ProtocolJson.Default.BackupCutDocument);
+
+    /// <summary>Returns the offsets and configs of Kafka groups as they were at a cut.</summary>
+    internal async Task<PositionsDocument> BackupOffsetsAsync(BackupOffsetsRequest request, CancellationToken cancellationToken) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.PositionsDocument);
+
+    /// <summary>Keeps all nodes from starting compaction passes. A duration of zero ends the pause.</summary>
+    internal Task PauseCompactionAsync(TimeSpan duration, CancellationToken cancellationToken) =>
+        AdminAsync(new PauseCompactionRequest((int)duration.TotalMilliseconds), cancellationToken);
+
     /// <summary>Returns a topic's state, and fails unless it includes the end offset of every partition.</summary>
     /// <exception cref="RequestTimeoutException">A partition's end offset is temporarily unknown. A retry is safe.</exception>
     internal async Task<TopicState> KnownStateAsync(string topic, CancellationToken cancellationToken)

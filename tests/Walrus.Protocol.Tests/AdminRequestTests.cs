@@ -23,6 +23,9 @@ public sealed class AdminRequestTests
         (RequestKind.ImportSchema,
             """{"subject":"a","version":{"version":1,"id":7,"deleted":false},"schema":{"type":"JSON","text":"e30=","references":[]}}"""),
         (RequestKind.ImportSchemaSettings, """{"settings":{"compatibility":"FULL"},"next_id":8}"""),
+        (RequestKind.BackupCut, "{}"),
+        (RequestKind.BackupOffsets, """{"partition":3,"end":70}"""),
+        (RequestKind.PauseCompaction, """{"duration_ms":30000}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

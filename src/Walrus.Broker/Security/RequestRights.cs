@@ -53,6 +53,9 @@ internal readonly record struct RequestRight(
         [RequestKind.Access] = new(Operation.Alter, ResourceKind.Cluster, "see users and grants"),
         [RequestKind.SetAccess] = new(Operation.Alter, ResourceKind.Cluster, "change users and grants"),
         [RequestKind.Save] = new(Operation.All, ResourceKind.Cluster, "back up the cluster"), // A backup includes all credentials.
+        [RequestKind.BackupCut] = new(Operation.All, ResourceKind.Cluster, "back up the cluster"),
+        [RequestKind.BackupOffsets] = new(Operation.All, ResourceKind.Cluster, "back up the cluster"),
+        [RequestKind.PauseCompaction] = new(Operation.All, ResourceKind.Cluster, "back up the cluster"),
         [RequestKind.Restore] = new(Operation.All, ResourceKind.Cluster, "restore the cluster"),
         [RequestKind.Drain] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
         [RequestKind.Undrain] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),

@@ -32,6 +32,7 @@ internal sealed class BrokerServices
         };
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
+        BackupCuts = new BackupCutService(view, Log, data.Transactions.SendAsync, data.CompactionPause, time);
         Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups, new AdoptionService(view, Log, node.Tiering?.Ownership));
         node.Tiering?.Manifests.Describe = new TierManifestSource(view, lookup, Backup, time).DescribeAsync;
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
@@ -62,6 +63,8 @@ internal sealed class BrokerServices
     public ClusterAdminService Admin { get; }
 
     public BackupService Backup { get; }
+
+    public BackupCutService BackupCuts { get; }
 
     public RestoreService Restore { get; }
 

@@ -7,4 +7,8 @@ namespace Walrus.Client;
 /// See <see cref="Request.SkipsHidden"/> for <c>SkipsHidden</c>.
 /// </summary>
 internal readonly record struct BlockRequest(
-    TopicName Topic, TopicId Id, int Partition, SegmentNumber Segment, long Index, int BytesMax, bool SkipsHidden = false);
+    TopicName Topic, TopicId Id, int Partition, SegmentNumber Segment, long Index, int BytesMax, bool SkipsHidden = false)
+{
+    /// <inheritdoc cref="Request.ReadsUncommitted"/>
+    public bool ReadsUncommitted { get; init; }
+}

@@ -32,6 +32,7 @@ internal sealed class SingleRequest :
     private int _partition;
     private int _bytesMax;
     private bool _skipsHidden;
+    private bool _readsUncommitted;
     private TopicId _topicId;
     private bool _isForced;
     private GroupRequest? _group;
@@ -82,7 +83,7 @@ internal sealed class SingleRequest :
 
     public SingleRequest AsRead(in BlockRequest request)
     {
-        (_bytesMax, _skipsHidden) = (request.BytesMax, request.SkipsHidden);
+        (_bytesMax, _skipsHidden, _readsUncommitted) = (request.BytesMax, request.SkipsHidden, request.ReadsUncommitted);
         _ = AsFetch(request.Topic, request.Id, request.Segment, request.Index, request.Partition);
         return As(RequestKind.Read, request.Topic);
     }
@@ -226,6 +227,10 @@ internal sealed class SingleRequest :
                 break;
             case RequestKind.Fetch:
                 RequestWriter.WriteFetch(output, Topic, new SegmentNumber(_segmentOrPartitions), _index, _partition, _topicId);
+                break;
+            case RequestKind.Read when _readsUncommitted:
+                RequestWriter.WriteReadUncommitted(
+                    output, Topic, _partition, new SegmentNumber(_segmentOrPartitions), _index, _bytesMax, _topicId);
                 break;
             case RequestKind.Read:
                 RequestWriter.WriteRead(

@@ -15,6 +15,9 @@ internal sealed record CompactionDependencies(
     /// </summary>
     public ClusterClock? Clock { get; init; }
 
+    /// <summary>No pass starts while this pause is active.</summary>
+    public CompactionPause? Pause { get; init; }
+
     public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
 
     /// <summary>Returns a partition's policy at this moment, or null if it is deleted or not compacted.</summary>

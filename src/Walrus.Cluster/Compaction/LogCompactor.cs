@@ -88,7 +88,7 @@ internal sealed class LogCompactor : IDisposable
                 case CompactionStep.Roll:
                     rolls.Add(open);
                     break;
-                case CompactionStep.Compact when _pass is null:
+                case CompactionStep.Compact when _pass is null && _parts.Pause?.IsActive != true:
                     Start(open.Partition, policy, cancellationToken);
                     break;
             }

@@ -13,8 +13,13 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
     /// Rebuilds the state by replaying the partition to its end. If the partition is unreadable, returns a null state and the reason.
     /// <paramref name="newState"/> creates an empty state, and its argument is true if replay starts at the partition's first record.
     /// </summary>
-    public async Task<(TState? State, string? Problem)> ReadAsync<TState>(
+    public Task<(TState? State, string? Problem)> ReadAsync<TState>(
         PartitionId partition, Func<bool, TState> newState, CancellationToken cancellationToken)
+        where TState : class, IPartitionState => ReadAsync(partition, end: null, newState, cancellationToken);
+
+    /// <summary>Rebuilds the state from exactly the records below <paramref name="end"/>, or from all records if it is null.</summary>
+    internal async Task<(TState? State, string? Problem)> ReadAsync<TState>(
+        PartitionId partition, Offset? end, Func<bool, TState> newState, CancellationToken cancellationToken)
         where TState : class, IPartitionState
     {
         string? problem = null;
@@ -26,7 +31,7 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
             }
 
             TState state = newState(chain.First.Number == SegmentNumber.First);
-            problem = await ReplayAsync(state, partition, chain.Start, cancellationToken);
+            problem = await ReplayAsync(state, partition, chain.Start, end, cancellationToken);
             if (problem is null)
             {
                 return (state, null);
@@ -36,14 +41,15 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
         return (null, problem); // Every attempt failed to read or raced with a trim.
     }
 
-    private async Task<string?> ReplayAsync(IPartitionState state, PartitionId partition, Offset from, CancellationToken cancellationToken)
+    private async Task<string?> ReplayAsync(
+        IPartitionState state, PartitionId partition, Offset from, Offset? end, CancellationToken cancellationToken)
     {
-        while (true)
+        while (end is null || from < end)
         {
             PartitionRead read = await reader.ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
-            if (read.Fate == PartitionReadStatus.AtEnd)
+            if (read.Fate == PartitionReadStatus.AtEnd && end is null)
             {
-                return state.IsWhole ? null : "the consumer groups cannot be loaded: the offsets topic has no complete snapshot of them";
+                break;
             }
 
             if (read.Fate != PartitionReadStatus.Entries)
@@ -51,16 +57,18 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
                 return $"partition {partition} cannot be read at offset {from}: {read.Reason ?? read.Fate.ToString()}";
             }
 
-            foreach (Entry entry in read.Entries)
+            foreach (Entry entry in read.Entries.TakeWhile(entry => end is null || entry.Offset < end))
             {
                 if (view.State.FindPartition(partition)?.At(entry.Offset) is not { } segment
                     || !state.TryApply(segment.Number, entry.Value))
                 {
                     return $"offsets partition {partition} has a corrupt consumer group record at offset {entry.Offset}";
                 }
-
-                from = entry.Offset.Next;
             }
+
+            from = read.Entries[^1].Offset.Next;
         }
+
+        return state.IsWhole ? null : "the consumer groups cannot be loaded: the offsets topic has no complete snapshot of them";
     }
 }

@@ -28,4 +28,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(SchemaRequest))]
 [JsonSerializable(typeof(ImportSchemaRequest))]
 [JsonSerializable(typeof(ImportSchemaSettingsRequest))]
+[JsonSerializable(typeof(BackupCutRequest))]
+[JsonSerializable(typeof(BackupOffsetsRequest))]
+[JsonSerializable(typeof(PauseCompactionRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

@@ -20,6 +20,10 @@ internal sealed record BackupManifest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RegistryCopy? Registry { get; init; }
 
+    /// <summary>What the backup lacks or cannot guarantee. A restore repeats these messages. Null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Warnings { get; init; }
+
     /// <summary>The approximate number of records in all topics of the backup.</summary>
     [JsonIgnore]
     public long Entries => Topics.Sum(topic => topic.Entries);
@@ -58,7 +62,10 @@ internal sealed record BackupPartition(int Partition, long Start, long End, IRea
             : null;
 }
 
-/// <summary>One segment file of a backup: its segment number, leader epoch, offset range (end exclusive) and size.</summary>
+/// <summary>
+/// One segment file of a backup, with its offset range (end exclusive). <paramref name="Epoch"/> is opaque: among a segment's files with
+/// the same value, an offset always identifies the same record.
+/// </summary>
 internal sealed record BackupRun(int Segment, long Epoch, long First, long End, long Bytes)
 {
     public PortableSegment Of(Guid topic, int partition) =>

@@ -118,7 +118,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
         }
 
         (_first, _skipped, _maxTime, _appendTime) = (_hiddenEnd - 1, _hiddenEnd - 1 - _next, _baseTime, null);
-        Write(0, _baseTime, _first, [8, 0, 0, 0, 1, 0, 0]); // A commit marker's key, an empty value and no headers.
+        Write(0, _baseTime, _first, RecordBatchWriter.PlaceholderFields);
         Flush(RecordBatchWriter.ControlBit);
         return true;
     }

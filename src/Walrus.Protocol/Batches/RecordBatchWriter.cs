@@ -19,11 +19,16 @@ public static class RecordBatchWriter
     internal const int ChecksumFrom = 21;
 
     internal const int BaseTimeAt = 27;
+    internal const int ProducerAt = 43;
     internal const short AppendTimeBit = 0b1000;
+    internal const short TransactionalBit = 0b1_0000;
     internal const short ControlBit = 0b10_0000;
     internal const byte Version = 2;
     private const int NoProducer = -1;
     private const int Null = -1;
+
+    /// <summary>A commit marker's key, an empty value and no headers.</summary>
+    internal static ReadOnlySpan<byte> PlaceholderFields => [8, 0, 0, 0, 1, 0, 0];
 
     // Strict: a lone surrogate in a header's name is rejected instead of being stored as another character.
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -76,11 +81,22 @@ public static class RecordBatchWriter
         BinaryPrimitives.WriteInt32BigEndian(batch[23..], lastOffsetDelta);
         BinaryPrimitives.WriteInt64BigEndian(batch[BaseTimeAt..], first);
         BinaryPrimitives.WriteInt64BigEndian(batch[35..], last);
-        BinaryPrimitives.WriteInt64BigEndian(batch[43..], producer?.Id.Value ?? NoProducer);
+        BinaryPrimitives.WriteInt64BigEndian(batch[ProducerAt..], producer?.Id.Value ?? NoProducer);
         BinaryPrimitives.WriteInt16BigEndian(batch[51..], producer?.Epoch.Value ?? NoProducer);
         BinaryPrimitives.WriteInt32BigEndian(batch[53..], producer?.First.Value ?? NoProducer);
         BinaryPrimitives.WriteInt32BigEndian(batch[57..], count);
         BinaryPrimitives.WriteUInt32BigEndian(batch[ChecksumAt..], Crc32C.Compute(batch[ChecksumFrom..]));
+    }
+
+    /// <summary>Creates a control batch that only occupies an offset (docs/internals/formats/record-batch.md).</summary>
+    internal static byte[] Placeholder(long offset)
+    {
+        // The record's length, its attributes and two deltas precede its fields.
+        byte[] batch = [.. new byte[HeaderBytes], (byte)((3 + PlaceholderFields.Length) << 1), 0, 0, 0, .. PlaceholderFields];
+        BinaryPrimitives.WriteInt64BigEndian(batch, offset);
+        BinaryPrimitives.WriteInt16BigEndian(batch.AsSpan(ChecksumFrom), ControlBit);
+        WriteHeader(batch, count: 1, lastOffsetDelta: 0, first: 0, last: 0, producer: null);
+        return batch;
     }
 
     private static int WriteRecord(Span<byte> into, in BatchRecord record, long timeDelta, int offsetDelta)

@@ -25,6 +25,9 @@ public static class AdminCommands
         (RequestKind.GetSchema, "GET-SCHEMA", typeof(SchemaRequest)),
         (RequestKind.ImportSchema, "IMPORT-SCHEMA", typeof(ImportSchemaRequest)),
         (RequestKind.ImportSchemaSettings, "IMPORT-SCHEMA-SETTINGS", typeof(ImportSchemaSettingsRequest)),
+        (RequestKind.BackupCut, "BACKUP-CUT", typeof(BackupCutRequest)),
+        (RequestKind.BackupOffsets, "BACKUP-OFFSETS", typeof(BackupOffsetsRequest)),
+        (RequestKind.PauseCompaction, "PAUSE-COMPACTION", typeof(PauseCompactionRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

@@ -168,4 +168,13 @@ public enum RequestKind
 
     /// <summary><c>IMPORT-SCHEMA-SETTINGS json</c>: see <see cref="ImportSchemaSettingsRequest"/>.</summary>
     ImportSchemaSettings,
+
+    /// <summary><c>BACKUP-CUT json</c>: see <see cref="BackupCutRequest"/>.</summary>
+    BackupCut,
+
+    /// <summary><c>BACKUP-OFFSETS json</c>: see <see cref="BackupOffsetsRequest"/>.</summary>
+    BackupOffsets,
+
+    /// <summary><c>PAUSE-COMPACTION json</c>: see <see cref="PauseCompactionRequest"/>.</summary>
+    PauseCompaction,
 }

@@ -21,6 +21,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(AccessPatch))]
 [JsonSerializable(typeof(SavedClusterDocument))]
 [JsonSerializable(typeof(PositionsDocument))]
+[JsonSerializable(typeof(BackupCutDocument))]
 [JsonSerializable(typeof(RestorePatch))]
 [JsonSerializable(typeof(GroupListDocument))]
 [JsonSerializable(typeof(GroupDetailsDocument))]

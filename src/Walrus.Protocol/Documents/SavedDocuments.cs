@@ -26,7 +26,25 @@ public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Par
 /// <param name="Groups">The offsets of native consumer groups, with one item per group and partition.</param>
 /// <param name="KafkaGroups">The committed offsets of Kafka consumer groups.</param>
 public sealed record PositionsDocument(
-    IReadOnlyList<SavedCursorDocument> Cursors, IReadOnlyList<SavedGroupDocument> Groups, IReadOnlyList<SavedCommitDocument> KafkaGroups);
+    IReadOnlyList<SavedCursorDocument> Cursors, IReadOnlyList<SavedGroupDocument> Groups, IReadOnlyList<SavedCommitDocument> KafkaGroups)
+{
+    /// <summary>The configs of the Kafka groups that have any. Null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SavedGroupConfigDocument>? GroupConfigs { get; init; }
+
+    internal static PositionsDocument Concat(IReadOnlyCollection<PositionsDocument> shards) => new(
+        [.. shards.SelectMany(static shard => shard.Cursors)],
+        [.. shards.SelectMany(static shard => shard.Groups)],
+        [.. shards.SelectMany(static shard => shard.KafkaGroups)])
+    {
+        GroupConfigs = shards.SelectMany(static shard => shard.GroupConfigs ?? []).ToArray() is [_, ..] configs ? configs : null,
+    };
+}
+
+/// <summary>The configs of a Kafka group, in a backup.</summary>
+/// <param name="Group">The group ID.</param>
+/// <param name="Configs">The configs that override the defaults, by their Kafka names.</param>
+public sealed record SavedGroupConfigDocument(string Group, IReadOnlyDictionary<string, string> Configs);
 
 /// <summary>The offset of a cursor (a named read position) in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>

@@ -42,6 +42,12 @@ public readonly struct Request
     /// </summary>
     public bool SkipsHidden { get; init; }
 
+    /// <summary>
+    /// For READ, whether the <c>UNCOMMITTED</c> option is set. The response then includes transaction markers and the records of aborted
+    /// and open transactions, like a Kafka Fetch with <c>read_uncommitted</c>.
+    /// </summary>
+    public bool ReadsUncommitted { get; init; }
+
     /// <summary>FETCH, READ: the expected topic id, or <see cref="TopicId.None"/> if omitted.</summary>
     public TopicId TopicId { get; init; }
 

@@ -32,13 +32,14 @@ public static partial class RequestParser
 
         ReadOnlySpan<byte> idWord = NextWord(ref rest);
         ReadOnlySpan<byte> option = NextWord(ref rest);
+        (bool skipsHidden, bool readsUncommitted) = (option.SequenceEqual("SKIP"u8), option.SequenceEqual("UNCOMMITTED"u8));
         long id = TopicId.None.Value;
         return TryNumber(partitionWord, int.MaxValue, out long partition)
             && TryNumber(segmentWord, int.MaxValue, out long segment)
             && TryNumber(indexWord, long.MaxValue, out long index)
             && TryNumber(bytesWord, int.MaxValue, out long bytes) && bytes > 0
             && (idWord.IsEmpty || (TryNumber(idWord, Limits.MetadataNumberMax, out id) && id >= TopicId.First.Value))
-            && (option.IsEmpty || option.SequenceEqual("SKIP"u8)) && IsBlank(rest)
+            && (option.IsEmpty || skipsHidden || readsUncommitted) && IsBlank(rest)
             ? new Request
             {
                 Kind = RequestKind.Read,
@@ -48,7 +49,8 @@ public static partial class RequestParser
                 Index = index,
                 BytesMax = (int)bytes,
                 TopicId = new TopicId(id),
-                SkipsHidden = !option.IsEmpty,
+                SkipsHidden = skipsHidden,
+                ReadsUncommitted = readsUncommitted,
             }
             : Request.Refused(BatchTexts.ReadRequiresNumbers);
     }

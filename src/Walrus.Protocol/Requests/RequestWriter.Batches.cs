@@ -42,13 +42,19 @@ public static partial class RequestWriter
     /// </summary>
     public static void WriteRead(
         IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id,
-        bool skipsHidden)
-    {
-        string tail = id == TopicId.None ? "" : skipsHidden ? $" {id} SKIP" : $" {id}";
+        bool skipsHidden) =>
+        WriteRead(output, topic, partition, segment, index, bytesMax, id == TopicId.None ? "" : skipsHidden ? $" {id} SKIP" : $" {id}");
+
+    /// <summary>Writes a READ request with the option <see cref="Request.ReadsUncommitted"/>.</summary>
+    public static void WriteReadUncommitted(
+        IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, TopicId id) =>
+        WriteRead(output, topic, partition, segment, index, bytesMax, $" {id} UNCOMMITTED");
+
+    private static void WriteRead(
+        IBufferWriter<byte> output, TopicName topic, int partition, SegmentNumber segment, long index, int bytesMax, string tail) =>
         Write(
             output,
             CommandWords.Read,
             topic,
             Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{partition} {segment} {index} {bytesMax}{tail}")));
-    }
 }

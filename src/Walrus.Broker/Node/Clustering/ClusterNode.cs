@@ -65,8 +65,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         };
         CompactionOptions compaction = new() { SpareBytes = () => parts.Engine.SpareBytes, DoubtsClock = () => parts.Engine.DoubtsClock };
         _compactor = new LogCompactor(
-            new CompactionDependencies(
-                View, Proposer, Data.Committed, Data.Segments, Data.Peers, compaction, parts.Time) { Clock = Data.Clock },
+            new CompactionDependencies(View, Proposer, Data.Committed, Data.Segments, Data.Peers, compaction, parts.Time)
+                { Clock = Data.Clock, Pause = Data.CompactionPause },
             Data.Segments,
             _rollover,
             parts.Logging);

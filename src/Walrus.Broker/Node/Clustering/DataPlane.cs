@@ -40,6 +40,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Router = new PartitionRouter(view, Segments, parts.Engine.WaitForRoomAsync, _calls, parts.Time, parts.Logging);
         _peers = new SegmentPeers(view, Segments, parts.Time, parts.Logging);
         Clock = new ClusterClock(view, _calls, () => parts.Engine.DoubtsClock, parts.Time);
+        CompactionPause = new CompactionPause(view, _calls, parts.Time);
         Tier = parts.Options.Tier is { } tier ? new TieredStorage(tier, view, parts) : null;
         Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time) { Lease = lease, Remote = Tier?.Reader };
         Committed = new CommittedReader(Reader, view, parts.Time);
@@ -70,6 +71,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     public TieredStorage? Tier { get; }
 
     public ClusterClock Clock { get; }
+
+    public CompactionPause CompactionPause { get; }
 
     /// <summary>Reads without markers, aborted records and open transactions.</summary>
     public CommittedReader Committed { get; }
@@ -112,6 +115,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         _producers.RegisterWith(services);
         _peers.RegisterWith(services);
         Clock.RegisterWith(services);
+        CompactionPause.RegisterWith(services);
         _maintenance.RegisterWith(services);
         Cursors.RegisterWith(services);
         Groups.RegisterWith(services);

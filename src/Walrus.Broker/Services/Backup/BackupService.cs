@@ -3,6 +3,7 @@ using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
+using Walrus.Kafka;
 using Walrus.Kafka.Groups;
 using Walrus.Protocol;
 using GroupTable = Walrus.Kafka.Groups.GroupTable;
@@ -23,6 +24,9 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
     public async ValueTask<Result<SavedClusterDocument>> DescribeAsync() =>
         await topics.CatchUpAsync() is { } stale ? stale : Describe(view.State);
 
+    public async ValueTask<Result<PositionsDocument>> KafkaGroupsAsync(BackupOffsetsRequest at) =>
+        await topics.CatchUpAsync() ?? await KafkaAsync(at.Partition, new Offset(at.End));
+
     public async ValueTask<Result<PositionsDocument>> PositionsAsync(int share)
     {
         if (await topics.CatchUpAsync() is { } stale)
@@ -32,7 +36,7 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
 
         int cursorShares = _positions.Shares;
         return share < cursorShares ? await CursorsAsync(share)
-            : share < cursorShares + KafkaShares ? await KafkaAsync(share - cursorShares)
+            : share < cursorShares + KafkaShares ? await KafkaAsync(share - cursorShares, end: null)
             : BrokerError.Invalid(SavingErrors.UnknownShare);
     }
 
@@ -85,15 +89,16 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
             []);
     }
 
-    private async ValueTask<Result<PositionsDocument>> KafkaAsync(int share)
+    private async ValueTask<Result<PositionsDocument>> KafkaAsync(int share, Offset? end)
     {
-        if (view.State.FindTopic(GroupTopic.Name) is not { } topic)
+        if (view.State.FindTopic(GroupTopic.Name) is not { } topic || (uint)share >= topic.Partitions.Length)
         {
             return BrokerError.Invalid(SavingErrors.UnknownShare);
         }
 
         (CoordinatorLog<GroupTable>? log, string? problem) = await _survey.ReadAsync(
             topic.PartitionId(share),
+            end,
             isWhole => new CoordinatorLog<GroupTable>(isWhole, static () => new GroupTable(TimeSpan.Zero, static () => Guid.Empty), time),
             CancellationToken.None);
         ClusterMetadata state = view.State;
@@ -112,8 +117,16 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
                     position.Group,
                     position.Value.Offset,
                     position.Value.Metadata)),
-        ]);
+        ])
+        {
+            GroupConfigs = log.Table.Records().OfType<GroupConfigured>().Select(DocumentOf).ToArray() is [_, ..] configs ? configs : null,
+        };
     }
+
+    private static SavedGroupConfigDocument DocumentOf(GroupConfigured group) => new(
+        group.Group,
+        group.Settings.Describe().Where(static config => config.Source == ConfigSource.Group)
+            .ToDictionary(static config => config.Name, static config => config.Value!, StringComparer.Ordinal));
 
     private static string NameOf(ClusterMetadata state, TopicId topic) => state.FindTopic(topic)!.Name.Value;
 }

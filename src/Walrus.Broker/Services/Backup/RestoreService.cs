@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Kafka;
@@ -18,6 +19,7 @@ internal sealed class RestoreService(
     public async ValueTask<BrokerError?> RestoreAsync(RestorePatch patch) =>
         (patch.Topic is null ? null : await RestoreTopicAsync(patch.Topic))
         ?? (patch.Positions is null ? null : await RestoreOffsetsAsync(patch.Positions))
+        ?? await RestoreGroupConfigsAsync(patch.Positions?.GroupConfigs ?? [])
         ?? (patch.Adoption is null ? null : await adoption.AdoptAsync(patch.Adoption));
 
     /// <summary>Parses a topic's saved settings.</summary>
@@ -118,6 +120,29 @@ internal sealed class RestoreService(
             if (await kafkaGroups.CommitAsync(group.Key, items) is { } problem)
             {
                 return problem;
+            }
+        }
+
+        return null;
+    }
+
+    private async ValueTask<BrokerError?> RestoreGroupConfigsAsync(IReadOnlyList<SavedGroupConfigDocument?> groups)
+    {
+        foreach (SavedGroupConfigDocument? saved in groups)
+        {
+            if (saved is not { Group.Length: > 0 } || view.State.Level < FormatLevel.Two)
+            {
+                return BrokerError.Invalid(SavingErrors.Invalid("group configs need a group ID and format level 2"));
+            }
+
+            await kafkaGroups.CreateGroupLogAsync(saved.Group);
+            GroupConfigResult result = await data.KafkaGroups.Configs.SendAsync(new GroupConfigRequest(
+                saved.Group, [.. saved.Configs.Select(static config => new ConfigChange(config.Key, ConfigOperation.Set, config.Value))]));
+            if (result.Error != KafkaError.None)
+            {
+                return result.Reason is { } reason
+                    ? BrokerError.Invalid(SavingErrors.Invalid($"group {saved.Group}: {reason}"))
+                    : BrokerError.Unavailable($"no coordinator responded for group {saved.Group}; retry later");
             }
         }
 

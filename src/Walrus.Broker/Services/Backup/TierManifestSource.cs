@@ -28,10 +28,7 @@ internal sealed class TierManifestSource(IClusterView view, TopicLookup topics, 
             BackupManifest.CurrentVersion,
             began,
             cluster with { Topics = [] },
-            new PositionsDocument(
-                [.. shares.SelectMany(static share => share.Cursors)],
-                [.. shares.SelectMany(static share => share.Groups)],
-                [.. shares.SelectMany(static share => share.KafkaGroups)]),
+            PositionsDocument.Concat(shares),
             [
                 .. cluster.Topics.Select(topic => new BackupTopic(
                     topic,

@@ -33,12 +33,15 @@ internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient cl
     /// <summary>Commits offsets for a group without members. Creates the group if needed.</summary>
     public async ValueTask<BrokerError?> CommitAsync(string group, IReadOnlyList<TopicItems<CommittedPosition>> positions)
     {
-        // The first FindCoordinator request creates the internal group topic.
-        _ = await client.SendAsync(ApiKey.FindCoordinator, version: 0, to => to.Text(group), static (ref KafkaReader _) => "");
+        await CreateGroupLogAsync(group);
         OffsetCommitRequest request = new(group, new MemberReference("", null, -1), positions);
         return await ChangeAsync(group, async () =>
             FirstError((await client.SendAsync(ApiKey.OffsetCommit, version: 2, request.Write, OffsetCommitResponse.Read))?.Topics));
     }
+
+    /// <summary>Sends FindCoordinator, which creates the internal group topic if it is missing.</summary>
+    public Task CreateGroupLogAsync(string group) =>
+        client.SendAsync(ApiKey.FindCoordinator, version: 0, to => to.Text(group), static (ref KafkaReader _) => "");
 
     public ValueTask<BrokerError?> DeleteAsync(string group) => ChangeAsync(group, async () =>
         await client.SendAsync(ApiKey.DeleteGroups, version: 1, new DeleteGroupsRequest([group]).Write, DeleteGroupsResponse.Read)

@@ -119,7 +119,8 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
     /// <paramref name="skipsHidden"/> is set, returns a placeholder batch that moves the client past them.
     /// </summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Result<(Offset Base, PartitionRead? Read)>> ReadBatchesAsync(SegmentPosition at, int bytesMax, bool skipsHidden)
+    public async ValueTask<Result<(Offset Base, PartitionRead? Read)>> ReadBatchesAsync(
+        SegmentPosition at, int bytesMax, bool skipsHidden, bool readsUncommitted)
     {
         Result<Location> found = await LocateAsync(at, isAbsolute: at.Segment.Value == 0);
         if (found.Error is { } missing)
@@ -132,7 +133,10 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
             return (Offset.Zero, null);
         }
 
-        PartitionRead read = await _committed.ReadBatchesAsync(partition, segment?.Number, from, bytesMax, CancellationToken.None);
+        PartitionRead read = await (
+            !readsUncommitted ? _committed.ReadBatchesAsync(partition, segment?.Number, from, bytesMax, CancellationToken.None)
+            : segment is null ? _reader.ReadBatchesAsync(partition, from, bytesMax, areStored: false, CancellationToken.None)
+            : _reader.ReadSegmentBatchesAsync(new SegmentId(partition, segment.Number), from, bytesMax, CancellationToken.None));
         if (read.Fate == PartitionReadStatus.AtEnd && read.Next > from && (skipsHidden || read.Next == segment?.SealedEnd))
         {
             read = read with { Fate = PartitionReadStatus.Entries, Batches = ControlBatches.Placeholder(read.Next + -1, default) };

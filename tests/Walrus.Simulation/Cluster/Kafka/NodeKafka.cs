@@ -27,6 +27,9 @@ internal sealed class NodeKafka : IDataPlane
         Transactions = new TransactionService(parts, calls, isLed, Router, KafkaGroups, mistake is null ? null : mistake.Markers);
         TopicLookup topics = new(node.View, node.CatchUpAsync, node.Clock);
         LogServices services = new(node.View, topics, node.Proposer, this, node.Clock);
+        Backup = new BackupService(node.View, topics, Reader, node.Clock);
+        BackupCuts = new BackupCutService(
+            node.View, services, mistake?.CommitHolds ?? Transactions.SendAsync, new(node.View, calls, node.Clock), node.Clock);
         KafkaContext context = new(node.View, services, this, node.Clock, new KafkaOptions { CreatesTopics = false });
         Dispatcher = KafkaRequests.CreateDispatcher(
             context, new ControlledShutdown(node.View, () => Task.CompletedTask, node.Clock),
@@ -34,6 +37,10 @@ internal sealed class NodeKafka : IDataPlane
     }
 
     public KafkaDispatcher Dispatcher { get; }
+
+    public BackupService Backup { get; }
+
+    public BackupCutService BackupCuts { get; }
 
     public SegmentHost Segments { get; }
 

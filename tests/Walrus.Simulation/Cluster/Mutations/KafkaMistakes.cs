@@ -3,6 +3,7 @@ using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
 using Walrus.Kafka;
+using Walrus.Kafka.Transactions;
 
 namespace Walrus.Simulation.Cluster;
 
@@ -16,6 +17,8 @@ internal abstract class KafkaMistake(string rule) : Mistake
     public virtual INodeRpcClient? SessionCalls => null;
 
     public virtual bool FencesConnections => true;
+
+    public virtual Func<TransactionPeerRequest, Task<TransactionResult>>? CommitHolds => null;
 
     public virtual MarkerWriter Markers(MarkerWriter right) => right;
 

@@ -63,6 +63,7 @@ internal static class MistakeList
         new SkipsWaitForMarkers(),
         new IgnoresTransactionNumbers(),
         new SkipsAnAbortMarker(),
+        new CutsWithoutHoldingCommits(),
         new OmitsAbortedTransactions(),
         new ReportsOpenRecordsAsStable(),
         new AssumesRevocation(),

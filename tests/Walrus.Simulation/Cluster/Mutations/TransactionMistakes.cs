@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Walrus.Broker.Node.Transactions;
 using Walrus.Kafka;
+using Walrus.Kafka.Transactions;
 
 namespace Walrus.Simulation.Cluster;
 
@@ -82,4 +83,11 @@ internal sealed class ReportsOpenRecordsAsStable() : TransactionMistake("StableO
             request["isolation"] = 0;
         }
     }
+}
+
+/// <summary>A backup records the end offsets while commits continue.</summary>
+internal sealed class CutsWithoutHoldingCommits() : TransactionMistake(BackupCutCheck.Rule)
+{
+    public override Func<TransactionPeerRequest, Task<TransactionResult>> CommitHolds =>
+        static _ => Task.FromResult(new TransactionResult(KafkaError.None));
 }

@@ -19,6 +19,7 @@ internal sealed class TransactionWorkload(ClusterWorld world) : IKafkaWorkload
     {
         Array.ForEach(Ids, id => _clients.Add(world.WatchAsync(SuperviseAsync(id))));
         Array.ForEach(TransactionPlan.Topics, topic => _clients.Add(world.WatchAsync(ReadAsync(topic))));
+        _clients.Add(world.WatchAsync(new BackupCutCheck(world, Ids).RunAsync(() => _isStopped)));
     }
 
     /// <summary>After the faults have ended: every transaction must end without its producer, and then the output is judged.</summary>

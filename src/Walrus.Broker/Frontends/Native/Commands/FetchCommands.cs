@@ -15,15 +15,16 @@ internal sealed class FetchCommands(FetchService fetch) : ICommandHandler
     {
         RequestKind.Fetch => Reply.OfAsync(fetch.ReadEntryAsync(PositionOf(request)), static found =>
             found.Entry is { } entry ? Reply.Fetched(entry.Offset.Next - found.Base, entry.Value) : Reply.Empty),
-        RequestKind.Read => ReadAsync(PositionOf(request), Math.Min(request.BytesMax, Limits.SegmentPieceBytesMax), request.SkipsHidden),
+        RequestKind.Read => ReadAsync(
+            PositionOf(request), Math.Min(request.BytesMax, Limits.SegmentPieceBytesMax), request.SkipsHidden, request.ReadsUncommitted),
         _ => throw new UnreachableException(),
     };
 
     private static SegmentPosition PositionOf(in Request request) =>
         new(request.Topic, request.TopicId, request.Partition, request.Segment, request.Index);
 
-    private async ValueTask<Reply> ReadAsync(SegmentPosition at, int bytesMax, bool skipsHidden) =>
-        await fetch.ReadBatchesAsync(at, bytesMax, skipsHidden) switch
+    private async ValueTask<Reply> ReadAsync(SegmentPosition at, int bytesMax, bool skipsHidden, bool readsUncommitted) =>
+        await fetch.ReadBatchesAsync(at, bytesMax, skipsHidden, readsUncommitted) switch
         {
             { Error: { } error } => Reply.Of(error),
             { Value: (var origin, { } read) } =>
