@@ -1,11 +1,46 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Backup;
 
-/// <summary>
-/// The offset range to back up from a segment (end exclusive). Within one epoch, an offset always identifies the same entry.
-/// </summary>
-internal readonly record struct WantedSegment(int Number, long Epoch, long First, long End);
+/// <summary>An offset range (end exclusive) to back up from one segment.</summary>
+/// <param name="Number">The segment number.</param>
+/// <param name="Base">The segment's base offset.</param>
+/// <param name="Epoch">Files with the same value have the same records, and can be reused.</param>
+/// <param name="First">The first offset.</param>
+/// <param name="End">The end offset.</param>
+/// <param name="IsStable">True if every transaction in the range had ended at the cut.</param>
+internal readonly record struct WantedSegment(int Number, long Base, long Epoch, long First, long End, bool IsStable)
+{
+    /// <summary>Splits a partition's part of a cut at the segment boundaries and at the last stable offset.</summary>
+    public static IEnumerable<WantedSegment> Of(string cluster, PartitionCutDocument cut, IReadOnlyList<DescribedSegmentDocument> segments)
+    {
+        foreach (var (index, segment) in segments.Index())
+        {
+            var first = Math.Max(segment.Base, cut.Start);
+            var end = Math.Min(index + 1 < segments.Count ? segments[index + 1].Base : cut.End, cut.End);
+            var stable = Math.Min(Math.Max(cut.Stable, first), end);
+
+            // A rebuilt cluster repeats the lost cluster's topic IDs, segment numbers, epochs and offsets, with other records.
+            var origin = $"{cluster} {segment.Epoch}";
+            if (first < stable)
+            {
+                yield return new WantedSegment(segment.Segment, segment.Base, Hash(origin), first, stable, IsStable: true);
+            }
+
+            // These files lack the transactions that were open at this cut, so a later cut must not reuse them.
+            if (stable < end)
+            {
+                yield return new WantedSegment(segment.Segment, segment.Base, Hash($"{origin} {cut.End}"), stable, end, IsStable: false);
+            }
+        }
+    }
+
+    private static long Hash(string text) =>
+        BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))) & (Limits.MetadataNumberMax - 1);
+}
 
 /// <summary>The part of a segment, from <paramref name="First"/>, that is not yet backed up.</summary>
 internal readonly record struct MissingRun(WantedSegment Segment, long First);
@@ -29,7 +64,7 @@ internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<M
     {
         var kept = new List<BackupRun>();
         var missing = new List<MissingRun>();
-        foreach (var segment in segments.Where(segment => segment.End > segment.First))
+        foreach (var segment in segments)
         {
             var chain = new List<BackupRun>();
             var at = segment.First;
@@ -57,9 +92,10 @@ internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<M
     }
 
     /// <summary>
-    /// Among the segment's backup files that contain offset <paramref name="at"/>, returns the one that ends last. Null if there is none.
+    /// Among the segment's backup files that contain offset <paramref name="at"/> and end within the range, returns the longest, or null.
     /// </summary>
     private static BackupRun? Next(IReadOnlyCollection<BackupRun> there, WantedSegment segment, long at) =>
         there.Where(run => run.Segment == segment.Number && run.Epoch == segment.Epoch && run.First <= at && run.End > at)
+            .Where(run => run.End <= segment.End)
             .MaxBy(run => run.End);
 }

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Walrus.ObjectStorage;
 using Walrus.Protocol;
 
@@ -7,7 +9,7 @@ namespace Walrus.Cli.Backup;
 /// <summary>
 /// The backups in a directory or bucket. <c>backups/</c> holds one manifest per backup, and <c>topics/</c> holds shared segment files.
 /// </summary>
-internal sealed class BackupStore(IObjectStore objects)
+internal sealed partial class BackupStore(IObjectStore objects)
 {
     private const string Manifests = "backups/";
     private const string Topics = "topics/";
@@ -15,12 +17,19 @@ internal sealed class BackupStore(IObjectStore objects)
     private const string TimeFormat = "yyyy-MM-dd'T'HH-mm-ss.fff'Z'";
     private const int RequestsAtOnce = 8;
 
+    /// <summary>The segment files whose header and trailer need no further check.</summary>
+    private readonly ConcurrentDictionary<ObjectInfo, (int Partition, BackupRun Run)?> _identified = [];
+
     public IObjectStore Objects => objects;
 
     public string Location => objects.Location;
 
     /// <summary>True if a backup has created its subdirectories in the target directory, even if no backup has completed.</summary>
     private bool IsPrepared => Directory.Exists(Path.Combine(Location, Manifests)) && Directory.Exists(Path.Combine(Location, Topics));
+
+    /// <summary>Matches the keys of segment files. A backup deletes no other object below <c>topics/</c>.</summary>
+    [GeneratedRegex(@"^topics/[0-9a-f-]{36}/[0-9]+-[0-9]+\.[0-9]+-[0-9]+-[0-9]+\.segment\z")]
+    private static partial Regex SegmentKeyPattern { get; }
 
     /// <summary>Opens a store to read it.</summary>
     /// <exception cref="BackupException">There are no backups in it.</exception>
@@ -62,8 +71,7 @@ internal sealed class BackupStore(IObjectStore objects)
         if (isFolder
             ? File.Exists(Location) || (Directory.Exists(Location) && !IsPrepared && Directory.EnumerateFileSystemEntries(Location)
                 .Any(static entry => Path.GetFileName(entry) is not (BackupLock.Key or "backups" or "lost+found")))
-            : await objects.ListAsync("", cancellationToken).AnyAsync(
-                static item => item.Key.Split('/') is not ([BackupLock.Key] or ["backups", _] or ["topics", _, _]), cancellationToken))
+            : await IsForeignPrefixAsync(cancellationToken))
         {
             throw new BackupException($"{Location} contains other files: choose a new or empty {(isFolder ? "directory" : "prefix")}")
             {
@@ -106,32 +114,39 @@ internal sealed class BackupStore(IObjectStore objects)
     /// Deletes all but the newest <paramref name="count"/> backups, and the files that no remaining backup uses. The backup just created,
     /// <paramref name="made"/>, is always kept, even if the clock moved backwards.
     /// </summary>
-    public async Task PruneAsync(BackupManifest made, int count, CancellationToken cancellationToken)
+    public async Task PruneAsync(BackupManifest made, int count, Action<string> note, CancellationToken cancellationToken)
     {
-        var unreadable = false;
+        var unreadable = new List<string>();
         BackupManifest[] manifests =
-            [.. (await LoadAsync(_ => unreadable = true, cancellationToken)).Where(other => other.Time != made.Time), made];
+            [.. (await LoadAsync(unreadable.Add, cancellationToken)).Where(other => other.Time != made.Time), made];
+        if (manifests is [.., { Cluster.ClusterId: var previous }, _] && previous != made.Cluster.ClusterId)
+        {
+            note($"warning: the previous backup in {Location} is of another cluster ({previous}), and --keep counts the backups of both");
+        }
+
         foreach (var old in manifests.SkipLast(count))
         {
             await objects.DeleteAsync(KeyOf(old), cancellationToken);
         }
 
-        if (unreadable)
+        if (unreadable is [var problem, ..])
         {
-            return; // Delete no segment files, because an unreadable manifest may refer to any of them.
+            note($"warning: {problem}; no segment files are deleted until it is removed, because it may refer to any of them");
+            return;
         }
 
         var needed = manifests.TakeLast(count)
             .SelectMany(manifest => manifest.Files)
             .Select(file => KeyOf(file.Topic, file.Partition, file.Run))
             .ToHashSet(StringComparer.Ordinal);
-        foreach (var upload in await objects.ListUploadsAsync(Topics, cancellationToken).ToArrayAsync(cancellationToken))
+        foreach (var upload in await objects.ListUploadsAsync(Topics, cancellationToken)
+            .Where(static upload => SegmentKeyPattern.IsMatch(upload.Key)).ToArrayAsync(cancellationToken))
         {
             await objects.AbortAsync(upload, cancellationToken);
         }
 
         foreach (var file in await objects.ListAsync(Topics, cancellationToken)
-            .Where(file => file.Key.Split('/').Length == 3 && !needed.Contains(file.Key)).ToArrayAsync(cancellationToken))
+            .Where(file => SegmentKeyPattern.IsMatch(file.Key) && !needed.Contains(file.Key)).ToArrayAsync(cancellationToken))
         {
             await objects.DeleteAsync(file.Key, cancellationToken);
         }
@@ -141,15 +156,31 @@ internal sealed class BackupStore(IObjectStore objects)
     public async Task<IReadOnlyList<(int Partition, BackupRun Run)>> FilesOfAsync(Guid topic, CancellationToken cancellationToken)
     {
         var files = await objects.ListAsync($"{Topics}{topic}/", cancellationToken)
-            .Where(static file => file.Key.EndsWith(".segment", StringComparison.Ordinal)).ToArrayAsync(cancellationToken);
-        var found = new (int, BackupRun)?[files.Length];
-        await Parallel.ForAsync(
-            0,
-            files.Length,
+            .Where(static file => SegmentKeyPattern.IsMatch(file.Key)).ToArrayAsync(cancellationToken);
+        await Parallel.ForEachAsync(
+            files.Where(file => !_identified.ContainsKey(file)),
             new ParallelOptions { MaxDegreeOfParallelism = RequestsAtOnce, CancellationToken = cancellationToken },
-            async (index, token) => found[index] = await SegmentFile.TryIdentifyAsync(objects, files[index], token));
-        return [.. found.OfType<(int, BackupRun)>()];
+            async (file, token) => _identified[file] = await SegmentFile.TryIdentifyAsync(objects, file, token));
+        return [.. files.Select(file => _identified[file]).OfType<(int, BackupRun)>()];
     }
+
+    /// <summary>Writes a segment file durably.</summary>
+    public async Task PutAsync(
+        Guid topic, int partition, BackupRun run, IEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
+    {
+        var key = KeyOf(run.Of(topic, partition), new Offset(run.End));
+        await objects.PutAsync(key, content.ToAsyncEnumerable(), cancellationToken);
+        _identified[new ObjectInfo(key, run.Bytes)] = (partition, run);
+    }
+
+    /// <summary>True if the prefix has no backup, but has objects that no interrupted backup can have left.</summary>
+    private async Task<bool> IsForeignPrefixAsync(CancellationToken cancellationToken) =>
+        !await objects.ListAsync(Manifests, cancellationToken).AnyAsync(static file => IsManifestKey(file.Key), cancellationToken)
+        && await objects.ListAsync("", cancellationToken)
+            .AnyAsync(static file => file.Key != BackupLock.Key && !SegmentKeyPattern.IsMatch(file.Key), cancellationToken);
+
+    private static bool IsManifestKey(string key) =>
+        DateTime.TryParseExact(key, $"'{Manifests}'{TimeFormat}'{Suffix}'", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 
     private static string KeyOf(BackupManifest manifest) =>
         Manifests + manifest.Time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Suffix;

@@ -38,6 +38,23 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
         ? state.EndOffset <= partition.End
         : state.StartOffset > FirstOffset && state.EndOffset == partition.End;
 
+    /// <summary>Checks that the partition's first and last record are those of the backup.</summary>
+    /// <exception cref="BackupException">The partition has other records.</exception>
+    public async Task CheckRestoredAsync(RetryingClient cluster, TopicState present, CancellationToken cancellationToken)
+    {
+        var (state, sample) = (present.Partitions[partition.Partition], new RecordSample(cluster, store, topic.Saved.Uuid));
+        var start = Math.Max(state.StartOffset, partition.Start);
+        foreach (var from in state.EndOffset > start ? new[] { start, state.EndOffset.Value - 1 } : [])
+        {
+            if (await sample.FindMismatchAsync(partition with { Start = from }, target, present.Id, cancellationToken) is { } offset)
+            {
+                throw new BackupException(
+                    $"partition {partition.Partition} of topic '{target}' has another record at offset {offset} than the backup, so "
+                        + $"--resume cannot continue it: use --as NAME, or run `topics delete {target}`; nothing was changed");
+            }
+        }
+    }
+
     /// <summary>Appends the backup's records from offset <paramref name="logEnd"/> on. Null appends all records.</summary>
     public async Task RunAsync(RetryingClient cluster, long? logEnd, ICopyProgress progress, CancellationToken cancellationToken)
     {
@@ -85,11 +102,7 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
 
     private IAsyncEnumerable<(ReadOnlyMemory<byte> Bytes, IReadOnlyList<BatchRecord> Records)> ReadAsync(
         long offset, CancellationToken cancellationToken) =>
-        from run in partition.Runs.ToAsyncEnumerable()
-        where run.End > offset
-        from batch in SegmentFile.ReadAsync(store, run.Of(topic.Saved.Uuid, partition.Partition), run, cancellationToken)
-        select (batch, RecordBatchReader.TryRead(batch) ?? throw new BackupException(
-            $"the backup file {store.NameOf(BackupStore.KeyOf(topic, partition, run))} has a batch that cannot be read"));
+        SegmentFile.ReadRecordsAsync(store, topic.Saved.Uuid, partition, offset, cancellationToken);
 
     /// <summary>
     /// Sends as many queued batches as a producer may have in flight. Unacknowledged batches stay in the queue, so a retry sends them

@@ -10,7 +10,11 @@ namespace Walrus.Cli.Backup;
 /// <param name="Topics">The topics to restore. Null restores all, with users, grants and defaults.</param>
 /// <param name="Name">A new name for a single topic.</param>
 /// <param name="Resumes">Whether to resume an interrupted restore.</param>
-internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<string>? Topics, string? Name, bool Resumes);
+internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<string>? Topics, string? Name, bool Resumes)
+{
+    /// <summary>Whether a topic that is restored under a new name gets the offsets of the original's consumer groups.</summary>
+    public bool IncludesGroups { get; init; }
+}
 
 /// <summary>Restores a backup into a running cluster and preserves offsets. Reports adjustments to <paramref name="note"/>.</summary>
 internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progress, Action<string> note)
@@ -32,6 +36,11 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         if (request.Topics?.FirstOrDefault(name => topics.All(topic => topic.Saved.Name != name)) is { } missing)
         {
             throw new BackupException($"the backup has no topic '{missing}': `backup list` shows what it has") { IsUsage = true };
+        }
+
+        foreach (var warning in request.Backup.Warnings ?? [])
+        {
+            note($"warning: {warning}");
         }
 
         // Compacted topics, which need offset gaps between batches, exist only from format level 2. Older backups are restored without such
@@ -80,6 +89,11 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         await PlaceAsync(request, topics, cancellationToken);
         if (request.Topics is null)
         {
+            foreach (var configs in (request.Backup.Positions.GroupConfigs ?? []).Chunk(PositionsAtOnce))
+            {
+                await SendAsync(new RestorePatch { Positions = new([], [], []) { GroupConfigs = configs } }, cancellationToken);
+            }
+
             await RestoreClusterAsync(request.Backup.Cluster, cancellationToken);
         }
     }
@@ -103,6 +117,11 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         if (resumes && state.Partitions.Count == partitions.Length
             && partitions.Zip(state.Partitions).All(pair => pair.First.CanResume(pair.Second)))
         {
+            foreach (var partition in partitions)
+            {
+                await partition.CheckRestoredAsync(retrying, state, cancellationToken);
+            }
+
             return new Present(state, IsUnused: false);
         }
 
@@ -134,11 +153,28 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             await partitions[number].RunAsync(retrying, present.Begun?.Partitions[number].EndOffset, progress, token));
     }
 
+    /// <summary>Leaves out the groups of a renamed topic. Their consumers do not read it, so its offsets would only add lag.</summary>
+    private PositionsDocument SelectPositions(RestoreRequest request, IReadOnlyList<BackupTopic> topics)
+    {
+        var positions = request.Backup.Positions;
+        if (request.IncludesGroups || topics is not [{ Saved: var topic }] || request.Name is not { } name || name == topic.Name)
+        {
+            return positions;
+        }
+
+        if (positions.KafkaGroups.Any(item => item.Id == topic.Id) || positions.Groups.Any(item => item.Id == topic.Id))
+        {
+            note($"the consumer groups of '{topic.Name}' got no offsets in '{name}': to add them, repeat with --resume --with-groups");
+        }
+
+        return positions with { Groups = [], KafkaGroups = [] };
+    }
+
     /// <summary>Restores consumer offsets, clamped to the end of each partition.</summary>
     private async Task PlaceAsync(RestoreRequest request, IReadOnlyList<BackupTopic> topics, CancellationToken cancellationToken)
     {
         var byId = topics.ToDictionary(topic => topic.Saved.Id);
-        var positions = request.Backup.Positions;
+        var positions = SelectPositions(request, topics);
         foreach (var cursors in positions.Cursors.Where(item => byId.ContainsKey(item.Id)).Chunk(PositionsAtOnce))
         {
             await PutAsync(new PositionsDocument(
@@ -182,7 +218,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             }
             catch (ServerErrorException refused) when (!refused.IsTransient)
             {
-                note(refused.Message); // The group has active members, which is common when restoring next to a live topic.
+                note($"the offsets of Kafka group {group.Key} were not restored: {refused.Message}, and repeat with --resume");
             }
         }
 

@@ -17,6 +17,17 @@ internal static class SegmentFile
                 new BackupRun(segment.Segment.Value, segment.Epoch.Value, segment.First.Value, trailer.End.Value, trailer.FileBytes))
             : null;
 
+    /// <summary>Yields a partition's batches with their records, from the file that holds <paramref name="offset"/> on.</summary>
+    /// <exception cref="BackupException">A file is missing or corrupt.</exception>
+    public static IAsyncEnumerable<(ReadOnlyMemory<byte> Bytes, IReadOnlyList<BatchRecord> Records)> ReadRecordsAsync(
+        IObjectStore store, Guid topic, BackupPartition partition, long offset, CancellationToken cancellationToken) =>
+        from run in partition.Runs.ToAsyncEnumerable()
+        where run.End > offset
+        let segment = run.Of(topic, partition.Partition)
+        from batch in ReadAsync(store, segment, run, cancellationToken)
+        select (batch, RecordBatchReader.TryRead(batch) ?? throw new BackupException(
+            $"the backup file {store.NameOf(BackupStore.KeyOf(segment, new Offset(run.End)))} has a batch that cannot be read"));
+
     /// <summary>
     /// Yields verified batches, each valid until the next iteration. The whole file is verified only when the enumeration ends.
     /// </summary>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json;
 using Spectre.Console;
 using Walrus.Cli.Backup;
 using Walrus.Cli.Common;
@@ -74,10 +75,20 @@ internal static class BackupCommand
         {
             var store = new BackupStore(objects);
             await using var held = await store.LockAsync(session.Time, cancellationToken);
-            made =
-                await new BackupRunner(WithRetries(session, request.RetryFor, progress), store, progress).RunAsync(now, cancellationToken);
+            var runner = new BackupRunner(WithRetries(session, request.RetryFor, progress), store, progress, session.Time, progress.Note);
+            (made, var isConsistent) = await runner.RunAsync(now, cancellationToken);
+            foreach (var warning in made.Warnings ?? [])
+            {
+                progress.Note($"warning: {warning}");
+            }
+
+            if (!isConsistent)
+            {
+                throw new BackupException("the backup was saved, but is not consistent: run it again; earlier backups are unchanged");
+            }
+
             await held.CheckAsync(cancellationToken);
-            await store.PruneAsync(made, request.Keep, cancellationToken);
+            await store.PruneAsync(made, request.Keep, progress.Note, cancellationToken);
         }
         catch (ObjectStoreException failure)
         {
@@ -99,6 +110,7 @@ internal static class BackupCommand
                 json.WriteNumber("copied_entries"u8, progress.Entries);
                 json.WriteNumber("copied_bytes"u8, progress.Bytes);
                 json.WriteNumber("seconds"u8, Math.Round(progress.Elapsed.TotalSeconds, 3));
+                WriteWarnings(json, made);
             });
         }
         else if (!request.IsQuiet)
@@ -124,6 +136,16 @@ internal static class BackupCommand
             var progress = new CopyDisplay(session.Context.Console, session.Time, "read", result.GetValue(quiet));
             var damages = 0;
             var manifests = await store.LoadAsync(Report, cancellationToken);
+            if (manifests.Count == 0 && damages == 0)
+            {
+                throw new BackupException($"{store.Location} holds no complete backup: create one with `backup {store.Location}`");
+            }
+
+            foreach (var (time, warning) in manifests.SelectMany(backup => backup.Warnings ?? [], (backup, text) => (backup.Time, text)))
+            {
+                progress.Note($"warning: backup {TimeText(time)}: {warning}");
+            }
+
             progress.Expect(manifests.Select(manifest => manifest.Entries).DefaultIfEmpty().Max());
             await BackupCheck.RunAsync(objects, manifests, progress, Report, cancellationToken);
             progress.Close();
@@ -209,6 +231,7 @@ internal static class BackupCommand
             {
                 json.WriteString("time"u8, TimeText(backup.Time));
                 json.WriteString("cluster_id"u8, backup.Cluster.ClusterId);
+                WriteWarnings(json, backup);
                 json.WriteStartArray("topics"u8);
                 foreach (var topic in backup.Topics)
                 {
@@ -223,6 +246,17 @@ internal static class BackupCommand
                 json.WriteEndArray();
             });
         }
+    }
+
+    private static void WriteWarnings(Utf8JsonWriter json, BackupManifest backup)
+    {
+        json.WriteStartArray("warnings"u8);
+        foreach (var warning in backup.Warnings ?? [])
+        {
+            json.WriteStringValue(warning);
+        }
+
+        json.WriteEndArray();
     }
 
     public static string TopicsText(int count) => count == 1 ? "1 topic" : $"{Quantity.Count(count)} topics";

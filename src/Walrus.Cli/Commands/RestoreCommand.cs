@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
 using Spectre.Console;
 using Walrus.Cli.Backup;
@@ -22,21 +21,11 @@ internal static class RestoreCommand
             Description = "Topics to restore, with their consumer offsets (default: the whole backup)",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        var name = new Option<string?>("--as")
-        {
-            Description = "Restore a single topic under this name (default: its original name)",
-            HelpName = "NAME",
-        };
-        name.Validators.Add(result =>
-        {
-            if (result.Tokens.Count > 0)
-            {
-                Arguments.CheckTopic(result.Tokens[0].Value, result.AddError);
-            }
-        });
+        var name = NameOption();
+        var groups = new Option<bool>("--with-groups") { Description = "With --as, give the original's consumer groups offsets in it" };
         var at = new Option<string?>("--at")
         {
-            Description = "Use the newest backup taken at or before this time (default: the newest)",
+            Description = "Use the newest backup taken at or before this time, or by the end of this UTC date (default: the newest)",
             HelpName = "TIME",
         };
         var resume = new Option<bool>("--resume") { Description = "Resume an interrupted restore" };
@@ -52,7 +41,7 @@ internal static class RestoreCommand
             "restore",
             "Restore a whole backup into an empty cluster, or selected topics into any cluster")
             {
-                topics, name, at, resume, adopt, drop, retryFor, quiet, json,
+                topics, name, groups, at, resume, adopt, drop, retryFor, quiet, json,
             };
         target.AddTo(command);
         command.Validators.Add(result =>
@@ -60,6 +49,10 @@ internal static class RestoreCommand
             if (result.GetValue(name) is not null && result.GetValue(topics) is not { Length: 1 })
             {
                 result.AddError("--as requires exactly one TOPIC");
+            }
+            else if (result.GetValue(groups) && result.GetValue(name) is null)
+            {
+                result.AddError("--with-groups requires --as");
             }
             else if (result.GetValue(adopt) ? result.GetValue(topics) is [_, ..] || result.GetValue(at) is not null : result.GetValue(drop))
             {
@@ -76,10 +69,29 @@ internal static class RestoreCommand
                 result.GetValue(resume),
                 result.GetValue(retryFor) ?? BackupCommand.RetryForDefault,
                 result.GetValue(quiet),
-                BackupCommand.IsJson(session, result.GetValue(json))) { Adopts = result.GetValue(adopt),
-                DropsUnknown = result.GetValue(drop) },
+                BackupCommand.IsJson(session, result.GetValue(json)))
+            {
+                Adopts = result.GetValue(adopt), DropsUnknown = result.GetValue(drop), IncludesGroups = result.GetValue(groups),
+            },
             cancellationToken));
         return command;
+    }
+
+    private static Option<string?> NameOption()
+    {
+        var name = new Option<string?>("--as")
+        {
+            Description = "Restore a single topic under this name (default: its original name)",
+            HelpName = "NAME",
+        };
+        name.Validators.Add(result =>
+        {
+            if (result.Tokens.Count > 0)
+            {
+                Arguments.CheckTopic(result.Tokens[0].Value, result.AddError);
+            }
+        });
+        return name;
     }
 
     private static async Task<ExitCode> RunAsync(CommandSession session, Request request, CancellationToken cancellationToken)
@@ -94,9 +106,11 @@ internal static class RestoreCommand
         {
             backup = request.Adopts
                 ? await new TierAdoption(retrying, objects, progress, Note).RunAsync(request.DropsUnknown, cancellationToken)
-                : await FindAsync(objects, request.At, progress.Note, cancellationToken);
-            restored = request.Adopts ? backup.Topics : await new RestoreRunner(retrying, progress, Note)
-                .RunAsync(objects, new RestoreRequest(backup, request.Topics, request.Name, request.Resumes), cancellationToken);
+                : await FindAsync(objects, request.At, Note, cancellationToken);
+            restored = request.Adopts ? backup.Topics : await new RestoreRunner(retrying, progress, Note).RunAsync(
+                objects,
+                new RestoreRequest(backup, request.Topics, request.Name, request.Resumes) { IncludesGroups = request.IncludesGroups },
+                cancellationToken);
         }
         finally
         {
@@ -176,18 +190,15 @@ internal static class RestoreCommand
     private static async Task<BackupManifest> FindAsync(
         IObjectStore objects, string? at, Action<string> note, CancellationToken cancellationToken)
     {
-        var last = DateTimeOffset.MaxValue;
-        if (at is not null && !DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out last))
-        {
-            throw new CliException(ExitCode.Usage, $"--at: '{at}' is not a timestamp such as 2026-01-31T12:00:00Z");
-        }
-
+        var last = at is null ? DateTimeOffset.MaxValue : RestoreTime.Parse(at)
+            ?? throw new CliException(ExitCode.Usage, $"--at: '{at}' is not a date or time such as 2026-01-31 or 2026-01-31T12:00:00Z");
         var store = await BackupStore.ReadAsync(objects, cancellationToken);
         return (await store.LoadAsync(note, cancellationToken)).LastOrDefault(backup => backup.Time <= last)
             ?? throw new CliException(
                 ExitCode.Refused,
                 at is null
-                    ? $"{store.Location} holds no backup that can be read" : $"{store.Location} holds no backup taken at or before {at}");
+                    ? $"{store.Location} holds no backup that can be read"
+                    : $"{store.Location} holds no backup taken at or before {BackupCommand.TimeText(last)}");
     }
 
     private sealed record Request(
@@ -197,5 +208,7 @@ internal static class RestoreCommand
         public bool Adopts { get; init; }
 
         public bool DropsUnknown { get; init; }
+
+        public bool IncludesGroups { get; init; }
     }
 }

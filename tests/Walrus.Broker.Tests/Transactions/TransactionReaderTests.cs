@@ -63,7 +63,7 @@ public sealed class TransactionReaderTests
         await client.CreateTopicAsync(Topic, settings: new() { SegmentEntries = new(3) });
         using IProducer<string, string> producer = await WriteAsync(source.Address, client);
 
-        await RestoreAsync(Committed, end: 10);
+        await RestoreAsync([.. Committed, "12:plain=6"], end: 13);
         producer.AbortTransaction(Wait.Timeout);
         await RestoreAsync([.. Committed, "12:plain=6"], end: 14);
 

@@ -1,0 +1,128 @@
+using Walrus.Client;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Backup;
+
+/// <summary>The state that a backup copies: the metadata, the consumer offsets, and each partition's offset range, by topic ID.</summary>
+internal sealed record ClusterCut(
+    SavedClusterDocument Cluster, PositionsDocument Positions, IReadOnlyDictionary<long, IReadOnlyList<PartitionCutDocument>> Topics)
+{
+    /// <summary>True if all offset ranges are from one moment, which needs format level 3.</summary>
+    public bool IsAtomic { get; init; }
+
+    /// <summary>True if the cut can hold a part of a transaction.</summary>
+    public bool MayTearTransactions { get; init; }
+
+    /// <summary>True if a consumer had yet to read records that were in the cut, and are below <paramref name="start"/>.</summary>
+    public bool HasUnreadBelow(long topic, int partition, long start)
+    {
+        var cut = Topics[topic][partition];
+        return start > cut.Start && Positions.KafkaGroups.Select(static item => (item.Id, item.Partition, item.Position))
+            .Concat(Positions.Groups.Select(static item => (item.Id, item.Partition, item.Position)))
+            .Concat(Positions.Cursors.Select(static item => (item.Id, item.Partition, item.Position)))
+            .Any(at => at.Id == topic && at.Partition == partition && at.Position >= cut.Start && at.Position < Math.Min(start, cut.End));
+    }
+}
+
+/// <summary>Takes a <see cref="ClusterCut"/>. Consumer offsets are read before end offsets, so none points past the records.</summary>
+internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider time, Action<string> note)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan SilentWait = TimeSpan.FromSeconds(2);
+
+    public async Task<ClusterCut> ReadAsync(CancellationToken cancellationToken)
+    {
+        var cluster = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
+        var shards = new List<PositionsDocument>();
+        while (shards.Count < cluster.Shares)
+        {
+            shards.Add(await retrying.RetryAsync(client => client.SavePositionsAsync(shards.Count, cancellationToken), cancellationToken));
+        }
+
+        var positions = PositionsDocument.Concat(shards);
+        return cluster.Level >= FormatLevel.Three.Value
+            ? await retrying.RetryAsync(client => ReadAtomicAsync(client, positions, cancellationToken), cancellationToken)
+            : await ReadByTopicAsync(positions, cancellationToken);
+    }
+
+    /// <summary>A failed request restarts the whole method, because the group log may no longer reach back to the cut.</summary>
+    private static async Task<ClusterCut> ReadAtomicAsync(
+        WalrusClient client, PositionsDocument earlier, CancellationToken cancellationToken)
+    {
+        var cut = await client.BackupCutAsync(cancellationToken);
+        List<PositionsDocument> shards = [new(earlier.Cursors, earlier.Groups, [])];
+        foreach (var (partition, end) in cut.GroupLogEnds.Index())
+        {
+            shards.Add(await client.BackupOffsetsAsync(new BackupOffsetsRequest(partition, end), cancellationToken));
+        }
+
+        var topics = cut.Topics.ToDictionary(static topic => topic.Id, static topic => topic.Partitions);
+        return new ClusterCut(await client.SaveAsync(cancellationToken), PositionsDocument.Concat(shards), topics) { IsAtomic = true };
+    }
+
+    private async Task<ClusterCut> ReadByTopicAsync(PositionsDocument positions, CancellationToken cancellationToken)
+    {
+        var cluster = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
+        var topics = new Dictionary<long, IReadOnlyList<PartitionCutDocument>>();
+        var hasTransactions = false;
+        foreach (var topic in cluster.Topics)
+        {
+            if (await WaitUntilStableAsync(topic, cancellationToken) is { } state)
+            {
+                hasTransactions |= state.HasTransactions;
+                topics[topic.Id] =
+                [
+                    .. from partition in state.Partitions
+                       let end = Math.Max(partition.ReadableEnd!.Value, partition.StartOffset)
+                       select new PartitionCutDocument(partition.StartOffset, end, end),
+                ];
+            }
+        }
+
+        return new ClusterCut(cluster, positions, topics) { MayTearTransactions = hasTransactions };
+    }
+
+    /// <summary>Waits until no open transaction hides a record that the topic has now. Returns null if the topic is deleted.</summary>
+    private async Task<TopicState?> WaitUntilStableAsync(SavedTopicDocument topic, CancellationToken cancellationToken)
+    {
+        var (began, isReported) = (time.GetTimestamp(), false);
+        for (TopicState? first = null; await FindAsync(topic, cancellationToken) is { } state;)
+        {
+            first ??= state;
+            var (open, _) = state.Partitions.Zip(first.Partitions).FirstOrDefault(static at => at.First.StableOffset < at.Second.EndOffset);
+            if (open is null)
+            {
+                return state;
+            }
+
+            var subject = $"the open transaction at offset {open.StableOffset} of partition {open.Partition} of topic '{topic.Name}'";
+            if (time.GetElapsedTime(began) > Limits.TransactionAbandonedAfter)
+            {
+                throw new BackupException($"{subject} did not end: see `transactions list`; earlier backups are unchanged");
+            }
+
+            if (!isReported && time.GetElapsedTime(began) >= SilentWait)
+            {
+                isReported = true;
+                note($"waiting for {subject}");
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+
+        return null;
+    }
+
+    private async Task<TopicState?> FindAsync(SavedTopicDocument topic, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var state = await retrying.RetryAsync(client => client.KnownStateAsync(topic.Name, cancellationToken), cancellationToken);
+            return state.Id.Value == topic.Id ? state : null;
+        }
+        catch (UnknownTopicException)
+        {
+            return null;
+        }
+    }
+}
