@@ -1,3 +1,4 @@
+using System.Globalization;
 using Walrus.Client;
 using Walrus.ObjectStorage;
 using Walrus.Protocol;
@@ -11,11 +12,10 @@ namespace Walrus.Cli.Backup;
 /// </summary>
 internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, ICopyProgress progress, Action<string> note)
 {
-    private const int RequestsAtOnce = 16;
     private const int SegmentsAtOnce = 200;
 
     /// <summary>Attaches the tiered segments, and returns the manifest with each partition's resulting offset range.</summary>
-    /// <param name="dropsUnknown">Whether to go on although some objects cannot be attached. The cluster then deletes them.</param>
+    /// <param name="dropsUnknown">Whether to continue although objects are missing or unusable. The cluster deletes the latter.</param>
     /// <param name="cancellationToken">Interrupts the adoption.</param>
     public async Task<BackupManifest> RunAsync(bool dropsUnknown, CancellationToken cancellationToken)
     {
@@ -24,7 +24,8 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
         var target = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
         var cluster = target.Level >= 2 ? target.ClusterId
             : throw new BackupException("tiered storage needs format level 2: raise it with `cluster level 2`; nothing was changed");
-        var manifest = await LoadNewestAsync(cancellationToken);
+        var inventory = new TierInventory(store, note);
+        var (manifest, savedEpoch) = await inventory.LoadNewestAsync(cancellationToken);
         if (owner.Cluster == cluster && !owner.IsAdopting)
         {
             throw new BackupException($"{store.Location} already belongs to this cluster; nothing was changed");
@@ -37,7 +38,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
             return manifest with { Topics = [] };
         }
 
-        var plans = await PlanAsync(manifest, dropsUnknown, cancellationToken);
+        var plans = await inventory.PlanAsync(manifest, dropsUnknown, cancellationToken);
         manifest = manifest with
         {
             Topics =
@@ -66,58 +67,21 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
             topic => AttachAsync(topic.Saved, plans[topic.Saved.Uuid], cancellationToken),
             cancellationToken);
         await store.PutAsync(TierOwner.Key, (owner with { IsAdopting = false }).Encode(), cancellationToken);
+        ReportLosses(manifest);
         return manifest;
     }
 
-    private async Task<BackupManifest> LoadNewestAsync(CancellationToken cancellationToken) =>
-        await store.ListAsync(TierOwner.Manifests, cancellationToken)
-            .OrderByDescending(static file => file.Key, StringComparer.Ordinal)
-            .Select(async (file, token) => await BackupStore.LoadAsync(store, file, note, token))
-            .FirstOrDefaultAsync(static manifest => manifest is not null, cancellationToken)
-        ?? throw new BackupException($"{store.Location} holds no readable manifest of the cluster's topics and settings");
-
-    private async Task<Dictionary<Guid,
-    AdoptionPlan[]>> PlanAsync(BackupManifest manifest, bool dropsUnknown, CancellationToken cancellationToken)
+    private void ReportLosses(BackupManifest adopted)
     {
-        var objects = await store.ListAsync(SegmentKey.Root, cancellationToken)
-            .Select(static file => SegmentKey.TryParse(file.Key) is { } key ? new TierObject(key, file.Length, null) : null)
-            .OfType<TierObject>()
-            .ToArrayAsync(cancellationToken);
-        await Parallel.ForAsync(
-            0,
-            objects.Length,
-            new ParallelOptions { MaxDegreeOfParallelism = RequestsAtOnce, CancellationToken = cancellationToken },
-            async (index, token) => objects[index] = objects[index] with { Summary = await ReadSummaryAsync(objects[index], token) });
-        var byPartition = objects.ToLookup(static item => (item.Key.Topic, item.Key.Partition.Value));
-        var plans = manifest.Topics.ToDictionary(
-            static topic => topic.Saved.Uuid,
-            topic => topic.Partitions.Select(part => AdoptionPlan.Of([.. byPartition[(topic.Saved.Uuid, part.Partition)]], part.Start))
-                .ToArray());
-        TierObject[] unknown =
-        [
-            .. objects.Where(item => !(item.Key.Partition.Value < plans.GetValueOrDefault(item.Key.Topic)?.Length)),
-            .. plans.Values.SelectMany(static partitions => partitions).SelectMany(static plan => plan.Unusable),
-        ];
-        if (unknown is [var first, ..])
+        note(string.Create(
+            CultureInfo.InvariantCulture,
+            $"not restored: records that were not uploaded, transactions whose commit marker was not uploaded, "
+                + $"and changes to metadata and consumer offsets after {adopted.Time:u}"));
+        string[] empty = [.. adopted.Topics.Where(static topic => topic.Entries == 0).Select(static topic => topic.Saved.Name)];
+        if (empty.Length > 0)
         {
-            var text = $"{unknown.Length} objects are corrupt, precede a missing object or belong to no known topic, "
-                + $"such as {store.NameOf($"{first.Key}")}";
-            note(dropsUnknown
-                ? $"{text}: the cluster will delete them"
-                : throw new BackupException($"{text}: repair them, or pass --drop-unknown to delete them; nothing was changed"));
+            note($"these topics are empty, because {store.Location} has none of their records: {string.Join(", ", empty)}");
         }
-
-        return plans;
-    }
-
-    private async Task<SegmentSummary?> ReadSummaryAsync(TierObject item, CancellationToken cancellationToken)
-    {
-        var trailer = new byte[SegmentIndex.TrailerBytes];
-        return item.Length > trailer.Length
-            && await store.ReadAsync($"{item.Key}", item.Length - trailer.Length, trailer, cancellationToken) == trailer.Length
-            && SegmentIndex.TryReadSummary(item.Key, trailer) is { } summary && item.Length > SegmentIndex.BytesOf(summary.Chunks)
-            ? summary
-            : null;
     }
 
     /// <summary>

@@ -43,6 +43,8 @@ internal sealed class TierManifests(TierDependencies parts)
         state.NextTopic, state.Topics.Count, state.Access.Version, state.Schemas.Revision, state.ConfigurationVersion,
         state.Topics.Values.Sum(static topic => topic.ConfigurationVersion.Value + topic.Partitions.Length));
 
+    private static bool IsManifest(string key) => TierOwner.EpochOfManifest(key) is not null;
+
     private async Task<bool> PutAsync(TierOwner owner, CancellationToken cancellationToken) =>
         Describe is { } describe && await parts.TryAsync(Operation, async () =>
         {
@@ -56,7 +58,7 @@ internal sealed class TierManifests(TierDependencies parts)
             await parts.Store.PutAsync(owner.ManifestKey(state.Version.Value, parts.Time.GetUtcNow()), manifest, cancellationToken);
             _written = new Written(state, parts.Time.GetTimestamp());
             string[] keys = await parts.Store.ListAsync(TierOwner.Manifests, cancellationToken)
-                .Select(static item => item.Key).Order(StringComparer.Ordinal).ToArrayAsync(cancellationToken);
+                .Select(static item => item.Key).Where(IsManifest).Order(StringComparer.Ordinal).ToArrayAsync(cancellationToken);
             foreach (string key in keys.SkipLast(Kept))
             {
                 await parts.Store.DeleteAsync(key, cancellationToken);
@@ -64,7 +66,8 @@ internal sealed class TierManifests(TierDependencies parts)
 
             // Abort the incomplete manifest uploads that are older than all retained manifests.
             foreach (IncompleteUpload upload in await parts.Store.ListUploadsAsync(TierOwner.Manifests, cancellationToken)
-                .Where(upload => keys.Length >= Kept && string.CompareOrdinal(upload.Key, keys[^Kept]) < 0).ToArrayAsync(cancellationToken))
+                .Where(upload => IsManifest(upload.Key) && keys.Length >= Kept && string.CompareOrdinal(upload.Key, keys[^Kept]) < 0)
+                .ToArrayAsync(cancellationToken))
             {
                 await parts.Store.AbortAsync(upload, cancellationToken);
             }

@@ -103,6 +103,12 @@ internal static class TierPolicy
             return topic is null;
         }
 
+        // A rebuild leaves an empty segment without replicas in place of an object that it could not use.
+        if (partition.Find(key.Segment) is { IsRemote: true, IsSlot: false, Object: null })
+        {
+            return true;
+        }
+
         // Keep the segments that compaction replaced until the compacted segment is uploaded. Rebuilding a lost cluster would need them.
         return key.Segment.Value < partition.First.Number.Value
             ? !(partition is { CompactedEnd: not null, First.Object: null } && SettingsOf(topic) is not null)

@@ -34,6 +34,15 @@ internal sealed record TierOwner(string Cluster, Guid Tier, int Epoch, bool IsAd
         : throw new ObjectStoreException(
             $"{store.NameOf(Key)} is corrupt or was written by a newer version: restore that object, or upgrade Walrus");
 
+    /// <summary>Returns the epoch in a key that <see cref="ManifestKey"/> produced, or null for any other key.</summary>
+    public static int? EpochOfManifest(string key) =>
+        key.StartsWith(Manifests, StringComparison.Ordinal)
+        && key[Manifests.Length..].Split('-', '.') is [{ Length: >= 5 } epoch, { Length: 19 } version, { Length: 17 } time, "json"]
+        && (version + time).All(char.IsAsciiDigit)
+        && int.TryParse(epoch, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+            ? number
+            : null;
+
     public byte[] Encode() => Encoding.ASCII.GetBytes(
         string.Create(CultureInfo.InvariantCulture, $"walrus-tier-1 {Cluster} {Tier} {Epoch} {(IsAdopting ? "adopting" : "active")}\n"));
 
