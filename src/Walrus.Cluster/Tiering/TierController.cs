@@ -33,7 +33,7 @@ internal sealed class TierController
         _throttle = new RepairThrottle(parts.Options.UploadBytesPerSecond, parts.Time);
         Ownership = new TierOwnership(parts);
         Manifests = new TierManifests(parts);
-        _sweeper = new TierSweeper(parts, Ownership);
+        _sweeper = new TierSweeper(parts, Ownership, Manifests);
         _retention = new LocalRetention(parts, Ownership);
         parts.Log.Meter.CreateObservableGauge(
             "walrus.tier.pending", () => Totals.PendingBytes, "By",
@@ -155,7 +155,7 @@ internal sealed class TierController
     private async Task<bool> UploadAsync(TopicMetadata topic, SegmentId id, CancellationToken cancellationToken)
     {
         if (await Ownership.CheckAsync(mayClaim: false, cancellationToken) is not { } owner
-            || !await Manifests.EnsureAsync(owner, id.Partition, cancellationToken))
+            || !await Manifests.EnsureAsync(owner, cancellationToken))
         {
             return false;
         }

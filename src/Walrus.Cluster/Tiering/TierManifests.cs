@@ -22,26 +22,39 @@ internal sealed class TierManifests(TierDependencies parts)
     public Func<Task<(byte[]? Manifest, string? Problem)>>? Describe { get; set; }
 
     /// <summary>
-    /// True if a new metadata backup (manifest) should be written, because the last one is old or the metadata has changed. Changes to
-    /// consumer offsets and log start offsets do not count.
+    /// True if a new manifest should be written, because the last one is old or outdated. Changes to consumer offsets do not count.
     /// </summary>
-    public bool IsDue => _written is not var (state, at)
-        || (parts.Time.GetElapsedTime(at) is var age && age >= parts.Options.RetryDelay
-            && (age >= parts.Options.SlowInterval || VersionsOf(state) != VersionsOf(parts.View.State)));
+    public bool IsDue
+    {
+        get
+        {
+            if (_written is not var (saved, at))
+            {
+                return true;
+            }
+
+            (TimeSpan age, ClusterMetadata current) = (parts.Time.GetElapsedTime(at), parts.View.State);
+            return age >= parts.Options.RetryDelay
+                && (age >= parts.Options.SlowInterval
+                    || ManifestPolicy.LacksChanges(saved, current)
+                    || ManifestPolicy.LacksUploads(saved, current));
+        }
+    }
 
     /// <summary>
-    /// Writes a metadata backup (manifest) unless this node's last one already lists the partition. A rebuilt cluster can restore uploaded
-    /// segments only for the partitions that a manifest lists. Returns true on success.
+    /// Writes a manifest unless this node's last one has all changes that the node has applied. Returns true on success. Call it before
+    /// an object is uploaded or deleted: a rebuild needs the topic and the schemas of every object, and the reason for every gap.
     /// </summary>
-    public Task<bool> EnsureAsync(TierOwner owner, PartitionId partition, CancellationToken cancellationToken) =>
-        _turn.RunAsync(async () => _written?.State.FindPartition(partition) is not null || await PutAsync(owner, cancellationToken));
+    public Task<bool> EnsureAsync(TierOwner owner, CancellationToken cancellationToken)
+    {
+        ClusterMetadata needed = parts.View.State;
+        return _turn.RunAsync(async () => IsSaved() || await PutAsync(owner, cancellationToken));
+
+        bool IsSaved() => _written?.State is { } saved && (saved.Version >= needed.Version || !ManifestPolicy.LacksChanges(saved, needed));
+    }
 
     public Task<bool> WriteAsync(TierOwner owner, CancellationToken cancellationToken) =>
         _turn.RunAsync(() => PutAsync(owner, cancellationToken));
-
-    private static (TopicId, int, long, long, ConfigurationVersion, long) VersionsOf(ClusterMetadata state) => (
-        state.NextTopic, state.Topics.Count, state.Access.Version, state.Schemas.Revision, state.ConfigurationVersion,
-        state.Topics.Values.Sum(static topic => topic.ConfigurationVersion.Value + topic.Partitions.Length));
 
     private static bool IsManifest(string key) => TierOwner.EpochOfManifest(key) is not null;
 

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Deletes obsolete objects and abandoned uploads from the object store (a "sweep"). Objects with unrecognized keys are kept.
 /// </summary>
-internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownership)
+internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownership, TierManifests manifests)
 {
     private readonly ConcurrentDictionary<string, long> _requests = new(StringComparer.Ordinal);
     private ClusterMetadata? _swept;
@@ -58,12 +58,17 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
 
         // Catch up with the metadata only now, after listing the objects and checking that no "restore --adopt" is in progress. Older
         // metadata could lack a listed topic, whose objects would then appear obsolete.
-        if (await ownership.CheckAsync(mayClaim: false, cancellationToken) is null || !await parts.CatchUp(cancellationToken))
+        if (await ownership.CheckAsync(mayClaim: false, cancellationToken) is not { } owner || !await parts.CatchUp(cancellationToken))
         {
             return "obsolete objects cannot be deleted while the object store or the metadata leader is unavailable";
         }
 
         isObsolete = TestOf(parts.View.State);
+        if (!await manifests.EnsureAsync(owner, cancellationToken))
+        {
+            return "obsolete objects cannot be deleted until a new manifest is written";
+        }
+
         foreach (IncompleteUpload upload in uploads.Where(upload => isObsolete(upload.Key)))
         {
             await parts.Store.AbortAsync(upload, cancellationToken);
