@@ -13,7 +13,7 @@ internal sealed class BrokerServices
     {
         (IClusterView view, DataPlane data) = (node.View, node.Data);
         TopicLookup lookup = new(view, node.CatchUpAsync, time);
-        Log = new LogServices(view, lookup, node.Proposer, data, time, options.Faults?.Errors);
+        Log = new LogServices(view, lookup, node.Proposer, data, time, options.Faults?.Errors, node.Tiering);
         InternalKafkaClient kafka = new(view, data.KafkaRelay, time);
         KafkaGroupClient kafkaGroups = new(view, kafka);
         Transactions = new TransactionAdminService(view, lookup, kafka, time);

@@ -18,12 +18,13 @@ internal sealed class LogServices
         IMetadataProposer proposer,
         IDataPlane data,
         TimeProvider time,
-        InjectedErrors? injected = null)
+        InjectedErrors? injected = null,
+        TierController? tiering = null)
     {
         (Lookup, _injected) = (lookup, injected);
         FetchResolver = ResolverFor(ClientRequest.Fetch);
         Metadata = new MetadataUpdater(proposer, time);
-        Topics = new TopicService(view, lookup, Metadata, data.Ends, time);
+        Topics = new TopicService(view, lookup, Metadata, data.Ends, time) { Tiering = tiering };
         Produce = new ProduceService(view, lookup, ResolverFor(ClientRequest.Produce), data.Router, Metadata, time);
         Transactional = new TransactionalAppender(Produce, join => data.Transactions.SendAsync(join));
         Fetch = new FetchService(view, FetchResolver, data, new MetadataLease(lookup.TryCatchUpAsync, time), time);

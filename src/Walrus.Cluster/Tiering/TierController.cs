@@ -12,6 +12,8 @@ internal sealed class TierController
     private const string Upload = "upload";
     private const int UploadsMax = 2;
 
+    private static readonly TimeSpan SaveDeletionsTimeout = TimeSpan.FromSeconds(5);
+
     private readonly TierDependencies _parts;
     private readonly ILedSegments _led;
     private readonly RolloverMonitor _rollover;
@@ -70,6 +72,21 @@ internal sealed class TierController
         await stop.CancelAsync();
         await Task.WhenAll(loops).Quietly();
         await ended;
+    }
+
+    /// <summary>
+    /// Writes a manifest if tiered records were deleted since <paramref name="before"/>, so that a rebuild cannot restore them. After a
+    /// failure or a timeout, the metadata leader writes it later: deletions must work while the store is down and the disks fill up.
+    /// </summary>
+    public async Task SaveDeletionsAsync(ClusterMetadata before)
+    {
+        if (before.TierId != Guid.Empty && ManifestPolicy.LacksDeletions(before, _parts.View.State))
+        {
+            _ = await _parts.Time.WithinAsync(SaveDeletionsTimeout, token => SaveAsync(token).WaitAsync(token), CancellationToken.None);
+        }
+
+        async Task<bool> SaveAsync(CancellationToken token) =>
+            await Ownership.CheckAsync(mayClaim: false, token) is { } owner && await Manifests.EnsureAsync(owner, token);
     }
 
     private Task RepeatAsync(Func<CancellationToken, Task<bool>> work, CancellationToken cancellationToken)

@@ -16,6 +16,9 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
     private readonly TopicPlacer _placer = new(view, time);
 
+    /// <summary>Saves deletions in the object store. Null if this node has none.</summary>
+    public TierController? Tiering { get; init; }
+
     /// <summary>Lists the non-internal topics, sorted by name.</summary>
     public async ValueTask<Result<TopicMetadata[]>> ListAsync() => await topics.CatchUpAsync() is { } stale
         ? stale
@@ -144,7 +147,7 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         return search.Topic is { } topic ? await DeleteAsync(topic) : search.Error;
     }
 
-    public ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic) => metadata.ChangeAsync(new DeleteTopic(topic.Id));
+    public ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic) => CommitDeletionAsync(new DeleteTopic(topic.Id));
 
     /// <summary>Requests compaction up to each partition's offset in <paramref name="highWatermarks"/>.</summary>
     public ValueTask<BrokerError?> CompactAsync(TopicMetadata topic, IEnumerable<long> highWatermarks) =>
@@ -154,7 +157,7 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
     /// <summary>Advances log start offsets. The caller must have checked them against the high watermarks.</summary>
     public ValueTask<BrokerError?> DeleteRecordsAsync(ImmutableArray<PartitionStart> starts) =>
-        metadata.ChangeAsync(new AdvanceStarts(starts));
+        CommitDeletionAsync(new AdvanceStarts(starts));
 
     /// <summary>Deletes the records before record <paramref name="index"/> of segment <paramref name="first"/>.</summary>
     public async ValueTask<Result<TrimOutcome>> TrimAsync(TopicName name, int number, SegmentNumber first, long index)
@@ -181,13 +184,25 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         PartitionId id = topic.Value.PartitionId(number);
         BrokerError? error = index > 0
             ? await TrimAsync(id, segment, index)
-            : await metadata.ChangeAsync(new TrimSegments(id, new SegmentNumber(first.Value - 1)));
+            : await CommitDeletionAsync(new TrimSegments(id, new SegmentNumber(first.Value - 1)));
         return error is null ? new TrimOutcome(partition, index > 0 || segment.Base > partition.Start) : error;
     }
 
     private static BrokerError? CheckName(TopicName name) => KafkaNames.IsReserved(name.Value)
         ? BrokerError.Invalid($"{ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name.Value))}: {KafkaNames.ReservedReason(name.Value)}")
         : null;
+
+    private async ValueTask<BrokerError?> CommitDeletionAsync(MetadataCommand deletion)
+    {
+        ClusterMetadata before = view.State;
+        BrokerError? error = await metadata.ChangeAsync(deletion);
+        if (error is null && Tiering is not null)
+        {
+            await Tiering.SaveDeletionsAsync(before);
+        }
+
+        return error;
+    }
 
     /// <summary>Trims within a segment, but never beyond the high watermark.</summary>
     private async ValueTask<BrokerError?> TrimAsync(PartitionId partition, SegmentMetadata segment, long index)
