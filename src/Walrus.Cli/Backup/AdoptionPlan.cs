@@ -51,6 +51,20 @@ internal sealed record AdoptionPlan(long Start, IReadOnlyList<TierObject> Chain,
             && (item.Key.Segment.Value > oldest?.Key.Segment.Value ? item.Summary is null : !isWhole);
     }
 
+    /// <summary>Returns the offset ranges that the manifest expects in the store, but that this plan does not restore.</summary>
+    public IEnumerable<(long First, long End)> FindMissing(BackupPartition saved)
+    {
+        if (Start > saved.Start)
+        {
+            yield return (saved.Start, Start);
+        }
+
+        if (End < saved.UploadedEnd)
+        {
+            yield return (End, saved.UploadedEnd.Value);
+        }
+    }
+
     /// <summary>
     /// Splits the objects that end at or before <paramref name="attachedFrom"/> into batches, one per request. The newest batch comes
     /// first.

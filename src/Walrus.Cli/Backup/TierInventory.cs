@@ -40,6 +40,7 @@ internal sealed class TierInventory(IObjectStore store, Action<string> note)
                     + $"such as {store.NameOf($"{first.Key}")}{(dropsUnknown ? ": the cluster will delete them" : "")}");
         }
 
+        problems.AddRange(manifest.Topics.SelectMany(topic => CheckOffsets(topic, plans[topic.Saved.Uuid])));
         if (problems.Count > 0 && !dropsUnknown)
         {
             var more = problems.Count > ProblemsInErrorMax ? $"; and {problems.Count - ProblemsInErrorMax} more problems" : "";
@@ -50,6 +51,30 @@ internal sealed class TierInventory(IObjectStore store, Action<string> note)
 
         problems.ForEach(note);
         return plans;
+    }
+
+    /// <summary>Returns one message for each lost offset range. A range that retention may have deleted is only noted.</summary>
+    private List<string> CheckOffsets(BackupTopic topic, AdoptionPlan[] plans)
+    {
+        var problems = new List<string>();
+        foreach (var (saved, plan) in topic.Partitions.Zip(plans))
+        {
+            foreach (var (first, end) in plan.FindMissing(saved))
+            {
+                var text = $"offsets {first} to {end - 1} of partition {saved.Partition} of topic '{topic.Saved.Name}' cannot be restored";
+                if (saved.UploadedEnd is null)
+                {
+                    note($"{text}: they were deleted after the last manifest, or an object is missing");
+                }
+                else
+                {
+                    var prefix = store.NameOf(SegmentKey.PrefixOf(topic.Saved.Uuid, new PartitionNumber(saved.Partition)));
+                    problems.Add($"{text}, because an object under {prefix} is missing or corrupt");
+                }
+            }
+        }
+
+        return problems;
     }
 
     /// <summary>Returns the readable manifests, newest first.</summary>

@@ -53,6 +53,13 @@ internal sealed record BackupTopic(SavedTopicDocument Saved, IReadOnlyList<Backu
 internal sealed record BackupPartition(int Partition, long Start, long End, IReadOnlyList<BackupRun> Runs)
 {
     /// <summary>
+    /// In tiered storage: the end offset of the newest object, or 0 if there is none. Null in backups, and in the manifests of releases
+    /// that deleted objects before they saved the new <see cref="Start"/>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? UploadedEnd { get; init; }
+
+    /// <summary>
     /// The first offset from <see cref="Start"/> to <see cref="End"/> that no file covers. Null if the files cover the whole range.
     /// </summary>
     [JsonIgnore]

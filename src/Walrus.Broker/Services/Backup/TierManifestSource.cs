@@ -32,12 +32,14 @@ internal sealed class TierManifestSource(IClusterView view, TopicLookup topics, 
             [
                 .. cluster.Topics.Select(topic => new BackupTopic(
                     topic,
-                    [.. state.Topics[new(topic.Id)].Partitions.Select(
-                        static (chain, n) => new BackupPartition(n, chain.Start.Value, chain.Start.Value, []))])),
+                    [.. state.Topics[new(topic.Id)].Partitions.Select(PartitionOf)])),
             ])
         {
             Registry = SchemaAdmin.CopyOf(state.Schemas),
         };
         return error is null ? (ManifestFile.Encode(manifest), null) : (null, error.Message);
     }
+
+    private static BackupPartition PartitionOf(PartitionMetadata partition, int number) =>
+        new(number, partition.Start.Value, partition.Start.Value, []) { UploadedEnd = ManifestPolicy.UploadedEndOf(partition).Value };
 }
