@@ -14,6 +14,9 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
 {
     private const int SegmentsAtOnce = 200;
 
+    /// <summary>The schema IDs to skip for each lost cluster: as many as a registry can hold.</summary>
+    private const long SchemaIdsSkipped = Limits.SchemaVersionsMax;
+
     /// <summary>Attaches the tiered segments, and returns the manifest with each partition's resulting offset range.</summary>
     /// <param name="dropsUnknown">Whether to continue although objects are missing or unusable. The cluster deletes the latter.</param>
     /// <param name="cancellationToken">Interrupts the adoption.</param>
@@ -61,6 +64,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
             await retrying.Client.DeleteAsync(name, cancellationToken);
         }
 
+        await SkipSchemaIdsAsync(manifest, owner.Epoch - savedEpoch, cancellationToken);
         await new RestoreRunner(retrying, progress, note).ApplyAsync(
             new RestoreRequest(manifest, Topics: null, Name: null, Resumes: true),
             manifest.Topics,
@@ -105,6 +109,24 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
         }
 
         return unused;
+    }
+
+    /// <summary>
+    /// Skips the IDs that may have been assigned after the manifest was written, because clients and backups still use them. Each of the
+    /// <paramref name="owners"/> that the store has had since then may have assigned some without writing a manifest.
+    /// </summary>
+    private async Task SkipSchemaIdsAsync(BackupManifest manifest, int owners, CancellationToken cancellationToken)
+    {
+        var saved = manifest.Registry?.Subjects.NextId ?? 1;
+        var next = (int)Math.Min(saved + (Math.Max(owners, 1) * SchemaIdsSkipped), int.MaxValue);
+        var request = new ImportSchemaSettingsRequest(new(), NextId: next);
+        await retrying.RetryAsync(client => client.ImportSchemasAsync(request, cancellationToken), cancellationToken);
+
+        var registry = await retrying.RetryAsync(client => client.ListSubjectsAsync(null, cancellationToken), cancellationToken);
+        foreach (var subject in registry.Subjects.Where(subject => subject.Versions.Any(one => one.Id >= saved && one.Id < next)))
+        {
+            note($"subject '{subject.Subject}' was registered before the rebuild, so the lost cluster may have used its schema IDs too");
+        }
     }
 
     private async Task AttachAsync(SavedTopicDocument topic, AdoptionPlan[] plans, CancellationToken cancellationToken)
