@@ -35,7 +35,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             return notIndexed;
         }
 
-        if (parts.PolicyOf(id) is not { } current || current.FindSlot(_cleanEnd) is not { } slot)
+        if (parts.PolicyOf(id) is not { } current || current.FindSlot(_cleanEnd) is not { } slot || slot.Base > policy.StableEnd)
         {
             return Obsolete;
         }

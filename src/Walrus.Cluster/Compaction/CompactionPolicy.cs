@@ -45,6 +45,9 @@ internal readonly record struct CompactionPolicy(
     /// <summary>The last stable offset, beyond which nothing is compacted. Null if there are no transactions.</summary>
     public Offset? StableEnd { get; init; }
 
+    /// <summary>See <see cref="Cluster.UploadedStableEnd"/>. Null if the topic is not tiered or there are no transactions.</summary>
+    public Offset? UploadedStableEnd { get; init; }
+
     /// <summary>The first offset that has not been deduplicated.</summary>
     public Offset DirtyStart => Offset.Max(Partition.Compaction.CleanEnd, Partition.Start);
 
@@ -90,7 +93,7 @@ internal readonly record struct CompactionPolicy(
         bool isDue = Partition.PendingOutput is null && IsDue(dirtyEnd);
         if (isDue && FindSlot(dirtyEnd) is not null)
         {
-            return CompactionStep.Compact;
+            return DecideWhenDue(open, dirtyEnd);
         }
 
         // A slot (a segment reserved for compaction output) can be unusable until the open segment's producer snapshot is stored. Do not
@@ -111,6 +114,26 @@ internal readonly record struct CompactionPolicy(
             .MinBy(static slot => (slot.Base, -slot.Number.Value));
     }
 
+    /// <summary>Returns the policy with which a pass runs, which also stops at <see cref="UploadedStableEnd"/>.</summary>
+    public CompactionPolicy ForPass() => UploadedStableEnd < StableEnd ? this with { StableEnd = UploadedStableEnd } : this;
+
+    private CompactionStep DecideWhenDue(OpenSegmentFacts open, Offset dirtyEnd)
+    {
+        CompactionPolicy pass = ForPass();
+        if (pass.IsDue(pass.DirtyEnd) && pass.FindSlot(pass.DirtyEnd) is not null)
+        {
+            return CompactionStep.Compact;
+        }
+
+        // The pass waits for markers that may be in the open segment. The dirty ratio is no reason to roll it over early, because the
+        // rollover could make the next pass due, and so on.
+        bool isUrgent = IsRequested || AreTombstonesExpired || (dirtyEnd > DirtyStart && IsOverdue(Partition.At(DirtyStart)!));
+        bool rollsEarly = isUrgent && open.Entries > 0 && PartitionTiers.Of(Partition).Pending is [];
+        return !open.IsStuck && (rollsEarly || ShouldRoll(open)) ? CompactionStep.Roll : CompactionStep.None;
+    }
+
+    private bool IsOverdue(SegmentMetadata segment) => segment.Facts.Times is { } times && AgeOf(times.First) >= Settings.MaxLagMs;
+
     private bool IsDue(Offset dirtyEnd)
     {
         if (dirtyEnd <= Partition.Start)
@@ -129,7 +152,7 @@ internal readonly record struct CompactionPolicy(
         return dirty is [var oldest, ..]
             && (IsRequested
                 || oldest.SealedEnd == Partition.CompactedEnd // The last pass did not deduplicate all that it copied.
-                || (oldest.Facts.Times is { } times && AgeOf(times.First) >= Settings.MaxLagMs)
+                || IsOverdue(oldest)
                 || dirty.Any(static segment => segment.KnownBytes is null)
                 || dirty.Sum(SizeOf) >= Settings.MinDirtyRatio * inputs.Sum(SizeOf));
 

@@ -22,6 +22,9 @@ internal sealed class LogCompactor : IDisposable
     private readonly KeyOffsetMap _keys;
     private readonly TriggeredLoop _loop;
     private readonly ConcurrentDictionary<PartitionId, (long At, TimeSpan Backoff)> _failed = new();
+
+    /// <summary>Entries outlive this node's leadership, which may end with every rollover.</summary>
+    private readonly Dictionary<PartitionId, UploadedStableEnd> _uploaded = [];
     private (PartitionId Partition, Task Task)? _pass;
     private PartitionId _previous;
     private ClusterMetadata? _withoutPendingPasses;
@@ -65,13 +68,14 @@ internal sealed class LogCompactor : IDisposable
         OpenSegmentFacts[] led =
             state.Topics.Values.Any(state.Compacts) ? [.. _led.Open.Where(open => state.Compacts(open.Partition.Topic))] : [];
         Array.ForEach([.. _failed.Keys.Except(led.Select(static open => open.Partition))], id => _failed.TryRemove(id, out _));
+        Array.ForEach([.. _uploaded.Keys.Where(id => !IsTiered(state, id))], id => _uploaded.Remove(id));
 
         // Continue after the last compacted partition, so that a busy one cannot starve the others.
         List<OpenSegmentFacts> rolls = [];
         List<MetadataCommand> commands = [];
         foreach (OpenSegmentFacts open in led.OrderBy(open => (open.Partition.CompareTo(_previous) <= 0, open.Partition)))
         {
-            if (_parts.PolicyOf(open.Partition) is not { } policy || policy.Partition.Last.Number != open.Segment
+            if (ObservePolicy(open.Partition) is not { } policy || policy.Partition.Last.Number != open.Segment
                 || IsBackingOff(open.Partition))
             {
                 continue;
@@ -89,7 +93,7 @@ internal sealed class LogCompactor : IDisposable
                     rolls.Add(open);
                     break;
                 case CompactionStep.Compact when _pass is null && _parts.Pause?.IsActive != true:
-                    Start(open.Partition, policy, cancellationToken);
+                    Start(open.Partition, policy.ForPass(), cancellationToken);
                     break;
             }
         }
@@ -97,6 +101,26 @@ internal sealed class LogCompactor : IDisposable
         // Failed proposals can be ignored: the next periodic check proposes them again if they are still needed.
         await Task.WhenAll(commands.Select(command => _parts.Proposer.ProposeAsync(command, cancellationToken).AsTask()));
         await _rollover.RollInPlaceAsync(rolls, RolloverReason.Compaction, cancellationToken);
+    }
+
+    private static bool IsTiered(ClusterMetadata state, PartitionId id) =>
+        state.TierId != Guid.Empty && TierPolicy.SettingsOf(state.FindTopic(id.Topic)) is not null;
+
+    /// <summary>Returns a partition's policy. For a tiered topic, first updates its <see cref="UploadedStableEnd"/>.</summary>
+    private CompactionPolicy? ObservePolicy(PartitionId id)
+    {
+        CompactionPolicy? policy = _parts.PolicyOf(id);
+        if (policy is not { StableEnd: { } stableEnd, Partition: var partition } || !IsTiered(_parts.View.State, id))
+        {
+            return policy;
+        }
+
+        if (_parts.Replicas.Find(new SegmentId(id, partition.Last.Number)) is { } replica)
+        {
+            _uploaded[id] = _uploaded.GetValueOrDefault(id).Observe(partition, stableEnd, replica.End);
+        }
+
+        return policy.Value with { UploadedStableEnd = _uploaded.GetValueOrDefault(id).Value };
     }
 
     /// <summary>
