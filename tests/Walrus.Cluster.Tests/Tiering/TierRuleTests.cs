@@ -90,6 +90,69 @@ public sealed class TierRuleTests
         TierPolicy.PrefixesToSweep(before, scene.State).ShouldHaveSingleItem();
     }
 
+    [Fact]
+    public void UploadedStableEnd_UnderConstantWrites_FollowsTheUploads()
+    {
+        Scene scene = Tiered(ends: []);
+        UploadedStableEnd end = default;
+        Observe(stable: 2, log: 4).ShouldBe(0);
+        Observe(stable: 7, log: 9).ShouldBe(0);
+        scene.Roll(10);
+        Observe(stable: 12, log: 14).ShouldBe(0);
+
+        scene.Does(Store(1));
+        Observe(stable: 15, log: 18).ShouldBe(7);
+
+        scene.Roll(20);
+        scene.Does(Store(2));
+        Observe(stable: 19, log: 20).ShouldBe(19);
+
+        long Observe(long stable, long log) => (end = end.Observe(scene.Chain(1), new(stable), new(log))).Value.Value;
+    }
+
+    [Theory]
+    [InlineData(10, false, true, nameof(CompactionStep.Compact))]
+    [InlineData(9, false, true, nameof(CompactionStep.None))]
+    [InlineData(9, true, true, nameof(CompactionStep.Roll))]
+    [InlineData(9, true, false, nameof(CompactionStep.None))]
+    public void Compaction_BeyondTheUploadedMarkers_WaitsOrRollsOver(long uploadedStableEnd, bool isRequested, bool isUploaded, string step)
+    {
+        Scene scene = Tiered(ends: [10], policy: "compact");
+        if (isRequested)
+        {
+            scene.Does(new RequestCompaction(Id.Topic, [new(10)]));
+        }
+
+        if (isUploaded)
+        {
+            scene.Does(Store(1));
+        }
+
+        CompactionPolicy policy = new(scene.Chain(1), CompactionSettings.Of(ExtraTopicSettings.None), default, default, TrustsClock: true)
+        {
+            StableEnd = new(12),
+            UploadedStableEnd = new(uploadedStableEnd),
+        };
+
+        policy.Decide(new OpenSegmentFacts { Entries = 2 }, static _ => true).ToString().ShouldBe(step);
+    }
+
+    [Fact]
+    public void Manifest_AfterARolloverAnUploadAndRetention_LacksOnlyWhatARebuildNeeds()
+    {
+        Scene scene = Tiered(ends: []);
+        ClusterMetadata saved = scene.State;
+
+        scene.Roll(10);
+        Lacks().ShouldBe((false, false));
+        scene.Does(Store(1));
+        Lacks().ShouldBe((true, false));
+        scene.Does(new AdvanceStarts([new(Id, new(3))]));
+        Lacks().ShouldBe((true, true));
+
+        (bool, bool) Lacks() => (ManifestPolicy.LacksUploads(saved, scene.State), ManifestPolicy.LacksChanges(saved, scene.State));
+    }
+
     [Theory]
     [InlineData(null, 1_000, null, 0)]
     [InlineData(1_000L, 1_000, null, 0)]
