@@ -55,7 +55,7 @@ internal static class Examples
     public static Schema Parse(SchemaType type, string text, params (string Name, string Text)[] references) =>
         Parse(Source(type, text, references), normalizes: false);
 
-    public static Schema Parse(SchemaSource source, bool normalizes)
+    public static Schema Parse(SchemaSource source, bool normalizes = false)
     {
         SchemaParser.TryParse(source, normalizes, out Schema? schema, out string? problem).ShouldBeTrue(problem);
         return schema!;

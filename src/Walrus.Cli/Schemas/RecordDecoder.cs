@@ -62,7 +62,8 @@ internal sealed class RecordDecoder(CommandSession session)
 
         try
         {
-            return _parsed[request] = await FindAsync(request, cancellationToken) is not { } source ? (null, "the schema is not registered")
+            return _parsed[request] = await FindAsync(request, depth: 0, cancellationToken) is not { } source
+                ? (null, "the schema is not registered")
                 : SchemaParser.TryParse(source, normalizes: false, out var schema, out var problem) ? (schema, null)
                 : (null, problem);
         }
@@ -72,7 +73,7 @@ internal sealed class RecordDecoder(CommandSession session)
         }
     }
 
-    private async Task<SchemaSource?> FindAsync(SchemaRequest request, CancellationToken cancellationToken)
+    private async Task<SchemaSource?> FindAsync(SchemaRequest request, int depth, CancellationToken cancellationToken)
     {
         if (_sources.TryGetValue(request, out var known)
             || await session.Client.GetSchemaAsync(request, cancellationToken) is not { } found)
@@ -80,10 +81,11 @@ internal sealed class RecordDecoder(CommandSession session)
             return known;
         }
 
+        // Stop following references beyond the depth limit. The parser then rejects the schema.
         var references = new List<KeyValuePair<string, SchemaSource>>();
-        foreach (var reference in found.References)
+        foreach (var reference in depth > Limits.SchemaDepthMax ? [] : found.References)
         {
-            if (await FindAsync(new SchemaRequest(reference.Id), cancellationToken) is { } referenced)
+            if (await FindAsync(new SchemaRequest(reference.Id), depth + 1, cancellationToken) is { } referenced)
             {
                 references.Add(new(reference.Name, referenced));
             }

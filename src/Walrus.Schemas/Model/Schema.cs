@@ -13,12 +13,12 @@ public abstract class Schema
     public string Text { get; }
 
     /// <summary>
-    /// Describes an error that does not prevent reading data, such as an invalid Avro default. Null if there is none. Such schemas still
-    /// parse, because other registries contain them.
+    /// Describes an error that prevents registration, such as an invalid Avro default or a Protobuf import cycle. Null if there is none.
+    /// Such schemas still parse, because backups and other registries contain them.
     /// </summary>
     public string? Defect { get; private protected init; }
 
-    /// <summary>The base64 <c>FileDescriptorProto</c> of a Protobuf schema. Null for the other formats.</summary>
+    /// <summary>The base64 <c>FileDescriptorProto</c> of a Protobuf schema without a defect. Otherwise null.</summary>
     public virtual string? Serialize() => null;
 
     /// <summary>

@@ -8,6 +8,14 @@ namespace Walrus.Schemas;
 /// </summary>
 internal sealed class ProtobufImports(List<(string Name, string Text)> dependencies) : IFileSystem
 {
+    /// <summary>Creates a parser that loads its imports from this instance.</summary>
+    public FileDescriptorSet CreateSet()
+    {
+        FileDescriptorSet set = new() { FileSystem = this };
+        set.AddImportPath("");
+        return set;
+    }
+
     public bool Exists(string path) => Find(path) is not null;
 
     public TextReader OpenText(string path) => new StringReader(Find(path) ?? "");

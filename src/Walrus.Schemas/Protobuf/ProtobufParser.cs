@@ -9,10 +9,17 @@ internal static class ProtobufParser
     /// <summary>The file name that Confluent's registry gives to every schema.</summary>
     private const string FileName = "default";
 
+    /// <summary>Returns why the text's imports cannot be resolved safely, or null.</summary>
+    public static string? FindImportProblem(string text, List<(string Name, string Text)> dependencies)
+    {
+        string stripped = StripComments(text);
+        return Guard(() => ProtobufImportGraph.FindProblem([(FileName, stripped)], new ProtobufImports(dependencies)));
+    }
+
+    /// <summary>Parses text that has passed <see cref="FindImportProblem"/>.</summary>
     public static ProtobufFile Parse(string text, List<(string Name, string Text)> dependencies)
     {
-        FileDescriptorSet set = new() { FileSystem = new ProtobufImports(dependencies) };
-        set.AddImportPath("");
+        FileDescriptorSet set = new ProtobufImports(dependencies).CreateSet();
         string stripped = StripComments(text);
         ProtoBuf.Reflection.Error[] errors = Guard(() =>
         {
@@ -29,8 +36,14 @@ internal static class ProtobufParser
     public static ProtobufFile ParseDescriptor(byte[] bytes, List<(string Name, string Text)> dependencies)
     {
         FileDescriptorProto file = Guard(() => FileDescriptorSet.Serializer.Deserialize<FileDescriptorProto>(bytes.AsMemory()));
-        FileDescriptorSet imports = new() { FileSystem = new ProtobufImports(dependencies) };
-        imports.AddImportPath("");
+        ProtobufImports sources = new(dependencies);
+        IEnumerable<(string, string?)> roots = file.Dependencies.Select(static name => (name, (string?)null));
+        if (Guard(() => ProtobufImportGraph.FindProblem(roots, sources)) is { } problem)
+        {
+            throw new SchemaException(problem);
+        }
+
+        FileDescriptorSet imports = sources.CreateSet();
         return new ProtobufFile(file, Guard(() =>
         {
             file.Dependencies.ForEach(name => imports.Add(name));
@@ -66,7 +79,7 @@ internal static class ProtobufParser
     /// Removes comments and checks the nesting depth. Comments are removed so that protobuf-net cannot interpret them differently and see
     /// brackets that this method did not count.
     /// </summary>
-    private static string StripComments(string text)
+    public static string StripComments(string text)
     {
         StringBuilder kept = new(text.Length);
         int depth = 0;

@@ -10,6 +10,27 @@ public sealed class RegistryToolTests
     private const string OnBase = "'references':[{'name':'R','subject':'z-base','version':1}]";
 
     [Fact]
+    public async Task ImportCycle_InANewSchemaIsRejected_ButAStoredOneIsRestored()
+    {
+        const string cyclic = "import public 'default'; message C { optional Typo x = 1; }";
+        using TempDirectory folder = new();
+        await using WalrusBroker source = await WalrusBroker.StartAsync(new() { SchemaRegistry = true });
+        using RegistryClient registry = new(source.HttpAddress!);
+        (await registry.RegisterAsync("orders-value", cyclic, "'schemaType':'PROTOBUF'")).ShouldMention("42201", "cycle");
+        await registry.SendAsync("PUT mode", "{'mode':'IMPORT'}");
+        (await registry.RegisterAsync("orders-value", cyclic, "'schemaType':'PROTOBUF','id':7,'version':1")).ShouldBe("7");
+        await WalrusCli.RunAsync("backup", folder.Path, "--addr", source.Address);
+
+        await using WalrusBroker target = await WalrusBroker.StartAsync();
+        await WalrusCli.RunAsync("restore", folder.Path, "--addr", target.Address);
+
+        await using WalrusClient client = new(new WalrusClientOptions { Address = target.Address });
+        await client.CreateTopicAsync("orders");
+        await client.PutAsync("orders", new byte[] { 0, 0, 0, 0, 7, 0 });
+        (await WalrusCli.NotesAsync("export", "orders", "--decode", "--addr", target.Address)).ShouldMention("schema 7", "cycle");
+    }
+
+    [Fact]
     public async Task CliAndConsole_RecordsWithSchemas_AreDecodedAndSearched()
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { SchemaRegistry = true });
