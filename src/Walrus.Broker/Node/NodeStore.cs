@@ -25,6 +25,7 @@ internal sealed partial class NodeStore(NodeOptions options, OpenEngine openEngi
     {
         LogEngine engine = await openEngine(EngineOptions(), cancellationToken);
         _engine = engine;
+        StorePermissions.Restrict(Directory, _log);
         return engine;
     }
 

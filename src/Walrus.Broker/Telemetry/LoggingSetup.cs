@@ -23,7 +23,9 @@ internal static class LoggingSetup
             logging.AddFilter(category, level);
         }
 
-        string formatter = options.LogFormat == LogFormat.Json ? ConsoleFormatterNames.Json : ConsoleFormatterNames.Simple;
+        string formatter = options.LogFormat == LogFormat.Json ? ConsoleFormatterNames.Json : EscapingFormatter.FormatName;
+        logging.Services.AddSingleton<ConsoleFormatter, EscapingFormatter>(
+            static services => new EscapingFormatter(new(() => FindFormatter(services, ConsoleFormatterNames.Simple))));
         logging.AddConsole(console =>
         {
             console.LogToStandardErrorThreshold = LogLevel.Trace;
@@ -44,8 +46,10 @@ internal static class LoggingSetup
         logging.Services.Configure<ConsoleLoggerOptions>(console => console.FormatterName = formatter);
         if (file is not null)
         {
-            logging.Services.AddSingleton<ILoggerProvider>(services => new FileLoggerProvider(
-                file, services.GetServices<ConsoleFormatter>().First(candidate => candidate.Name == formatter)));
+            logging.Services.AddSingleton<ILoggerProvider>(services => new FileLoggerProvider(file, FindFormatter(services, formatter)));
         }
     }
+
+    private static ConsoleFormatter FindFormatter(IServiceProvider services, string name) =>
+        services.GetServices<ConsoleFormatter>().First(candidate => candidate.Name == name);
 }

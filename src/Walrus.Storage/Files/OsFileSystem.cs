@@ -27,7 +27,8 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     public void CreateDirectory(string directory)
     {
         Stack<string> missing = new();
-        for (string? at = Path.GetFullPath(directory); at is not null && !Directory.Exists(at); at = Path.GetDirectoryName(at))
+        string target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
+        for (string? at = target; at is not null && !Directory.Exists(at); at = Path.GetDirectoryName(at))
         {
             if (File.Exists(at))
             {
@@ -39,7 +40,10 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
 
         foreach (string next in missing)
         {
-            Guard("create", next, () => Directory.CreateDirectory(next));
+            // Missing parents get the default mode, because other programs may share them.
+            Guard("create", next, () => OperatingSystem.IsWindows() || next != target
+                ? Directory.CreateDirectory(next)
+                : Directory.CreateDirectory(next, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute));
             FlushParentOrUndo(next);
         }
     }

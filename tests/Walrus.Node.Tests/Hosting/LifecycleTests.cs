@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
+using Walrus.Broker.Security;
 using Walrus.Protocol;
 using Walrus.Storage;
 using Walrus.Testing;
@@ -368,6 +369,28 @@ public sealed class LifecycleTests
         lines[0].ShouldBe("an old line");
         lines.Length.ShouldBeGreaterThan(3);
         lines[1..].ShouldAllBe(line => line.StartsWith('{') && line.EndsWith('}'));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Log_WithControlCharactersFromAClient_EscapesThem(bool isJson)
+    {
+        using TempDirectory directory = new();
+        NodeOptions options = Quiet(directory) with
+        {
+            LogFile = directory.File("walrus.log"),
+            LogLevels = LogLevels.Default,
+            LogFormat = isJson ? LogFormat.Json : LogFormat.Text,
+        };
+        await using (NodeHost host = await NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None))
+        {
+            host.Services.GetRequiredService<Lazy<SecurityContext>>().Value.Audit
+                .Refused(new ClientSession("client", isSecure: false), "describe group eve\e[2J\u009B\u202E\r\nforged");
+        }
+
+        (await File.ReadAllLinesAsync(options.LogFile)).Single(static line => line.Contains("forged", StringComparison.Ordinal))
+            .ShouldContain(@"eve\u001B[2J\u009B\u202E");
     }
 
     [Fact]
