@@ -84,6 +84,14 @@ public sealed partial class WalrusClient
     public Task AbortTransactionAsync(string transactionalId, CancellationToken cancellationToken = default) =>
         AdminAsync(new AbortTransactionRequest(transactionalId), cancellationToken);
 
+    /// <summary>
+    /// Replaces the secret with which nodes authenticate each other. If the result lists pending nodes, the old secret is still valid:
+    /// start or remove those nodes, and call this method again.
+    /// </summary>
+    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 3.</exception>
+    public async Task<SecretRotationDocument> RotateSecretAsync(CancellationToken cancellationToken = default) => ParseDocument(
+        await AdminAsync(new RotateSecretRequest(), cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SecretRotationDocument);
+
     /// <summary>Lists the schema registry's subjects with their versions, or only <paramref name="subject"/>.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<SubjectListDocument> ListSubjectsAsync(string? subject = null, CancellationToken cancellationToken = default) =>

@@ -26,6 +26,7 @@ public sealed class AdminRequestTests
         (RequestKind.BackupCut, "{}"),
         (RequestKind.BackupOffsets, """{"partition":3,"end":70}"""),
         (RequestKind.PauseCompaction, """{"duration_ms":30000}"""),
+        (RequestKind.RotateSecret, "{}"),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

@@ -76,6 +76,7 @@ internal readonly record struct RequestRight(
         [RequestKind.GetSchema] = default, // Authorized later, against the subjects that use the schema.
         [RequestKind.ImportSchema] = new(Operation.Alter, ResourceKind.Cluster, "import schemas"),
         [RequestKind.ImportSchemaSettings] = new(Operation.Alter, ResourceKind.Cluster, "import schemas"),
+        [RequestKind.RotateSecret] = new(Operation.Alter, ResourceKind.Cluster, "rotate the cluster secret"),
         [RequestKind.Level] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
     };
 }

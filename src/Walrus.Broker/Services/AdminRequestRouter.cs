@@ -12,7 +12,7 @@ namespace Walrus.Broker.Services;
 /// Passes an already authorized <see cref="AdminRequest"/> to its service and encodes the result as JSON, which the native protocol and the
 /// HTTP API both return. <paramref name="authorizer"/> is used only to remove forbidden items from lists.
 /// </summary>
-internal sealed class AdminRequestRouter(BrokerServices services, Authorizer authorizer)
+internal sealed class AdminRequestRouter(BrokerServices services, Authorizer authorizer, AuditLog audit)
 {
     /// <summary>Executes a request. <paramref name="topic"/> is its validated topic, or <c>default</c> if it names none.</summary>
     public async ValueTask<Result<byte[]>> ExecuteAsync(ClientSession session, AdminRequest request, TopicName topic)
@@ -48,6 +48,7 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             SchemaRequest get => Encode(await Schemas().FindAsync(get), ProtocolJson.Default.FoundSchemaDocument),
             ImportSchemaRequest import => Encode(await Schemas().ImportAsync(import)),
             ImportSchemaSettingsRequest import => Encode(await Schemas().ImportAsync(import)),
+            RotateSecretRequest => Encode(await services.Secret.RotateAsync(session, audit), ProtocolJson.Default.SecretRotationDocument),
             _ => throw new UnreachableException(),
         };
 

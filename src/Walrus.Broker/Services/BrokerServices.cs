@@ -24,10 +24,11 @@ internal sealed class BrokerServices
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync);
         Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync);
+        Secret = new SecretService(view, lookup, Log.Metadata);
         Status = new ClusterStatusService(
             node.Group, view, data.ReportAsync, node.LevelOf)
         {
-            Warning = () => node.PeerPortWarning.Current,
+            Warning = () => node.PeerPortWarning.Current ?? Secret.Warning,
             Tier = new TierStatus(view, data.Tier, time),
         };
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
@@ -57,6 +58,8 @@ internal sealed class BrokerServices
     public AccessService Access { get; }
 
     public SchemaService Schemas { get; }
+
+    public SecretService Secret { get; }
 
     public ClusterStatusService Status { get; }
 

@@ -9,7 +9,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary><c>cluster status</c>, <c>cluster defaults</c>, <c>cluster level</c></summary>
+/// <summary><c>cluster status</c>, <c>cluster defaults</c>, <c>cluster level</c>, <c>cluster rotate-secret</c></summary>
 internal static class ClusterCommand
 {
     public static Command Create(CommandRunner runner)
@@ -40,7 +40,24 @@ internal static class ClusterCommand
             "level", "Show the format level, or raise it after all nodes are upgraded. Raising it prevents a downgrade") { target };
         runner.BindConnected(
             level, (session, result, cancellationToken) => LevelAsync(session, (int?)result.GetValue(target), cancellationToken));
-        return new Command("cluster", "Show cluster status, and manage defaults and the format level") { status, defaults, level };
+        var rotate = new Command("rotate-secret", "Replace the secret with which the nodes authenticate each other");
+        runner.BindConnected(rotate, (session, _, cancellationToken) => RotateSecretAsync(session, cancellationToken));
+        return new Command("cluster", "Show cluster status, and manage defaults and the format level") { status, defaults, level, rotate };
+    }
+
+    private static async Task<ExitCode> RotateSecretAsync(CommandSession session, CancellationToken cancellationToken)
+    {
+        var pending = (await session.Client.RotateSecretAsync(cancellationToken)).PendingNodes;
+        if (pending.Count > 0)
+        {
+            session.Note(
+                $"the old cluster secret is still valid, because these nodes have not stored the new one: {string.Join(", ", pending)}. "
+                    + "Start or remove any that is down, then run this command again");
+            return ExitCode.Refused;
+        }
+
+        session.Results.ClusterDone();
+        return ExitCode.Done;
     }
 
     /// <summary>Shows the cluster status, followed by any health problems.</summary>

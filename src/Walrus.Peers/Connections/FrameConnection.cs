@@ -30,8 +30,8 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
 
     public PeerLane Lane => lane;
 
-    /// <summary>True if both sides authenticated with the cluster secret in the handshake.</summary>
-    public bool IsAuthenticated { get; init; }
+    /// <summary>The cluster secret that both sides proved in the handshake, or null.</summary>
+    public ClusterSecret? Secret { get; init; }
 
     public SendQueue Queue { get; } = new(Limits.PeerSendQueueFramesMax, context.Options.SendQueueBytes);
 

@@ -6,7 +6,7 @@ namespace Walrus.Peers;
 internal sealed record PeerContext(PeerOptions Options, PeerServices Services, TimeProvider Time, ILogger Log) : IDisposable
 {
     /// <summary>
-    /// When the cluster secret becomes required, outbound connections opened without it get this long to finish their in-flight requests.
+    /// When a cluster secret becomes required, outbound connections opened without it get this long to finish their in-flight requests.
     /// </summary>
     private static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(1);
 
@@ -49,7 +49,7 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
     }
 
     /// <summary>
-    /// Gracefully closes a connection that was not authenticated with the cluster secret. Closing it with requests in flight would leave
+    /// Gracefully closes a connection that was not authenticated with a valid secret. Closing it with requests in flight would leave
     /// their outcome unknown. Only the client side knows when none are in flight, so the server side waits for the client to close first.
     /// </summary>
     private async Task RetireAsync(FrameConnection connection)
@@ -61,5 +61,5 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
     }
 
     private bool LacksRequiredProof(FrameConnection connection) =>
-        Authentication is { IsRequired: true } && !connection.IsAuthenticated && !connection.Peer.Node.IsNone;
+        Authentication is { IsRequired: true } required && !required.Accepted.Contains(connection.Secret) && !connection.Peer.Node.IsNone;
 }

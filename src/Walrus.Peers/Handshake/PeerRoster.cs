@@ -233,8 +233,8 @@ internal readonly record struct Verdict(
 {
     public bool IsAccepted => Refusal == HandshakeError.None;
 
-    /// <summary>True if both sides authenticated with the cluster secret.</summary>
-    public bool IsAuthenticated { get; init; }
+    /// <summary>The cluster secret that both sides proved, or null.</summary>
+    public ClusterSecret? Secret { get; init; }
 
     public static Verdict Unauthenticated(NodeId node) => Refuse(
         HandshakeError.Unauthenticated,

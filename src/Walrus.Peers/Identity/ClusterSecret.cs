@@ -40,8 +40,3 @@ public sealed class ClusterSecret : IEquatable<ClusterSecret>
     /// <inheritdoc/>
     public override int GetHashCode() => _key[0];
 }
-
-/// <summary>How a node authenticates its peers.</summary>
-/// <param name="Secret">The cluster secret. It authenticates every connection to a peer that also has a secret.</param>
-/// <param name="IsRequired">Rejects peers without the secret. False only while an upgraded cluster distributes its new secret.</param>
-public sealed record PeerAuthentication(ClusterSecret Secret, bool IsRequired);

@@ -72,7 +72,7 @@ internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdent
             onCaller(hello.Identity, verdict.IsNewer);
         }
 
-        using InboundConnection connection = new(transport, hello, context) { IsAuthenticated = verdict.IsAuthenticated };
+        using InboundConnection connection = new(transport, hello, context) { Secret = verdict.Secret };
         context.Register(connection); // Register before the checks, so that a concurrent stop or removal sees this connection.
         context.Meter.Opened(isDialled: false, hello.Lane);
         LinkEndReason reason = LinkEndReason.Defect;

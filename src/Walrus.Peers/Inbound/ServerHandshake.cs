@@ -88,12 +88,12 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
                 : context.Roster.Admit(hello, context.Live.IsConnected);
         }
 
-        MembershipProof proof = new(authentication.Secret, payload);
+        MembershipProof proof = new(authentication, payload);
         byte[] challenge = proof.Challenge(MembershipProof.NewNonce());
         await HandshakeIo.SendAsync(Transport.Pipes.Output, FrameKind.Challenge, challenge, cancellationToken);
         HandshakeFrame response = await HandshakeIo.ReceiveAsync(Transport.Pipes.Input, cancellationToken);
-        return response.Header.Kind == FrameKind.Proof && proof.Verify(challenge, response.Payload)
-            ? context.Roster.Admit(hello, context.Live.IsConnected) with { IsAuthenticated = true }
+        return response.Header.Kind == FrameKind.Proof && proof.Verify(challenge, response.Payload) is { } secret
+            ? context.Roster.Admit(hello, context.Live.IsConnected) with { Secret = secret }
             : response.Failure ?? Verdict.Unauthenticated(node);
     }
 

@@ -40,7 +40,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             transport = await PeerTls.DialAsync(context.Options.Tls, socket, expected, either.Token);
             verdict = await ShakeHandsAsync(transport.Pipes, expected, lane, either.Token);
             OutboundConnection? connection = verdict.Other is { } welcome
-                ? new OutboundConnection(socket, transport, welcome.Identity, lane, context) { IsAuthenticated = verdict.IsAuthenticated }
+                ? new OutboundConnection(socket, transport, welcome.Identity, lane, context) { Secret = verdict.Secret }
                 : null;
             return (connection, verdict);
         }
@@ -73,7 +73,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
     {
         Verdict received = await ExchangeAsync(pipes, expected, lane, cancellationToken);
         Verdict verdict = received.Other is { } welcome
-            ? context.Roster.AdmitWelcome(welcome, expected, context.Live.IsConnected) with { IsAuthenticated = received.IsAuthenticated }
+            ? context.Roster.AdmitWelcome(welcome, expected, context.Live.IsConnected) with { Secret = received.Secret }
             : received;
         if ((received.IsAccepted && !verdict.IsAccepted) || verdict is { IsOurs: true, Refusal: HandshakeError.Unauthenticated })
         {
@@ -106,13 +106,13 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             return needsTrust && authentication is { IsRequired: true } ? Verdict.Unauthenticated(expected) : received;
         }
 
-        if (new MembershipProof(authentication.Secret, hello).Respond(frame.Payload) is not { } proof)
+        if (new MembershipProof(authentication, hello).Respond(frame.Payload) is not var (secret, proof))
         {
             return Verdict.Unauthenticated(expected);
         }
 
         await HandshakeIo.SendAsync(pipes.Output, FrameKind.Proof, proof, cancellationToken);
         frame = await HandshakeIo.ReceiveAsync(pipes.Input, cancellationToken);
-        return frame.ReadIntroduction(FrameKind.Welcome) with { IsAuthenticated = true };
+        return frame.ReadIntroduction(FrameKind.Welcome) with { Secret = secret };
     }
 }

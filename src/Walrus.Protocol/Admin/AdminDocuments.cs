@@ -72,3 +72,7 @@ public sealed record OffsetsDocument(IReadOnlyList<PartitionOffsetDocument> Part
 /// <param name="End">The high watermark.</param>
 /// <param name="Previous">For RESET-OFFSETS, the group's offset before the reset. Otherwise null.</param>
 public sealed record PartitionOffsetDocument(int Partition, long Offset, long End, long? Previous = null);
+
+/// <summary>The response to <c>ROTATE-SECRET</c>.</summary>
+/// <param name="PendingNodes">The members that have not stored the newest secret. Unless it is empty, the old secret still works.</param>
+public sealed record SecretRotationDocument(IReadOnlyList<long> PendingNodes);

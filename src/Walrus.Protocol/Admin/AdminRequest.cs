@@ -57,6 +57,9 @@ public sealed record CompactTopicRequest(string Topic) : AdminRequest;
 /// <param name="All">Whether to include the IDs without an unfinished transaction.</param>
 public sealed record TransactionListRequest(string? TransactionalId = null, bool All = false) : AdminRequest;
 
+/// <summary><c>ROTATE-SECRET</c>: replaces the secret with which nodes authenticate each other. Needs format level 3.</summary>
+public sealed record RotateSecretRequest : AdminRequest;
+
 /// <summary><c>ABORT-TRANSACTION</c>: aborts an open transaction and fences its producer.</summary>
 /// <param name="TransactionalId">The producer's <c>transactional.id</c>.</param>
 public sealed record AbortTransactionRequest(string TransactionalId) : AdminRequest;

@@ -28,6 +28,7 @@ public static class AdminCommands
         (RequestKind.BackupCut, "BACKUP-CUT", typeof(BackupCutRequest)),
         (RequestKind.BackupOffsets, "BACKUP-OFFSETS", typeof(BackupOffsetsRequest)),
         (RequestKind.PauseCompaction, "PAUSE-COMPACTION", typeof(PauseCompactionRequest)),
+        (RequestKind.RotateSecret, "ROTATE-SECRET", typeof(RotateSecretRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

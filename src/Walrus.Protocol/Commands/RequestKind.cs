@@ -177,4 +177,7 @@ public enum RequestKind
 
     /// <summary><c>PAUSE-COMPACTION json</c>: see <see cref="PauseCompactionRequest"/>.</summary>
     PauseCompaction,
+
+    /// <summary><c>ROTATE-SECRET</c>: see <see cref="RotateSecretRequest"/>.</summary>
+    RotateSecret,
 }

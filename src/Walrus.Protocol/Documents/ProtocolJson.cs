@@ -26,6 +26,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(GroupListDocument))]
 [JsonSerializable(typeof(GroupDetailsDocument))]
 [JsonSerializable(typeof(OffsetsDocument))]
+[JsonSerializable(typeof(SecretRotationDocument))]
 [JsonSerializable(typeof(TransactionListDocument))]
 [JsonSerializable(typeof(TransactionDocument))]
 [JsonSerializable(typeof(SubjectListDocument))]

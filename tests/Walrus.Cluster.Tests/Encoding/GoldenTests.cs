@@ -89,6 +89,12 @@ public sealed class GoldenTests
             Partition(1), [new(Segment(4), new(10), new(20), 2, Facts(104, 1_000, 1_005), new(1, 7, 200, 1, new(1_000)))], new Offset(12)),
     ];
 
+    private static MetadataCommand[] CommandsOfLevel3 =>
+    [
+        new RotateSecret(5, ClusterSecret.From([.. Enumerable.Repeat((byte)'s', ClusterSecret.Length)])!),
+        new ConfirmSecret(new NodeId(2), Generation: 5),
+    ];
+
     private static Grant Write =>
         new("shop", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Prefix, Operation.Write, IsDenied: false);
 
@@ -101,7 +107,8 @@ public sealed class GoldenTests
         Check(Commands, "metadata-commands.hex");
         Check(CommandsOfLevel1, "metadata-commands-1.hex");
         Check(CommandsOfLevel2, "metadata-commands-2.hex");
-        Commands.Concat(CommandsOfLevel1).Concat(CommandsOfLevel2).Select(command => command.GetType()).Distinct().Count()
+        Check(CommandsOfLevel3, "metadata-commands-3.hex");
+        Commands.Concat(CommandsOfLevel1).Concat(CommandsOfLevel2).Concat(CommandsOfLevel3).DistinctBy(command => command.GetType()).Count()
             .ShouldBe(Enum.GetValues<CommandKind>().Length);
 
         static void Check(MetadataCommand[] commands, string golden) =>

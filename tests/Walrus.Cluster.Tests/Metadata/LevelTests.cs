@@ -7,6 +7,24 @@ public sealed class LevelTests
     private static readonly FormatLevel Unknown = new(FormatLevel.Newest.Value + 1);
 
     [Fact]
+    public void RotateSecret_FromLevelThree_IsAppliedOnceAndSurvivesASnapshot()
+    {
+        Scene scene = Scene.Of(1, level: 2);
+        scene.Does(new CreateSecret(Peers.ClusterSecret.Generate()));
+        scene.Does(new ConfirmSecret(new NodeId(1)));
+        RotateSecret rotate = new(1, Peers.ClusterSecret.Generate());
+        CommandLevels.Fit(rotate, FormatLevel.Two).ShouldBeNull();
+        scene.Does(new RaiseLevel(FormatLevel.Three, Seed));
+
+        scene.Does(rotate);
+
+        scene.IsAlreadyApplied(rotate);
+        scene.State.PeerAuthentication!.Accepted.Count.ShouldBe(2);
+        ClusterMetadata restored = SnapshotCodec.Read(scene.Snapshot()).ShouldNotBeNull();
+        restored.PeerAuthentication.ShouldBe(scene.State.PeerAuthentication);
+    }
+
+    [Fact]
     public void RaiseLevel_OfACluster_IsDoneOnceAndSurvivesASnapshot()
     {
         Scene scene = Scene.Of(2);

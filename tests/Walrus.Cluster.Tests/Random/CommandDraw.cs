@@ -33,8 +33,10 @@ internal sealed class CommandDraw(System.Random random)
         26 when Chance(70) => ChangeSchemas(state.Schemas),
         27 => random.Next(3) switch
         {
+            0 when state.Secret is not null => new RotateSecret(
+                state.SecretGeneration + 1, ClusterSecret.From(random.GetItems<byte>([0, 7, 255], ClusterSecret.Length))!),
             0 => new CreateSecret(ClusterSecret.From(random.GetItems<byte>([0, 7, 255], ClusterSecret.Length))!),
-            1 => new ConfirmSecret(AnyNode()),
+            1 => new ConfirmSecret(AnyNode(), state.SecretGeneration),
             _ => new SetListeners(
                 AnyLife(state), new([.. Names.Take(random.Next(3)).Select(name => new AdvertisedListener(name, new(name, 1)))])),
         },

@@ -53,6 +53,41 @@ public sealed class SecretDistributionTests
     }
 
     [Fact]
+    public void Rotations_InAnyOrderAndOnStaleMetadata_LeaveAllNodesACommonSecretAndEndWithTheNewest()
+    {
+        for (int seed = 0; seed < 100; seed++)
+        {
+            Random random = new(seed);
+            List<ClusterMetadata> log = [Upgraded with { Level = FormatLevel.Three, Secret = ClusterSecret.Generate() }];
+            PeerAuthentication[] stored = [.. Enumerable.Repeat(log[0].PeerAuthentication!, 3)];
+            for (int step = 0; step < 400; step++)
+            {
+                int index = random.Next(stored.Length);
+                NodeId node = new(index + 1);
+                ClusterMetadata seen = log[random.Next(2) == 0 ? ^1 : random.Next(log.Count)];
+                switch (SecretDistributor.Next(seen, node, stored[index]))
+                {
+                    case SecretStep.Store:
+                        stored[index] = SecretRecord.Of(seen.PeerAuthentication!).ToAuthentication()!;
+                        break;
+                    case SecretStep.Confirm:
+                        log.Add(MetadataRules.Apply(log[^1], new ConfirmSecret(node, seen.SecretGeneration)).State);
+                        break;
+                    case SecretStep.Wait when step < 250:
+                        log.Add(MetadataRules.Apply(log[^1], new RotateSecret(seen.SecretGeneration + 1, ClusterSecret.Generate())).State);
+                        break;
+                }
+
+                stored[0].Accepted.Intersect(stored[1].Accepted).Intersect(stored[2].Accepted).ShouldNotBeEmpty($"seed {seed}");
+                stored.All(static own => own.IsRequired).ShouldBeTrue($"seed {seed}");
+            }
+
+            log[^1].SecretGeneration.ShouldBeGreaterThan(1);
+            stored.SelectMany(static own => own.Accepted).Distinct().ShouldBe([log[^1].Secret!], $"seed {seed}");
+        }
+    }
+
+    [Fact]
     public void Warning_WhileANodeLacksTheSecret_NamesItUntilItIsRemoved()
     {
         MetadataCommand[] commands = [new CreateSecret(ClusterSecret.Generate()), new ConfirmSecret(new(1)), new ConfirmSecret(new(2))];

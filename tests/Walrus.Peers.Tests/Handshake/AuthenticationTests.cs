@@ -7,6 +7,7 @@ namespace Walrus.Peers.Tests.Handshake;
 public sealed class AuthenticationTests
 {
     private static readonly PeerAuthentication Required = new(ClusterSecret.Generate(), IsRequired: true);
+    private static readonly PeerAuthentication Rotating = Rotate(Required);
 
     private static readonly byte[] Hello = IntroductionCodec.Write(
         new Introduction(VersionRange.Ours, PeerLane.Normal, TestNode.Options(9).Identity, new NodeId(1)) { Nonce = Guid.AllBitsSet });
@@ -30,7 +31,7 @@ public sealed class AuthenticationTests
         await using TestNode server = Start(1, Required);
         using RawPeer first = await RawPeer.ConnectAsync(server.Address);
         byte[] proof =
-            Bytes.Of(new FrameHeader(FrameKind.Proof), new MembershipProof(Required.Secret, Hello).Respond(await GreetAsync(first))!);
+            Bytes.Of(new FrameHeader(FrameKind.Proof), new MembershipProof(Required, Hello).Respond(await GreetAsync(first))!.Value.Proof);
         await first.SendAsync(proof);
         (await first.ReceiveAsync()).Header.Kind.ShouldBe(FrameKind.Welcome);
 
@@ -91,6 +92,41 @@ public sealed class AuthenticationTests
 
         (await stranger.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Unauthenticated);
     }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 0)]
+    [InlineData(1, 2)]
+    [InlineData(2, 1)]
+    [InlineData(1, 3)]
+    [InlineData(3, 1)]
+    public async Task Nodes_AtDifferentStepsOfARotation_Connect(int clientStep, int serverStep)
+    {
+        PeerAuthentication[] steps = [Required, Rotating, Rotating with { Previous = null }, Rotate(Rotating)];
+        await using TestNode client = Start(1, steps[clientStep]);
+        await using TestNode server = Start(2, steps[serverStep]);
+
+        (await client.DialAsync(server)).IsConnected(PeerLane.Urgent).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task Rotation_ThatCompletes_ClosesAndRejectsConnectionsWithTheOldSecret()
+    {
+        await using TestNode server = Start(1, Rotating);
+        await using TestNode outdated = Start(2, Required);
+        await outdated.DialAsync(server);
+
+        server.Network.Authenticate(Rotating with { Previous = null });
+
+        (await outdated.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Unauthenticated);
+        using RawPeer stranger = await RawPeer.ConnectAsync(server.Address);
+        byte[] nonce = (await GreetAsync(stranger))[..MembershipProof.NonceBytes];
+        await stranger.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Proof), Required.Sign([.. "client"u8, .. nonce, .. Hello])));
+        await ShouldBeRejectedAsync(stranger);
+    }
+
+    private static PeerAuthentication Rotate(PeerAuthentication old) =>
+        old with { Secret = ClusterSecret.Generate(), Previous = old.Secret, Generation = old.Generation + 1 };
 
     private static TestNode Start(int id, PeerAuthentication? authentication)
     {

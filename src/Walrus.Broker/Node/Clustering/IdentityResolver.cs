@@ -125,6 +125,6 @@ internal static class IdentityResolver
         new(parts.Links.Guest(parts.Advertised.Peer), plan.Ask, parts.Time, parts.Logging.CreateLogger<JoinClient>())
         {
             Credential = parts.Options.AdminPassword is { } password ? (parts.Options.AdminUser, password) : null,
-            Secret = plan.Record.Secret?.ToAuthentication()?.Secret,
+            Authentication = plan.Record.Secret?.ToAuthentication(),
         };
 }

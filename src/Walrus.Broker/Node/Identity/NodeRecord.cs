@@ -39,11 +39,22 @@ internal sealed record NodeRecord
 /// <summary>The JSON form of <see cref="PeerAuthentication"/>.</summary>
 internal sealed record SecretRecord(byte[] Key, bool IsRequired)
 {
-    public static SecretRecord Of(PeerAuthentication authentication) => new(authentication.Secret.Key.ToArray(), authentication.IsRequired);
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Generation { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? PreviousKey { get; init; }
+
+    public static SecretRecord Of(PeerAuthentication authentication) => new(authentication.Secret.Key.ToArray(), authentication.IsRequired)
+    {
+        Generation = authentication.Generation,
+        PreviousKey = authentication.Previous?.Key.ToArray(),
+    };
 
     /// <summary>Returns null if the key has the wrong length.</summary>
-    public PeerAuthentication? ToAuthentication() =>
-        ClusterSecret.From(Key) is { } secret ? new PeerAuthentication(secret, IsRequired) : null;
+    public PeerAuthentication? ToAuthentication() => ClusterSecret.From(Key) is { } secret
+        ? new PeerAuthentication(secret, IsRequired) { Generation = Generation, Previous = ClusterSecret.From(PreviousKey) }
+        : null;
 }
 
 /// <summary>A peer's ID and last known peer address.</summary>

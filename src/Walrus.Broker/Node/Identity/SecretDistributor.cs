@@ -17,7 +17,7 @@ internal enum SecretStep
 /// <summary>
 /// Distributes the shared secret for peer authentication when a cluster is upgraded to format level 2. One node's proposed secret is
 /// committed, each node stores and confirms it, and then all nodes require it. A new cluster has a secret from its first start, and a
-/// joining node receives it in the join response.
+/// joining node receives it in the join response. A rotated secret is stored and confirmed in the same way.
 /// </summary>
 internal sealed partial class SecretDistributor
 {
@@ -47,7 +47,7 @@ internal sealed partial class SecretDistributor
     public static SecretStep Next(ClusterMetadata state, NodeId own, PeerAuthentication? stored) => state.PeerAuthentication switch
     {
         null => stored is null && state.Level >= FormatLevel.Two ? SecretStep.Create : SecretStep.Wait,
-        { } agreed when stored is null || (agreed.IsRequired && !stored.IsRequired) => SecretStep.Store,
+        { } agreed when stored is null || agreed.IsNewerThan(stored) => SecretStep.Store,
         _ => state.FindNode(own) is { LacksSecret: true, Status: not NodeStatus.Removed } ? SecretStep.Confirm : SecretStep.Wait,
     };
 
@@ -63,7 +63,8 @@ internal sealed partial class SecretDistributor
                 SecretStep.Create =>
                     _proposer.ProposeOrWaitAsync(new CreateSecret(ClusterSecret.Generate()), _view, state, cancellationToken),
                 SecretStep.Store => StoreAsync(state.PeerAuthentication!),
-                SecretStep.Confirm => _proposer.ProposeOrWaitAsync(new ConfirmSecret(_view.Own.Node), _view, state, cancellationToken),
+                SecretStep.Confirm =>
+                    _proposer.ProposeOrWaitAsync(new ConfirmSecret(_view.Own.Node, state.SecretGeneration), _view, state, cancellationToken),
                 _ => _view.ChangedAsync(state, cancellationToken),
             });
         }
@@ -74,11 +75,18 @@ internal sealed partial class SecretDistributor
         await _records.SaveSecretAsync(SecretRecord.Of(authentication));
         _stored = authentication;
         _network.Authenticate(authentication);
-        if (authentication.IsRequired)
+        if (authentication is { IsRequired: true, Generation: 0 })
         {
             LogRequired(_log);
         }
+        else if (authentication is { Generation: > 0, Previous: null })
+        {
+            LogRotated(_log, authentication.Generation);
+        }
     }
+
+    [LoggerMessage(1336, LogLevel.Information, "Rotation {Generation} of the cluster secret is complete: this node rejects older secrets")]
+    private static partial void LogRotated(ILogger logger, long generation);
 
     [LoggerMessage(
         1331, LogLevel.Information, "The peer port is protected: every peer connection must authenticate with the cluster secret")]

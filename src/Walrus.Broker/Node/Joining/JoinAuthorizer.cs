@@ -28,7 +28,7 @@ internal sealed class JoinAuthorizer(byte[] key)
     public static bool MayListMembers(ClusterMetadata state, JoinRequest request) =>
         state.Access.Mode == AccessMode.Open
         || state.PeerAuthentication is not { IsRequired: true } authentication
-        || authentication.Secret.Verify(JoinRequest.MemberLabel, request.MemberToken);
+        || authentication.FindSigner(JoinRequest.MemberLabel, request.MemberToken) is not null;
 
     public JoinAuthorization Authorize(AccessTable access, in PeerMessage sender, JoinRegistration registration, JoinLogin? login)
     {

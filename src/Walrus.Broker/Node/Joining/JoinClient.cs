@@ -20,8 +20,8 @@ internal sealed partial class JoinClient(
     /// <summary>The administrator as whom this node registers. Null if no password is configured.</summary>
     public (string User, string Password)? Credential { get; init; }
 
-    /// <summary>The secret of the cluster that this node already belongs to.</summary>
-    public ClusterSecret? Secret { get; init; }
+    /// <summary>The secrets of the cluster that this node already belongs to.</summary>
+    public PeerAuthentication? Authentication { get; init; }
 
     /// <summary>
     /// Retries until a member registers this node or assigns it a new incarnation (<see cref="JoinResponse.ComeAs"/>). Retries last up to
@@ -75,7 +75,7 @@ internal sealed partial class JoinClient(
     {
         List<FoundMember> asked = [];
         List<FoundMember> others = [];
-        JoinRequest lookup = new() { MemberToken = Secret?.Sign(JoinRequest.MemberLabel) };
+        JoinRequest lookup = new() { MemberToken = Authentication?.Sign(JoinRequest.MemberLabel) };
 
         // Query in parallel: after a full restart, each member may be waiting for the others.
         (JoinResponse? Answer, PeerIdentity? Member, string Problem)[] answers =

@@ -23,6 +23,7 @@ internal enum CommandKind : byte
     SetListeners = 12,
     ChangeSchemas = 13,
     BindTier = 14,
+    RotateSecret = 15,
     CreateTopic = 16,
     DeleteTopic = 17,
     ConfigureTopic = 18,

@@ -63,5 +63,11 @@ public sealed record SetListeners(NodeIncarnation Life, AdvertisedListeners List
 /// </summary>
 public sealed record CreateSecret(ClusterSecret Secret) : MetadataCommand;
 
-/// <summary>Records that a node has durably stored the cluster secret.</summary>
-public sealed record ConfirmSecret(NodeId Node) : MetadataCommand;
+/// <summary>Records that a node has durably stored the cluster secret. Ignored unless the generation is the current one.</summary>
+public sealed record ConfirmSecret(NodeId Node, long Generation = 0) : MetadataCommand;
+
+/// <summary>
+/// Replaces the cluster secret. The old secret stays valid until each node has proposed <see cref="ConfirmSecret"/>. Rejected unless
+/// <paramref name="Generation"/> is the next one and every member has confirmed the current secret.
+/// </summary>
+public sealed record RotateSecret(long Generation, ClusterSecret Secret) : MetadataCommand;

@@ -17,7 +17,9 @@ public static partial class CommandCodec
         CommandKind.ActivateNode => new ActivateNode(from.ReadNodeIncarnation()),
         CommandKind.SetListeners => new SetListeners(from.ReadNodeIncarnation(), from.ReadListeners()),
         CommandKind.CreateSecret => from.ReadSecret() is { } secret ? new CreateSecret(secret) : null,
-        CommandKind.ConfirmSecret => new ConfirmSecret(new NodeId(from.Number())),
+        CommandKind.ConfirmSecret => ReadConfirmSecret(version, ref from),
+        CommandKind.RotateSecret =>
+            (from.Number(), from.ReadSecret()) is (var generation, { } secret) ? new RotateSecret(generation, secret) : null,
         CommandKind.DrainNode => new DrainNode(new NodeId(from.Number()), from.Flag()),
         CommandKind.RemoveNode => new RemoveNode(new NodeId(from.Number()), from.Flag()),
         CommandKind.ReserveProducers => new ReserveProducers(from.Number(Limits.ProducerIdBlock)),
@@ -57,6 +59,12 @@ public static partial class CommandCodec
         CommandKind.AttachSegments => from.ReadAttachSegments(),
         _ => null,
     };
+
+    private static ConfirmSecret ReadConfirmSecret(byte version, ref MetadataReader from)
+    {
+        ConfirmSecret confirm = new(new NodeId(from.Number()), version == First ? 0 : from.Number());
+        return from.Checked(confirm, version == First || confirm.Generation > 0);
+    }
 
     private static BootstrapCluster ReadFound(byte version, ref MetadataReader from)
     {

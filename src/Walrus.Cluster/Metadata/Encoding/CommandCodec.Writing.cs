@@ -15,6 +15,9 @@ public static partial class CommandCodec
         ActivateNode activate => into.Begin(CommandKind.ActivateNode).Write(activate.Life),
         SetListeners set => into.Begin(CommandKind.SetListeners).Write(set.Life).Write(set.Listeners),
         CreateSecret create => into.Begin(CommandKind.CreateSecret).Write(create.Secret),
+        RotateSecret rotate => into.Begin(CommandKind.RotateSecret).Number(rotate.Generation).Write(rotate.Secret),
+        ConfirmSecret { Generation: > 0 } confirm =>
+            into.Begin(CommandKind.ConfirmSecret, Second).Number(confirm.Node.Value).Number(confirm.Generation),
         ConfirmSecret confirm => into.Begin(CommandKind.ConfirmSecret).Number(confirm.Node.Value),
         DrainNode drain => into.Begin(CommandKind.DrainNode).Number(drain.Node.Value).Flag(drain.IsDraining),
         RemoveNode remove => into.Begin(CommandKind.RemoveNode).Number(remove.Node.Value).Flag(remove.IsForced),

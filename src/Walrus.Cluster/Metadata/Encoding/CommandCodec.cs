@@ -61,7 +61,7 @@ public static partial class CommandCodec
     {
         CommandKind.CreateTopic => Fourth,
         CommandKind.CompleteSeal => Third,
-        CommandKind.BootstrapCluster => Second,
+        CommandKind.BootstrapCluster or CommandKind.ConfirmSecret => Second,
         _ => First,
     };
 }

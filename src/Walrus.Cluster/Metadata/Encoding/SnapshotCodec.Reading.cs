@@ -38,6 +38,11 @@ public static partial class SnapshotCodec
             state = state with { TierId = from.Guid(), IsRebuilt = from.Flag() };
         }
 
+        if (state.Level >= FormatLevel.Three)
+        {
+            state = state with { SecretGeneration = from.Number(), PreviousSecret = from.ReadSecret() };
+        }
+
         Dictionary<ReplicaSet, ReplicaSet> sets = [];
         ImmutableArray<NodeMetadata> nodes = from.List(Limits.ClusterNodesMax, (ref from) => ReadNode(state.Level, ref from));
         ImmutableArray<TopicMetadata> topics = from.List(Limits.ClusterTopicsMax, (ref from) => ReadTopic(state.Level, ref from, sets));

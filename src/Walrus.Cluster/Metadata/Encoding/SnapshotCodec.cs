@@ -61,6 +61,11 @@ public static partial class SnapshotCodec
             writer.Guid(state.TierId).Flag(state.IsRebuilt);
         }
 
+        if (state.Level >= FormatLevel.Three)
+        {
+            writer.Number(state.SecretGeneration).Write(state.PreviousSecret);
+        }
+
         writer.List(state.Nodes.Values, (into, node) => Write(into, node, state.Level));
         writer.List(state.Topics.Values, (into, topic) => Write(into, topic, state.Level));
 

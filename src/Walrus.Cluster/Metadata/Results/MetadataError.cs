@@ -50,6 +50,9 @@ public enum MetadataError
     /// <summary>The schema registry is at one of its size limits.</summary>
     TooManySchemas = 14,
 
+    /// <summary>Another rotation of the cluster secret came first, or has not finished.</summary>
+    SecretChanged = 15,
+
     /// <summary>The node in <see cref="MetadataResult.Node"/> does not exist.</summary>
     UnknownNode = 16,
 

@@ -69,9 +69,19 @@ public sealed record ClusterMetadata
     public SchemaTable Schemas { get; init; } = SchemaTable.Empty;
 
     /// <summary>
-    /// The secret with which nodes prove their cluster membership to each other. Created once, from format level 2; null until then.
+    /// The secret with which nodes prove their cluster membership to each other. Null below format level 2.
     /// </summary>
     public ClusterSecret? Secret { get; init; }
+
+    /// <summary>The number of times that the secret was rotated. Zero below format level 3.</summary>
+    public long SecretGeneration { get; init; }
+
+    /// <summary>The secret before the last rotation. It is valid only while there are <see cref="NodesLackingSecret"/>.</summary>
+    public ClusterSecret? PreviousSecret { get; init; }
+
+    /// <summary>The members that have not confirmed that they stored <see cref="Secret"/>.</summary>
+    public IEnumerable<NodeId> NodesLackingSecret =>
+        Nodes.Values.Where(static node => node.LacksSecret && node.Status != NodeStatus.Removed).Select(static node => node.Id);
 
     /// <summary>
     /// The settings for authenticating peers, or null if the cluster has no secret. The secret becomes required, permanently, once every
@@ -79,7 +89,11 @@ public sealed record ClusterMetadata
     /// </summary>
     public PeerAuthentication? PeerAuthentication => Secret is null
         ? null
-        : new PeerAuthentication(Secret, !Nodes.Values.Any(static node => node.LacksSecret && node.Status != NodeStatus.Removed));
+        : new PeerAuthentication(Secret, IsRequired: SecretGeneration > 0 || !NodesLackingSecret.Any())
+        {
+            Generation = SecretGeneration,
+            Previous = NodesLackingSecret.Any() ? PreviousSecret : null,
+        };
 
     /// <summary>
     /// The ID of the object store used for tiered storage, as stored in its <c>owner</c> object. Empty until the cluster is bound to a

@@ -32,6 +32,7 @@ public static class MetadataRules
             ActivateNode activate => NodeTransitions.Activate(state, activate),
             SetListeners set => NodeTransitions.SetListeners(state, set),
             CreateSecret create => SecretTransitions.Create(state, create),
+            RotateSecret rotate => SecretTransitions.Rotate(state, rotate),
             ConfirmSecret confirm => SecretTransitions.Confirm(state, confirm),
             DrainNode drain => NodeTransitions.Drain(state, drain),
             RemoveNode remove => NodeTransitions.Remove(state, remove),

@@ -16,7 +16,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     public const string PasswordNeedsTls =
         "Passwords are accepted only over TLS or from localhost: start the node with --certs-dir (docs/security.md)";
 
-    private readonly AdminRequestRouter _admin = new(services, authorizer);
+    private readonly AdminRequestRouter _admin = new(services, authorizer, audit);
 
     /// <summary>Executes a request. Returns null if no route matches.</summary>
     public async Task<ApiResponse?> HandleAsync(ApiCall call) => (call.Method, call.Path) switch
