@@ -56,6 +56,29 @@ public sealed class ConsumerProtocolTests
         (first.Revoked, second.Revoked, first.Lost + second.Lost).ShouldBe((4, 1, 0));
     }
 
+    [Theory]
+    [InlineData(GroupProtocol.Classic)]
+    [InlineData(GroupProtocol.Consumer)]
+    public async Task Member_StuckBeforeItsFirstCommit_LagsFromTheLogStartInEveryTool(GroupProtocol protocol)
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { HttpPort = 0 });
+        await using WalrusClient client = new(new WalrusClientOptions { Address = broker.Address });
+        await client.CreateTopicAsync(Topic);
+        await client.PutBatchAsync(Topic, ["one"u8.ToArray(), "two"u8.ToArray(), "three"u8.ToArray()]);
+        using Member member = new(broker.Address, new() { GroupProtocol = protocol });
+        using IAdminClient admin = new DependentAdminClientBuilder(member.Consumer.Handle).Build();
+
+        await admin.DeleteRecordsAsync([new(member.Consumer.Consume(Wait.Timeout).TopicPartition, 1)]);
+
+        (await WalrusCli.RunAsync("groups", "describe", Group, "--addr", broker.Address)).ShouldContain("lag 2 (from the log start");
+        using HttpClient http = new() { BaseAddress = broker.HttpAddress };
+        await UntilAsync("api/v1/groups", "\"members\":1,\"lag\":2");
+        await UntilAsync("metrics", "walrus_group_lag{group=\"billing\",topic=\"orders\"} 2\n");
+
+        Task UntilAsync(string path, string text) =>
+            Wait.UntilAsync(async () => (await http.GetStringAsync(path)).Contains(text, StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Group_WithOffsetsFromATransaction_AppearsInToolsAndBackups()
     {

@@ -1,3 +1,4 @@
+using Confluent.Kafka;
 using Walrus.Broker.Tests.Compaction;
 using Walrus.Client;
 
@@ -5,6 +6,40 @@ namespace Walrus.Broker.Tests;
 
 public sealed class EmbeddedMetricsTests
 {
+    [Theory]
+    [InlineData(Acks.All)]
+    [InlineData(Acks.None)]
+    public async Task KafkaProduce_ThatIsRejected_CountsAsAnError(Acks acks)
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { HttpPort = 0 });
+        await using WalrusClient client = Table.Connect(broker.Address);
+        await client.CreateTopicAsync("orders", settings: new Protocol.SettingsPatch().WithConfig("max.message.bytes", "200"));
+        using IProducer<Null, byte[]> producer =
+            new ProducerBuilder<Null, byte[]>(new ProducerConfig { BootstrapServers = broker.Address, Acks = acks }).Build();
+
+        await producer.ProduceAsync("orders", new() { Value = [1] });
+        producer.Produce("orders", new() { Value = new byte[300] });
+
+        await UntilSeriesAsync(broker.HttpAddress!, """walrus_node_requests_total{command="kafka.Produce",outcome="error"} 1""");
+        await UntilSeriesAsync(broker.HttpAddress!, """walrus_node_requests_total{command="kafka.Produce",outcome="ok"} 1""");
+    }
+
+    [Fact]
+    public async Task TopicRecords_AfterALeaderMoves_StayWithTheNodeThatCommittedThem()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = 0 }, nodes: 2);
+        await using WalrusClient client = Table.Connect(cluster.AddressOf(1));
+        await client.CreateTopicAsync("orders");
+        await client.PutBatchAsync("orders", ["one"u8.ToArray(), "two"u8.ToArray()]);
+        int former = await cluster.LeaderOfAsync("orders");
+
+        int leader = await cluster.MoveLeaderAsync("orders");
+        await client.PutAsync("orders", "three");
+
+        await UntilSeriesAsync(cluster.HttpAddressOf(former), """walrus_topic_records_total{topic="orders"} 2""");
+        await UntilSeriesAsync(cluster.HttpAddressOf(leader), """walrus_topic_records_total{topic="orders"} 1""");
+    }
+
     [Fact]
     public async Task Metrics_OfTwoNodesInOneProcess_HaveOnlyTheirOwnSeries()
     {
@@ -44,5 +79,11 @@ public sealed class EmbeddedMetricsTests
 
         async Task<string[]> MetricsAsync(WalrusBroker broker) =>
             (await http.GetStringAsync(new Uri(broker.HttpAddress!, "metrics"))).Split('\n');
+    }
+
+    private static async Task UntilSeriesAsync(Uri node, string line)
+    {
+        using HttpClient http = new() { BaseAddress = node };
+        await Wait.UntilAsync(async () => (await http.GetStringAsync("metrics")).Split('\n').Contains(line));
     }
 }

@@ -76,11 +76,12 @@ internal sealed class ConnectionProbe
     public void Took(RequestKind kind, TimeSpan took) =>
         _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]));
 
-    /// <summary>Records a Kafka request. The outcome is always "ok", because Kafka reports errors per item inside the response.</summary>
-    public void AnsweredKafka(ApiKey key, TimeSpan took)
+    /// <summary>Records a Kafka request. It has failed if any of its items has.</summary>
+    public void AnsweredKafka(ApiKey key, bool hasFailed, TimeSpan took)
     {
         KeyValuePair<string, object?> command = new("command", KafkaTags[key]);
-        _requests.Add(1, command, new KeyValuePair<string, object?>("outcome", OutcomeTags[0]));
+        ReplyOutcome outcome = hasFailed ? ReplyOutcome.Error : ReplyOutcome.Ok;
+        _requests.Add(1, command, new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
         _duration.Record(took.TotalSeconds, command);
     }
 }

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
-using Walrus.Kafka.Groups;
 
 namespace Walrus.Broker.Telemetry;
 
@@ -29,6 +29,8 @@ internal sealed class ConsumerProbe
         _time = time;
         meter.CreateObservableGauge(
             "walrus.topic.end.offset", Ends, "{entries}", "Sum of the log end offsets of the partitions that this node leads, by topic.");
+        meter.CreateObservableCounter(
+            "walrus.topic.records", Records, "{entries}", "Records committed while this node led their partition, by topic.");
         meter.CreateObservableGauge(
             "walrus.group.lag", Lags, "{entries}", "Consumer lag in records, by group and topic, reported by the group's coordinator.");
         meter.CreateObservableGauge(
@@ -69,6 +71,22 @@ internal sealed class ConsumerProbe
             .Select(static topic => new Measurement<long>(topic.Sum(), KeyValuePair.Create<string, object?>("topic", topic.Key)));
     }
 
+    /// <summary>Has no series for <see cref="Others"/>, because a sum over a changing set of topics can decrease.</summary>
+    private IEnumerable<Measurement<long>> Records()
+    {
+        if (_cluster.Part is not { } runtime)
+        {
+            return [];
+        }
+
+        IReadOnlyDictionary<TopicId, long> counts = runtime.Data.Segments.CountCommitted();
+        return runtime.View.State.Topics.Values
+            .Where(static topic => !topic.Name.IsReserved)
+            .Take(Limits.NamesInMetricsMax)
+            .Select(topic =>
+                new Measurement<long>(counts.GetValueOrDefault(topic.Id), KeyValuePair.Create<string, object?>("topic", topic.Name.Value)));
+    }
+
     private IReadOnlyList<Measurement<long>> Lags()
     {
         if (_refreshedAt is not { } at || _time.GetElapsedTime(at) > Limits.MetricsPatience)
@@ -100,20 +118,12 @@ internal sealed class ConsumerProbe
             }
         }
 
-        foreach (PositionsStored group in runtime.Data.KafkaGroups.Serving.SelectMany(static coordinator => coordinator.Positions()))
+        foreach (KafkaGroupProgress group in
+            runtime.Data.KafkaGroups.Serving.SelectMany(coordinator => KafkaGroupProgress.Of(coordinator.Records(), state)))
         {
-            foreach (IGrouping<TopicId, KeyValuePair<PositionKey, GroupPosition>> positions in
-                group.Positions.Where(static position => position.Value.Offset >= 0).GroupBy(static position => position.Key.Topic))
+            if (state.FindTopic(group.Topic) is { } topic)
             {
-                if (state.FindTopic(positions.Key) is { } topic)
-                {
-                    await AddAsync(
-                        group.Group,
-                        topic,
-                        positions.Select(static position =>
-                            new GroupPartitionProgress(
-                                new PartitionNumber(position.Key.Partition), new Offset(position.Value.Offset), 0, 0)));
-                }
+                await AddAsync(group.Group, topic, group.Partitions);
             }
         }
 

@@ -62,7 +62,7 @@ internal static class GroupTables
         string?[] facts =
         [
             NameOf(group.Kind), group.State, group.Assignor is null ? null : $"assignor {group.Assignor}",
-            $"lag {Quantity.Count(group.Offsets.Sum(static row => row.Lag ?? 0))}",
+            DescribeLag(group),
         ];
         var title = $"[bold]group[/] [cyan]{Text(group.Group)}[/]: {Text(string.Join(", ", facts.OfType<string>()))}";
         return $"{render.Markup(title)}\n{(group.Members.Count > 0 ? render.Render(members) + "\n" : "")}{render.Render(offsets)}";
@@ -118,4 +118,16 @@ internal static class GroupTables
     public static string Text(string? text) => string.IsNullOrEmpty(text) ? "-" : Printable(text).EscapeMarkup();
 
     public static string Printable(string text) => string.Concat(text.Select(static letter => char.IsControl(letter) ? '\uFFFD' : letter));
+
+    private static string DescribeLag(GroupDetailDocument group)
+    {
+        var lag = group.Offsets.Sum(static row => row.Lag ?? 0);
+        if (group.Offsets.Count == 0 || group.Offsets.Any(static row => row.Lag is null))
+        {
+            return lag == 0 ? "lag unknown" : $"lag at least {Quantity.Count(lag)}";
+        }
+
+        var hasUncommitted = group.Offsets.Any(static row => row is { Offset: null, Lag: > 0 });
+        return $"lag {Quantity.Count(lag)}{(hasUncommitted ? " (from the log start where no offset is committed)" : "")}";
+    }
 }

@@ -42,6 +42,7 @@ public sealed partial class SegmentHost
             if (_led.TryRemove(lease.Partition, out SegmentLeader? leader))
             {
                 _ = leader.EndAsync();
+                _counts.End(leader, state);
             }
         }
 
@@ -274,6 +275,7 @@ public sealed partial class SegmentHost
         }
 
         _led[lease.Partition] = leader;
+        _counts.Begin(leader);
         PartitionMetadata? partition = topic.Find(lease.Partition.Number);
         SegmentMetadata? previous = partition?.Find(new SegmentNumber(lease.Segment.Value - 1));
         if (previous is { IsSequenced: true } || (previous is { IsSlot: true } && partition!.Witness is not null))

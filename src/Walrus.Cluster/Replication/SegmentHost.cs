@@ -20,6 +20,7 @@ namespace Walrus.Cluster;
 public sealed partial class SegmentHost
     : IPartitionAppender, ISegmentReplicas, ILedSegments, IPeerMessageHandler, IPeerObserver, IAsyncDisposable
 {
+    private readonly CommittedCounts _counts = new();
     private readonly LogEngine _engine;
     private readonly NodeIncarnation _own;
     private readonly SegmentHostOptions _options;
@@ -119,6 +120,9 @@ public sealed partial class SegmentHost
         _led.TryGetValue(partition, out SegmentLeader? leader)
             ? leader.AppendAsync(append)
             : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
+
+    /// <summary>Returns the number of offsets that were committed under this node's leadership, by topic.</summary>
+    public IReadOnlyDictionary<TopicId, long> CountCommitted() => _counts.Snapshot();
 
     /// <inheritdoc/>
     public Task WhenInitialized(PartitionId partition) => _led.GetValueOrDefault(partition)?.WhenInitialized() ?? Task.CompletedTask;

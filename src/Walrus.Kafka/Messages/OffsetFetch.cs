@@ -57,16 +57,15 @@ public sealed record GroupPositions(string Group, KafkaError Error, IReadOnlyLis
 /// <summary>The OffsetFetch response.</summary>
 public sealed record OffsetFetchResponse(IReadOnlyList<GroupPositions> Groups) : IKafkaResponse
 {
-    /// <summary>Decodes the response body. Supports only version 8 and later.</summary>
+    /// <summary>Decodes the response body. Below version 8, it contains no group name.</summary>
     public static OffsetFetchResponse Read(ref KafkaReader from)
     {
-        _ = from.Int32();
-        OffsetFetchResponse answer = new(from.Structs(static (ref KafkaReader at) =>
+        if (from.Version >= 3)
         {
-            string group = at.Text();
-            TopicItems<CommittedPosition>[] topics = TopicItems<CommittedPosition>.ReadAll(ref at, ReadPosition);
-            return new GroupPositions(group, (KafkaError)at.Int16(), topics);
-        }));
+            _ = from.Int32();
+        }
+
+        OffsetFetchResponse answer = new(from.Version >= 8 ? from.Structs(ReadGroup) : [ReadGroup(ref from)]);
         from.EndStruct();
         return answer;
     }
@@ -102,9 +101,16 @@ public sealed record OffsetFetchResponse(IReadOnlyList<GroupPositions> Groups) :
         to.EndStruct();
     }
 
+    private static GroupPositions ReadGroup(ref KafkaReader from)
+    {
+        string group = from.Version >= 8 ? from.Text() : "";
+        TopicItems<CommittedPosition>[] topics = TopicItems<CommittedPosition>.ReadAll(ref from, ReadPosition);
+        return new GroupPositions(group, from.Version >= 2 ? (KafkaError)from.Int16() : KafkaError.None, topics);
+    }
+
     private static CommittedPosition ReadPosition(ref KafkaReader from)
     {
-        CommittedPosition position = new(from.Int32(), from.Int64(), from.Int32(), from.NullableText());
+        CommittedPosition position = new(from.Int32(), from.Int64(), from.Version >= 5 ? from.Int32() : -1, from.NullableText());
         return position with { Error = (KafkaError)from.Int16() };
     }
 

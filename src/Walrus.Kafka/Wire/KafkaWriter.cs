@@ -51,7 +51,15 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
     }
 
     /// <summary>Writes an error code.</summary>
-    public void Error(KafkaError error) => Int16((short)error);
+    public void Error(KafkaError error)
+    {
+        if (error.IsFailure() && into is ResponseBuffer response)
+        {
+            response.HasFailure = true;
+        }
+
+        Int16((short)error);
+    }
 
     /// <summary>Writes a 16-byte, big-endian UUID.</summary>
     public void Uuid(Guid value)

@@ -30,9 +30,13 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
     /// <summary>Whether the buffer references external memory, which must stay valid until it has been sent.</summary>
     public bool Borrows => _borrowed.Count > 0;
 
+    /// <summary>Whether a <see cref="KafkaFailures.IsFailure">failure</see> was written to the latest response.</summary>
+    public bool HasFailure { get; internal set; }
+
     /// <summary>Starts a response and reserves its length prefix.</summary>
     public void Begin()
     {
+        HasFailure = false;
         _lengthBefore = Length;
         _lengthAt = _length;
         _ = GetSpan(sizeof(int));

@@ -58,7 +58,7 @@ public sealed record GroupMemberDocument(string MemberId, string? InstanceId, st
 /// <param name="Partition">The partition number.</param>
 /// <param name="Offset">The committed offset, or null if there is none.</param>
 /// <param name="End">The high watermark, or null while the partition has no leader.</param>
-/// <param name="Lag">The number of unconsumed offsets, or null if the committed offset or the high watermark is null.</param>
+/// <param name="Lag">The number of unconsumed offsets, from the log start if none is committed. Null if the end is null.</param>
 /// <param name="MemberId">The member that the partition is assigned to, or null.</param>
 public sealed record GroupOffsetDocument(string Topic, int Partition, long? Offset, long? End, long? Lag, string? MemberId);
 

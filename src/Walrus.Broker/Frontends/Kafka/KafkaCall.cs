@@ -90,6 +90,9 @@ internal readonly record struct KafkaReply(IKafkaResponse? Answer, IDisposable? 
 {
     /// <summary>Whether to close the connection after this reply.</summary>
     public bool EndsConnection { get; init; }
+
+    /// <summary>Whether a response that another node has encoded reports a failure.</summary>
+    public bool HasRelayedFailure { get; init; }
 }
 
 /// <summary>Handles one Kafka API, or several related ones.</summary>

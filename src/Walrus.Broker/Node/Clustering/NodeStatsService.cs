@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
-using Walrus.Kafka.Groups;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Clustering;
@@ -69,7 +69,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
             Groups =
             [
                 .. data.OwnedGroups.Where(group => state.FindTopic(group.Topic) is not null).Select(Describe),
-                .. data.KafkaGroups.Serving.SelectMany(groups => Describe(groups.Records(), state)),
+                .. data.KafkaGroups.Serving.SelectMany(groups => KafkaGroupProgress.Of(groups.Records(), state)).Select(DescribeKafka),
             ],
             DiskFree = disk?.AvailableFreeSpace,
             DiskSize = disk?.TotalSize,
@@ -88,33 +88,12 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
                 new[] { place.Partition.Value, place.Position.Value, place.DoneAbove, place.InFlight }),
         ]);
 
-    /// <summary>Returns one item for each Kafka group and each topic in which it has offsets or assigned partitions.</summary>
-    private static IEnumerable<GroupStats> Describe(IReadOnlyList<GroupRecord> records, ClusterMetadata state)
-    {
-        foreach (IGrouping<string, GroupRecord> group in records.GroupBy(static record => record.Group, StringComparer.Ordinal))
-        {
-            GroupStored? classic = group.OfType<GroupStored>().FirstOrDefault();
-            ConsumerMember[] consumers = [.. group.OfType<ConsumerGroupChanged>().SelectMany(static record => record.Members)];
-            ILookup<TopicId, KeyValuePair<PositionKey, GroupPosition>> offsets = group.OfType<PositionsStored>()
-                .SelectMany(static record => record.Positions)
-                .Where(static position => position.Value.Offset >= 0)
-                .ToLookup(static position => position.Key.Topic);
-            IEnumerable<TopicId> assigned = (classic?.Members ?? [])
-                .SelectMany(member => ConsumerProtocol.AssignmentOf(classic!.ProtocolType, member.Assignment))
-                .Select(topic => TopicName.TryParse(topic.Topic, out TopicName name) ? state.FindTopic(name)?.Id : null)
-                .OfType<TopicId>()
-                .Concat(consumers.SelectMany(static member => member.Held, static (_, key) => key.Topic).Where(state.Topics.ContainsKey));
-            foreach (TopicId topic in offsets.Select(static topic => topic.Key).Union(assigned))
-            {
-                yield return new GroupStats(
-                    group.Key,
-                    topic.Value,
-                    IsKafka: true,
-                    classic?.Members.Count ?? consumers.Length,
-                    [.. offsets[topic].SelectMany(static position => new[] { position.Key.Partition, position.Value.Offset, 0, 0 })]);
-            }
-        }
-    }
+    private static GroupStats DescribeKafka(KafkaGroupProgress group) => new(
+        group.Group,
+        group.Topic.Value,
+        IsKafka: true,
+        group.Members,
+        [.. group.Partitions.SelectMany(static place => new[] { place.Partition.Value, place.Position.Value, 0, 0 })]);
 
     private static DriveInfo? DiskOf(string directory)
     {

@@ -25,9 +25,6 @@ internal sealed class GroupCoordinator : Coordinator<GroupTable>
         _ = _awaitsSessions ? ContinueSessionsAsync(resumedAt) : null;
     }
 
-    /// <summary>Returns the committed offsets of all groups.</summary>
-    public IReadOnlyList<PositionsStored> Positions() => [.. Records().OfType<PositionsStored>()];
-
     /// <summary>Returns the state of all groups as log records.</summary>
     public IReadOnlyList<GroupRecord> Records() => Read(static (table, _) => table.Records().ToArray()) ?? [];
 

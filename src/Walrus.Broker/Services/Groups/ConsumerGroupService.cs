@@ -213,12 +213,7 @@ internal sealed class ConsumerGroupService(
             return row;
         }
 
-        if (row.Offset is not { } offset)
-        {
-            return row with { End = end };
-        }
-
-        Offset position = Offset.Max(new Offset(offset), topic.Partitions[row.Partition].Start);
+        Offset position = Offset.Max(new Offset(row.Offset ?? 0), topic.Partitions[row.Partition].Start);
         position = await log.Fetch.SkipHiddenAsync(topic.PartitionId(row.Partition), position, new Offset(end));
         return row with { End = end, Lag = Math.Max(0, end - position.Value) };
     }

@@ -173,7 +173,7 @@ internal sealed class ClusterSample
             places[(int)group.Places[index]] = (group.Places[index + 1], group.Places[index + 2], (int)group.Places[index + 3]);
         }
 
-        // A native group reads every partition. For a Kafka group, only partitions with a committed offset count.
+        // A native group reads every partition. For a Kafka group, only assigned partitions and those with an offset count.
         IEnumerable<int> partitions = group.IsKafka
             ? places.Keys.Where(number => number >= 0 && number < topic.Partitions.Length).Order()
             : Enumerable.Range(0, topic.Partitions.Length);

@@ -221,6 +221,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         fields = RequestReading.Read(header.Range.Key, ref from);
         if (from.IsBroken)
         {
+            _services.Probe.AnsweredKafka(header.Range.Key, hasFailed: true, TimeSpan.Zero);
             LogUnreadable(_services.Log, _client.HostText, header.Range.Key, header.Version);
         }
 
@@ -264,7 +265,8 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             KafkaReply reply = await pending.Reply;
             using (reply.Lent)
             {
-                _services.Probe.AnsweredKafka(pending.Header.Range.Key, _services.Time.GetElapsedTime(pending.StartedAt));
+                // Without a response, as for acks=0, closing the connection is the only way to report an error.
+                bool hasFailed = reply.HasRelayedFailure || reply.EndsConnection;
                 _services.ControlledShutdown.Answered(_session, pending.Header.Range.Key, reply.Answer);
                 if (pending.IsBare)
                 {
@@ -273,8 +275,10 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
                 else if (reply.Answer is { } response)
                 {
                     Add(pending.Header, response);
+                    hasFailed |= _responses.HasFailure;
                 }
 
+                _services.Probe.AnsweredKafka(pending.Header.Range.Key, hasFailed, _services.Time.GetElapsedTime(pending.StartedAt));
                 if (reply.EndsConnection
                     || _responses.Borrows
                     || _responses.Length > _services.CoalescedBytesMax
@@ -293,6 +297,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         }
         catch (Exception defect)
         {
+            _services.Probe.AnsweredKafka(pending.Header.Range.Key, hasFailed: true, _services.Time.GetElapsedTime(pending.StartedAt));
             LogFailed(_services.Log, pending.Header.Range.Key, pending.Header.Version, defect);
             return false;
         }

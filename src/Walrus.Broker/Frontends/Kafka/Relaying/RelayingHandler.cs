@@ -218,6 +218,13 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
                 coordinator, new RelayOrigin(call.Client.HostText, call.Client.Connection, call.Principal), call.Frame, timeout,
                 call.StopWaiting);
 
-        public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload) => new(new RelayedResponse(payload.ToArray()));
+        public KafkaReply Decode(NodeId coordinator, ReadOnlySpan<byte> payload)
+        {
+            byte[] body = payload.ToArray();
+            return new KafkaReply(new RelayedResponse(body))
+            {
+                HasRelayedFailure = CoordinatorResponses.HasFailure(call.Header.Range, call.Header.Version, body),
+            };
+        }
     }
 }

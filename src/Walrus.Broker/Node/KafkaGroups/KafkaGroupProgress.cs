@@ -1,0 +1,47 @@
+using Walrus.Cluster;
+using Walrus.Kafka.Groups;
+
+namespace Walrus.Broker.Node.KafkaGroups;
+
+/// <summary>
+/// A Kafka group's offsets in one topic, from which its lag is computed. An assigned partition without a committed offset has offset 0, so
+/// a consumer that is stuck before its first commit lags by the whole log.
+/// </summary>
+internal sealed record KafkaGroupProgress(string Group, TopicId Topic, int Members, IReadOnlyList<GroupPartitionProgress> Partitions)
+{
+    /// <summary>Returns one item for each group and each topic in which it has offsets or assigned partitions.</summary>
+    public static IEnumerable<KafkaGroupProgress> Of(IEnumerable<GroupRecord> records, ClusterMetadata state)
+    {
+        foreach (IGrouping<string, GroupRecord> group in records.GroupBy(static record => record.Group, StringComparer.Ordinal))
+        {
+            GroupStored? classic = group.OfType<GroupStored>().FirstOrDefault();
+            ConsumerMember[] consumers = [.. group.OfType<ConsumerGroupChanged>().SelectMany(static record => record.Members)];
+            Dictionary<PositionKey, Offset> offsets = consumers.SelectMany(static member => member.Held)
+                .Union(classic is null ? [] : AssignedIn(classic, state))
+                .ToDictionary(static key => key, static _ => Offset.Zero);
+            foreach ((PositionKey key, GroupPosition position) in group.OfType<PositionsStored>()
+                .SelectMany(static record => record.Positions).Where(static position => position.Value.Offset >= 0))
+            {
+                offsets[key] = new Offset(position.Offset);
+            }
+
+            foreach (IGrouping<TopicId, PositionKey> topic in offsets.Keys.GroupBy(static key => key.Topic))
+            {
+                yield return new KafkaGroupProgress(
+                    group.Key,
+                    topic.Key,
+                    classic?.Members.Count ?? consumers.Length,
+                    [.. topic.Select(key => new GroupPartitionProgress(new PartitionNumber(key.Partition), offsets[key], 0, 0))]);
+            }
+        }
+    }
+
+    /// <summary>A client wrote the assignment of a classic group, so it may name partitions that do not exist.</summary>
+    private static IEnumerable<PositionKey> AssignedIn(GroupStored classic, ClusterMetadata state) =>
+        from member in classic.Members
+        from assigned in ConsumerProtocol.AssignmentOf(classic.ProtocolType, member.Assignment)
+        let topic = TopicName.TryParse(assigned.Topic, out TopicName name) ? state.FindTopic(name) : null
+        from partition in assigned.Partitions
+        where topic is { IsInternal: false } && (uint)partition < topic.Partitions.Length
+        select new PositionKey(topic.Id, partition);
+}
