@@ -59,6 +59,15 @@ internal sealed record KafkaContext(
 
     /// <summary>Finds a topic by ID in the local metadata.</summary>
     public TopicMetadata? FindById(Guid id) => Topics.Find(id);
+
+    /// <summary>Computes and validates a topic's configuration after a client's changes.</summary>
+    public ConfigOutcome ChangeConfigs(TopicConfiguration before, IReadOnlyList<ConfigChange> changes, bool replacesAll)
+    {
+        ConfigOutcome outcome = Configs.Change(before, changes, replacesAll);
+        return outcome.Configuration is { } after && Services.Topics.FindConfigProblem(before, after) is { } problem
+            ? ConfigOutcome.Refuse(KafkaError.InvalidConfig, problem)
+            : outcome;
+    }
 }
 
 /// <summary>The configuration of the Kafka front end.</summary>

@@ -19,6 +19,10 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
     /// <summary>Saves deletions in the object store. Null if this node has none.</summary>
     public TierController? Tiering { get; init; }
 
+    /// <summary>Returns why a client may not change a topic's settings in this way, or null. Restores skip this check.</summary>
+    public string? FindConfigProblem(TopicConfiguration before, TopicConfiguration after) =>
+        TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
+
     /// <summary>Lists the non-internal topics, sorted by name.</summary>
     public async ValueTask<Result<TopicMetadata[]>> ListAsync() => await topics.CatchUpAsync() is { } stale
         ? stale
@@ -51,8 +55,7 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
     {
         BrokerError exists = BrokerError.Invalid($"{ErrorTexts.TopicExists}: {name}");
         int nodes = view.State.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
-        Result<TopicConfiguration> configuration =
-            SettingsMapper.Apply(settings, TopicConfiguration.Default, view.State.Configuration.TopicDefaults);
+        Result<TopicConfiguration> configuration = Apply(settings, TopicConfiguration.Default);
         BrokerError? error = partitions is < 1 or > Limits.TopicPartitionsMax ? BrokerError.Invalid(ErrorTexts.InvalidPartitionCount)
             : settings.ReplicationFactor.Value > nodes ? BrokerError.Invalid(
                 ErrorTexts.InvalidSettings($"the replication factor must not exceed the number of active nodes, which is {nodes}"))
@@ -133,7 +136,7 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
             return search.Error;
         }
 
-        Result<TopicConfiguration> configuration = SettingsMapper.Apply(patch, topic.Configuration, view.State.Configuration.TopicDefaults);
+        Result<TopicConfiguration> configuration = Apply(patch, topic.Configuration);
         return configuration.Error ?? (patch.IsDryRun ? null : await ConfigureAsync(topic, configuration.Value));
     }
 
@@ -187,6 +190,10 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
             : await CommitDeletionAsync(new TrimSegments(id, new SegmentNumber(first.Value - 1)));
         return error is null ? new TrimOutcome(partition, index > 0 || segment.Base > partition.Start) : error;
     }
+
+    private Result<TopicConfiguration> Apply(SettingsPatch patch, TopicConfiguration before) =>
+        SettingsMapper.Apply(patch, before, view.State.Configuration.TopicDefaults).Then<TopicConfiguration>(after =>
+            FindConfigProblem(before, after) is { } problem ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem)) : after);
 
     private static BrokerError? CheckName(TopicName name) => KafkaNames.IsReserved(name.Value)
         ? BrokerError.Invalid($"{ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name.Value))}: {KafkaNames.ReservedReason(name.Value)}")

@@ -117,7 +117,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
             return (error, reason);
         }
 
-        ConfigOutcome outcome = context.Configs.Change(topic.Configuration, changes.Changes, request.ReplacesAll);
+        ConfigOutcome outcome = context.ChangeConfigs(topic.Configuration, changes.Changes, request.ReplacesAll);
         if (outcome.Configuration is not { } configuration || request.ValidateOnly)
         {
             return (outcome.Error, outcome.Reason);

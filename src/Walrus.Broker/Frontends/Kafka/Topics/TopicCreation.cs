@@ -47,7 +47,7 @@ internal sealed class TopicCreation(KafkaContext context)
             return Refuse(topic, KafkaError.InvalidConfig, $"'{empty}' has no value");
         }
 
-        ConfigOutcome outcome = context.Configs.Change(
+        ConfigOutcome outcome = context.ChangeConfigs(
             TopicConfiguration.Default,
             [.. topic.Configs.Select(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value))],
             replacesAll: false);
