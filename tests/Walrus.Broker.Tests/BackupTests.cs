@@ -1,25 +1,16 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using System.Text;
 using System.Text.Json;
-using Confluent.Kafka;
-using Confluent.Kafka.Admin;
 using Walrus.Client;
-using Walrus.Protocol;
 using Walrus.Testing;
 using Walrus.Testing.Programs;
+using static Walrus.Broker.Tests.BackedUpOrders;
 
 namespace Walrus.Broker.Tests;
 
 /// <summary>`walrus-cli backup` of a running broker, and `restore` into another one.</summary>
 public sealed class BackupTests : IDisposable
 {
-    private const string Topic = "orders";
-    private const string Group = "billing";
-    private const int Entries = 20;
-
-    private static readonly TopicPartition Partition = new(Topic, 0);
-
     private readonly TempDirectory _folder = new();
 
     private string Target => Path.Combine(_folder.Path, "backups");
@@ -39,7 +30,6 @@ public sealed class BackupTests : IDisposable
             before.Count.ShouldBe(Entries - 3);
 
             (await BackupAsync(broker)).GetProperty("copied_entries").GetInt64().ShouldBe(Entries - 3);
-            KeepForLaterBuilds();
             (await BackupAsync(broker)).GetProperty("copied_entries").GetInt64().ShouldBe(0, "nothing is new");
             await client.PutAsync(Topic, "later");
             (await BackupAsync(broker)).GetProperty("entries").GetInt64().ShouldBe(Entries - 2);
@@ -100,62 +90,8 @@ public sealed class BackupTests : IDisposable
         Committed(address).ShouldBe(7);
     }
 
-    private static EntryData EntryOf(int number) => new()
-    {
-        Value = number == 10 ? null : Encoding.UTF8.GetBytes($"order {number}"),
-        Key = number == 11 ? null : new byte[] { 0xFF, (byte)number },
-        Headers = [new("trace", new byte[] { 1, 2 }), new("trace", null)],
-        Time = DateTimeOffset.UnixEpoch.AddDays(number),
-    };
-
     private static string Words(long offset, EntryData entry) =>
         $"{offset} {entry.Time:O} {SomeEntry.Of(entry.Value, entry.Key, entry.Headers)}";
-
-    private void KeepForLaterBuilds()
-    {
-        if (Environment.GetEnvironmentVariable("WALRUS_KEEP_BACKUP") is { Length: > 0 } path)
-        {
-            using FileStream file = File.Create(path);
-            using GZipStream zip = new(file, CompressionLevel.SmallestSize);
-            TarFile.CreateFromDirectory(Target, zip, includeBaseDirectory: false);
-        }
-    }
-
-    private static async Task FillAsync(WalrusClient client)
-    {
-        await client.RegisterAsync(Topic);
-        await client.ConfigureAsync(Topic, new SettingsPatch { RetentionAge = new SettingChange<TimeSpan>(TimeSpan.FromHours(1)) });
-        for (int number = 0; number < Entries; number++)
-        {
-            await client.PutAsync(Topic, EntryOf(number));
-        }
-    }
-
-    /// <summary>The topic begins at 3, the shared cursor stands at 5, a Kafka group at 7, and ours has done with 4, 6 and 8.</summary>
-    private static async Task MoveConsumersAsync(WalrusClient client, string address)
-    {
-        using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = address }).Build();
-        await admin.DeleteRecordsAsync([new TopicPartitionOffset(Partition, 3)]);
-        await client.GetAsync(Topic);
-        await client.GetAsync(Topic);
-        IReadOnlyList<Delivery> received = await client.ReceiveBatchAsync(Topic, Group, 6);
-        foreach (Delivery even in received.Where(static entry => entry.Offset % 2 == 0))
-        {
-            (await even.AckAsync()).ShouldBeTrue();
-        }
-
-        using IConsumer<Ignore, Ignore> consumer = Consumer(address);
-        consumer.Commit([new TopicPartitionOffset(Partition, 7)]);
-    }
-
-    private static long Committed(string address)
-    {
-        using IConsumer<Ignore, Ignore> consumer = Consumer(address);
-        return consumer.Committed([Partition], Wait.Timeout).ShouldHaveSingleItem().Offset.Value;
-    }
-
-    private static IConsumer<Ignore, Ignore> Consumer(string address) =>
-        new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig { BootstrapServers = address, GroupId = Group }).Build();
 
     private static async Task<List<string>> ReadAsync(WalrusClient client, string topic)
     {

@@ -74,3 +74,5 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
 public sealed class LevelZeroBuild() : OlderBuild("5ac2a0a");
 
 public sealed class LevelOneBuild() : OlderBuild("20a7ae65");
+
+public sealed class LevelTwoBuild() : OlderBuild("f129492a");

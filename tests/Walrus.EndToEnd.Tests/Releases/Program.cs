@@ -1,10 +1,13 @@
+using Walrus.Broker.Tests;
+using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Releases;
+using Walrus.Testing.Processes;
 
 // eng/release-stores runs this: has a walrus write stores and answer what later builds are asked, and keeps both.
-if (args is not [var program, var folder])
+if (args is not [var program, var folder, var backupArchive])
 {
-    await Console.Error.WriteLineAsync("usage: Walrus.EndToEnd.Tests WALRUS FOLDER");
+    await Console.Error.WriteLineAsync("usage: Walrus.EndToEnd.Tests WALRUS FOLDER BACKUP_ARCHIVE");
     return 2;
 }
 
@@ -27,4 +30,29 @@ foreach ((string name, int nodes) in ReleasedStoreTests.Clusters)
     Console.WriteLine($"{archive}: {new FileInfo(archive).Length} bytes");
 }
 
+await using (TestCluster cluster = await TestCluster.StartAsync(1, settings => FeatureData.Settings(settings) with { Program = program }))
+{
+    await FeatureData.WriteAsync(cluster);
+    await BackUpAsync(cluster);
+    await cluster.KillAsync(1);
+    await StoreArchive.PackAsync(cluster.Folder, Path.Combine(folder, FeatureData.Archive));
+}
+
+await using (TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = program }))
+{
+    await using WalrusClient client = cluster[1].Connect();
+    await BackedUpOrders.FillAsync(client);
+    await BackedUpOrders.MoveConsumersAsync(client, cluster.ClientAddress(1));
+    await StoreArchive.PackAsync(await BackUpAsync(cluster), backupArchive);
+}
+
 return 0;
+
+async Task<string> BackUpAsync(TestCluster cluster)
+{
+    string target = Path.Combine(cluster.Folder, FeatureData.Backup);
+    await using ChildProcess cli = ChildProcess.Start(
+        $"{program}-cli", ["backup", target, "--addr", cluster.ClientAddress(1), "--timeout", "1m"], cluster.Folder);
+    (await cli.WaitForExitAsync()).ShouldBe(0, cli.Errors.Text);
+    return target;
+}
