@@ -33,7 +33,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
 
             await RunAsync("write", key, () =>
             {
-                file.Flush(flushToDisk: true);
+                DiskFlush.File(file);
                 file.Dispose();
                 File.Move(path + PartSuffix, path, overwrite: true);
                 FlushDirectories(path);
@@ -58,7 +58,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
                 using (FileStream file = Create(temporary, FileMode.CreateNew))
                 {
                     file.Write(content.Span);
-                    file.Flush(flushToDisk: true);
+                    DiskFlush.File(file);
                 }
 
                 File.Move(temporary, path, overwrite: false);
@@ -141,9 +141,14 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         }
     }
 
-    /// <summary>Creates a directory and its missing parents, all owner-only.</summary>
+    /// <summary>Durably creates a directory and its missing parents, all owner-only.</summary>
     internal static void CreateDirectory(string path)
     {
+        if (Directory.Exists(path))
+        {
+            return;
+        }
+
         if (Path.GetDirectoryName(path) is { Length: > 0 } parent && !Path.Exists(parent))
         {
             CreateDirectory(parent);
@@ -152,6 +157,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         _ = OperatingSystem.IsWindows()
             ? Directory.CreateDirectory(path)
             : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        DiskFlush.ParentOf(path);
     }
 
     private async IAsyncEnumerable<ObjectInfo> ListFilesAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -214,7 +220,15 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         try
         {
             File.Delete(path);
-            DirectoryFlush.Run(folder);
+            DiskFlush.ParentOf(path);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return;
+        }
+
+        try
+        {
             for (; folder != _root && Path.GetDirectoryName(folder) is { } parent && parent != _root; folder = parent)
             {
                 if (Directory.EnumerateFileSystemEntries(folder).Any())
@@ -225,7 +239,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
                 Directory.Delete(folder);
             }
         }
-        catch (IOException) when (!File.Exists(path) && (!Directory.Exists(folder) || Path.GetDirectoryName(folder) != _root))
+        catch (IOException)
         {
             // Ignore the error: another writer removed the directory or created a file in it.
         }
@@ -233,9 +247,9 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
 
     private void FlushDirectories(string path)
     {
-        for (string folder = path; folder != _root;)
+        for (string entry = path; entry != _root; entry = Path.GetDirectoryName(entry)!)
         {
-            DirectoryFlush.Run(folder = Path.GetDirectoryName(folder)!);
+            DiskFlush.ParentOf(entry);
         }
     }
 

@@ -44,10 +44,11 @@ internal sealed class ExportFile : IAsyncDisposable
     /// <summary>Flushes the file and renames it to its final path.</summary>
     public async Task CommitAsync()
     {
-        _stream.Flush(flushToDisk: true);
+        DiskFlush.File(_stream);
         await _stream.DisposeAsync();
         File.Move(_temporary, _path, overwrite: true);
         _isCommitted = true;
+        DiskFlush.ParentOf(_path);
     }
 
     /// <summary>Deletes the temporary file unless it was committed.</summary>

@@ -50,10 +50,11 @@ internal sealed class ImportStateFile(string path)
             using (var stream = new FileStream(temporary, FileMode.Create, FileAccess.Write, FileShare.None))
             {
                 stream.Write(ImportStateFormat.Write(state));
-                stream.Flush(flushToDisk: true);
+                DiskFlush.File(stream);
             }
 
             File.Move(temporary, path, overwrite: true);
+            DiskFlush.ParentOf(path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

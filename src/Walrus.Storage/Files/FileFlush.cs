@@ -3,26 +3,13 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Storage.Files;
 
 /// <summary>
-/// Flushes files and directories to disk. Retries only after EINTR, when the kernel has done nothing. Every other failure throws
+/// Calls <see cref="DiskFlush"/> for the storage engine. Every failure throws
 /// <see cref="FlushFailedException"/>, after which the same handle must not be flushed again.
 /// </summary>
 internal static class FileFlush
 {
     /// <summary>Flushes the file's data and length.</summary>
-    public static void Data(SafeFileHandle file, string path)
-    {
-        if (!OperatingSystem.IsLinux())
-        {
-            Portable(file, path);
-            return;
-        }
-
-        // Call fdatasync directly. .NET's FlushToDisk also flushes the modification time and ignores some errors.
-        if (LibC.ErrorOf(file, LibC.FlushData) is { } errno)
-        {
-            throw FileFaults.FlushFailure(errno, path);
-        }
-    }
+    public static void Data(SafeFileHandle file, string path) => Run(DiskFlush.File, file, path);
 
     /// <summary>
     /// Makes file creations, renames and deletions in a directory durable. Does nothing on Windows, because NTFS logs them in order.
@@ -38,24 +25,14 @@ internal static class FileFlush
         // harmless.
         using SafeFileHandle handle =
             LibC.TryOpen(directory, LibC.OpenReadOnly, out int unopened) ?? throw FileFaults.FromErrno(unopened, "open", directory);
-        if (!OperatingSystem.IsLinux())
-        {
-            Portable(handle, directory);
-            return;
-        }
-
-        // Ignore EINVAL, which means that fsync is unsupported (man 2 fsync). Some FUSE and SMB mounts return it for directories.
-        if (LibC.ErrorOf(handle, LibC.Flush) is { } errno and not FileFaults.InvalidArgument)
-        {
-            throw FileFaults.FlushFailure(errno, directory);
-        }
+        Run(DiskFlush.Directory, handle, directory);
     }
 
-    private static void Portable(SafeFileHandle file, string path)
+    private static void Run(Action<SafeFileHandle, string> flush, SafeFileHandle file, string path)
     {
         try
         {
-            RandomAccess.FlushToDisk(file); // F_FULLFSYNC on macOS, FlushFileBuffers on Windows.
+            flush(file, path);
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {

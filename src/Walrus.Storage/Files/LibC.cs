@@ -71,16 +71,6 @@ internal static partial class LibC
         return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
     }
 
-    /// <summary>fdatasync(2). Flushes a file's data, and the metadata needed to read that data, such as the file length.</summary>
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    [SupportedOSPlatform("linux")]
-    public static partial int FlushData(SafeFileHandle file);
-
-    /// <summary>fsync(2). For a directory, flushes the directory entries.</summary>
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    [SupportedOSPlatform("linux")]
-    public static partial int Flush(SafeFileHandle file);
-
     /// <summary>fallocate(2). With mode 0, allocates blocks without writing them, or fails as a whole with ENOSPC.</summary>
     [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     [SupportedOSPlatform("linux")]

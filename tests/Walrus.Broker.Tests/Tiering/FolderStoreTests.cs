@@ -22,6 +22,18 @@ public sealed class FolderStoreTests : ObjectStoreContract, IDisposable
         await Should.ThrowAsync<ArgumentException>(() => store.DeleteAsync(key, default));
     }
 
+    [SkippableFact]
+    public async Task Put_WhoseFlushFails_ThrowsAndLeavesNoObject()
+    {
+        Skip.IfNot(OperatingSystem.IsLinux());
+        using FolderObjectStore store = new(_folder.Path);
+        File.CreateSymbolicLink(_folder.File("a.part"), "/dev/zero"); // The device accepts writes, but no flush.
+
+        (await Should.ThrowAsync<ObjectStoreException>(store.PutAsync("a", new byte[1], default))).Message.ShouldContain("cannot flush");
+
+        Directory.GetFileSystemEntries(_folder.Path).ShouldBeEmpty();
+    }
+
     [Theory]
     [InlineData("utf-8", "[default]\r\n# keys\r\nAWS_ACCESS_KEY_ID = \"id\"\r\naws_secret_access_key=se=cret \r\n")]
     [InlineData("utf-16", "aws_access_key_id=id\naws_secret_access_key=se=cret")]
