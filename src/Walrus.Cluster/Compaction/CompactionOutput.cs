@@ -50,7 +50,7 @@ internal sealed class CompactionOutput
         {
             IReadOnlyList<StoredAge> ages = await OriginalAges.QueryAsync(
                 parts.Peers, new SegmentId(id, input.Number), input.Replicas.Nodes.Where(parts.View.IsLive), input.Replicas.Count,
-                cancellationToken) ?? [new StoredAge(input.Base, await RemoteAgeAsync(parts, input, cancellationToken))];
+                cancellationToken) ?? await RemoteAgesAsync(parts, partition, input, cancellationToken);
             output._ages.AddRange(ages.Select((age, index) => index == 0 ? age with { From = input.Base } : age));
         }
 
@@ -115,15 +115,15 @@ internal sealed class CompactionOutput
                 + $"but {_segment.Replicas.AckQuorum} are needed";
     }
 
-    /// <summary>
-    /// Returns the age of the last record of a segment that exists only in the object store, or zero if the age is unknown.
-    /// </summary>
-    private static async Task<TimeSpan> RemoteAgeAsync(
-        CompactionDependencies parts, SegmentMetadata input, CancellationToken cancellationToken) =>
-        input is { IsRemote: true, Facts.Times.Last: var last } && parts.Clock is { } clock
-        && await clock.ReadAsync(cancellationToken) is { } now && now > last
-            ? TimeSpan.FromMilliseconds(now.UnixMilliseconds - last.UnixMilliseconds)
-            : TimeSpan.Zero;
+    /// <summary>Returns the ages of the records of a segment that exists only in the object store. An unknown age is zero.</summary>
+    private static async Task<StoredAge[]> RemoteAgesAsync(
+        CompactionDependencies parts, PartitionMetadata partition, SegmentMetadata input, CancellationToken cancellationToken)
+    {
+        ArrivalMark[] marks = input.IsRemote ? [.. partition.ArrivalsOf(input)] : [];
+        return marks.Length > 0 && parts.Clock is { } clock && await clock.ReadAsync(cancellationToken) is { } now
+            ? [.. marks.Select((mark, index) => new StoredAge(index == 0 ? input.Base : marks[index - 1].End, mark.AgeAt(now)))]
+            : [new StoredAge(input.Base, TimeSpan.Zero)];
+    }
 
     private async Task<bool> CopyAsync(NodeId node, CancellationToken cancellationToken)
     {

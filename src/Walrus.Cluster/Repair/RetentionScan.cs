@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Computes a partition's new log start offset. A record expires by age only when a majority of replicas agree, so one wrong clock cannot
 /// delete data. Size retention keeps at least the configured bytes. If an age or size is unknown, the data is kept. A segment that exists
-/// only in the object store expires as a whole, based on <see cref="ClusterTime"/>.
+/// only in the object store expires by its arrival times and <see cref="ClusterTime"/>: as a whole, unless compaction wrote it.
 /// </summary>
 internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
@@ -72,16 +72,14 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
         foreach (SegmentMetadata segment in partition.Segments.Where(segment =>
             segment.SealedEnd is not { } end || end > Offset.Max(segment.Base, partition.Start)))
         {
-            if (segment is { IsRemote: true, Facts.Times.Last: var last })
+            if (segment.IsRemote)
             {
-                rest = ClusterTime is { } now
-                    ? age - TimeSpan.FromMilliseconds(Math.Max(now.UnixMilliseconds - last.UnixMilliseconds, 0)) : default;
-                if (rest >= TimeSpan.Zero)
+                (start, rest) = ExpireRemote(partition.ArrivalsOf(segment), start, age);
+                if (start < segment.SealedEnd)
                 {
                     break;
                 }
 
-                (start, rest) = (segment.SealedEnd!.Value, age);
                 continue;
             }
 
@@ -104,6 +102,23 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
 
         _due[id] = (age, Now + TimeSpan.FromTicks(Math.Max(rest.Ticks, age.Ticks / AgeShare)));
         return start;
+    }
+
+    /// <summary>Returns the offset after the expired marks, and the time until the next mark expires.</summary>
+    private (Offset Start, TimeSpan Remaining) ExpireRemote(IEnumerable<ArrivalMark> marks, Offset start, TimeSpan age)
+    {
+        foreach (ArrivalMark mark in marks)
+        {
+            TimeSpan remaining = ClusterTime is { } now ? age - mark.AgeAt(now) : TimeSpan.Zero;
+            if (remaining >= TimeSpan.Zero)
+            {
+                return (start, remaining);
+            }
+
+            start = mark.End;
+        }
+
+        return (start, age);
     }
 
     private async ValueTask<Offset> FirstWithinAsync(

@@ -32,9 +32,11 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
         (SegmentId Id, SegmentObject Object)[] expired =
         [
             .. (from item in TierPolicy.PartitionsOf(state)
+                let retention = state.SettingsOf(state.Topics[item.Id.Topic]).Retention
                 from segment in TierPolicy.Expired(item.Partition, item.Settings, now)
                 let id = new SegmentId(item.Id, segment.Number)
                 where _lost.GetValueOrDefault(id) != segment.Object
+                where !TierPolicy.RetentionNeedsReplicas(item.Partition, segment, retention)
                 select (id, segment.Object!)).Take(DropReplicas.CountMax),
         ];
         if (expired.Length == 0)

@@ -93,6 +93,19 @@ internal static class TierPolicy
     }
 
     /// <summary>
+    /// True for a compacted segment whose replicas retention needs in order to trim it. Such a segment never expires as a whole, because
+    /// each pass adds the newest records.
+    /// </summary>
+    public static bool RetentionNeedsReplicas(PartitionMetadata partition, SegmentMetadata segment, RetentionBounds retention)
+    {
+        bool needsAges = retention.AgeMax is not null && partition.Compaction.Arrivals is null;
+
+        // The margin is larger than the excess that size retention tolerates, so the trim is certain to happen.
+        bool needsSizes = partition.Trimmed == 0 && segment.KnownBytes - retention.BytesMax > retention.BytesMax / 8;
+        return partition.Compaction.Last?.Segment == segment.Number && (needsAges || needsSizes);
+    }
+
+    /// <summary>
     /// True if the metadata can never refer to the object. <paramref name="topic"/> is the topic with the key's UUID, or null if there is
     /// none. The topic must come from metadata that is at least as new as the listing that returned the key.
     /// </summary>

@@ -170,6 +170,46 @@ public sealed class TierRuleTests
             .Value.ShouldBe(start);
     }
 
+    [Theory]
+    [InlineData(4, 0)]
+    [InlineData(100, 8)]
+    public async Task Retention_OfARemoteSegmentThatEveryPassRewrites_ExpiresOnlyItsOldRecords(int seconds, int delayMax)
+    {
+        Scene scene = Tiered(ends: [], level: 3, policy: "compact,delete");
+        for (int second = 1; second <= 3 * seconds; second++)
+        {
+            scene.Roll(10 * second, atMs: 1_000 * second);
+            scene.Compact(Finish(slot: 2 * second, cleanEnd: 10 * second));
+            scene.Does(Store(2 * second));
+            scene.Does(Drop(2 * second));
+            RetentionScan scan = new(null!, null!, TimeProvider.System) { ClusterTime = new((1_000 * second) + 1) };
+            PartitionMetadata partition = SnapshotCodec.Read(scene.Snapshot())!.FindPartition(Id)!;
+
+            Offset start = await scan.StartOfAsync(Id, partition, new(TimeSpan.FromSeconds(seconds), null), default);
+
+            start.Value.ShouldBeInRange(10 * (second - seconds - delayMax), 10 * Math.Max(second - seconds, 0));
+            if (start > partition.Start)
+            {
+                scene.Does(new AdvanceStarts([new(Id, start)]));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(2, false, null, false)]
+    [InlineData(2, true, null, true)]
+    [InlineData(3, true, null, false)]
+    [InlineData(3, false, 95L, false)]
+    [InlineData(3, false, 50L, true)]
+    public void CompactedSegment_ThatRetentionCannotTrimRemotely_KeepsItsReplicas(int level, bool hasAge, long? bytes, bool keeps)
+    {
+        Scene scene = Tiered(ends: [10], level, policy: "compact,delete");
+        scene.Compact(Finish(slot: 2, cleanEnd: 10, bytes: 100));
+        RetentionBounds retention = new(hasAge ? TimeSpan.FromDays(1) : null, bytes);
+
+        TierPolicy.RetentionNeedsReplicas(scene.Chain(1), scene.Chain(1).First, retention).ShouldBe(keeps);
+    }
+
     [Fact]
     public void AttachSegments_NewestFirst_BuildsAChainThatContinuesIntoTheOpenSegment()
     {

@@ -9,7 +9,8 @@ internal static class CompactionCodec
     private const byte HasRequest = 0x08;
     private const byte HasTombstones = 0x10;
     private const byte HasTombstoneTime = 0x20;
-    private const byte AllFields = 0x3F;
+    private const byte HasArrivals = 0x40;
+    private const byte AllFields = 0x7F;
 
     public static MetadataWriter Write(this MetadataWriter into, CompactionState state)
     {
@@ -24,9 +25,12 @@ internal static class CompactionCodec
             into.Write(last);
         }
 
-        return into.NumberIfAny(state.RequestedEnd == Offset.Zero ? null : state.RequestedEnd.Value)
+        into.NumberIfAny(state.RequestedEnd == Offset.Zero ? null : state.RequestedEnd.Value)
             .NumberIfAny(state.Tombstones?.End.Value)
             .NumberIfAny(state.Tombstones?.Since?.UnixMilliseconds);
+        return state.Arrivals is { } arrivals
+            ? into.List(arrivals.Marks, static (into, mark) => into.Number(mark.End.Value).Number(mark.Time.UnixMilliseconds))
+            : into;
     }
 
     public static CompactionState ReadCompaction(this ref MetadataReader from)
@@ -48,6 +52,7 @@ internal static class CompactionCodec
             Tombstones = Has(HasTombstones)
                 ? new TombstoneRange(new Offset(from.Number()), Has(HasTombstoneTime) ? new EntryTimestamp(from.Number()) : null)
                 : null,
+            Arrivals = Has(HasArrivals) ? new ArrivalTimes(from.List(ArrivalTimes.MarksMax, ReadMark)) : null,
         };
         return from.Checked(state, FieldsOf(state) == fields);
 
@@ -69,10 +74,13 @@ internal static class CompactionCodec
         from.Number(),
         from.Number());
 
+    private static ArrivalMark ReadMark(ref MetadataReader from) => new(new Offset(from.Number()), new EntryTimestamp(from.Number()));
+
     private static byte FieldsOf(CompactionState state) => (byte)((state.LastSlot == default ? 0 : HasLastSlot)
         | (state.Pending is null ? 0 : HasPending)
         | (state.Last is null ? 0 : HasLast)
         | (state.RequestedEnd == Offset.Zero ? 0 : HasRequest)
         | (state.Tombstones is null ? 0 : HasTombstones)
-        | (state.Tombstones?.Since is null ? 0 : HasTombstoneTime));
+        | (state.Tombstones?.Since is null ? 0 : HasTombstoneTime)
+        | (state.Arrivals is null ? 0 : HasArrivals));
 }

@@ -169,6 +169,8 @@ public static class MetadataInvariants
     private static bool IsCompactionValid(ClusterMetadata state, PartitionMetadata partition) =>
         partition.Segments.TrueForAll(segment =>
             !segment.IsSlot || (state.Level >= FormatLevel.Two && segment is { IsSealed: true, SealedLength: 0, IsSequenced: false }))
+        && (partition.Compaction.Arrivals is not { Marks: var marks }
+            || (state.Level >= FormatLevel.Three && marks.AscendBy(static mark => mark.End)))
         && partition.Compaction.LastSlot.Value < partition.Last.Number.Value
         && (partition.PendingOutput is not { } output
             || (partition.Find(output.Number)!.IsSlot && output.SealedLength > 0 && output.Base <= partition.Start

@@ -24,6 +24,9 @@ public sealed record CompactionState
     /// <summary>The oldest removable tombstones, or null if the compacted records have none.</summary>
     public TombstoneRange? Tombstones { get; init; }
 
+    /// <summary>The arrival times of the latest pass's output. Null if they are unknown, as always below format level 3.</summary>
+    internal ArrivalTimes? Arrivals { get; init; }
+
     /// <summary>Each key occurs at most once below this offset.</summary>
     public Offset CleanEnd => Last?.CleanEnd ?? Offset.Zero;
 }

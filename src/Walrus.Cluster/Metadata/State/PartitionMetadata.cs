@@ -52,6 +52,18 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     internal bool CanCompactInto(SegmentMetadata slot) =>
         IsUnused(slot) && slot.Base > Start && (Last.IsSequenced || Witness is not { } needed || needed.Number.Value > slot.Number.Value);
 
+    /// <summary>Returns when a sealed segment's records from the log start offset on arrived. Empty if that is unknown.</summary>
+    internal IEnumerable<ArrivalMark> ArrivalsOf(SegmentMetadata segment)
+    {
+        if (segment is not { SealedLength: > 0, SealedEnd: { } end, Facts.Times.Last: var last })
+        {
+            return [];
+        }
+
+        ArrivalTimes? merged = Compaction.Last?.Segment == segment.Number ? Compaction.Arrivals : null;
+        return (merged?.Marks ?? [new ArrivalMark(end, last)]).Where(mark => mark.End > Start);
+    }
+
     /// <summary>Returns the segment with that number, or null if it has been trimmed or does not exist yet.</summary>
     public SegmentMetadata? Find(SegmentNumber number)
     {

@@ -44,7 +44,8 @@ internal static class CompactionTransitions
             return MetadataTransition.Refused(state, MetadataError.SlotUnavailable);
         }
 
-        SealedSegmentStats facts = new(command.Bytes, TimesOf(partition.Segments.TakeWhile(input => input.Number != output.Number)));
+        SegmentMetadata[] inputs = [.. partition.Segments.TakeWhile(input => input.Number != output.Number)];
+        SealedSegmentStats facts = new(command.Bytes, TimesOf(inputs));
         bool isValid = facts.IsValid && result.Kept > 0 && result.Kept <= output.SealedLength
             && result.CleanEnd <= output.SealedEnd && command.TombstonesEnd <= result.CleanEnd;
         MetadataResult? rejection = !state.Compacts(command.Partition.Topic) ? MetadataResult.Refuse(MetadataError.NotCompacted)
@@ -65,6 +66,9 @@ internal static class CompactionTransitions
             {
                 Pending = null,
                 Last = result,
+                Arrivals = state.Level >= FormatLevel.Three && facts.Times is not null
+                    ? ArrivalTimes.Of(inputs.SelectMany(partition.ArrivalsOf))
+                    : null,
                 Tombstones = command.TombstonesEnd > Offset.Zero ? new TombstoneRange(command.TombstonesEnd, since) : null,
             },
         }).Tidied();
