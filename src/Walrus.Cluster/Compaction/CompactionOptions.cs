@@ -21,6 +21,9 @@ internal sealed record CompactionOptions
     /// <summary>The number of bytes that a compaction pass reads or writes at a time.</summary>
     public int ChunkBytes { get; init; } = Limits.SegmentPieceBytesMax;
 
+    /// <summary>Returns a random seed for a pass's <see cref="KeyOffsetMap"/>.</summary>
+    public required Func<long> NewSeed { get; init; }
+
     /// <summary>Returns the free disk space that a compaction pass may use.</summary>
     public required Func<long> SpareBytes { get; init; }
 

@@ -71,7 +71,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     {
         (Offset start, _cleanEnd) = (policy.DirtyStart, policy.DirtyEnd);
         (long records, long keyless, long bytes) = (0, 0, 0);
-        keys.Reset(_cleanEnd - start);
+        keys.Reset(_cleanEnd - start, parts.Options.NewSeed());
         string? failure = await ReadAsync(start, _cleanEnd, Index, cancellationToken);
         _dirtyBytesKept = (long)((double)bytes * (keys.Count + keyless) / Math.Max(records, 1));
         return failure;

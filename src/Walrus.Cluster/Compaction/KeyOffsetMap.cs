@@ -11,13 +11,18 @@ internal sealed class KeyOffsetMap(int maxKeys)
     private Slot[] _slots = [];
     private int _size;
     private int _capacity;
+    private long _seed;
 
     /// <summary>The number of distinct keys.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Empties the map and sizes it for up to <paramref name="records"/> keys.</summary>
-    public void Reset(long records)
+    /// <summary>
+    /// Empties the map and sizes it for up to <paramref name="records"/> keys. The hash <paramref name="seed"/> must be unpredictable.
+    /// Otherwise a producer could choose keys that collide, which would delete another key's records or slow down the pass.
+    /// </summary>
+    public void Reset(long records, long seed)
     {
+        _seed = seed;
         _capacity = (int)Math.Clamp(records, 1, maxKeys);
         _size = SizeFor(_capacity);
         Count = 0;
@@ -35,7 +40,7 @@ internal sealed class KeyOffsetMap(int maxKeys)
     /// <summary>Records a key's offset. Returns false if the key is new and the map is full.</summary>
     public bool TrySet(ReadOnlySpan<byte> key, Offset offset)
     {
-        UInt128 hash = XxHash128.HashToUInt128(key);
+        UInt128 hash = XxHash128.HashToUInt128(key, _seed);
         ref Slot slot = ref SlotOf(hash);
         if (slot.IsEmpty && Count == _capacity)
         {
@@ -49,7 +54,7 @@ internal sealed class KeyOffsetMap(int maxKeys)
 
     /// <summary>True if the map has a later offset for the key.</summary>
     public bool IsSuperseded(ReadOnlySpan<byte> key, Offset offset) =>
-        SlotOf(XxHash128.HashToUInt128(key)).OffsetPlusOne > offset.Value + 1;
+        SlotOf(XxHash128.HashToUInt128(key, _seed)).OffsetPlusOne > offset.Value + 1;
 
     /// <summary>A quarter of the table stays empty, which keeps linear probing short.</summary>
     private static int SizeFor(int keys) => keys + (keys / 3) + 1;

@@ -63,7 +63,12 @@ internal sealed partial class ClusterNode : IAsyncDisposable
             Contents = Data.Contents,
             EntriesMaxHere = parts.Options.IsSegmentEntriesSet ? parts.Options.SegmentEntriesMax : null,
         };
-        CompactionOptions compaction = new() { SpareBytes = () => parts.Engine.SpareBytes, DoubtsClock = () => parts.Engine.DoubtsClock };
+        CompactionOptions compaction = new()
+        {
+            NewSeed = static () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
+            SpareBytes = () => parts.Engine.SpareBytes,
+            DoubtsClock = () => parts.Engine.DoubtsClock,
+        };
         _compactor = new LogCompactor(
             new CompactionDependencies(View, Proposer, Data.Committed, Data.Segments, Data.Peers, compaction, parts.Time)
                 { Clock = Data.Clock, Pause = Data.CompactionPause },

@@ -68,6 +68,7 @@ internal sealed record CompactionPlan(int MaxKeys, int ChunkBytes, long BytesPer
         MaxKeys = MaxKeys,
         ChunkBytes = ChunkBytes,
         BytesPerSecond = BytesPerSecond,
+        NewSeed = static () => 1,
         SpareBytes = () => node.Engine.SpareBytes,
         DoubtsClock = () => node.Engine.DoubtsClock,
     };
