@@ -11,7 +11,11 @@ public sealed record ObjectStoreSettings(string Location)
     /// <summary>The value of <see cref="Credentials"/> that selects the cloud SDK's credential chain.</summary>
     public const string DefaultCredentials = "default";
 
-    internal const string EndpointRule = "a URL such as https://storage.example:9000";
+    internal const string EndpointRule = "a URL such as https://storage.example:9000, without keys or a query";
+
+    // Errors never quote an invalid location, endpoint or credentials path, because it may contain a key.
+    private const string NotAStore = "the location is not an object store: use s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX or a "
+        + "directory, and put keys in a credentials file";
 
     private const int CredentialsCharsMax = 64 * 1024;
 
@@ -26,7 +30,7 @@ public sealed record ObjectStoreSettings(string Location)
     public string? Credentials { get; init; }
 
     internal static bool TryParseEndpoint(string text, out Uri? endpoint) =>
-        Uri.TryCreate(text, UriKind.Absolute, out endpoint) && endpoint is { Scheme: "http" or "https", UserInfo: "", Query: "" };
+        Uri.TryCreate(text, UriKind.Absolute, out endpoint) && endpoint is { Scheme: "http" or "https", Query: "" } && !text.Contains('@');
 
     /// <summary>
     /// Opens the store without sending a request. The caller passes factories for the S3 and Azure stores, so that their SDKs are loaded
@@ -36,12 +40,12 @@ public sealed record ObjectStoreSettings(string Location)
     internal IObjectStore Open(Func<ObjectStoreSettings, IObjectStore> s3, Func<ObjectStoreSettings, IObjectStore> azure) =>
         Location.Split("://", 2) switch
         {
+            _ when IsConnectionString(Location) => throw new ObjectStoreException(NotAStore),
             [[_, ..]] when Endpoint is null && Credentials is null => new FolderObjectStore(Location),
-            [[_, ..]] => throw new ObjectStoreException($"{Location} is a directory, which takes no endpoint and no credentials"),
+            [[_, ..]] => throw new ObjectStoreException("the location is a directory, which takes no endpoint and no credentials"),
             ["s3", _] => s3(this),
             ["azure", _] => azure(this),
-            _ => throw new ObjectStoreException(
-                $"'{Location}' is not an object store: use s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX or a directory"),
+            _ => throw new ObjectStoreException(NotAStore),
         };
 
     /// <summary>
@@ -55,7 +59,8 @@ public sealed record ObjectStoreSettings(string Location)
         return parts.Length >= expected.Length && parts.AsSpan(0, 2).SequenceEqual(expected.AsSpan(0, 2)) && parts[2..].All(IsName)
             ? (parts[2..expected.Length], string.Concat(parts[expected.Length..].Select(static part => part + '/')))
             : throw new ObjectStoreException(
-                $"'{Location}' is not a valid location: use {pattern}/PREFIX, with letters, digits and the characters . _ = -");
+                $"the URL is not a valid location: use {pattern}/PREFIX, with letters, digits and the characters . _ = -, "
+                    + "and put keys in a credentials file");
 
         static bool IsName(string part) =>
             part is not ("" or "." or "..") && part.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._=-".Contains(letter));
@@ -97,6 +102,9 @@ public sealed record ObjectStoreSettings(string Location)
             : throw new ObjectStoreException($"{Credentials} must have {lines}");
     }
 
+    private static bool IsConnectionString(string text) =>
+        text.Contains("AccountKey=", StringComparison.Ordinal) || text.Contains("SharedAccessSignature=", StringComparison.Ordinal);
+
     private static string ReadText(string path)
     {
         try
@@ -107,6 +115,10 @@ public sealed record ObjectStoreSettings(string Location)
             return length <= CredentialsCharsMax
                 ? new string(text, 0, length)
                 : throw new ObjectStoreException($"{path} is not a credentials file: it has more than {CredentialsCharsMax} characters");
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException or PathTooLongException)
+        {
+            throw new ObjectStoreException("cannot read the credentials: the file does not exist; specify a file's path, not a key");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {

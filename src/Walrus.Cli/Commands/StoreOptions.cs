@@ -42,7 +42,7 @@ internal sealed class StoreOptions
         {
             var endpoint = result.GetValue(_endpoint) is not { } text ? null
                 : ObjectStoreSettings.TryParseEndpoint(text, out var parsed) ? parsed
-                : throw new ObjectStoreException($"--endpoint: '{text}' is not {ObjectStoreSettings.EndpointRule}");
+                : throw new ObjectStoreException($"--endpoint must be {ObjectStoreSettings.EndpointRule}");
             return new ObjectStoreSettings(
                 result.GetRequiredValue(_target)) { Endpoint = endpoint, Credentials = result.GetValue(_credentials) }
                 .Open(static settings => new S3ObjectStore(settings), static settings => new AzureObjectStore(settings));

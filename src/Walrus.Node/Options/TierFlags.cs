@@ -17,9 +17,9 @@ internal sealed class TierFlags
             + "directory.",
         null, "a URL or a path", Flags.TryNotEmpty);
 
-    private readonly Option<Uri?> _endpoint = Flags.Flag<Uri?>(
+    private readonly Option<string?> _endpoint = Flags.Flag<string?>(
         "--tier-endpoint", "URL", "Endpoint URL for --tier (default: Amazon S3 or Azure).", null,
-        ObjectStoreSettings.EndpointRule, ObjectStoreSettings.TryParseEndpoint);
+        ObjectStoreSettings.EndpointRule, Flags.TryNotEmpty);
 
     private readonly Option<string?> _credentials = Flags.Flag<string?>(
         "--tier-credentials", "FILE|default", "File with the access keys for --tier, or 'default' for the environment's credentials.", null,
@@ -37,8 +37,15 @@ internal sealed class TierFlags
     /// <summary>Opens the object store without sending a request, or returns a usage error.</summary>
     public OptionsOutcome Apply(ParseResult parsed, NodeOptions options)
     {
+        // The flag's parser does not check the endpoint, because its error would quote a value that may contain a key.
+        Uri? endpoint = null;
+        if (parsed.GetValue(_endpoint) is { } text && !ObjectStoreSettings.TryParseEndpoint(text, out endpoint))
+        {
+            return new OptionsOutcome.UsageError($"--tier-endpoint must be {ObjectStoreSettings.EndpointRule}.");
+        }
+
         ObjectStoreSettings settings =
-            new(parsed.GetValue(_location) ?? "") { Endpoint = parsed.GetValue(_endpoint), Credentials = parsed.GetValue(_credentials) };
+            new(parsed.GetValue(_location) ?? "") { Endpoint = endpoint, Credentials = parsed.GetValue(_credentials) };
         if (settings.Location.Length == 0)
         {
             return settings is { Endpoint: null, Credentials: null }
