@@ -41,7 +41,7 @@ public sealed class AzureObjectStore : IObjectStore
     public async Task PutAsync(string key, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
         List<string> blocks = [];
-        await foreach ((ArraySegment<byte> bytes, bool isLast) in content.InParts(cancellationToken))
+        await foreach ((ArraySegment<byte> bytes, bool isLast) in content.InParts(PartSizes.Default, cancellationToken))
         {
             using MemoryStream stream = new(bytes.Array!, bytes.Offset, bytes.Count, writable: false);
             if (isLast && blocks.Count == 0)
@@ -157,14 +157,21 @@ public sealed class AzureObjectStore : IObjectStore
         }
     }
 
+    /// <summary>An account with a hierarchical namespace lists directories as empty blobs. Some tools also create such markers.</summary>
+    private static bool IsDirectory(BlobItem blob) => blob.Name.EndsWith('/')
+        || blob.Metadata?.Any(static item => item.Key.Equals("hdi_isfolder", StringComparison.OrdinalIgnoreCase)) == true;
+
     private async IAsyncEnumerable<ObjectInfo> ListAsync(
         string prefix, BlobStates states, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using IAsyncEnumerator<BlobItem> blobs =
-            _container.GetBlobsAsync(BlobTraits.None, states, _prefix + prefix, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        await using IAsyncEnumerator<BlobItem> blobs = _container
+            .GetBlobsAsync(BlobTraits.Metadata, states, _prefix + prefix, cancellationToken).GetAsyncEnumerator(cancellationToken);
         while (await SendAsync("list", prefix, () => blobs.MoveNextAsync().AsTask(), cancellationToken))
         {
-            yield return new ObjectInfo(blobs.Current.Name[_prefix.Length..], blobs.Current.Properties.ContentLength ?? 0);
+            if (!IsDirectory(blobs.Current))
+            {
+                yield return new ObjectInfo(blobs.Current.Name[_prefix.Length..], blobs.Current.Properties.ContentLength ?? 0);
+            }
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
@@ -23,6 +24,9 @@ public sealed class S3ObjectStore : IObjectStore
     private readonly string _bucket;
     private readonly string _prefix;
 
+    /// <summary>This store's incomplete uploads. MinIO lists uploads only by their exact key, so a listing would not find them.</summary>
+    private readonly ConcurrentDictionary<IncompleteUpload, bool> _uploads = new();
+
     /// <summary>Creates a store with its own client. Sends no request.</summary>
     /// <exception cref="ObjectStoreException">The settings are invalid.</exception>
     public S3ObjectStore(ObjectStoreSettings settings)
@@ -39,6 +43,8 @@ public sealed class S3ObjectStore : IObjectStore
     /// <inheritdoc/>
     public string Location { get; }
 
+    internal PartSizes Parts { get; init; } = PartSizes.Default;
+
     /// <inheritdoc/>
     public async Task PutAsync(string key, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
@@ -46,7 +52,7 @@ public sealed class S3ObjectStore : IObjectStore
         List<PartETag> parts = [];
         try
         {
-            await foreach ((ArraySegment<byte> bytes, bool isLast) in content.InParts(cancellationToken))
+            await foreach ((ArraySegment<byte> bytes, bool isLast) in content.InParts(Parts, cancellationToken))
             {
                 if (isLast && id is null)
                 {
@@ -54,8 +60,15 @@ public sealed class S3ObjectStore : IObjectStore
                     return;
                 }
 
+                if (parts.Count == Parts.CountMax)
+                {
+                    throw new ObjectStoreException(
+                        $"cannot write {this.NameOf(key)}: it exceeds {Parts.ObjectBytesMax} bytes; use smaller segments or partitions");
+                }
+
                 id ??= (await WriteAsync(token => _client.InitiateMultipartUploadAsync(
                     new() { BucketName = _bucket, Key = _prefix + key, ContentType = ContentType }, token))).UploadId;
+                _uploads[new IncompleteUpload(key, id)] = true;
                 UploadPartRequest part = new()
                 {
                     BucketName = _bucket, Key = _prefix + key, UploadId = id, PartNumber = parts.Count + 1,
@@ -66,6 +79,7 @@ public sealed class S3ObjectStore : IObjectStore
 
             CompleteMultipartUploadRequest complete = new() { BucketName = _bucket, Key = _prefix + key, UploadId = id, PartETags = parts };
             _ = await WriteAsync(token => _client.CompleteMultipartUploadAsync(complete, token));
+            _ = _uploads.TryRemove(new IncompleteUpload(key, id!), out _);
         }
         catch when (id is not null)
         {
@@ -78,8 +92,9 @@ public sealed class S3ObjectStore : IObjectStore
     }
 
     /// <inheritdoc/>
-    public Task<bool> TryCreateAsync(string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
-        SendAsync("write", key, async token =>
+    /// <remarks>Looks for the object first, because Google Cloud Storage ignores <c>If-None-Match</c> on writes.</remarks>
+    public async Task<bool> TryCreateAsync(string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        await GetLengthAsync(key, cancellationToken) is null && await SendAsync("write", key, async token =>
         {
             try
             {
@@ -148,25 +163,37 @@ public sealed class S3ObjectStore : IObjectStore
     }
 
     /// <inheritdoc/>
-    public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
-        SendAsync("delete", key, token => _client.DeleteObjectAsync(_bucket, _prefix + key, token), cancellationToken);
+    public Task DeleteAsync(string key, CancellationToken cancellationToken) => SendAsync("delete", key, async token =>
+    {
+        try
+        {
+            return await _client.DeleteObjectAsync(_bucket, _prefix + key, token);
+        }
+        catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
+        {
+            return null; // Unlike Amazon S3, Google Cloud Storage reports a missing object.
+        }
+    }, cancellationToken);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<IncompleteUpload> ListUploadsAsync(
         string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        HashSet<IncompleteUpload> uploads = [.. _uploads.Keys.Where(own => own.Key.StartsWith(prefix, StringComparison.Ordinal))];
         ListMultipartUploadsRequest request = new() { BucketName = _bucket, Prefix = _prefix + prefix };
         ListMultipartUploadsResponse page;
         do
         {
             page = await SendAsync("list", prefix, token => _client.ListMultipartUploadsAsync(request, token), cancellationToken);
             (request.KeyMarker, request.UploadIdMarker) = (page.NextKeyMarker, page.NextUploadIdMarker);
-            foreach (MultipartUpload item in page.MultipartUploads ?? [])
-            {
-                yield return new IncompleteUpload(item.Key[_prefix.Length..], item.UploadId);
-            }
+            uploads.UnionWith(page.MultipartUploads?.Select(item => new IncompleteUpload(item.Key[_prefix.Length..], item.UploadId)) ?? []);
         }
         while (page.IsTruncated == true);
+
+        foreach (IncompleteUpload upload in uploads)
+        {
+            yield return upload;
+        }
     }
 
     /// <inheritdoc/>
@@ -174,12 +201,14 @@ public sealed class S3ObjectStore : IObjectStore
     {
         try
         {
-            return await _client.AbortMultipartUploadAsync(_bucket, _prefix + upload.Key, upload.Id, token);
+            _ = await _client.AbortMultipartUploadAsync(_bucket, _prefix + upload.Key, upload.Id, token);
         }
         catch (AmazonS3Exception finished) when (finished.ErrorCode == "NoSuchUpload")
         {
-            return null;
+            // The upload was completed or aborted before.
         }
+
+        return _uploads.TryRemove(upload, out _);
     }, cancellationToken);
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ namespace Walrus.ObjectStorage;
 
 internal static class ObjectStoreExtensions
 {
-    /// <summary>The size of an upload's parts. S3 requires at least 5 MiB, and allows 10,000 parts.</summary>
+    /// <summary>The size of an upload's first parts. S3 requires at least 5 MiB.</summary>
     public const int PartBytes = 8 * 1024 * 1024;
 
     /// <summary>Returns an object's URL or path.</summary>
@@ -22,25 +22,27 @@ internal static class ObjectStoreExtensions
     }
 
     /// <summary>
-    /// Regroups content into parts of <see cref="PartBytes"/> and a last part that may be shorter. A part is valid until the next one is
+    /// Regroups content into parts of the given sizes and a last part that may be shorter. A part is valid until the next one is
     /// requested.
     /// </summary>
     public static async IAsyncEnumerable<(ArraySegment<byte> Bytes, bool IsLast)> InParts(
-        this IAsyncEnumerable<ReadOnlyMemory<byte>> content, [EnumeratorCancellation] CancellationToken cancellationToken)
+        this IAsyncEnumerable<ReadOnlyMemory<byte>> content, PartSizes sizes, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        byte[] part = ArrayPool<byte>.Shared.Rent(PartBytes);
-        int filled = 0;
+        byte[] pooled = ArrayPool<byte>.Shared.Rent(sizes.FirstBytes);
+        byte[] part = pooled;
+        (int index, int size, int filled) = (0, sizes.FirstBytes, 0);
         await foreach (ReadOnlyMemory<byte> buffer in content.WithCancellation(cancellationToken))
         {
             for (ReadOnlyMemory<byte> rest = buffer; !rest.IsEmpty;)
             {
-                if (filled == PartBytes)
+                if (filled == size)
                 {
                     yield return (new ArraySegment<byte>(part, 0, filled), false);
-                    filled = 0;
+                    (size, filled) = (sizes.BytesOf(++index), 0);
+                    part = part.Length < size ? new byte[size] : part;
                 }
 
-                int count = Math.Min(rest.Length, PartBytes - filled);
+                int count = Math.Min(rest.Length, size - filled);
                 rest[..count].CopyTo(part.AsMemory(filled));
                 (filled, rest) = (filled + count, rest[count..]);
             }
@@ -49,6 +51,6 @@ internal static class ObjectStoreExtensions
         yield return (new ArraySegment<byte>(part, 0, filled), true);
 
         // Deliberately not in a finally block: after a failure, a cancelled request may still be sending the array.
-        ArrayPool<byte>.Shared.Return(part);
+        ArrayPool<byte>.Shared.Return(pooled);
     }
 }

@@ -48,8 +48,13 @@ internal sealed class BackupLock : IAsyncDisposable
     /// <exception cref="BackupException">Another backup holds the lease.</exception>
     public static async Task<BackupLock> OfBucketAsync(IObjectStore bucket, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (await ReadAsync(bucket, cancellationToken) is { } lease && lease.Until <= time.GetUtcNow().ToUnixTimeMilliseconds())
+        if (await ReadAsync(bucket, cancellationToken) is { } lease)
         {
+            if (lease.Until > time.GetUtcNow().ToUnixTimeMilliseconds())
+            {
+                throw Taken(bucket);
+            }
+
             await bucket.DeleteAsync(Key, cancellationToken);
         }
 
@@ -69,9 +74,7 @@ internal sealed class BackupLock : IAsyncDisposable
     {
         if (_bucket is not null && (await ReadAsync(_bucket, cancellationToken))?.Id != _id)
         {
-            throw new BackupException(
-                $"another backup to {_bucket.Location} is running: wait until it finishes, or {Duration.TotalMinutes} minutes if it was "
-                    + "killed");
+            throw Taken(_bucket);
         }
     }
 
@@ -86,6 +89,9 @@ internal sealed class BackupLock : IAsyncDisposable
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(5));
         await ReleaseAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
+
+    private static BackupException Taken(IObjectStore bucket) =>
+        new($"another backup to {bucket.Location} is running: wait until it finishes, or {Duration.TotalMinutes} minutes if it was killed");
 
     /// <summary>Reads the lease. Returns null if there is none. A malformed lease object is returned as an expired lease.</summary>
     private static async Task<(string Id, long Until)?> ReadAsync(IObjectStore bucket, CancellationToken cancellationToken) =>

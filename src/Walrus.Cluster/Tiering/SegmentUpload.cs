@@ -77,9 +77,15 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
 
         SegmentObject stored = new(Key.Generation, Key.Id, BatchBytes + _tail.Length, _chunks.Count, Latest);
         StoreSegment command = new(id.Partition, id.Number, stored, new SealedSegmentStats(BatchBytes, times));
-        while ((await parts.Proposer.ProposeAsync(command, cancellationToken)).Fate == ProposalStatus.Unknown)
+        ProposalOutcome outcome;
+        while ((outcome = await parts.Proposer.ProposeAsync(command, cancellationToken)).Fate == ProposalStatus.Unknown)
         {
             await Task.Delay(Limits.RolloverRetryPause, parts.Time, cancellationToken);
+        }
+
+        if (!outcome.IsSuccess)
+        {
+            return $"cannot record the upload of segment {parts.View.State.NameOf(id)}: {outcome.Describe()}";
         }
 
         parts.Log.Uploaded(stored.Length);

@@ -24,7 +24,7 @@ internal static class ImportRules
                 "ZstdSharp.Port",
             ]),
         ["Walrus.ObjectStorage"] = new(["Walrus.Primitives"], []),
-        ["Walrus.ObjectStorage.S3"] = new(["Walrus.ObjectStorage"], ["AWSSDK.S3", "AWSSDK.SecurityToken"]),
+        ["Walrus.ObjectStorage.S3"] = new(["Walrus.ObjectStorage"], ["AWSSDK.S3", "AWSSDK.SSO", "AWSSDK.SSOOIDC", "AWSSDK.SecurityToken"]),
         ["Walrus.ObjectStorage.Azure"] = new(["Walrus.ObjectStorage"], ["Azure.Storage.Blobs"]),
         ["Walrus.Peers"] = new(["Walrus.Primitives", "Walrus.Protocol"], ["Microsoft.Extensions.Logging.Abstractions"]),
         ["Walrus.Consensus.Runtime"] = new(
