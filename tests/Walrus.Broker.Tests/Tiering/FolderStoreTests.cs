@@ -64,6 +64,17 @@ public sealed class FolderStoreTests : ObjectStoreContract, IDisposable
         message.ShouldNotContain("hidden");
     }
 
+    [Theory]
+    [InlineData("s3://id:hidden@bucket", "http://127.0.0.1:1")]
+    [InlineData("s3://bucket", "http://id:hidden@127.0.0.1:1")]
+    public async Task Cli_WithAKeyInAUrl_FailsWithoutRepeatingIt(string target, string endpoint)
+    {
+        string error = await WalrusCli.FailAsync("backup", "list", target, "--endpoint", endpoint);
+
+        error.ShouldMention("keys");
+        error.ShouldNotContain("hidden");
+    }
+
     protected override IObjectStore Open() => new FolderObjectStore(_folder.File($"{Guid.NewGuid()}"));
 
     protected override IObjectStore OpenRejecting()

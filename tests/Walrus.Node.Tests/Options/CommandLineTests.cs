@@ -257,6 +257,24 @@ public sealed class CommandLineTests
         options.Scrub.Every.ShouldBeLessThanOrEqualTo(Limits.ScrubEveryMax);
     }
 
+    [Theory]
+    [InlineData("--tier s3://id:hidden@bucket/p")]
+    [InlineData("--tier s3://id:a/hidden@bucket")]
+    [InlineData("--tier azure://account/box?sig=hidden")]
+    [InlineData("--tier https://127.0.0.1/box?sig=hidden")]
+    [InlineData("--tier AccountName=a;AccountKey=hidden")]
+    [InlineData("--tier id:hidden@bucket --tier-endpoint http://127.0.0.1")]
+    [InlineData("--tier s3://bucket --tier-endpoint http://id:hidden@127.0.0.1")]
+    [InlineData("--tier s3://bucket --tier-endpoint http://127.0.0.1?sig=hidden")]
+    [InlineData("--tier s3://bucket --tier-credentials id:hidden")]
+    public void Parse_KeyInATierFlag_IsAUsageErrorWithoutTheKey(string flags)
+    {
+        string error = Usage(flags.Split(' '));
+
+        error.ShouldStartWith("--tier");
+        error.ShouldNotContain("hidden");
+    }
+
     [Fact]
     public void Parse_TlsFilesThatAreNotAllThere_IsAUsageError() => Usage(["--peer-cert", "node.pem"]).ShouldStartWith("--peer-cert");
 

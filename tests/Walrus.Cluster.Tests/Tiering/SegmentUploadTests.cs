@@ -1,0 +1,40 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Tests.Compaction;
+using Walrus.Cluster.Tests.Sealing;
+using Walrus.ObjectStorage;
+using Walrus.Testing;
+
+namespace Walrus.Cluster.Tests.Tiering;
+
+public sealed class SegmentUploadTests
+{
+    [Fact]
+    public async Task Upload_WhoseCommitIsRejected_FailsUnlessAnotherUploadWon()
+    {
+        Scene scene = CompactedScene.Create();
+        scene.Roll(10);
+        SegmentId id = new(CompactedScene.Id, SegmentNumber.First);
+        TopicMetadata topic = scene.State.Topics[id.Partition.Topic];
+        FakeCluster cluster = new(scene);
+        await using TestNodes nodes = await TestNodes.StartAsync(cluster, 1);
+        nodes[1].Replicas.Make(id, Offset.Zero, new Offset(10));
+        IClusterView view = nodes[1].View;
+        using TempDirectory folder = new();
+        using FolderObjectStore store = new(folder.Path);
+        using TierLog log = new(NullLogger.Instance, view.Meters);
+        TierDependencies parts = new(view, cluster, nodes[1].Reader, null!, null!, new(store, Guid.NewGuid), log, TimeProvider.System);
+
+        cluster.Intercept = static _ => new ProposalOutcome(ProposalStatus.Rejected, null);
+        (await UploadAsync()).ShouldNotBeNull().ShouldContain("cannot record");
+
+        cluster.Intercept = command =>
+        {
+            StoreSegment own = (StoreSegment)command;
+            cluster.Do(own with { Object = own.Object with { Id = 1 } });
+            return null;
+        };
+        (await UploadAsync()).ShouldBeNull();
+
+        Task<string?> UploadAsync() => new SegmentUpload(parts, new RepairThrottle(1 << 30, parts.Time), topic, id).RunAsync(default);
+    }
+}
