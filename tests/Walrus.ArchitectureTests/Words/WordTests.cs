@@ -78,7 +78,7 @@ public sealed class WordTests
     {
         string file = Repository.ProjectFile(project);
         string? declared = File.Exists(file) ? XDocument.Load(file).Descendants("RootNamespace").SingleOrDefault()?.Value : null;
-        return project == "Walrus.Primitives" ? "Walrus" : declared ?? project;
+        return project is "Walrus.Primitives" or "Shared" ? "Walrus" : declared ?? project;
     }
 
     private static IEnumerable<(string Path, string Text)> TextFiles() =>
