@@ -87,7 +87,12 @@ internal sealed record ApiSegment(int Segment, string Status, long Base, long En
 /// <summary>
 /// The response to <c>GET topics/NAME/entries</c>. <c>Next</c> is the offset to continue from, and <c>Read</c> counts the scanned records.
 /// </summary>
-internal sealed record ApiEntries(int Partition, long Start, IReadOnlyList<ApiEntry> Entries, long Next, long Read, bool AtEnd);
+internal sealed record ApiEntries(int Partition, long Start, IReadOnlyList<ApiEntry> Entries, long Next, long Read, bool AtEnd)
+{
+    /// <summary>The last stable offset, if the read has stopped there because of an open transaction.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? OpenTransactionAt { get; init; }
+}
 
 /// <summary>
 /// A key, value or header value: text if it is valid UTF-8, otherwise base64. <c>Bytes</c> is the length before truncation.

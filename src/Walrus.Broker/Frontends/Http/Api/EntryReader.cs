@@ -75,7 +75,23 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
             }
         }
 
-        return new ApiEntries(number, partition.Start.Value, found, at.Value, read, atEnd);
+        return new ApiEntries(number, partition.Start.Value, found, at.Value, read, atEnd)
+        {
+            OpenTransactionAt = atEnd ? await FindOpenTransactionAsync(id, at, call.Left) : null,
+        };
+    }
+
+    /// <summary>Returns the last stable offset if a read that has reached <paramref name="at"/> must wait there, otherwise null.</summary>
+    private async Task<long?> FindOpenTransactionAsync(PartitionId partition, Offset at, CancellationToken left)
+    {
+        // The high watermark is read first, so that a write between the two queries does not look like an open transaction.
+        if (await QueryLeaderAsync(fetch.FindEndAsync, partition, left) is not { } end || end <= at)
+        {
+            return null;
+        }
+
+        Offset? stable = await QueryLeaderAsync(fetch.FindStableEndAsync, partition, left);
+        return stable <= at ? stable?.Value : null;
     }
 
     /// <summary>Waits up to <c>wait_ms</c> for a record at the offset.</summary>
@@ -122,22 +138,21 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         };
 
     /// <summary>Queries the leader for the last stable offset, and falls back to the last sampled high watermark.</summary>
-    private async Task<Offset> EndAsync(PartitionId partition, CancellationToken left)
+    private async Task<Offset> EndAsync(PartitionId partition, CancellationToken left) =>
+        await QueryLeaderAsync(fetch.FindStableEndAsync, partition, left) ?? (await monitor.GetSampleAsync()).EndOf(partition);
+
+    private async Task<Offset?> QueryLeaderAsync(
+        Func<PartitionId, CancellationToken, ValueTask<Offset?>> query, PartitionId partition, CancellationToken left)
     {
         using CancellationTokenSource timeout = new(Limits.FiguresPatience, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, left);
         try
         {
-            if (await fetch.FindStableEndAsync(partition, either.Token) is { } end)
-            {
-                return end;
-            }
+            return await query(partition, either.Token);
         }
         catch (OperationCanceledException) when (!left.IsCancellationRequested)
         {
-            // The leader did not respond in time.
+            return null; // The leader did not respond in time.
         }
-
-        return (await monitor.GetSampleAsync()).EndOf(partition);
     }
 }

@@ -1,7 +1,10 @@
 // The HTTP API's response types and client functions.
 
+/** A 64-bit ID. It is a string of digits if a JavaScript number would round it. */
+export type Id = number | string;
+
 export interface Session {
-    node: number;
+    node: Id;
     name: string;
     cluster: string;
     version: string;
@@ -10,7 +13,7 @@ export interface Session {
     may_change: boolean;
 }
 export interface Node {
-    id: number;
+    id: Id;
     name: string;
     status: string;
     client_address: string;
@@ -37,8 +40,8 @@ export interface Repair {
 }
 export interface Cluster {
     cluster: {
-        answered_by: number;
-        raft: { leader: number | null };
+        answered_by: Id;
+        raft: { leader: Id | null };
         nodes: Node[];
         topics: number;
         segments: number;
@@ -46,7 +49,7 @@ export interface Cluster {
         repair: Repair | null;
         tier?: Tier;
     };
-    figures: { node: number; disk_free: number | null; disk_size: number | null; uptime: number; version: string | null }[];
+    figures: { node: Id; disk_free: number | null; disk_size: number | null; uptime: number; version: string | null }[];
     rate: number | null;
     isolation: string | null;
 }
@@ -55,8 +58,8 @@ export interface Segment {
     status: string;
     base: number;
     entries: number;
-    leader: number;
-    replicas: number[];
+    leader: Id;
+    replicas: Id[];
 }
 export interface Partition {
     partition: number;
@@ -69,13 +72,13 @@ export interface Partition {
 }
 export interface Compaction {
     clean_end: number;
-    running_on?: number;
+    running_on?: Id;
     last_pass?: { finished_at: number; duration_ms: number; kept: number; removed: number };
 }
 export type Settings = Record<string, number | string | null>;
 export interface Topic {
     name: string;
-    id: number;
+    id: Id;
     partition_count: number;
     entries: number;
     bytes: number | null;
@@ -116,6 +119,7 @@ export interface Entries {
     next: number;
     read: number;
     at_end: boolean;
+    open_transaction_at?: number;
 }
 export interface GroupPartition {
     partition: number;
@@ -165,7 +169,7 @@ export interface Offsets {
 export interface Transaction {
     transactional_id: string;
     state: string;
-    producer_id: number;
+    producer_id: Id;
     epoch: number;
     timeout_ms: number;
     age_ms: number | null;
@@ -210,7 +214,7 @@ export interface Access {
     grants: Grant[];
 }
 export interface Events {
-    events: { at: number; kind: string; text: string; node: number | null; topic: string | null; count: number }[];
+    events: { at: number; kind: string; text: string; node: Id | null; topic: string | null; count: number }[];
 }
 export interface Failure {
     error: string;
@@ -233,6 +237,16 @@ export function path(parts: (string | number)[], query: Record<string, string | 
     return parts.map(part => encodeURIComponent(part)).join("/") + (search ? `?${search}` : "");
 }
 
+/** The fields that hold IDs or settings. The console compares and displays them, but does not calculate with them. */
+const exactFields =
+    /"(?:id|node|leader|replicas|answered_by|running_on|producer_id|retention_bytes|segment_bytes|segment_entries)":\[?[\d,]+/gu;
+
+/** Parses a response without rounding its IDs. The pattern cannot match inside a JSON string, where every quote is escaped. */
+export function parseExact(json: string): unknown {
+    const quote = (digits: string): string => (Number.isSafeInteger(Number(digits)) ? digits : `"${digits}"`);
+    return JSON.parse(json.replace(exactFields, field => field.replace(/\d+/gu, quote)));
+}
+
 /** Sends an API request and returns the JSON response. */
 export async function ask<T>(what: string, options: { method?: string; body?: unknown; signal?: AbortSignal } = {}): Promise<T> {
     let response: Response;
@@ -246,7 +260,7 @@ export async function ask<T>(what: string, options: { method?: string; body?: un
         throw options.signal?.aborted ? problem : new Refusal(0, "This node is unreachable.");
     }
 
-    const answer = (await response.json()) as T | Failure;
+    const answer = parseExact(await response.text()) as T | Failure;
     if (!response.ok) {
         throw new Refusal(response.status, (answer as Failure).error);
     }
@@ -300,7 +314,7 @@ export class Live {
         this.documents.forEach((_, index) =>
             source.addEventListener(String(index), event => {
                 this.answers(true);
-                this.told(index, JSON.parse((event as MessageEvent<string>).data));
+                this.told(index, parseExact((event as MessageEvent<string>).data));
             }),
         );
         source.onerror = () => {

@@ -34,6 +34,8 @@ export class Browser {
     rows: Row[] = [];
     /** The number of records that the broker has scanned. */
     scanned = 0;
+    /** The offset of the open transaction at which the read has stopped, by partition. */
+    readonly openTransactions = new Map<number, number>();
     #cursors: Cursor[] = [];
     /** The lowest offset that `older` has read in each partition. Compaction can leave such a range without records. */
     readonly #lowest = new Map<number, number>();
@@ -150,10 +152,18 @@ export class Browser {
 
     async #advance(cursor: Cursor, limit: number, waitMilliseconds: number, signal: AbortSignal): Promise<number> {
         const first = this.query.from === "newest" ? `-${this.#share}` : this.query.from;
-        const page = await this.#read(cursor.partition, String(cursor.next ?? first), { limit, wait_ms: waitMilliseconds }, signal);
+        // With one record to spare, the read of the newest records reaches the end and reports an open transaction there.
+        const spare = cursor.next === null && this.query.from === "newest" ? 1 : 0;
+        const options = { limit: limit + spare, wait_ms: waitMilliseconds };
+        const page = await this.#read(cursor.partition, String(cursor.next ?? first), options, signal);
         cursor.atEnd = page.at_end || (cursor.next === null && this.query.from === "newest");
         cursor.start = Math.max(cursor.start, page.start);
         cursor.next = page.next;
+        this.openTransactions.delete(cursor.partition);
+        if (page.open_transaction_at !== undefined) {
+            this.openTransactions.set(cursor.partition, page.open_transaction_at);
+        }
+
         this.scanned += page.read;
         this.#add(cursor.partition, page.entries, true);
         return page.entries.length;

@@ -1,4 +1,4 @@
-import { ask, path, type Cluster, type Events, type Failure, type Node, type Topics } from "./api.js";
+import { ask, path, type Cluster, type Events, type Failure, type Id, type Node, type Topics } from "./api.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, duration, number, rate, time } from "./format.js";
 import { badge, colour, form, link, ribbon, topicLink, type Frame, type Page } from "./page.js";
@@ -9,7 +9,7 @@ const eventsShown = 12;
 /** The cluster health overview. */
 export class ClusterPage implements Page {
     readonly title = "Cluster";
-    #chosen: number | null = null;
+    #chosen: Id | null = null;
     #find = "";
     #limit = 25;
     #events = eventsShown;

@@ -77,9 +77,15 @@ export function filters(
                 h("input", {
                     key: "offset",
                     inputmode: "numeric",
+                    pattern: String.raw`\s*(\d+|\d{1,3}(,\d{3})+)\s*`,
+                    title: "A whole number, such as 1200 or 1,200",
                     class: "short",
                     value: query.from,
-                    onchange: (event: Event) => change({ from: /^\d+$/u.test(valueOf(event)) ? valueOf(event) : "0" }),
+                    onchange: (event: Event) => {
+                        if ((event.target as HTMLInputElement).reportValidity()) {
+                            change({ from: valueOf(event).replace(/\D/gu, "") || "0" });
+                        }
+                    },
                 }),
             ),
         place === "time" && [

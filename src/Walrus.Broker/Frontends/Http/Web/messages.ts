@@ -106,11 +106,13 @@ export class MessagesPage implements Page {
                   : isBusy
                     ? "Reading…"
                     : "No messages here");
+        const stops = [...this.#browser.openTransactions].map(([partition, offset]) => `partition ${partition}, offset ${number(offset)}`);
         const total = scanned + (this.#known === null ? 0 : this.#browser.remaining(this.#known));
         return h(
             "div",
             { class: "status" },
             h("span", { role: "status", class: this.#problem ? "bad" : "" }, text),
+            stops.length > 0 && h("span", { role: "status", class: "fair" }, `Stopped at an open transaction: ${stops.join("; ")}`),
             isBusy &&
                 isSearch && [
                     h("progress", { max: Math.max(1, total), value: scanned, "aria-label": "Search" }),
@@ -253,6 +255,9 @@ export class MessagesPage implements Page {
             );
             if (this.#wanted === wanted) {
                 this.#chosen = entries[0] ? { ...entries[0], partition } : null;
+                if (entries[0]?.offset !== offset) {
+                    this.frame.tell(`Partition ${partition} has no readable message at offset ${number(offset)}`, true);
+                }
             }
         } catch (problem) {
             this.frame.tell((problem as Error).message, true);

@@ -1,5 +1,5 @@
 import { h, type Child, type Piece } from "./dom.js";
-import { path, type Node, type Partition, type Segment, type Session } from "./api.js";
+import { path, type Id, type Node, type Partition, type Segment, type Session } from "./api.js";
 import { count, number } from "./format.js";
 
 /** The services that the application shell provides to a page. */
@@ -34,13 +34,13 @@ export const messagesLink = (topic: string, partition: number | null = null, fro
     `/${path(["messages"], { topic, partition, from })}`;
 
 /** Returns the CSS class for a node's colour. For accessibility, always show the node's number too. */
-export const colour = (node: number): string => `node-${(node - 1) % 8}`;
+export const colour = (node: Id): string => `node-${(BigInt(node) - 1n) % 8n}`;
 
-export const badge = (node: number): Piece => h("span", { class: `badge ${colour(node)}`, "aria-hidden": "true" }, node);
+export const badge = (node: Id): Piece => h("span", { class: `badge ${colour(node)}`, "aria-hidden": "true" }, node);
 
 /** Draws a partition's segments, sized by record count. Segments without a replica on the `chosen` node are dimmed. */
-export function ribbon(topic: string, partition: Partition, nodes: Node[], chosen: number | null, go: (to: string) => void): Piece {
-    const name = (id: number): string => nodes.find(node => node.id === id)?.name ?? `node ${id}`;
+export function ribbon(topic: string, partition: Partition, nodes: Node[], chosen: Id | null, go: (to: string) => void): Piece {
+    const name = (id: Id): string => nodes.find(node => node.id === id)?.name ?? `node ${id}`;
     const segments = partition.segments.filter(segment => segment.status !== "sealed" || segment.entries > 0);
     const all = segments.reduce((sum, segment) => sum + segment.entries, 0);
     const open = segments.at(-1);

@@ -68,11 +68,35 @@ export function sendForm(frame: Frame, topic: string, known: Topic | null, origi
                     headers: parseHeaders(text("headers"), entry?.headers ?? []),
                 },
             });
-            frame.tell(place.offset < 0 ? "Sent" : `Sent: partition ${place.partition}, offset ${number(place.offset)}`);
+            const sent = place.offset < 0 ? "Sent" : `Sent: partition ${place.partition}, offset ${number(place.offset)}`;
+            const warnings = await review(values, Object.keys(key).length > 0);
+            frame.tell([sent, ...warnings].join(". "), warnings.length > 0);
             onSent(text("topic"));
         },
         frame,
     );
+}
+
+/** Returns the reasons why a sent record may not have the intended effect. */
+async function review(values: FormData, hasKey: boolean): Promise<string[]> {
+    const warnings: string[] = [];
+    if (values.has("tombstone") && !hasKey) {
+        warnings.push("A tombstone without a key deletes nothing");
+    }
+
+    if (values.has("tombstone") && values.get("value") !== "") {
+        warnings.push("The value was not sent");
+    }
+
+    if (hasKey && values.get("partition") === "") {
+        const topic = await ask<Topic>(path(["topics", String(values.get("topic"))])).catch(() => null);
+        const isDefault = (topic?.settings?.["partitioner"] ?? "crc32c") === "crc32c" && !topic?.own_settings?.["partitioner"];
+        if (topic !== null && topic.partition_count > 1 && isDefault) {
+            warnings.push("Kafka clients may put this key in another partition: set the topic's partitioner to match your producers");
+        }
+    }
+
+    return warnings;
 }
 
 export const preview = (value: Bytes): string => value.decoded?.json ?? value.text ?? `${count(value.bytes, "byte")} of binary data`;

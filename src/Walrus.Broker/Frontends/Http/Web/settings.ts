@@ -39,7 +39,7 @@ const unitsOf = (name: string): Units | null => (/(\.ms|_age)$/u.test(name) ? ti
 const unlimitedOf = (name: string): string => (name.startsWith("retention_") ? "0" : longMax);
 
 /** Formats a value in the largest unit that represents it exactly, so that `parse` restores it. */
-function show({ name, value }: Setting): string {
+function show({ name, value }: Pick<Setting, "name" | "value">): string {
     const units = Object.entries(unitsOf(name) ?? {});
     const unit = /^[1-9]\d*$/u.test(value) ? units.find(([, factor]) => BigInt(value) % factor === 0n) : undefined;
     return value === unlimitedOf(name) ? "unlimited" : unit ? `${BigInt(value) / unit[1]} ${unit[0]}` : value;
@@ -49,8 +49,22 @@ function show({ name, value }: Setting): string {
 function parse(name: string, text: string): string | number {
     const [, digits, word] = /^(\d+)\s*([a-z]+)$/iu.exec(text) ?? [];
     const factor = Object.entries(unitsOf(name) ?? {}).find(([unit]) => unit.toLowerCase() === word?.toLowerCase())?.[1];
+    const units = unitsOf(name);
+    if (units !== null && word !== undefined && factor === undefined) {
+        throw new Error(`${labels[name] ?? name}: “${word}” is not a unit. Use one of ${Object.keys(units).join(", ")}.`);
+    }
+
+    if (name === "retention_age" && /^0*[1-9]\d*$/u.test(text)) {
+        throw new Error(`${labels[name]}: add a unit, such as “${text} d” or “${text} ms”.`);
+    }
+
     const plain = text === "unlimited" ? unlimitedOf(name) : factor ? String(BigInt(digits!) * factor) : text;
-    return name in labels && /^\d+$/u.test(plain) ? Number(plain) : plain;
+    const isNumber = name in labels && /^\d+$/u.test(plain);
+    if (isNumber && !Number.isSafeInteger(Number(plain))) {
+        throw new Error(`${labels[name]}: “${text}” is too large.`);
+    }
+
+    return isNumber ? Number(plain) : plain;
 }
 
 /** Returns two lists: the topic's native Walrus settings and its Kafka configs. */
@@ -113,7 +127,12 @@ export function settingsForm(frame: Frame, topic: Topic): Piece {
                 .map(([{ name }, text]) => [name, text === "" ? null : parse(name, text)] as const);
             if (changed.length > 0) {
                 await ask(path(["topics", topic.name]), { method: "PATCH", body: Object.fromEntries(changed) });
-                frame.tell("The settings were saved");
+                const saved = changed.map(
+                    ([name, value]) => `${labels[name] ?? name} ${show({ name, value: String(value ?? "default") })}`,
+                );
+                frame.tell(`The settings were saved: ${saved.join(", ")}`);
+            } else {
+                frame.tell("No setting was changed");
             }
         },
         frame,

@@ -1,4 +1,4 @@
-import { admin, ask, path, type Cluster, type Failure, type Groups, type Node, type Topic, type Topics } from "./api.js";
+import { admin, ask, path, type Cluster, type Failure, type Groups, type Id, type Node, type Topic, type Topics } from "./api.js";
 import { compactionView } from "./compaction.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, number, rate } from "./format.js";
@@ -194,7 +194,7 @@ export class TopicPage implements Page {
     }
 
     #partitions(topic: Topic, nodes: Node[]): Piece {
-        const name = (id: number | undefined): string => nodes.find(node => node.id === id)?.name ?? `node ${id}`;
+        const name = (id: Id | undefined): string => nodes.find(node => node.id === id)?.name ?? `node ${id}`;
         return table(topic.partitions, partition => partition.partition, [
             ["Partition", "number", partition => link(messagesLink(topic.name, partition.partition), null, partition.partition)],
             ["Start", "number", partition => number(partition.start)],

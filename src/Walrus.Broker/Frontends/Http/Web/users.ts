@@ -14,6 +14,29 @@ const input = (name: string, props: Record<string, unknown> = {}): Piece =>
     h("input", { name, required: true, autocomplete: "off", spellcheck: "false", ...props });
 const check = (name: string, text: string): Piece => h("label", { class: "check" }, h("input", { name, type: "checkbox" }), text);
 
+/** Returns why a new grant may have no effect, or null. */
+function findWarning(grant: Grant, { users, grants }: Access): string | null {
+    const user = users.find(one => one.name === grant.user);
+    const fields = Object.keys(grant) as (keyof Grant)[];
+    if (grants.some(other => fields.every(name => other[name] === grant[name]))) {
+        return "Nothing changed: the grant exists";
+    }
+
+    if (user === undefined && grant.user !== "*" && !grant.user.includes("=")) {
+        return `The user ${grant.user} does not exist. The grant applies to a certificate, a token or a later user with that name`;
+    }
+
+    if (user?.is_administrator) {
+        return `${grant.user} is an administrator, and grants do not apply to administrators`;
+    }
+
+    if (!/^(\*|\d+(\.\d+){3}|[\da-f]*:[\da-f:.]+)$/iu.test(grant.host)) {
+        return `${grant.host} matches no client: use one IP address, not a host name or a range`;
+    }
+
+    return grant.name !== "*" && /[*?,' ]/u.test(grant.name) ? `${grant.name} is matched literally: only a trailing * is a wildcard` : null;
+}
+
 /** Lists and changes users and grants. */
 export class UsersPage implements Page {
     readonly title = "Users";
@@ -46,7 +69,7 @@ export class UsersPage implements Page {
                 "div",
                 { class: "verdict" },
                 h("h2", null, count(access.grants.length, "grant")),
-                this.#button("New grant", "", () => this.#grant(access.users)),
+                this.#button("New grant", "", () => this.#grant(access)),
             ),
             access.grants.length > 0 && scrolling("Grants", this.#grants(access.grants)),
         ];
@@ -104,12 +127,17 @@ export class UsersPage implements Page {
             async values => {
                 const own = user ? { name: user.name } : { name: values.get("name"), is_administrator: values.has("administrator") };
                 await ask("users", { method: "POST", body: { ...own, password: values.get("password"), is_new: user === null } });
+                const padded = ["name", "password"].find(name => /^\s|\s$/u.test(String(values.get(name) ?? "")));
+                if (padded !== undefined) {
+                    this.frame.tell(`The ${padded} begins or ends with white space, and was saved exactly as written`, true);
+                }
             },
             this.frame,
         );
     }
 
-    #grant(users: User[]): Piece {
+    #grant(access: Access): Piece {
+        const { users } = access;
         return form(
             "New grant",
             [
@@ -126,12 +154,12 @@ export class UsersPage implements Page {
                 check("deny", "Deny: overrides every other grant"),
             ],
             "Add",
-            values => {
+            async values => {
                 const text = (name: string): string => String(values.get(name)).trim();
                 const name = text("resource") === "cluster" ? "kafka-cluster" : text("name");
                 const isPrefix = name.length > 1 && name.endsWith("*");
                 const grant: Grant = {
-                    user: text("user"),
+                    user: text("user").replace(/^User:/u, ""),
                     operation: text("operation"),
                     resource: text("resource"),
                     name: isPrefix ? name.slice(0, -1) : name,
@@ -139,7 +167,11 @@ export class UsersPage implements Page {
                     host: text("host"),
                     is_denied: values.has("deny"),
                 };
-                return change({ grants: [grant] });
+                await change({ grants: [grant] });
+                const warning = findWarning(grant, access);
+                if (warning !== null) {
+                    this.frame.tell(warning, true);
+                }
             },
             this.frame,
         );
