@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Walrus.Broker.Configuration;
 using Walrus.Cluster;
+using Walrus.Security;
 
 namespace Walrus.Node.Options;
 
@@ -56,6 +57,12 @@ internal static class CommandLine
         string? password = environment.GetValueOrDefault("WALRUS_ADMIN_PASSWORD");
         string? problem = (parsed.Errors is [var repeated, ..] ? OneLine(repeated.Message) : Contradiction(parsed, flags))
             ?? (parsed.GetValue(flags.AdminPasswordFile) is { } file ? SecretFile.Read("--admin-password-file", file, out password) : null);
+        if (problem is null && password is not null
+            && PasswordText.FindWarning(password, parsed.GetValue(flags.AdminPasswordFile) ?? "WALRUS_ADMIN_PASSWORD") is { } warning)
+        {
+            defaults = defaults with { Warnings = [.. defaults.Warnings, warning] };
+        }
+
         OptionsOutcome outcome = problem is not null
             ? new OptionsOutcome.UsageError(problem)
             : flags.Listeners.Apply(parsed, Combine(parsed, flags, EnvironmentSettings.Apply(defaults, environment)) with

@@ -4,6 +4,7 @@ using Walrus.Cluster;
 using Walrus.Node.Options;
 using Walrus.Peers;
 using Walrus.Storage;
+using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Options;
 
@@ -454,6 +455,18 @@ public sealed class CommandLineTests
     [InlineData("OTEL_SERVICE_NAME", false)]
     public void Parse_OtelVariables_TurnTheExportOnWhenTheyNameAnEndpoint(string name, bool exports) =>
         Run([], (name, "http://localhost:4317")).ExportsOtlp.ShouldBe(exports);
+
+    [Fact]
+    public void AdminPasswordFile_WithATrailingSpace_KeepsItAndWarns()
+    {
+        using TempDirectory directory = new();
+        File.WriteAllText(directory.File("password"), "herring \r\n");
+
+        NodeOptions options = Run(["--admin-password-file", directory.File("password")]);
+
+        options.AdminPassword.ShouldBe("herring ");
+        options.Warnings.ShouldHaveSingleItem().ShouldMention(directory.File("password"), "white space");
+    }
 
     [Fact]
     public void Parse_OtelDisabled_ExportsNothing() =>
