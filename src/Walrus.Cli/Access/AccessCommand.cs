@@ -21,7 +21,13 @@ internal static class AccessCommand
         {
             if (result.GetValue(mode) is { } wanted)
             {
+                var before = await session.Client.AccessAsync(cancellationToken).OrUnknownAsync();
                 await session.Client.ChangeAccessAsync(new AccessPatch { Mode = wanted }, cancellationToken);
+                if (before?.Mode == wanted)
+                {
+                    session.NoteUnchanged($"access is already {wanted}");
+                }
+
                 session.Results.ClusterDone();
                 return ExitCode.Done;
             }

@@ -24,8 +24,16 @@ internal static class CertsCommand
                 Make(session, result.GetRequiredValue(newDirectory), authority => authority.Create(), result.GetValue(newNodes) ?? []));
         var (directory, nodes) = (Directory(), Nodes(ArgumentArity.OneOrMore));
         var node = new Command("node", "Issue or renew node certificates. Running nodes reload them automatically") { directory, nodes };
-        runner.Bind(
-            node, (session, result, _) => Make(session, result.GetRequiredValue(directory), static _ => { }, result.GetValue(nodes) ?? []));
+        runner.Bind(node, (session, result, _) =>
+        {
+            var named = result.GetValue(nodes) ?? [];
+            if (named.Length == 0)
+            {
+                session.NoteUnchanged("name each node with --node ID=HOST,...");
+            }
+
+            return Make(session, result.GetRequiredValue(directory), static _ => { }, named);
+        });
         var clientDirectory = Directory();
         var user = new Argument<string>("USER") { Description = "User name to put in the certificate" };
         var client = new Command("client", "Issue a client certificate for mutual TLS login") { clientDirectory, user };
@@ -46,10 +54,13 @@ internal static class CertsCommand
         {
             var (id, hosts) =
                 (node[..node.IndexOf('=', StringComparison.Ordinal)], node[(node.IndexOf('=', StringComparison.Ordinal) + 1)..]);
-            session.Output.WriteLine(
-                folder.IssueNode(
-                    long.Parse(id, CultureInfo.InvariantCulture),
-                    hosts.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)));
+            var names = hosts.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+            foreach (var name in names.Where(static name => Uri.CheckHostName(name.TrimStart('*', '.')) == UriHostNameType.Unknown))
+            {
+                session.Warn($"'{name}' is not a host name or an IP address: separate hosts with commas, and omit ports");
+            }
+
+            session.Output.WriteLine(folder.IssueNode(long.Parse(id, CultureInfo.InvariantCulture), names));
         }
 
         return Task.FromResult(ExitCode.Done);

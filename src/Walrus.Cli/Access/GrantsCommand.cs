@@ -16,12 +16,12 @@ internal static class GrantsCommand
             runner,
             "add",
             "Add a grant: `add shop produce 'orders*'`, `add billing consume orders --group billing`",
-            static grants => new AccessPatch { Grants = grants });
+            AddAsync);
         var remove = Change(
             runner,
             "remove",
             "Remove a grant. Pass the same arguments as for `grants add`",
-            static grants => new AccessPatch { DropGrants = grants });
+            RemoveAsync);
         var user = new Option<string?>("--of") { Description = "List only this user's grants (default: all users)", HelpName = "NAME" };
         var topic =
             new Option<string?>("--topic") { Description = "List only grants that apply to this topic (default: all)", HelpName = "TOPIC" };
@@ -56,9 +56,12 @@ internal static class GrantsCommand
     }
 
     private static Command Change(
-        CommandRunner runner, string name, string description, Func<IReadOnlyList<GrantDocument>, AccessPatch> change)
+        CommandRunner runner,
+        string name,
+        string description,
+        Func<CommandSession, IReadOnlyList<GrantDocument>, CancellationToken, Task> change)
     {
-        var user = new Argument<string>("USER") { Description = "User name, or * for all users" };
+        var user = new Argument<string>("USER") { Description = "User name, Kafka's User:NAME, or * for all users" };
         var verb = new Argument<string>("VERB")
         {
             Description = "produce, consume, or one of Kafka's operations: read, write, create, delete, alter, describe, describe-configs, "
@@ -99,26 +102,74 @@ internal static class GrantsCommand
                 result.GetRequiredValue(resource),
                 result.GetRequiredValue(host),
                 result.GetValue(deny));
-            await session.Client.ChangeAccessAsync(change(grants), cancellationToken);
+            if (grants[0].Resource != result.GetValue(resource))
+            {
+                session.Warn($"--on is ignored, because {result.GetValue(verb)} applies to topics: use read or write");
+            }
+            else if (grants[0].Resource == "cluster" && result.GetValue(what) is not ("*" or "kafka-cluster"))
+            {
+                session.Warn($"the name '{result.GetValue(what)}' is ignored: the grant applies to the whole cluster");
+            }
+
+            await change(session, grants, cancellationToken);
             session.Results.ClusterDone();
             return ExitCode.Done;
         });
         return command;
     }
 
+    private static async Task AddAsync(CommandSession session, IReadOnlyList<GrantDocument> typed, CancellationToken cancellationToken)
+    {
+        var access = await session.Client.AccessAsync(cancellationToken);
+        var grants = WithUserNames(typed);
+        await session.Client.ChangeAccessAsync(new AccessPatch { Grants = grants }, cancellationToken);
+        if (grants.All(access.Grants.Contains))
+        {
+            session.NoteUnchanged("the grant exists");
+        }
+
+        foreach (var warning in grants.SelectMany(grant => GrantReview.OfAdded(grant, access)).Distinct(StringComparer.Ordinal))
+        {
+            session.Warn(warning);
+        }
+    }
+
+    private static async Task RemoveAsync(CommandSession session, IReadOnlyList<GrantDocument> typed, CancellationToken cancellationToken)
+    {
+        var access = await session.Client.AccessAsync(cancellationToken);
+
+        // Earlier releases stored User:NAME as typed. Removing such a grant must not also remove the one that has replaced it.
+        var grants = typed.Any(access.Grants.Contains) ? typed : WithUserNames(typed);
+        await session.Client.ChangeAccessAsync(new AccessPatch { DropGrants = grants }, cancellationToken);
+        foreach (var absent in grants.Except(access.Grants))
+        {
+            session.Warn($"no grant matches '{GrantReview.Describe(absent)}', so it was not removed: see `grants list`");
+        }
+
+        var remaining = access with { Grants = [.. access.Grants.Except(grants)] };
+        var warnings = WithUserNames(typed).SelectMany(grant => GrantReview.OfRemoved(grant, remaining));
+        foreach (var warning in warnings.Distinct(StringComparer.Ordinal))
+        {
+            session.Warn(warning);
+        }
+    }
+
+    private static GrantDocument[] WithUserNames(IReadOnlyList<GrantDocument> grants) =>
+        [.. grants.Select(grant => grant with { User = GrantReview.UserOf(grant.User) })];
+
     private static async Task<ExitCode> ListAsync(CommandSession session, string? user, string? topic, CancellationToken cancellationToken)
     {
         var access = await session.Client.AccessAsync(cancellationToken);
         GrantDocument[] grants =
         [
-            .. access.Grants.Where(grant => user is null || grant.User == user)
-                .Where(grant =>
-                    topic is null
-                        || (grant.Resource == "topic"
-                            && (grant.Name == "*"
-                                || grant.Name == topic
-                                || (grant.IsPrefix && topic.StartsWith(grant.Name, StringComparison.Ordinal))))),
+            .. access.Grants.Where(grant => user is null || grant.User == user || grant.User == GrantReview.UserOf(user))
+                .Where(grant => topic is null || (grant.Resource == "topic" && GrantReview.Matches(grant, topic))),
         ];
+        foreach (var grant in grants.Where(grant => GrantReview.UserOf(grant.User) != grant.User))
+        {
+            session.Warn($"the grant '{GrantReview.Describe(grant)}' has User: as part of the user's name: remove it and add it again");
+        }
+
         if (session.Settings.Format == OutputFormat.Json)
         {
             session.Output.WriteLine(

@@ -32,6 +32,11 @@ internal static class UsersCommand
         runner.BindConnected(create, (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(created);
+            if (result.GetValue(certificate) && (result.GetValue(createFile) is not null || result.GetValue(createGenerate)))
+            {
+                session.Warn("--new-password-file and --generate are ignored with --no-password");
+            }
+
             var password = result.GetValue(certificate)
                 ? null
                 : PasswordOf(session, name, result.GetValue(createFile), result.GetValue(createGenerate));
@@ -103,7 +108,21 @@ internal static class UsersCommand
 
     private static async Task<ExitCode> ChangeAsync(CommandSession session, UserPatch user, CancellationToken cancellationToken)
     {
+        var known = (await session.Client.AccessAsync(cancellationToken).OrUnknownAsync())?.Users;
         await session.Client.ChangeAccessAsync(new AccessPatch { Users = [user] }, cancellationToken);
+        if (user.IsNew == true && user.Name != user.Name.Trim())
+        {
+            session.Warn($"the name '{user.Name}' begins or ends with white space, and is used exactly as written");
+        }
+
+        if (user.Credentials is null
+            && known?.FirstOrDefault(one => one.Name == user.Name) is { } before
+            && Keeps(before.SentBytesMax, user.SentBytesMax)
+            && Keeps(before.ReceivedBytesMax, user.ReceivedBytesMax))
+        {
+            session.NoteUnchanged($"neither --send nor --receive specifies a new quota for '{user.Name}'");
+        }
+
         session.Results.ClusterDone();
         return ExitCode.Done;
     }
@@ -113,7 +132,12 @@ internal static class UsersCommand
     {
         if (file is not null)
         {
-            return PasswordFile.Read(file);
+            if (isGenerated)
+            {
+                session.Warn("--generate is ignored with --new-password-file");
+            }
+
+            return PasswordFile.Read(file, session.Context.Console);
         }
 
         if (isGenerated)
@@ -144,6 +168,8 @@ internal static class UsersCommand
                     [.. credential.StoredKey],
                     [.. credential.ServerKey])),
     ];
+
+    private static bool Keeps(long? quota, long? requested) => requested is null || requested == (quota ?? 0);
 
     private static string Rate(long? bytes) => bytes is { } rate ? $"{Quantity.Bytes(rate)}/s" : "";
 

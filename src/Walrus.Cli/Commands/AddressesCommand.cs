@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Terminal;
 using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
@@ -57,6 +58,7 @@ internal static class AddressesCommand
 
     private static Task<ExitCode> Keep(CommandSession session, string name, string? address)
     {
+        var before = session.Context.Addresses.Find(name);
         try
         {
             session.Context.Addresses.Save(name, address);
@@ -64,6 +66,16 @@ internal static class AddressesCommand
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             throw new CliException(ExitCode.Refused, $"the address cannot be saved: {problem.Message}", problem);
+        }
+
+        if (before == address)
+        {
+            session.NoteUnchanged(address is null ? $"no address is saved as '{name}'" : $"'{name}' already has this address");
+        }
+
+        if (name == SavedAddresses.Default && session.Context.Environment("WALRUS_ADDR") is not null)
+        {
+            session.Warn("WALRUS_ADDR is set, and overrides the saved address `default`");
         }
 
         session.Results.ClusterDone();

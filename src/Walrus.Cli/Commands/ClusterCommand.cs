@@ -88,7 +88,14 @@ internal static class ClusterCommand
     {
         if (change is not null)
         {
+            var before = await session.Client.DefaultsAsync(cancellationToken).OrUnknownAsync();
             await DefaultsChange.ApplyAsync(session.Client, change, session.Note, cancellationToken);
+            session.NoteSettings(change);
+            if (before is not null && before == await session.Client.DefaultsAsync(cancellationToken).OrUnknownAsync())
+            {
+                session.NoteUnchanged("the defaults already have these values");
+            }
+
             session.Results.ClusterDone();
         }
         else if (session.Settings.Format == OutputFormat.Json)
@@ -106,6 +113,8 @@ internal static class ClusterCommand
     private static async Task<ExitCode> PreviewAsync(CommandSession session, SettingsPatch change, CancellationToken cancellationToken)
     {
         List<string> topics = [.. await session.Client.PreviewDefaultsAsync(change, cancellationToken)];
+        session.NoteSettings(change);
+        session.Note("dry run: no default was changed");
         if (session.Settings.Format == OutputFormat.Json)
         {
             new JsonResults(session.Output).WriteObject(json =>
@@ -135,6 +144,11 @@ internal static class ClusterCommand
         if (target is { } level)
         {
             await session.Client.RaiseLevelAsync(level, cancellationToken);
+            if (cluster.Level == level)
+            {
+                session.NoteUnchanged($"the cluster is already at format level {cluster.Level}");
+            }
+
             session.Results.ClusterDone();
             return ExitCode.Done;
         }

@@ -20,6 +20,7 @@ internal static class CompactCommand
         {
             var name = result.GetRequiredValue(topic);
             var ends = await session.Client.CompactTopicAsync(name, cancellationToken);
+            await OpenTransactions.WarnAsync(session, name, partitions: null, cancellationToken);
             if (!result.GetValue(noWait))
             {
                 await WaitAsync(session, name, ends, TimeProvider.System, cancellationToken);

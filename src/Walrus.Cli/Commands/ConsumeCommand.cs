@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Walrus.Cli.Common;
+using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Records;
 using Walrus.Cli.Schemas;
@@ -38,6 +39,12 @@ internal sealed class ConsumeCommand
         HelpName = "TEXT",
     };
 
+    private readonly Option<string?> _recordKey = new("--record-key", "-k")
+    {
+        Description = "Without a group, print only records with exactly this key, after --decode (default: all)",
+        HelpName = "KEY",
+    };
+
     private readonly Option<string?> _group = new("--group", "-g")
     {
         Description = "Consume as a member of this native group, which is created if needed (default: no group, and no offset is stored)",
@@ -58,7 +65,7 @@ internal sealed class ConsumeCommand
         var command = new Command("consume", "Print the records of a topic")
         {
             own._topic, own._from, own._partitions, own._follow, own._count, own._format, own._decode, own._contains,
-            own._group, own._ack, own._visibility,
+            own._recordKey, own._group, own._ack, own._visibility,
         };
         command.Validators.Add(result =>
         {
@@ -71,9 +78,9 @@ internal sealed class ConsumeCommand
                         ? $"{wrong.Name} needs --group"
                         : $"{wrong.Name} cannot be used with --group: set the group's offsets with `groups reset`");
             }
-            else if (group is not null && result.GetResult(own._contains) is not null)
+            else if (group is not null && (result.GetResult(own._contains) ?? result.GetResult(own._recordKey)) is { } filter)
             {
-                result.AddError("--contains cannot be used with --group: the group would skip the records that do not match");
+                result.AddError($"{filter.Option.Name} cannot be used with --group: the group would skip the records that do not match");
             }
             else if (group is not null)
             {
@@ -101,17 +108,18 @@ internal sealed class ConsumeCommand
         CommandSession session, ParseResult result, RecordFormat? format, CancellationToken cancellationToken)
     {
         var remaining = result.GetValue(_count) ?? long.MaxValue;
-        var from = PositionOption.Read(result, _from, session.Time) ?? new LogPosition(LogPositionKind.Start);
+        var from = PositionOption.Read(result, _from, session) ?? new LogPosition(LogPositionKind.Start);
         var reader = new TopicReader(
             session, result.GetRequiredValue(_topic), Arguments.PartitionsOf(result, _partitions), result.GetValue(_follow));
         var decoder = result.GetValue(_decode) ? new RecordDecoder(session) : null;
         var sought = result.GetValue(_contains) is { } text ? Encoding.UTF8.GetBytes(text) : null;
+        var key = result.GetValue(_recordKey) is { } typed ? Encoding.UTF8.GetBytes(typed) : null;
         await foreach (var block in reader.ReadAsync(from, cancellationToken))
         {
             foreach (var stored in block)
             {
                 var record = decoder is null ? stored : stored with { Data = await decoder.DecodeAsync(stored.Data, cancellationToken) };
-                if (sought is not null && !Contains(record.Data.Key) && !Contains(record.Data.Value))
+                if (!HasKey(record.Data) || (sought is not null && !Contains(record.Data.Key) && !Contains(record.Data.Value)))
                 {
                     continue;
                 }
@@ -133,6 +141,8 @@ internal sealed class ConsumeCommand
 
         return ExitCode.Done;
 
+        bool HasKey(EntryData data) => key is null || (data.Key is { } actual && actual.Span.SequenceEqual(key));
+
         bool Contains(ReadOnlyMemory<byte>? bytes) => bytes.GetValueOrDefault().Span.IndexOf(sought) >= 0;
     }
 
@@ -142,6 +152,12 @@ internal sealed class ConsumeCommand
     {
         var (topic, acknowledges, wanted) = (result.GetRequiredValue(_topic), result.GetValue(_ack), result.GetValue(_count));
         var decoder = result.GetValue(_decode) ? new RecordDecoder(session) : null;
+        if (!acknowledges && result.GetValue(_visibility) is not null)
+        {
+            session.Warn("--visibility is ignored without --ack: records are never redelivered");
+        }
+
+        await new GroupOperations(session).WarnIfKafkaGroupAsync(topic, group, cancellationToken);
         var options = new GroupOptions
         {
             Follow = result.GetValue(_follow),
@@ -172,10 +188,11 @@ internal sealed class ConsumeCommand
 
             if (++consumed == wanted)
             {
-                break;
+                return ExitCode.Done;
             }
         }
 
+        await OpenTransactions.WarnAsync(session, topic, partitions: null, cancellationToken);
         return ExitCode.Done;
     }
 

@@ -38,6 +38,7 @@ internal static class FetchCommand
             if (entry is not { } found)
             {
                 session.Results.NotFetched(first.Segment, index, first.Partition);
+                await OpenTransactions.WarnAsync(session, topic, [first.Partition], cancellationToken);
                 break;
             }
 

@@ -39,6 +39,7 @@ internal static class GetCommand
         }
 
         session.Results.Taken(topic, payload: null);
+        await OpenTransactions.WarnAsync(session, topic, partitions: null, cancellationToken);
         return ExitCode.Done;
     }
 }

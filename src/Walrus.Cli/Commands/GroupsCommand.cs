@@ -80,7 +80,9 @@ internal static class GroupsCommand
         int? partition,
         CancellationToken cancellationToken)
     {
-        if (await new GroupOperations(session).IsKafkaGroupAsync(topic, group, cancellationToken))
+        var (groups, selection) = (new GroupOperations(session), new GroupSelection(group, Kind: null, topic));
+        var before = await groups.FindOffsetsAsync(selection, cancellationToken);
+        if (await groups.IsKafkaGroupAsync(topic, group, cancellationToken))
         {
             var position = to.Place switch
             {
@@ -93,12 +95,22 @@ internal static class GroupsCommand
             var only = partition ?? (to.Place != SeekPlace.Offset ? null
                 : (await session.Client.StateAsync(topic, cancellationToken)).Partitions.Count == 1 ? 0
                 : throw new CliException(ExitCode.Usage, $"topic '{topic}' has several partitions: an offset also needs --partition"));
-            _ = await session.Client.ResetOffsetsAsync(
+            var moved = await session.Client.ResetOffsetsAsync(
                 new ResetOffsetsRequest(group, GroupKind.Kafka, topic, position, only is { } one ? [one] : null), cancellationToken);
+            PositionOption.WarnIfClamped(session, topic, position, moved[0]);
         }
         else
         {
             await session.Client.SeekGroupAsync(topic, group, to.Place, to.Offset, partition, cancellationToken);
+        }
+
+        if (before is [])
+        {
+            session.Warn($"group '{group}' had no offsets in '{topic}': they were created");
+        }
+        else if (before is not null && await groups.FindOffsetsAsync(selection, cancellationToken) is { } now && now.SequenceEqual(before))
+        {
+            session.Note($"group '{group}' was already at these offsets");
         }
 
         session.Results.Done(topic);
@@ -115,7 +127,13 @@ internal static class GroupsCommand
                     + $"`groups delete-offsets {group} --topic {topic}`");
         }
 
+        var before = await new GroupOperations(session).FindOffsetsAsync(new(group, GroupKind.Native, topic), cancellationToken);
         await session.Client.ForgetGroupAsync(topic, group, cancellationToken);
+        if (before is [])
+        {
+            session.NoteUnchanged($"topic '{topic}' has no native group '{group}'");
+        }
+
         session.Results.Done(topic);
         return ExitCode.Done;
     }
@@ -133,6 +151,7 @@ internal static class GroupsCommand
     public static async Task<ExitCode> ReadAsync(
         CommandSession session, string topic, string group, TimeSpan? visibility, int count, CancellationToken cancellationToken)
     {
+        await new GroupOperations(session).WarnIfKafkaGroupAsync(topic, group, cancellationToken);
         var deliveries = visibility is { } time
             ? await session.Client.ReceiveBatchAsync(topic, group, count, time, cancellationToken: cancellationToken)
             : await session.Client.TakeBatchAsync(topic, group, count, cancellationToken: cancellationToken);
@@ -149,6 +168,7 @@ internal static class GroupsCommand
         if (deliveries.Count == 0)
         {
             session.Results.Taken(topic, payload: null);
+            await OpenTransactions.WarnAsync(session, topic, partitions: null, cancellationToken);
         }
 
         return ExitCode.Done;
@@ -212,7 +232,7 @@ internal static class GroupsCommand
         runner.BindConnected(reset, (session, result, cancellationToken) => new GroupOperations(session).ResetAsync(
             new GroupSelection(
                 result.GetRequiredValue(group), KindOf(result, kind), result.GetValue(topic), Arguments.PartitionsOf(result, partitions)),
-            PositionOption.Read(result, to, session.Time)!.Value,
+            PositionOption.Read(result, to, session)!.Value,
             result.GetValue(dryRun),
             cancellationToken));
         return reset;
@@ -253,8 +273,15 @@ internal static class GroupsCommand
         runner.BindConnected(delete, async (session, result, cancellationToken) =>
         {
             var name = result.GetValue(topic)!;
-            await session.Client.DeleteOffsetsAsync(
-                result.GetRequiredValue(group), name, Arguments.PartitionsOf(result, partitions), cancellationToken);
+            var selection =
+                new GroupSelection(result.GetRequiredValue(group), GroupKind.Kafka, name, Arguments.PartitionsOf(result, partitions));
+            var before = await new GroupOperations(session).FindOffsetsAsync(selection, cancellationToken);
+            await session.Client.DeleteOffsetsAsync(selection.Group, name, selection.Partitions, cancellationToken);
+            if (before is [])
+            {
+                session.NoteUnchanged($"group '{selection.Group}' has no offsets in these partitions of '{name}'");
+            }
+
             session.Results.Done(name);
             return ExitCode.Done;
         });

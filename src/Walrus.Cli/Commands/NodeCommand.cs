@@ -28,9 +28,16 @@ internal static class NodeCommand
 
     public static async Task<ExitCode> DrainAsync(CommandSession session, long node, bool isDraining, CancellationToken cancellationToken)
     {
+        var cluster = await session.Client.ClusterAsync(cancellationToken).OrUnknownAsync();
+        var status = cluster?.Nodes.FirstOrDefault(one => one.Id == node)?.Status;
         await (isDraining
             ? session.Client.DrainNodeAsync(node, cancellationToken)
             : session.Client.UndrainNodeAsync(node, cancellationToken));
+        if (status == (isDraining ? "draining" : "alive"))
+        {
+            session.NoteUnchanged($"node {node} is {(isDraining ? "already" : "not")} draining");
+        }
+
         session.Results.NodeDone(node);
         return ExitCode.Done;
     }
@@ -38,6 +45,12 @@ internal static class NodeCommand
     /// <summary>Polls until the node is removed, and prints progress.</summary>
     public static async Task<ExitCode> RemoveAsync(CommandSession session, long node, bool isForced, CancellationToken cancellationToken)
     {
+        var cluster = await session.Client.ClusterAsync(cancellationToken).OrUnknownAsync();
+        if (cluster?.Nodes.FirstOrDefault(one => one.Id == node)?.Status == "removed")
+        {
+            session.Note($"node {node} is already removed");
+        }
+
         long? lastLeft = null;
         try
         {

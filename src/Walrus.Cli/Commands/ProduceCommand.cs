@@ -63,6 +63,11 @@ internal sealed class ProduceCommand
             throw new CliException(failure.Code, failure.Message, exception);
         }
 
+        if (sender.Acknowledged == 0)
+        {
+            session.NoteUnchanged("standard input is empty");
+        }
+
         return ExitCode.Done;
 
         ValueTask ReportAsync(ProducedEntry produced, bool hasMore)
@@ -93,11 +98,26 @@ internal sealed class ProduceCommand
             throw new CliException(ExitCode.Usage, "--key-delimiter must not be empty, and cannot be used with --key");
         }
 
+        var warnings = new InputWarnings(session.Warn);
         return line =>
         {
+            if (line.Bytes.Span is [.., (byte)'\r'] || (line.Number == 1 && SourceForm.Of(line.Bytes.Span) != default))
+            {
+                warnings.Add(line, "has a carriage return, a byte order mark or UTF-16 text, which is stored unchanged");
+            }
+
             var (key, value) = delimiter is not null && line.Bytes.Span.IndexOf(delimiter) is >= 0 and var at
                 ? (line.Bytes[..at], line.Bytes[(at + delimiter.Length)..])
                 : (fixedKey, line.Bytes);
+            if (key is null && delimiter is not null)
+            {
+                warnings.Add(line, "does not contain the key delimiter: such lines are sent without a key");
+            }
+            else if (key is null && sendsTombstones && value.IsEmpty)
+            {
+                warnings.Add(line, "is a tombstone without a key, which deletes nothing");
+            }
+
             var record = new BatchRecord(sendsTombstones && value.IsEmpty ? default(ReadOnlyMemory<byte>?) : value);
             return new InputRecord(line, record with { Key = key, Headers = headers }, partition);
         };

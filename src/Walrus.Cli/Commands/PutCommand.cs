@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Walrus.Cli.Common;
+using Walrus.Cli.Import;
 using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
@@ -60,6 +61,15 @@ internal static class PutCommand
             throw new CliException(
                 ExitCode.Refused,
                 $"the payload exceeds the maximum of {Limits.FrameBytesMax} bytes: split it, or use `import` for a file of lines");
+        }
+
+        if (entry is { Key: null, Value: null })
+        {
+            session.Warn("a tombstone without --key deletes nothing");
+        }
+        else if (entry.Key is not null && await session.Client.StateAsync(topic, cancellationToken).OrUnknownAsync() is { } state)
+        {
+            await PartitionerCheck.WarnAsync(session, topic, state, cancellationToken);
         }
 
         // A value without a key or headers uses the value-only overloads, which also work with brokers that accept only text.

@@ -20,7 +20,13 @@ internal static class RegisterCommand
 
     public static async Task<ExitCode> RunAsync(CommandSession session, string topic, int partitions, CancellationToken cancellationToken)
     {
+        var existing = await session.Client.StateAsync(topic, cancellationToken).OrUnknownAsync();
         await session.Client.RegisterAsync(topic, partitions, cancellationToken);
+        if (existing is not null)
+        {
+            session.NoteUnchanged($"topic '{topic}' exists, with a partition count of {Math.Max(1, existing.Partitions.Count)}");
+        }
+
         session.Results.Done(topic);
         return ExitCode.Done;
     }

@@ -8,6 +8,7 @@ using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Schemas;
 using Walrus.Protocol;
+using Walrus.Security;
 
 namespace Walrus.Cli.Commands;
 
@@ -96,9 +97,10 @@ internal static class SchemasCommand
         {
             using var source =
                 Uri.TryCreate(result.GetRequiredValue(url), UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
-                ? new ForeignRegistry(address, await ReadLoginAsync(result.GetValue(login), cancellationToken))
+                ? new ForeignRegistry(address, await ReadLoginAsync(session, result.GetValue(login), cancellationToken))
                 : throw new CliException(ExitCode.Usage, "URL must begin with http:// or https://");
             var copy = await source.ReadAsync(cancellationToken);
+            var before = await ListAsJsonAsync(session, cancellationToken);
             foreach (var request in copy.Requests())
             {
                 await session.Client.ImportSchemasAsync(request, cancellationToken);
@@ -106,20 +108,36 @@ internal static class SchemasCommand
 
             session.Note(
                 $"imported {Quantity.Count(copy.Schemas.Count)} schemas in {Quantity.Count(copy.Subjects.Subjects.Count)} subjects");
+            if (before is not null && before == await ListAsJsonAsync(session, cancellationToken))
+            {
+                session.NoteUnchanged("the registry already had these schemas");
+            }
+
             return ExitCode.Done;
         });
         return import;
     }
 
-    private static async Task<string?> ReadLoginAsync(string? path, CancellationToken cancellationToken)
+    private static async Task<string?> ReadLoginAsync(CommandSession session, string? path, CancellationToken cancellationToken)
     {
         try
         {
-            return path is null ? null : (await File.ReadAllTextAsync(path, cancellationToken)).TrimEnd('\r', '\n');
+            var login = path is null ? null : (await File.ReadAllTextAsync(path, cancellationToken)).TrimEnd('\r', '\n');
+            if (login is not null && PasswordText.FindWarning(login, path!) is { } warning)
+            {
+                session.Warn(warning);
+            }
+
+            return login;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new CliException(ExitCode.Usage, $"--source-login-file: {failure.Message}", failure);
         }
     }
+
+    private static async Task<string?> ListAsJsonAsync(CommandSession session, CancellationToken cancellationToken) =>
+        await session.Client.ListSubjectsAsync(cancellationToken: cancellationToken).OrUnknownAsync() is { } subjects
+            ? JsonSerializer.Serialize(subjects, ProtocolJson.Default.SubjectListDocument)
+            : null;
 }

@@ -37,6 +37,7 @@ internal static class TailCommand
     private static async Task<ExitCode> RunAsync(
         CommandSession session, TailRequest request, bool isPartitionGiven, CancellationToken cancellationToken)
     {
+        await OpenTransactions.WarnAsync(session, request.Topic, [request.Partition], cancellationToken);
         var extent = await TopicExtent.FindAsync(session.Client, request.Topic, request.Partition, cancellationToken);
         var range = TailRange.Decide(request, extent, LinesDefault);
         if (!isPartitionGiven && extent.Partitions > 1)
@@ -49,6 +50,11 @@ internal static class TailCommand
         if (range.IsPastEnd)
         {
             session.Note($"offset {request.From} is past the end ({extent.End}) of '{request.Topic}'");
+        }
+
+        if (request.From < extent.Start.Value)
+        {
+            session.Warn($"offset {request.From} of '{request.Topic}' was deleted: starting at offset {extent.Start}");
         }
 
         if (range.Count == 0)

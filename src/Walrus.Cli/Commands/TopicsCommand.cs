@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
+using Walrus.Cli.Settings;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -104,14 +105,25 @@ internal static class TopicsCommand
         runner.BindConnected(create, async (session, result, cancellationToken) =>
         {
             var (name, patch) = (result.GetRequiredValue(topic), Arguments.PatchOf(result.GetValue(settings)));
+            if (SettingsParser.TryParse([name], out _, out _))
+            {
+                session.Warn($"'{name}' is read as the topic's name: put the name before the settings");
+            }
+
             if (result.GetValue(replicas) is { } factor)
             {
+                if (patch is { ReplicationFactor.IsGiven: true } && patch.ReplicationFactor.Value != factor)
+                {
+                    session.Warn($"--replicas {factor} overrides the setting {SettingNames.ReplicationFactor}");
+                }
+
                 patch = (patch ?? new SettingsPatch()) with { ReplicationFactor = new SettingChange<int>((int)factor) };
             }
 
             try
             {
                 await session.Client.CreateTopicAsync(name, (int)(result.GetValue(partitions) ?? 1), patch, cancellationToken);
+                session.NoteSettings(patch);
             }
             catch (ServerErrorException exists) when (exists.Code == ServerErrorCode.TopicAlreadyExists && result.GetValue(ifNotExists))
             {
@@ -149,8 +161,20 @@ internal static class TopicsCommand
     public static async Task<ExitCode> ConfigureAsync(
         CommandSession session, string topic, SettingsPatch change, CancellationToken cancellationToken)
     {
+        var before = await session.Client.DescribeAsync(topic, cancellationToken).OrUnknownAsync();
         await session.Client.ConfigureAsync(topic, change, cancellationToken);
+        session.NoteSettings(change);
+        if (before is not null
+            && await session.Client.DescribeAsync(topic, cancellationToken).OrUnknownAsync() is { } after
+            && HaveSameSettings(before, after))
+        {
+            session.NoteUnchanged($"topic '{topic}' already has these settings");
+        }
+
         session.Results.Done(topic);
         return ExitCode.Done;
     }
+
+    private static bool HaveSameSettings(DescriptionDocument before, DescriptionDocument after) =>
+        before.OwnSettings == after.OwnSettings && (before.Configs?.ToHashSet() ?? []).SetEquals(after.Configs?.ToArray() ?? []);
 }

@@ -34,6 +34,7 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
         }
 
         await output.FlushAsync(cancellationToken);
+        OpenTransactions.Warn(session, topic, state, partitions: null);
         return entries;
     }
 

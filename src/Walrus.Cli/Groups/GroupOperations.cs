@@ -87,6 +87,16 @@ internal sealed class GroupOperations(CommandSession session)
             WriteReset(rows, isDryRun);
         }
 
+        rows.ForEach(row => PositionOption.WarnIfClamped(session, row.Topic, to, row.Offsets));
+        if (groups.Length == 0)
+        {
+            session.Warn($"group '{selection.Group}' did not exist: a reset creates it");
+        }
+        else if (!isDryRun && rows.All(static row => row.Offsets.Previous == row.Offsets.Offset))
+        {
+            session.Note($"group '{selection.Group}' was already at these offsets");
+        }
+
         return ExitCode.Done;
     }
 
@@ -97,6 +107,11 @@ internal sealed class GroupOperations(CommandSession session)
         await ((groups.Length > 0 ? KindOf(selection, groups) : throw Unknown(selection)) == GroupKind.Kafka
             ? session.Client.DeleteKafkaGroupAsync(selection.Group, cancellationToken)
             : session.Client.ForgetGroupAsync(TopicsOf(selection, groups)[0], selection.Group, cancellationToken));
+        if (selection is { Kind: GroupKind.Kafka, Topic: { } topic })
+        {
+            session.Warn($"the Kafka group '{selection.Group}' was deleted with its offsets in all topics, not only in '{topic}'");
+        }
+
         session.Results.ClusterDone();
         return ExitCode.Done;
     }
@@ -124,6 +139,26 @@ internal sealed class GroupOperations(CommandSession session)
             return false;
         }
     }
+
+    /// <summary>Warns a native consumer whose group has the name of a Kafka group.</summary>
+    public async Task WarnIfKafkaGroupAsync(string topic, string group, CancellationToken cancellationToken)
+    {
+        if (await FindAsync(new GroupSelection(group, GroupKind.Kafka, topic), cancellationToken).OrUnknownAsync() is [_, ..])
+        {
+            session.Warn(
+                $"'{group}' is a Kafka group, but this command uses a separate native group of that name, with its own offsets. "
+                    + $"Remove the native group with `groups delete {topic} {group} --kind native`");
+        }
+    }
+
+    /// <summary>Returns the stored offsets of the selected groups and partitions, or null if the broker does not report them.</summary>
+    public async Task<long[]?> FindOffsetsAsync(GroupSelection selection, CancellationToken cancellationToken) =>
+        (await FindAsync(selection, cancellationToken).OrUnknownAsync())
+            ?.SelectMany(static group => group.Offsets)
+            .Where(stored => selection.Partitions?.Contains(stored.Partition) != false)
+            .Select(static stored => stored.Offset)
+            .OfType<long>()
+            .ToArray();
 
     private static GroupKind KindOf(GroupSelection selection, GroupDetailDocument[] groups) =>
         selection.Kind ?? groups.Select(static group => group.Kind).Distinct().ToArray() switch

@@ -20,6 +20,12 @@ internal sealed class ConversionOptions
         HelpName = "NAME",
     };
 
+    private readonly Option<string?> _delimiter = new("--delimiter")
+    {
+        Description = @"With --format csv, the character between fields. \t is a tab (default: detect a comma, semicolon or tab)",
+        HelpName = "CHAR",
+    };
+
     private readonly Option<bool> _crlf = new("--crlf")
     {
         Description = "Accept CRLF and CR line endings, and remove a byte order mark. Implied by --key-field, --encoding, CSV and JSON",
@@ -42,7 +48,7 @@ internal sealed class ConversionOptions
     public void AddTo(Command command)
     {
         _format.AcceptOnlyFromAmong("lines", "csv", "json");
-        foreach (var option in new Option[] { _format, _keyField, _crlf, _encoding, _repartition, _skip })
+        foreach (var option in new Option[] { _format, _keyField, _delimiter, _crlf, _encoding, _repartition, _skip })
         {
             command.Add(option);
         }
@@ -57,11 +63,19 @@ internal sealed class ConversionOptions
             result.GetValue(_keyField),
             result.GetValue(_encoding) is { } name ? InputLines.FindEncoding(name) : null,
             result.GetValue(_skip) ?? 0,
-            result.GetValue(_repartition));
+            result.GetValue(_repartition),
+            result.GetValue(_delimiter) switch
+            {
+                null => null,
+                @"\t" => '\t',
+                [not ('"' or '\r' or '\n') and var delimiter] => delimiter,
+                _ => throw Usage("--delimiter must be one character, and not a quote or a line break"),
+            });
         return conversion switch
         {
             { Format: "json", KeyField: not null } =>
                 throw Usage("--key-field cannot be used with --format json, whose records have their own keys"),
+            { Format: not "csv", Delimiter: not null } => throw Usage("--delimiter needs --format csv"),
             { Format: not "json", Repartitions: true } => throw Usage("--repartition needs --format json"),
             { Format: "lines", KeyField: null, Encoding: null } when !result.GetValue(_crlf) =>
                 conversion.Skip == 0 ? null : throw Usage(

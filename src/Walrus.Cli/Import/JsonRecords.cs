@@ -7,8 +7,16 @@ namespace Walrus.Cli.Import;
 /// <summary>Parses lines of JSON.</summary>
 internal static class JsonRecords
 {
+    private static readonly string[] HeaderFields = ["name", "value", "value_base64"];
+
+    private static readonly string[] RecordFields =
+        ["value", "value_base64", "key", "key_base64", "headers", "timestamp", "time", "partition"];
+
+    /// <summary>The fields in which <c>export</c>, <c>tail</c> and <c>consume</c> describe where they read a record.</summary>
+    private static readonly string[] SourceFields = ["topic", "offset", "segment", "index", "count", "receipt"];
+
     /// <summary>Parses a record as <c>export --output json</c> writes it. Only the value is required.</summary>
-    public static InputRecord ReadExported(InputLine line) => Read(line, root =>
+    public static InputRecord ReadExported(InputLine line, InputWarnings warnings) => Read(line, root =>
     {
         if (!root.TryGetProperty("value", out _) && !root.TryGetProperty("value_base64", out _))
         {
@@ -24,6 +32,7 @@ internal static class JsonRecords
 
         // Fall back to "time", because exports of earlier releases have no "timestamp" field.
         var timestamp = Field(root, "timestamp")?.GetInt64() ?? Field(root, "time")?.GetDateTimeOffset().ToUnixTimeMilliseconds();
+        Review(root, problem => warnings.Add(line, problem));
         var partition = Field(root, "partition")?.GetInt32();
         return partition is < 0 or >= Limits.TopicPartitionsMax
             ? throw line.Invalid($"has partition {partition}, which is not from 0 to {Limits.TopicPartitionsMax - 1}")
@@ -42,6 +51,42 @@ internal static class JsonRecords
             : found.GetRawText();
         return new InputRecord(line, new BatchRecord(line.Bytes) { Key = Encoding.UTF8.GetBytes(text) });
     });
+
+    private static void Review(JsonElement record, Action<string> warn)
+    {
+        ReviewFields(record, RecordFields, warn);
+        foreach (var header in Field(record, "headers")?.EnumerateArray() ?? Enumerable.Empty<JsonElement>())
+        {
+            ReviewFields(header, HeaderFields, warn);
+        }
+
+        var timestamp = Field(record, "timestamp")?.GetInt64();
+        if (timestamp is >= 1_000_000_000 and < 10_000_000_000)
+        {
+            warn("has a timestamp in 1970: timestamps are Unix milliseconds, not seconds");
+        }
+        else if (timestamp is null && Field(record, "time")?.GetDateTime().Kind == DateTimeKind.Unspecified)
+        {
+            warn("has a time without a zone, which is read as local time");
+        }
+    }
+
+    private static void ReviewFields(JsonElement parent, string[] known, Action<string> warn)
+    {
+        var isExported = parent.TryGetProperty("offset", out _);
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var field in parent.EnumerateObject())
+        {
+            if (!known.Contains(field.Name) && !(isExported && SourceFields.Contains(field.Name)))
+            {
+                warn($"has the unknown field '{field.Name}', which is not imported: to store whole lines, omit --format json");
+            }
+            else if (field.Value.ValueKind != JsonValueKind.Null && !seen.Add(field.Name.Replace("_base64", "", StringComparison.Ordinal)))
+            {
+                warn($"has two values for '{field.Name}', and only one is imported");
+            }
+        }
+    }
 
     private static InputRecord Read(InputLine line, Func<JsonElement, InputRecord> read)
     {

@@ -8,7 +8,7 @@ using Walrus.Protocol;
 namespace Walrus.Cli.Import;
 
 /// <summary>How <c>import</c> converts its input. <paramref name="Format"/> is <c>lines</c>, <c>csv</c> or <c>json</c>.</summary>
-internal sealed record ImportConversion(string Format, string? KeyField, Encoding? Encoding, long Skip, bool Repartitions);
+internal sealed record ImportConversion(string Format, string? KeyField, Encoding? Encoding, long Skip, bool Repartitions, char? Delimiter);
 
 /// <summary>Imports text that needs conversion: CSV, exported JSON, keyed lines, or another encoding or line ending.</summary>
 internal sealed class RecordImport(CommandSession session, ImportRequest request, ImportConversion conversion)
@@ -72,10 +72,12 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
     {
         var lineBytesMax = request.FrameBytesMax * (conversion.Format == "json" ? JsonExpansionMax : 1);
         var lines = InputLines.ReadTextAsync(input, conversion.Encoding, lineBytesMax, cancellationToken);
+        var warnings = new InputWarnings(session.Warn);
         var records = conversion switch
         {
-            { Format: "csv" } => new CsvRecords(conversion.KeyField, lineBytesMax).ReadAsync(lines, cancellationToken),
-            { Format: "json" } => lines.Where(static line => !line.IsBlank).Select(JsonRecords.ReadExported),
+            { Format: "csv" } =>
+                new CsvRecords(conversion.KeyField, conversion.Delimiter, lineBytesMax, warnings).ReadAsync(lines, cancellationToken),
+            { Format: "json" } => lines.Where(static line => !line.IsBlank).Select(line => JsonRecords.ReadExported(line, warnings)),
             { KeyField: { } path } => lines.Where(static line => !line.IsBlank).Select(line => JsonRecords.ReadKeyed(line, path)),
             _ => lines.Select(static line => new InputRecord(line, new BatchRecord(line.Bytes))),
         };

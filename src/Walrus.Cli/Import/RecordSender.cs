@@ -93,6 +93,7 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
                 {
                     hasNamedPartitioner = true;
                     session.Note($"keys are hashed with the topic's partitioner, {Partitioners.NameOf(state.Partitioner)}");
+                    await PartitionerCheck.WarnAsync(session, topic, state, cancellationToken);
                 }
 
                 // Wait for space in the channel before sending, so that every sent record can be queued for reporting.

@@ -53,6 +53,14 @@ internal static class Arguments
     public static SettingsPatch? PatchOf(string[]? words) =>
         words is { Length: > 0 } && SettingsParser.TryParse(words, out var patch, out _) ? patch : null;
 
+    /// <summary>Whether the word has the form <c>-x</c> or <c>--name</c>.</summary>
+    public static bool LooksLikeOption(string word) => word switch
+    {
+        ['-', var letter] => char.IsAsciiLetter(letter),
+        ['-', '-', var first, ..] => char.IsAsciiLetter(first),
+        _ => false,
+    };
+
     /// <summary>Reports an invalid topic name.</summary>
     public static void CheckTopic(string name, Action<string> addError)
     {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Spectre.Console;
 using Walrus.Cli.Common;
 using Walrus.Cli.Rendering;
@@ -40,6 +41,7 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
         }
 
         await using var session = new CommandSession(context, settings);
+        WarnOfUnknownOptions(session, result);
         ExitCode code;
         try
         {
@@ -73,4 +75,21 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
     /// <summary>Prints a one-line error.</summary>
     public static void Report(CommandSession session, string message) =>
         session.Note(session.ErrorText.Markup($"[red]walrus-cli:[/] {message.EscapeMarkup()}"));
+
+    /// <summary>The parser takes a misspelled option, as in <c>put t --nul</c>, for the value of a free argument.</summary>
+    private static void WarnOfUnknownOptions(CommandSession session, ParseResult result)
+    {
+        if (result.Tokens.Any(static token => token.Type == TokenType.DoubleDash))
+        {
+            return;
+        }
+
+        foreach (var argument in result.CommandResult.Children.OfType<ArgumentResult>())
+        {
+            foreach (var token in argument.Tokens.Where(static token => Arguments.LooksLikeOption(token.Value)))
+            {
+                session.Warn($"'{token.Value}' is not an option of this command, and is read as {argument.Argument.Name}");
+            }
+        }
+    }
 }

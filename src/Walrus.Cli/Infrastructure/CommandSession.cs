@@ -1,7 +1,9 @@
 using Walrus.Cli.Common;
 using Walrus.Cli.Rendering;
+using Walrus.Cli.Settings;
 using Walrus.Cli.Terminal;
 using Walrus.Client;
+using Walrus.Protocol;
 
 namespace Walrus.Cli.Infrastructure;
 
@@ -49,6 +51,26 @@ internal sealed class CommandSession : IAsyncDisposable
 
     /// <summary>Prints a message to standard error.</summary>
     public void Note(string message) => Context.Console.Error.WriteLine(message);
+
+    /// <summary>Reports that the command may not do what the user intended.</summary>
+    public void Warn(string message) => Context.Console.Warn(message);
+
+    /// <summary>Reports a successful command that had no effect.</summary>
+    public void NoteUnchanged(string reason) => Note($"nothing changed: {reason}");
+
+    /// <summary>Prints the times and sizes of a settings change as they were understood.</summary>
+    public void NoteSettings(SettingsPatch? change)
+    {
+        foreach (var line in change is null ? [] : SettingsEcho.Of(change))
+        {
+            Note(line);
+        }
+
+        foreach (var conflict in change is null ? [] : SettingsEcho.FindConflicts(change))
+        {
+            Warn(conflict);
+        }
+    }
 
     /// <summary>Replaces the client, so that its queued requests are never sent.</summary>
     public async ValueTask ReconnectAsync()

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Walrus.Cli.Common;
 using Walrus.Cli.Terminal;
 using Walrus.Client;
+using Walrus.Security;
 
 namespace Walrus.Cli.Infrastructure;
 
@@ -38,6 +39,38 @@ internal sealed class LoginOptions
     /// </summary>
     public ClientSecurity Read(ParseResult result, CliContext context, ClientSecurity address)
     {
+        var security = Resolve(result, context, address);
+        if (result.GetValue(_key) is { } key && security.Certificate is null)
+        {
+            if (result.CommandResult.Command.Name is "consume" or "tail" or "get" or "fetch" or "export" && key != "" && !File.Exists(key))
+            {
+                throw new CliException(
+                    ExitCode.Usage, "--key is the TLS key file of --cert: to select records by key, use `consume --record-key KEY`");
+            }
+
+            context.Console.Warn("--key is ignored without --cert: it names a TLS key file, not a record key");
+        }
+
+        if (security.Token is not null && (result.GetValue(_user) ?? result.GetValue(_password)) is not null)
+        {
+            context.Console.Warn("--user and --password-file are ignored, because a token is set");
+        }
+        else if (result.GetValue(_password) is not null && (security.User is null || address.Password is not null))
+        {
+            var reason = security.User is null ? "--user is missing" : "the connection already has a password";
+            context.Console.Warn($"--password-file is ignored, because {reason}");
+        }
+
+        if (context.Environment("WALRUS_TLS") is not (null or "" or "true" or "1" or "false" or "0"))
+        {
+            context.Console.Warn("WALRUS_TLS is ignored: set it to true or false");
+        }
+
+        return security;
+    }
+
+    private ClientSecurity Resolve(ParseResult result, CliContext context, ClientSecurity address)
+    {
         string? Said(Option<string?> option, string variable) => result.GetValue(option) ?? context.Environment(variable);
         try
         {
@@ -54,7 +87,7 @@ internal sealed class LoginOptions
 
             if (Said(_token, "WALRUS_TOKEN_FILE") is { } token)
             {
-                PasswordFile.Read(token); // Fail early if the file is unreadable.
+                PasswordFile.Read(token, context.Console); // Fail early if the file is unreadable.
                 return security with { Token = _ => ValueTask.FromResult(PasswordFile.Read(token)) };
             }
 
@@ -89,13 +122,28 @@ internal sealed class LoginOptions
         .Select(static token => token.Value)
         .FirstOrDefault(PrivateKeyFile.Exists);
 
-    private static string? Password(string? file, CliContext context, string user, bool isNeeded) =>
-        file is not null ? PasswordFile.Read(file)
-        : context.Environment("WALRUS_PASSWORD")
-            ?? (isNeeded
-                ? context.AskSecret($"password of {user}: ")
-                    ?? throw new CliException(ExitCode.Usage, $"the password of {user} is missing: pass --password-file")
-                : null);
+    private static string? Password(string? file, CliContext context, string user, bool isNeeded)
+    {
+        if (file is not null)
+        {
+            return PasswordFile.Read(file, context.Console);
+        }
+
+        if (context.Environment("WALRUS_PASSWORD") is { } password)
+        {
+            if (PasswordText.FindWarning(password, "WALRUS_PASSWORD") is { } warning)
+            {
+                context.Console.Warn(warning);
+            }
+
+            return password;
+        }
+
+        return isNeeded
+            ? context.AskSecret($"password of {user}: ")
+                ?? throw new CliException(ExitCode.Usage, $"the password of {user} is missing: pass --password-file")
+            : null;
+    }
 
     private static Option<string?> Text(string name, string value, string description) =>
         new(name) { Description = description, HelpName = value, Recursive = true };

@@ -14,15 +14,47 @@ internal static class PositionOption
 
     private static readonly string[] TimeFormats = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
+    private static readonly string[] CompactFormats = ["yyyyMMdd", "yyyyMMddHHmm", "yyyyMMddHHmmss"];
+
     public static Option<string?> Create(string name, string description, params string[] aliases) =>
         new(name, aliases) { Description = $"{description}: {Syntax}", HelpName = "POSITION" };
 
-    /// <summary>Returns the option's position, or null if it is not given.</summary>
-    /// <exception cref="CliException">The position is invalid.</exception>
-    public static LogPosition? Read(ParseResult result, Option<string?> option, TimeProvider time) =>
-        result.GetValue(option) is not { } text ? null
-        : Parse(text, time.GetUtcNow())
+    /// <summary>Returns the option's position, or null if it is not given. Prints a time as it was understood.</summary>
+    /// <exception cref="CliException">The position is invalid or ambiguous.</exception>
+    public static LogPosition? Read(ParseResult result, Option<string?> option, CommandSession session)
+    {
+        if (result.GetValue(option) is not { } text)
+        {
+            return null;
+        }
+
+        var now = session.Time.GetUtcNow();
+        if (FindAmbiguity(text) is { } ambiguity)
+        {
+            throw new CliException(ExitCode.Usage, $"{option.Name}: {ambiguity}");
+        }
+
+        var position = Parse(text, now)
             ?? throw new CliException(ExitCode.Usage, $"{option.Name}: '{text}' is not a position: use {Syntax}");
+        if (position.Kind == LogPositionKind.Time)
+        {
+            var future = position.Value > now.ToUnixTimeMilliseconds() ? ", which is in the future" : "";
+            session.Note($"{option.Name}: {Format(position.Value)}{future}");
+        }
+
+        return position;
+    }
+
+    /// <summary>Warns if the broker has replaced a requested offset with the nearest one in the partition.</summary>
+    public static void WarnIfClamped(CommandSession session, string topic, LogPosition requested, PartitionOffsetDocument resolved)
+    {
+        if (requested.Kind == LogPositionKind.Offset && requested.Value != resolved.Offset)
+        {
+            session.Warn(
+                $"offset {requested.Value} is outside the readable range of partition {resolved.Partition} of '{topic}': "
+                    + $"using offset {resolved.Offset}");
+        }
+    }
 
     /// <summary>Parses a position. A time without a zone is UTC. Returns null if the text is invalid.</summary>
     public static LogPosition? Parse(string text, DateTimeOffset now) => text switch
@@ -36,4 +68,35 @@ internal static class PositionOption
     };
 
     private static LogPosition At(long unixMilliseconds) => new(LogPositionKind.Time, Math.Max(0, unixMilliseconds));
+
+    /// <summary>Detects a time that is plausible only in another unit than the one that it would be read in.</summary>
+    private static string? FindAmbiguity(string text)
+    {
+        const int SecondsDigits = 10;
+        const int MicrosecondsDigits = 16;
+        if (text is ['@', '-', .. var age])
+        {
+            return UnitText.FindAmbiguity(age);
+        }
+
+        if (LogPosition.Parse(text) is not { Kind: LogPositionKind.Time, Value: var number })
+        {
+            return null;
+        }
+
+        var digits = text[1..];
+        var isDate = DateTime.TryParseExact(digits, CompactFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
+            && date.Year is >= 2000 and < 2100;
+        var advice = digits.Length switch
+        {
+            SecondsDigits => $"for seconds, write @{digits}000",
+            MicrosecondsDigits => $"for microseconds, write @{digits[..^3]}",
+            _ => isDate ? $"for a date, write @{date:s}Z" : null,
+        };
+        return advice is null ? null : $"'{text}' in Unix milliseconds is {Format(number)}: {advice}";
+    }
+
+    private static string Format(long unixMilliseconds) => unixMilliseconds > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+        ? "after the year 9999"
+        : DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds).ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
 }

@@ -27,10 +27,12 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
     {
         var state = await session.Client.StateAsync(topic, cancellationToken);
         (_id, _hasTransactions) = (state.Id, state.HasTransactions);
+        OpenTransactions.Warn(session, topic, state, partitions);
         Dictionary<int, long> ends = [];
         foreach (var partition in await session.Client.ListOffsetsAsync(topic, from, partitions, cancellationToken))
         {
             (_next[partition.Partition], ends[partition.Partition]) = (partition.Offset, partition.End);
+            PositionOption.WarnIfClamped(session, topic, from, partition);
         }
 
         while (true)

@@ -42,6 +42,12 @@ internal static class SettingsParser
     /// <summary>Adds one setting to <paramref name="patch"/>. Returns an error message, or null on success.</summary>
     private static string? Add(string word, string name, string value, ref SettingsPatch patch)
     {
+        var isTime = name == SettingNames.RetentionAge || name.EndsWith(".ms", StringComparison.Ordinal);
+        if (isTime && UnitText.FindAmbiguity(value) is { } ambiguity)
+        {
+            return $"{name}: {ambiguity}";
+        }
+
         if (word.Contains('=', StringComparison.Ordinal) && SettingNames.IsKafkaName(name))
         {
             patch = patch.WithConfig(name, value == DefaultWord ? null : WithoutUnit(name, value));

@@ -10,6 +10,8 @@ internal static class UnitText
     private static readonly (string Unit, long Factor)[] Times =
         [("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
 
+    private static readonly string[] TimeWords = ["day", "hour", "minute", "second", "millisecond"];
+
     private static readonly (string Unit, long Factor)[] Sizes =
         [("TiB", 1L << 40), ("GiB", 1L << 30), ("MiB", 1L << 20), ("KiB", 1L << 10), ("", 1)];
 
@@ -19,8 +21,23 @@ internal static class UnitText
     /// <summary>Formats a size in the largest unit that represents it exactly, such as <c>512MiB</c>. Bytes have no suffix.</summary>
     public static string Size(long bytes) => Of(bytes, Sizes);
 
-    /// <summary>Parses an integer with a time unit. Returns false if malformed or on overflow.</summary>
-    public static bool TryTime(string text, out long milliseconds) => TryRead(text, Times, out milliseconds);
+    /// <summary>Formats a duration with its unit spelled out, such as <c>3 minutes</c> or <c>about 1.2 days</c>.</summary>
+    public static string TimeInWords(long milliseconds)
+    {
+        var index = Array.FindIndex(Times, each => each.Factor <= Math.Max(1, milliseconds));
+        var exact = (decimal)milliseconds / Times[index].Factor;
+        var count = Math.Round(exact, 1);
+        return string.Create(
+            CultureInfo.InvariantCulture, $"{(count == exact ? "" : "about ")}{count:0.#} {TimeWords[index]}{(count == 1 ? "" : "s")}");
+    }
+
+    /// <summary>Returns an error message if the duration has the unit <c>M</c>, which other tools read as months. Otherwise null.</summary>
+    public static string? FindAmbiguity(string time) => time is [.., >= '0' and <= '9', 'M']
+        ? $"'{time}' can mean minutes or months: write {time[..^1]}m for minutes, or use days, such as 90d"
+        : null;
+
+    /// <summary>Parses an integer with a time unit. Returns false if malformed, ambiguous or on overflow.</summary>
+    public static bool TryTime(string text, out long milliseconds) => TryRead(text, Times, out milliseconds) && FindAmbiguity(text) is null;
 
     /// <summary>Parses an integer with an optional size unit. Returns false if malformed or on overflow.</summary>
     public static bool TrySize(string text, out long bytes) => TryRead(text, Sizes, out bytes);

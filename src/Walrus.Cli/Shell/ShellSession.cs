@@ -86,6 +86,11 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
                 continue;
             }
 
+            if (ShellWarnings.Find(line, parsed.Command) is { } warning)
+            {
+                session.Warn(warning);
+            }
+
             if (parsed.Command is not { } command)
             {
                 await RunOneShotAsync(line, parsed.Error!, cancellationToken);

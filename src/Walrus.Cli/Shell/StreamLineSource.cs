@@ -47,6 +47,11 @@ internal sealed class StreamLineSource(Stream input) : ILineSource
             throw new CliException(ExitCode.Usage, $"line {_line} of the input is not UTF-8");
         }
 
+        if (_line == 1 && line.StartsWith(Encoding.UTF8.Preamble))
+        {
+            line = line[Encoding.UTF8.Preamble.Length..];
+        }
+
         return Encoding.UTF8.GetString(line is [.. var text, (byte)'\r'] ? text : line);
     }
 }

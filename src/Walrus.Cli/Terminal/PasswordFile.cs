@@ -1,4 +1,5 @@
 using Walrus.Cli.Common;
+using Walrus.Security;
 
 namespace Walrus.Cli.Terminal;
 
@@ -24,5 +25,17 @@ internal static class PasswordFile
         {
             throw new CliException(ExitCode.Usage, fault.Message);
         }
+    }
+
+    /// <summary>Reads the password, and warns about characters that are probably not meant to be part of it.</summary>
+    public static string Read(string path, CliConsole console)
+    {
+        var password = Read(path);
+        if (PasswordText.FindWarning(password, path) is { } warning)
+        {
+            console.Warn(warning);
+        }
+
+        return password;
     }
 }

@@ -89,5 +89,5 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
         file.Write(string.Concat(lines.Select(static line => line + Environment.NewLine)));
     }
 
-    private string? Find(string name) => All.Where(saved => saved.Key == name).Select(static saved => saved.Value).FirstOrDefault();
+    public string? Find(string name) => All.Where(saved => saved.Key == name).Select(static saved => saved.Value).FirstOrDefault();
 }

@@ -209,6 +209,11 @@ public sealed class BenchCommandTests
                 return Fate.Ignore;
             }
 
+            if (request == "TOPICS")
+            {
+                return Fate.Answer;
+            }
+
             time.Advance(TimeSpan.FromSeconds(1)); // The timeout: behind the answer that never comes there is none for the deletion.
             return Fate.Answer;
         };

@@ -50,6 +50,9 @@ internal sealed class FakeBroker : IAsyncDisposable
     /// <summary>Answers what the broker itself does not know; null for <c>ERR unknown command</c>.</summary>
     public Func<string, string?> Answers { get; set; } = _ => null;
 
+    /// <summary>Commands that get <c>ERR unknown command</c> without reaching <see cref="Answers"/>.</summary>
+    public string[] Unsupported { get; init; } = [];
+
     /// <summary>Requests seen, of all connections.</summary>
     public int Requests { get; private set; }
 
@@ -115,6 +118,11 @@ internal sealed class FakeBroker : IAsyncDisposable
     private byte[] Apply(byte[] body)
     {
         var text = Encoding.UTF8.GetString(body);
+        if (Unsupported.Contains(text.Split(' ', 2)[0]))
+        {
+            return Utf8("ERR unknown command");
+        }
+
         if (Answers(text) is { } scripted)
         {
             return Utf8(scripted);

@@ -16,6 +16,7 @@ public sealed class GroupCommandTests
         List<string> asked = [];
         await using var broker = new FakeBroker
         {
+            Unsupported = ["DESCRIBE-GROUP", "STATE"],
             Answers = request => Remember(asked, request) < 3 ? $"OK 1\n0 {asked.Count} 1 - 3\nn-{asked.Count}\n" : "EMPTY",
         };
 
@@ -127,6 +128,7 @@ public sealed class GroupCommandTests
         List<string> asked = [];
         await using var broker = new FakeBroker
         {
+            Unsupported = ["STATE"],
             Answers = request =>
             {
                 if (IsNewer(request))

@@ -174,7 +174,8 @@ public sealed class OperatorCommandTests
             Answers = request =>
             {
                 requests.Add(request);
-                return request == "DEFAULTS" ? Defaults : "OK";
+                var acks = requests.TrueForAll(static one => one == "DEFAULTS") ? "quorum" : "leader";
+                return request == "DEFAULTS" ? Defaults.Replace("quorum", acks, StringComparison.Ordinal) : "OK";
             },
         };
 
@@ -190,9 +191,9 @@ public sealed class OperatorCommandTests
 
             """.ReplaceLineEndings("\n"));
         (await Run(broker, "cluster", "defaults", "--output", "json")).Out.ShouldBe(Defaults + "\n");
-        (await Run(broker, "cluster", "defaults", "acks=leader", "retention-age=36h")).ShouldBe((0, "OK\n", string.Empty));
+        (await Run(broker, "cluster", "defaults", "acks=leader", "retention-age=36h")).ShouldBe((0, "OK\n", "retention_age: 1.5 days\n"));
         (await Run(broker, "cluster", "defaults", "acks=default", "--output", "json")).Out.ShouldBe("{\"ok\":true}\n");
-        requests.Skip(2).ShouldBe(
+        requests.Where(static request => request != "DEFAULTS").ShouldBe(
         [
             """DEFAULTS {"acks":"leader","retention_age":129600000,"dry_run":true}""",
             """DEFAULTS {"acks":"leader","retention_age":129600000}""",
@@ -206,6 +207,7 @@ public sealed class OperatorCommandTests
         List<string> requests = [];
         await using var broker = new FakeBroker
         {
+            Unsupported = ["DESCRIBE"],
             Answers = request =>
             {
                 requests.Add(request);
@@ -218,7 +220,7 @@ public sealed class OperatorCommandTests
 
         (await Run(broker, "topics", "list")).Out.ShouldBe("TOPIC  PARTITIONS\nlogs   1\n");
         (await Run(broker, "topics", "configure", "logs", "replication_factor=2", "segment_bytes=512MiB", "retention_bytes=none"))
-            .ShouldBe((0, "OK\n", string.Empty));
+            .ShouldBe((0, "OK\n", "retention_bytes: unlimited\nsegment_bytes: 536,870,912 bytes\n"));
         (await Run(broker, "topics", "trim", "logs", "7", "--partition", "2")).ShouldBe((0, "OK\n", string.Empty));
         (await Run(broker, "topics", "trim", "logs", "1")).Error.ShouldContain("nothing was freed");
         (await Run(broker, "topics", "delete", "logs", "--output", "json")).Out.ShouldBe("{\"ok\":true,\"topic\":\"logs\"}\n");
@@ -237,6 +239,7 @@ public sealed class OperatorCommandTests
         List<string> requests = [];
         await using var broker = new FakeBroker
         {
+            Unsupported = ["CLUSTER"],
             Answers = request =>
             {
                 requests.Add(request);
@@ -270,7 +273,7 @@ public sealed class OperatorCommandTests
     public async Task NodeRemove_AsksOnceAnInterval()
     {
         var asked = 0;
-        await using var broker = new FakeBroker { Answers = _ => ++asked < 3 ? "OK draining 1" : "OK removed" };
+        await using var broker = new FakeBroker { Unsupported = ["CLUSTER"], Answers = _ => ++asked < 3 ? "OK draining 1" : "OK removed" };
         RecordingClock clock = new();
         using var harness = new CliHarness { Time = clock };
 
@@ -285,6 +288,7 @@ public sealed class OperatorCommandTests
         List<string> requests = [];
         await using var broker = new FakeBroker
         {
+            Unsupported = ["CLUSTER"],
             Answers = request =>
             {
                 requests.Add(request);
@@ -302,7 +306,7 @@ public sealed class OperatorCommandTests
     public async Task NodeRemove_Interrupted_SaysWhatBecomesOfTheNode(int left, params string[] terms)
     {
         using var harness = new CliHarness();
-        await using var broker = new FakeBroker();
+        await using var broker = new FakeBroker { Unsupported = ["CLUSTER"] };
         var asked = 0;
         broker.Answers = _ =>
         {

@@ -106,6 +106,56 @@ public sealed class ConversionTests(ConversionTests.Server server) : IClassFixtu
         (await ConsumeAsync()).Count(static letter => letter == '|').ShouldBe(1);
     }
 
+    [Theory]
+    [InlineData("name;price, EUR\ntea;1,5;\nrum;2\n", """ {"name":"tea","price, EUR":"1,5"}| {"name":"rum","price, EUR":"2"}|""")]
+    [InlineData("a;b;c,size\nx,5\" disk\n", """ {"a;b;c":"x","size":"5\" disk"}|""")]
+    [InlineData(";\n\"a,\nb\";c\n1,5;2\n", """ {"a,\nb":"1,5","c":"2"}|""")]
+    public async Task Csv_WithSeveralDelimitersInTheHeader_UsesTheOneThatFitsTheRows(string text, string records)
+    {
+        (await ImportAsync(Encoding.UTF8.GetBytes(text), "--format=csv")).Code.ShouldBe(0);
+        (await ConsumeAsync()).ShouldBe(records);
+    }
+
+    [Fact]
+    public async Task Csv_ThatFitsTwoDelimiters_IsImportedOnlyWithTheOption()
+    {
+        var text = "name;price, EUR\ntea;1,5\n"u8.ToArray();
+        var rejected = await ImportAsync(text, "--format=csv");
+        rejected.Code.ShouldBe(1);
+        rejected.Error.ShouldMention("line 1", "--delimiter");
+
+        (await ImportAsync(text, "--format=csv", "--delimiter=;")).Code.ShouldBe(0);
+        (await ConsumeAsync()).ShouldBe(""" {"name":"tea","price, EUR":"1,5"}|""");
+    }
+
+    [Fact]
+    public async Task Csv_WithCommentsAboveTheHeader_StoresNothing()
+    {
+        (await ImportAsync("# Exported today\n# By Ann\na,b\n1,2\n"u8.ToArray(), "--format=csv")).Error.ShouldMention("line 1", "comment");
+        (await ConsumeAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void CsvDelimiter_OfRandomTables_IsNeverAnotherOne()
+    {
+        var random = new Random(4180);
+        for (var table = 0; table < 1000; table++)
+        {
+            var (delimiter, columns) = (CsvDelimiter.Candidates[random.Next(3)], random.Next(2, 5));
+            var rows = Enumerable.Range(0, random.Next(1, 5))
+                .Select(_ => string.Join(delimiter, Enumerable.Range(0, columns).Select(_ => Field(delimiter))));
+            var text = string.Join('\n', rows);
+
+            (CsvDelimiter.Detect(text.Split('\n')) ?? delimiter).ShouldBe(delimiter, text);
+        }
+
+        string Field(char delimiter)
+        {
+            var text = "x" + new string(random.GetItems<char>(",;\t\"\n1", random.Next(4)));
+            return text.AsSpan().ContainsAny(delimiter, '"', '\n') ? $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text;
+        }
+    }
+
     [Fact]
     public async Task Skip_AfterAStoppedImport_SendsOnlyTheRest()
     {
@@ -127,7 +177,8 @@ public sealed class ConversionTests(ConversionTests.Server server) : IClassFixtu
             string.Join(';', row.Select(static field => $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"")) + "\r\n"));
 
         var lines = InputLines.ReadTextAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), encoding: null, 1000, CancellationToken.None);
-        var parsed = await new CsvRecords(keyColumn: null, 1000).ReadAsync(lines, CancellationToken.None)
+        var parsed = await new CsvRecords(keyColumn: null, chosenDelimiter: null, 1000, new InputWarnings(static _ => { }))
+            .ReadAsync(lines, CancellationToken.None)
             .Select(static row => JsonNode.Parse(row.Record.Value!.Value.Span)!).ToArrayAsync();
 
         parsed.Select(static row => new[] { (string)row["a"]!, (string)row["b"]! }).ShouldBe(rows);

@@ -50,8 +50,8 @@ public sealed class ShellSessionTests
         result.Out.ShouldBe(string.Concat(Enumerable.Repeat("OK\n", 7)));
         requests.ShouldBe(
         [
-            """CONFIGURE logs {"acks":"none"}""", """DEFAULTS {"acks":"leader"}""", "DELETE logs", "DRAIN 3", "UNDRAIN 3", "REMOVE 3",
-            "REMOVE 3 force", "CLUSTER",
+            "DESCRIBE logs", """CONFIGURE logs {"acks":"none"}""", "DEFAULTS", """DEFAULTS {"acks":"leader"}""", "DELETE logs",
+            "CLUSTER", "DRAIN 3", "CLUSTER", "UNDRAIN 3", "CLUSTER", "REMOVE 3", "CLUSTER", "REMOVE 3 force", "CLUSTER",
         ]);
     }
 
@@ -66,7 +66,9 @@ public sealed class ShellSessionTests
 
         result.Out.ShouldBe(
             "OK\nOK\n'hello world' --retry-for x\nTOPIC  PARTITIONS\nlogs   1\n", "PUT of the shell takes the rest of its line");
-        result.Error.ShouldBe("walrus-cli: unknown command 'triim': HELP lists the commands\n", "what deletes is never proposed");
+        var errors = result.Error.Split('\n', 2);
+        errors[0].ShouldMention("PUT", "including options");
+        errors[1].ShouldBe("walrus-cli: unknown command 'triim': HELP lists the commands\n", "what deletes is never proposed");
     }
 
     [Fact]

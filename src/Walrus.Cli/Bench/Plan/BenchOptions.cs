@@ -70,6 +70,11 @@ internal sealed class BenchOptions
 
     public BenchPlan Read(ParseResult result, BenchWorkload workload, CommandSession session)
     {
+        if (workload != BenchWorkload.Consume && result.GetValue(_entries) is not null)
+        {
+            session.Warn("--entries is ignored: it applies only to the consume workload");
+        }
+
         var plan = new BenchPlan
         {
             Workload = workload,

@@ -47,7 +47,7 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
 
     private async Task<BenchReport> MeasureAsync(BenchTopics topics, CancellationToken stop)
     {
-        await topics.MakeAsync(stop);
+        await topics.MakeAsync(session.Warn, stop);
         if (plan.Workload == BenchWorkload.Consume)
         {
             await topics.FillAsync(stop);

@@ -9,11 +9,21 @@ internal sealed class BenchTopics(BenchPlan plan, WalrusClient client)
 {
     private const int AtOnce = 64;
 
-    public async Task MakeAsync(CancellationToken cancellationToken)
+    private string[] _created = [];
+
+    public async Task MakeAsync(Action<string> warn, CancellationToken cancellationToken)
     {
-        foreach (var some in Enumerable.Range(0, plan.Topics).Chunk(AtOnce))
+        string[] names = [.. Enumerable.Range(0, plan.Topics).Select(plan.TopicName)];
+        var existing = await ListAsync(cancellationToken);
+        _created = [.. names.Except(existing, StringComparer.Ordinal)];
+        foreach (var name in names.Except(_created, StringComparer.Ordinal))
         {
-            await Task.WhenAll(some.Select(number => MakeAsync(plan.TopicName(number), cancellationToken)));
+            warn($"topic '{name}' exists: the benchmark uses it, and does not delete it");
+        }
+
+        foreach (var some in names.Chunk(AtOnce))
+        {
+            await Task.WhenAll(some.Select(name => MakeAsync(name, cancellationToken)));
         }
     }
 
@@ -34,21 +44,21 @@ internal sealed class BenchTopics(BenchPlan plan, WalrusClient client)
         }
     }
 
-    /// <summary>Deletes the topics. Returns the first error message, or null.</summary>
+    /// <summary>Deletes the topics that the benchmark created. Returns the first error message, or null.</summary>
     public async Task<string?> DeleteAsync(CancellationToken cancellationToken)
     {
         string? problem = null;
-        foreach (var some in Enumerable.Range(0, plan.Topics).Chunk(AtOnce))
+        foreach (var some in _created.Chunk(AtOnce))
         {
-            await Task.WhenAll(some.Select(async number =>
+            await Task.WhenAll(some.Select(async name =>
             {
                 try
                 {
-                    await client.DeleteAsync(plan.TopicName(number), cancellationToken);
+                    await client.DeleteAsync(name, cancellationToken);
                 }
                 catch (Exception failure) when (failure is WalrusException or OperationCanceledException)
                 {
-                    problem ??= $"topic '{plan.TopicName(number)}' could not be deleted: {failure.Message.ReplaceLineEndings(" ")}";
+                    problem ??= $"topic '{name}' could not be deleted: {failure.Message.ReplaceLineEndings(" ")}";
                 }
             }));
         }
@@ -62,6 +72,18 @@ internal sealed class BenchTopics(BenchPlan plan, WalrusClient client)
         if (plan.Acks is { } acks)
         {
             await client.ConfigureAsync(topic, new SettingsPatch { Acks = new SettingChange<AckMode>(acks) }, cancellationToken);
+        }
+    }
+
+    private async Task<IEnumerable<string>> ListAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await client.TopicsAsync(cancellationToken)).Select(static topic => topic.Name);
+        }
+        catch (ServerErrorException old) when (old.Code == ServerErrorCode.UnknownCommand)
+        {
+            return []; // The original Walrus server can neither list nor delete topics.
         }
     }
 }

@@ -1,0 +1,92 @@
+using System.Net;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Access;
+
+/// <summary>Finds the reasons why a valid grant change may not have the intended effect.</summary>
+internal static class GrantReview
+{
+    private const string Any = "*";
+    private const string KafkaPrefix = "User:";
+
+    /// <summary>Converts Kafka's principal <c>User:NAME</c> to the user name, which cannot contain a colon.</summary>
+    public static string UserOf(string principal) =>
+        principal.StartsWith(KafkaPrefix, StringComparison.Ordinal) ? principal[KafkaPrefix.Length..] : principal;
+
+    /// <summary>Whether the grant's name or prefix matches a resource name.</summary>
+    public static bool Matches(GrantDocument grant, string name) =>
+        grant.IsPrefix ? name.StartsWith(grant.Name, StringComparison.Ordinal) : grant.Name == Any || grant.Name == name;
+
+    /// <summary>Returns the warnings about adding a grant.</summary>
+    public static IEnumerable<string> OfAdded(GrantDocument grant, AccessDocument access)
+    {
+        var isSubject = grant.User.Contains('=', StringComparison.Ordinal);
+        if (grant.User != Any && !isSubject && !access.Users.Any(user => user.Name == grant.User))
+        {
+            var nearest = NearestWord.Find(grant.User, access.Users.Select(static user => user.Name));
+            yield return $"user '{grant.User}' does not exist{(nearest is null ? "" : $" (did you mean '{nearest}'?)")}: "
+                + "the grant applies to a certificate, a token or a later user with that name";
+        }
+
+        if (grant.Host != Any && !IsAddress(grant.Host))
+        {
+            yield return $"--from '{grant.Host}' matches no client: use one IP address, not a host name or a range";
+        }
+
+        if (grant.Name != Any && grant.Name.AsSpan().ContainsAny("*?,' "))
+        {
+            yield return $"'{grant.Name}' is matched literally: a grant has one name, and only a trailing * is a wildcard";
+        }
+
+        foreach (var deny in access.Grants.Where(other => other.IsDenied && !grant.IsDenied && Covers(other, grant)))
+        {
+            yield return $"another grant overrides this one: {Describe(deny)}";
+        }
+
+        if (FindBypass(grant, access) is { } bypass)
+        {
+            yield return bypass;
+        }
+    }
+
+    /// <summary>Returns the warnings about removing a grant. <paramref name="remaining"/> is the state after the removal.</summary>
+    public static IEnumerable<string> OfRemoved(GrantDocument grant, AccessDocument remaining)
+    {
+        foreach (var other in remaining.Grants.Where(other => Covers(other, grant) || Covers(grant, other)))
+        {
+            yield return $"another grant still applies: {Describe(other)}";
+        }
+
+        if (FindBypass(grant, remaining) is { } bypass)
+        {
+            yield return bypass;
+        }
+    }
+
+    public static string Describe(GrantDocument grant) =>
+        $"{grant.User} {(grant.IsDenied ? "may not" : "may")} {grant.Operation} {grant.Resource} {grant.Name}{(grant.IsPrefix ? Any : "")}"
+        + (grant.Host == Any ? "" : $" from {grant.Host}");
+
+    private static string? FindBypass(GrantDocument grant, AccessDocument access)
+    {
+        if (access.Users.Any(user => user.Name == grant.User && user.IsAdministrator))
+        {
+            return $"user '{grant.User}' is an administrator, and grants do not apply to administrators";
+        }
+
+        return access.Mode == "open" ? "clients that do not log in have full access until you run `access required`" : null;
+    }
+
+    /// <summary>The broker normalizes IPv6 addresses, but compares IPv4 addresses as text.</summary>
+    private static bool IsAddress(string host) =>
+        IPAddress.TryParse(host, out var address) && (host.Contains(':', StringComparison.Ordinal) || address.ToString() == host);
+
+    /// <summary>Whether <paramref name="wide"/> applies to every request that <paramref name="narrow"/> applies to.</summary>
+    private static bool Covers(GrantDocument wide, GrantDocument narrow) =>
+        wide.Resource == narrow.Resource
+        && (wide.User == Any || wide.User == narrow.User)
+        && (wide.Host == Any || wide.Host == narrow.Host)
+        && (wide.Operation == "all" || wide.Operation == narrow.Operation)
+        && (wide.IsPrefix || wide.Name == Any || !narrow.IsPrefix)
+        && Matches(wide, narrow.Name);
+}
