@@ -29,10 +29,14 @@ internal static class ExportCommand
                 "Read a stopped broker's data directory, even if corrupt. `inspect` lists its topic names (default: read from the broker)",
             HelpName = "DIR",
         };
+        var undecided = new Option<bool>("--include-undecided")
+        {
+            Description = "With --data-dir, also export transactions that are open or whose marker is missing",
+        };
         var decode = RecordOptions.Decode();
         var command = new Command("export", "Export all entries of a topic, one per line, without consuming them")
         {
-            topic, file, quiet, directory, decode,
+            topic, file, quiet, directory, undecided, decode,
         };
         runner.Bind(command, async (session, result, cancellationToken) =>
         {
@@ -42,9 +46,14 @@ internal static class ExportCommand
             {
                 var stored = result.GetValue(decode)
                     ? throw new CliException(ExitCode.Usage, "--decode cannot be used with --data-dir: it needs a running broker")
-                    : new StoreExporter(session, name, store);
+                    : new StoreExporter(session, name, store, result.GetValue(undecided));
                 await RunAsync(session, stored.WriteAsync, target, cancellationToken);
                 return stored.HasHoles ? ExitCode.Refused : ExitCode.Done;
+            }
+
+            if (result.GetValue(undecided))
+            {
+                throw new CliException(ExitCode.Usage, "--include-undecided needs --data-dir");
             }
 
             await session.Client.ConnectAsync(cancellationToken);

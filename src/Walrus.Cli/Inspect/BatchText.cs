@@ -16,7 +16,7 @@ internal static class BatchText
         Compression(batch.Compression),
         Number(batch.Position),
         Path.GetFileName(batch.Path),
-        batch.Topic is { } topic ? $"{topic}/{batch.Partition}" : $"partition {batch.PartitionId}, topic unknown");
+        batch.Topic is { } topic ? $"{topic}/{batch.Partition}" : $"partition {batch.PartitionId}, topic unknown") + Suffix(batch.Kind);
 
     private static string Line(
         string offset, string count, string bytes, string time, string compression, string position, string file, string topic) =>
@@ -34,5 +34,13 @@ internal static class BatchText
         4 => "zstd",
         7 => "brotli",
         _ => Number(compression),
+    };
+
+    private static string Suffix(BatchKind kind) => kind switch
+    {
+        BatchKind.Transactional => " (transactional)",
+        BatchKind.Marker => " (transaction marker)",
+        BatchKind.Placeholder => " (placeholder)",
+        _ => "",
     };
 }

@@ -51,6 +51,18 @@ internal static class InspectCommand
             session.Output.Write(new InspectionText(session.OutputText).Of(found, options.Topic is not null));
         }
 
+        if (options.Topic is { } topic && !found.Topics.Any(stored => stored.Name == topic))
+        {
+            session.Warn($"the store has no topic '{topic}': omit --topic to list the stored names");
+        }
+
+        if (SingleNodeCheck.IsBroker(found))
+        {
+            session.Note(
+                "entry counts include transaction markers and aborted records. "
+                    + "Segments that are only in tiered storage or on other nodes are not checked");
+        }
+
         if (batches)
         {
             await ListAsync(session, options, json, cancellationToken);

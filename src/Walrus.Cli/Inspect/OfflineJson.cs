@@ -27,6 +27,7 @@ internal static class OfflineJson
         typeof(SegmentNumberJson),
         typeof(EntryTimestampJson),
         typeof(RecoveryReportJson),
+        typeof(SnakeCaseEnumJson<BatchKind>),
         typeof(SnakeCaseEnumJson<JournalFileState>),
         typeof(SnakeCaseEnumJson<JournalVerdict>),
         typeof(SnakeCaseEnumJson<PackState>),

@@ -69,6 +69,17 @@ internal static class RepairCommand
             session.Output.Write(new RepairText(session.OutputText).Of(report));
         }
 
+        var source = new InspectionOptions { Directory = options.Directory };
+        if (report.Damages.Count > 0 && await OfflineOptions.RunAsync(HasTransactions, cancellationToken))
+        {
+            session.Warn(
+                "the store has transactions. One that lost records is now incomplete, and one that lost its marker takes the outcome of "
+                    + "its producer's next transaction. `export --data-dir` of the original directory lists those without a marker");
+        }
+
         return ExitCode.Done;
+
+        bool HasTransactions() => StoreInspections.Batches(source, cancellationToken)
+            .Any(static batch => batch.Kind is BatchKind.Transactional or BatchKind.Marker);
     }
 }

@@ -12,6 +12,9 @@ internal static class SingleNodeCheck
 {
     private static readonly ValueName Record = new("__node");
 
+    /// <summary>Whether the store belongs to a broker, in a cluster of any size.</summary>
+    public static bool IsBroker(StoreInspection store) => store.Values.Any(static value => value.Name == Record);
+
     /// <summary>
     /// Whether the data directory belongs to a single-node cluster: its stored node identity shows a member without peers. False if that
     /// identity is malformed.

@@ -7,10 +7,12 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary>Exports a topic from the data directory of a stopped broker. Skips corrupt data and reports the missing offsets.</summary>
-internal sealed class StoreExporter(CommandSession session, string topic, string directory)
+/// <summary>
+/// Exports the committed records of a topic from the data directory of a stopped broker. Skips corrupt data and reports what is missing.
+/// </summary>
+internal sealed class StoreExporter(CommandSession session, string topic, string directory, bool includesUndecided)
 {
-    private readonly Dictionary<int, Offset> _next = [];
+    private readonly Dictionary<int, (Offset First, long Records)> _undecided = [];
 
     /// <summary>True if the export has gaps, because some offsets were missing from the data directory.</summary>
     public bool HasHoles { get; private set; }
@@ -25,40 +27,28 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"the store in {directory} has no topic '{topic}': `walrus-cli inspect {directory}` lists its topics");
+                $"the store in {directory} has no topic '{topic}': `walrus-cli inspect {directory}` lists its topics. "
+                    + "A broker stores a topic as __seg.TOPIC_ID");
         }
 
-        foreach (var part in parts.OrderBy(static part => part.Start))
-        {
-            _ = _next.TryAdd(part.Partition, part.Start);
-        }
-
-        var byPlace = parts.ToDictionary(part => (part.Topic, part.Within));
         var results = session.ResultsFor(output);
         var written = 0L;
-        using var found =
-            StoreInspections.Entries(directory, [.. parts.Select(part => part.Topic).Distinct()], cancellationToken).GetEnumerator();
-        while (await OfflineOptions.RunAsync(found.MoveNext, cancellationToken))
+        using var batches = SelectBatches(() => StoredLog.Read(store, parts, cancellationToken)).GetEnumerator();
+        while (await OfflineOptions.RunAsync(batches.MoveNext, cancellationToken))
         {
-            var part = byPlace[(found.Current.Topic, found.Current.Partition)];
-            foreach (var entry in found.Current.Entries)
+            foreach (var entry in batches.Current.Entries)
             {
-                if (entry.Offset >= _next[part.Partition] && (part.Next is not { } limit || entry.Offset < limit))
-                {
-                    // In an intact store, a gap inside a segment results from compaction, so it is not reported as missing data.
-                    NoteHole(part.Partition, store.IsIntact && entry.Offset < part.End ? part.Start : entry.Offset);
-                    results.Record(topic, part.Partition, entry.Offset.Value, DataOf(entry));
-                    _next[part.Partition] = entry.Offset.Next;
-                    written++;
-                    await output.FlushIfFullAsync(cancellationToken);
-                }
+                results.Record(topic, batches.Current.Partition, entry.Offset.Value, DataOf(entry));
+                written++;
+                await output.FlushIfFullAsync(cancellationToken);
             }
         }
 
         await output.FlushAsync(cancellationToken);
-        foreach (var part in parts)
+        ReportUndecided();
+        if (SingleNodeCheck.IsBroker(store) && parts[0].Segment > 0)
         {
-            NoteHole(part.Partition, part.Next is { } next && next < part.End ? next : part.End);
+            ReportExtent(StoredLog.StartsOf(parts));
         }
 
         return written;
@@ -72,14 +62,65 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
             Timestamp = entry.Timestamp,
         });
 
-    private void NoteHole(int partition, Offset to)
+    private IEnumerable<StoredItem.Batch> SelectBatches(Func<IEnumerable<StoredItem>> readLog)
     {
-        var from = _next[partition];
-        if (from < to)
+        StoredTransactions? transactions = null;
+        foreach (var item in readLog())
         {
-            HasHoles = true;
-            session.Note($"missing: {new OffsetRange(from, to)} of partition {partition}");
-            _next[partition] = to;
+            switch (item)
+            {
+                case StoredItem.Gap gap:
+                    HasHoles = true;
+                    session.Note($"missing: {gap.Offsets} of partition {gap.Partition}");
+                    break;
+                case StoredItem.Batch { Header.Kind: BatchKind.Plain } batch:
+                    yield return batch;
+                    break;
+                case StoredItem.Batch { Header.Kind: BatchKind.Transactional } batch:
+                    // Markers follow their records, so a topic with transactions is read twice.
+                    transactions ??= new StoredTransactions(readLog());
+                    var outcome = transactions.OutcomeOf(batch);
+                    if (outcome == StoredOutcome.Undecided)
+                    {
+                        var (first, records) = _undecided.GetValueOrDefault(batch.Partition, (batch.Entries[0].Offset, 0));
+                        _undecided[batch.Partition] = (first, records + batch.Entries.Count);
+                    }
+
+                    if (outcome == StoredOutcome.Committed || (outcome == StoredOutcome.Undecided && includesUndecided))
+                    {
+                        yield return batch;
+                    }
+
+                    break;
+            }
         }
+    }
+
+    private void ReportUndecided()
+    {
+        foreach (var (partition, (first, records)) in _undecided)
+        {
+            session.Warn(
+                $"partition {partition} has an open transaction, or one whose marker is missing, from offset {first}. "
+                    + (includesUndecided
+                        ? $"Records exported that may be aborted: {records}"
+                        : $"Records left out: {records}. Export them with --include-undecided"));
+        }
+    }
+
+    /// <summary>Only the cluster metadata has a topic's partition count and offset ranges, and the export must work without it.</summary>
+    private void ReportExtent(Dictionary<int, Offset> starts)
+    {
+        foreach (var (partition, start) in starts.Where(static pair => pair.Value > Offset.Zero))
+        {
+            session.Warn(
+                $"offsets below {start} of partition {partition} are not in this directory: "
+                    + "they were deleted, or are in tiered storage or on other nodes");
+        }
+
+        session.Note($"partitions in this directory: {string.Join(", ", starts.Keys)}");
+        session.Warn(
+            "an offline export lacks the segments that are only in tiered storage or on other nodes, and includes deleted records "
+                + "that are still on the disk, such as those that DeleteRecords removed from an open segment");
     }
 }

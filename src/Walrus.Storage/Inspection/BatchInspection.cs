@@ -35,4 +35,7 @@ public sealed record BatchInspection
 
     /// <summary>The codec id: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd, 7 Brotli (a Walrus extension).</summary>
     public required int Compression { get; init; }
+
+    /// <summary>The batch's role in Kafka transactions.</summary>
+    public BatchKind Kind { get; init; }
 }

@@ -68,5 +68,6 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
         BaseTimestamp = header.BaseTimestamp,
         MaxTimestamp = header.MaxTimestamp,
         Compression = (int)header.Compression,
+        Kind = header.Kind,
     };
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
@@ -30,7 +31,10 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
             {
                 foreach (FoundBatch batch in reader.Read(take))
                 {
-                    yield return new FoundEntries(partition.Topic, partition.Number, Entries(batch, take, partition.Topic, decompressor));
+                    yield return new FoundEntries(partition.Topic, partition.Number, Entries(batch, take, partition.Topic, decompressor))
+                    {
+                        Batch = SummaryOf(batch.Bytes.Span),
+                    };
                 }
             }
         }
@@ -43,4 +47,7 @@ internal sealed class EntryListing(IFileSystem files, StoreFolders folders, IRea
         return RecordBatches.ReadChecked(
             PackDecompression.Plain(decompressor, batch.Bytes.Span, batch.Header, room, at), take.From, batch.Next);
     }
+
+    private static BatchSummary SummaryOf(ReadOnlySpan<byte> batch) =>
+        RecordBatches.TryTake(ref batch, out BatchSummary summary) ? summary : throw new UnreachableException("The batch was verified.");
 }
