@@ -31,7 +31,8 @@ internal readonly struct MembershipProof(PeerAuthentication secrets, byte[] hell
             : null;
 
     /// <summary>Returns the secret that the client proved, or null.</summary>
-    public ClusterSecret? Verify(ReadOnlySpan<byte> challenge, ReadOnlySpan<byte> proof) => secrets.FindSigner(ClientMessage(challenge), proof);
+    public ClusterSecret? Verify(ReadOnlySpan<byte> challenge, ReadOnlySpan<byte> proof) =>
+        secrets.FindSigner(ClientMessage(challenge), proof);
 
     private byte[] ServerMessage(ReadOnlySpan<byte> challenge) => [.. "server"u8, .. challenge[..NonceBytes], .. hello];
 

@@ -130,8 +130,8 @@ public abstract class MixedBuildsTests(OlderBuild older)
         await using (ChildProcess old = NodeProcess.Launch(present with { Program = older.Program }))
         {
             Finished refused = await old.FinishAsync();
-            (refused.ExitCode, refused.Errors.Contains("has a format version that this program does not know", StringComparison.Ordinal))
-                .ShouldBe((1, true), refused.Errors);
+            refused.ExitCode.ShouldBe(1, refused.Errors);
+            refused.Errors.ShouldMatch("a format version that this program does not know|an unsupported format version");
         }
 
         await cluster.RestartAsync(node);

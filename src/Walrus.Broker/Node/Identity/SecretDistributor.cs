@@ -63,8 +63,8 @@ internal sealed partial class SecretDistributor
                 SecretStep.Create =>
                     _proposer.ProposeOrWaitAsync(new CreateSecret(ClusterSecret.Generate()), _view, state, cancellationToken),
                 SecretStep.Store => StoreAsync(state.PeerAuthentication!),
-                SecretStep.Confirm =>
-                    _proposer.ProposeOrWaitAsync(new ConfirmSecret(_view.Own.Node, state.SecretGeneration), _view, state, cancellationToken),
+                SecretStep.Confirm => _proposer.ProposeOrWaitAsync(
+                    new ConfirmSecret(_view.Own.Node, state.SecretGeneration), _view, state, cancellationToken),
                 _ => _view.ChangedAsync(state, cancellationToken),
             });
         }
