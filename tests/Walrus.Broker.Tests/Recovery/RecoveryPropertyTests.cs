@@ -1,0 +1,130 @@
+using Walrus.Broker.Tests.Compaction;
+using Walrus.Broker.Tests.Tiering;
+using Walrus.Testing;
+
+namespace Walrus.Broker.Tests.Recovery;
+
+/// <summary>
+/// Loses a cluster several times, and recovers it from its backup or from its bucket. All generations share one backup directory. The seed
+/// draws the topics and the requests. Rollovers, uploads, retention and compaction run at their own pace.
+/// </summary>
+public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
+{
+    private const int Generations = 3;
+
+    private readonly TempDirectory _backups = new();
+    private readonly List<TestStore> _buckets = [new()];
+    private Random _random = null!;
+    private ModelTopic[] _topics = [];
+    private RecoveryGeneration _cluster = null!;
+
+    public static TheoryData<int> AllSeeds => [.. Enumerable.Range(1, Seeds.Count(first: 2, all: 12))];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+
+    public void Dispose()
+    {
+        _backups.Dispose();
+        _buckets.ForEach(static bucket => bucket.Dispose());
+    }
+
+    [Theory]
+    [MemberData(nameof(AllSeeds))]
+    public async Task Recovery_OverSeveralGenerations_MatchesTheModel(int seed)
+    {
+        _random = new Random(seed);
+        _topics =
+        [
+            new("events", "delete", IsTiered: true, HasRetention: false, _random.Next(3, 9)),
+            new("table", _random.Next(2) == 0 ? "compact" : "compact,delete", IsTiered: true, HasRetention: false, _random.Next(6, 30)),
+            DrawTopic("third"),
+            DrawTopic("fourth"),
+        ];
+        _cluster = await RecoveryGeneration.StartAsync(_buckets[^1], _topics, _random);
+        await _cluster.CreateTopicsAsync();
+        for (int generation = 0; generation < Generations; generation++)
+        {
+            await _cluster.RunAsync(steps: 20);
+            await WalrusCli.RunAsync("backup", _backups.Path, "--keep", "2", "--addr", _cluster.Address);
+            await _cluster.RunAsync(steps: 20);
+
+            // The bits of the seed select the sequence, so that eight seeds cover all of them.
+            await (((seed >> generation) & 1) == 1 ? RebuildAsync() : RestoreAsync());
+            await _cluster.RegisterSchemaAsync();
+        }
+
+        await WalrusCli.RunAsync("backup", "verify", _backups.Path);
+    }
+
+    private ModelTopic DrawTopic(string name) => new(
+        name,
+        _random.GetItems(["delete", "compact", "compact,delete"], 1)[0],
+        IsTiered: _random.Next(2) == 0,
+        HasRetention: _random.Next(2) == 0,
+        SegmentRecords: _random.Next(2) == 0 ? _random.Next(2, 9) : 1_000);
+
+    /// <summary>Open transactions commit during the copy. The backup must hold the state before that, or the state after it.</summary>
+    private async Task RestoreAsync()
+    {
+        (RecoveryModel before, bool compacts) = (_cluster.Model, _random.Next(3) == 0);
+        await using (RequestHook proxy = new(_cluster.Address, "READ ", compacts ? CompactAcrossCommitsAsync : _cluster.CommitAllAsync))
+        {
+            await WalrusCli.RunAsync("backup", _backups.Path, "--keep", "2", "--addr", proxy.Address);
+        }
+
+        RecoveryModel after = _cluster.Model;
+        _buckets.Add(new TestStore());
+        await ReplaceClusterAsync();
+        await WalrusCli.RunAsync("restore", _backups.Path, "--addr", _cluster.Address);
+
+        _cluster.Model = await _cluster.ReadAsync();
+        new[] { before, after }.Select(state => state.CheckRestore(_cluster.Model, _topics)).MinBy(Enumerable.Count).ShouldBeEmpty();
+        _cluster.UsedSchemaIds.UnionWith(before.Schemas.Keys);
+    }
+
+    private async Task RebuildAsync()
+    {
+        await (_random.Next(4) > 0 ? CompactAcrossCommitsAsync() : Task.CompletedTask);
+        Dictionary<Confluent.Kafka.TopicPartition, long> safeEnds = await _cluster.WaitForUploadsAsync();
+
+        // The last requests come just before the loss.
+        RecoveryGeneration lost = _cluster;
+        await lost.DeleteRecordsAsync(_topics[0]);
+        string[] oldest = await lost.OldestObjectsAsync();
+        await lost.RegisterSchemaAsync();
+        await ReplaceClusterAsync();
+
+        string[] adopt = ["restore", _buckets[^1].Location, "--adopt", "--addr", _cluster.Address];
+        if (oldest is [var key, ..])
+        {
+            File.Move(_buckets[^1].PathOf(key), _backups.File("hidden"));
+            (await WalrusCli.FailAsync(adopt)).ShouldContain("--drop-unknown");
+            File.Move(_backups.File("hidden"), _buckets[^1].PathOf(key));
+        }
+
+        await WalrusCli.RunAsync(adopt);
+
+        _cluster.Model = await _cluster.ReadAsync();
+        lost.Model.CheckRebuild(_cluster.Model, _topics, safeEnds).ShouldBeEmpty();
+        _cluster.UsedSchemaIds.UnionWith(lost.UsedSchemaIds);
+    }
+
+    private async Task CompactAcrossCommitsAsync()
+    {
+        foreach (ModelTopic topic in _topics)
+        {
+            await _cluster.RequestCompactionAsync(topic);
+        }
+
+        await _cluster.CommitAllAsync();
+        await _cluster.WaitForCompactionAsync();
+    }
+
+    private async Task ReplaceClusterAsync()
+    {
+        await _cluster.DisposeAsync();
+        _cluster = await RecoveryGeneration.StartAsync(_buckets[^1], _topics, _random);
+    }
+}
