@@ -13,7 +13,7 @@ internal sealed class BrokerServices
     {
         (IClusterView view, DataPlane data) = (node.View, node.Data);
         TopicLookup lookup = new(view, node.CatchUpAsync, time);
-        Log = new LogServices(view, lookup, node.Proposer, data, time, options.Faults?.Errors, node.Tiering);
+        Log = new LogServices(view, lookup, node.Proposer, data, time, options.Faults?.Errors, data.Tiering);
         InternalKafkaClient kafka = new(view, data.KafkaRelay, time);
         KafkaGroupClient kafkaGroups = new(view, kafka);
         Transactions = new TransactionAdminService(view, lookup, kafka, time);
@@ -34,8 +34,8 @@ internal sealed class BrokerServices
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
         BackupCuts = new BackupCutService(view, Log, data.Transactions.SendAsync, data.CompactionPause, time);
-        Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups, new AdoptionService(view, Log, node.Tiering?.Ownership));
-        node.Tiering?.Manifests.Describe = new TierManifestSource(view, lookup, Backup, time).DescribeAsync;
+        Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups, new AdoptionService(view, Log, data.Tiering?.Ownership));
+        data.Tiering?.Manifests.Describe = new TierManifestSource(view, lookup, Backup, time).DescribeAsync;
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
 
         bool HasVote(NodeId member) => GroupMembers.HasVote(node.Group.Status.Members, member);

@@ -25,9 +25,8 @@ public sealed class SegmentMaintenanceTests
             TimeProvider.System,
             NullLoggerFactory.Instance);
         using SegmentPeers others = new(part.View, part.Data.Segments, parts.Time, parts.Logging);
-        using SegmentMaintenance care =
-            new(parts, part.View, part.Proposer, (part.Data.Segments, others), part.Data.Clock,
-                () => throw new InvalidOperationException("a defect"));
+        MetadataAccess metadata = new(part.View, part.Proposer, part.CatchUpAsync, () => throw new InvalidOperationException("a defect"));
+        using SegmentMaintenance care = new(parts, metadata, (part.Data.Segments, others), others, part.Data.Clock, DataPlaneHooks.None);
         await using TaskSupervisor loops = new(NullLogger<TaskSupervisor>.Instance);
 
         care.RunIn(loops);

@@ -25,8 +25,6 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private readonly ILogger _log;
     private readonly MetadataFeed _feed = new();
     private readonly RaftClient _raft;
-    private readonly RolloverMonitor _rollover;
-    private readonly LogCompactor _compactor;
     private readonly EvictionMonitor _eviction;
     private readonly FullDisks _disks;
     private NodeRecordUpdater? _records;
@@ -50,40 +48,13 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         (parts.Logging as NameResolvingLoggerFactory)?.Follow(View);
         _raft = new RaftClient(ClusterChannels.Proposals, new MetadataResultCodec(), parts.Time);
         Proposer = new RaftProposer(_raft, _feed);
-        MetadataLease lease = MetadataLease.Over(View, CatchUpAsync, parts.Time);
-        Data =
-            new DataPlane(parts, View, Proposer, replacesStore: record.StoreNumber > 0, () => _group is { Status.IsLeader: true }, lease);
+        MetadataAccess metadata = new(View, Proposer, CatchUpAsync, () => _group is { Status.IsLeader: true });
+        Data = new DataPlane(parts, metadata, replacesStore: record.StoreNumber > 0, DataPlaneHooks.None);
         Figures = new NodeStatsService(View, Data, parts.Directory, parts.Time);
         PeerPortWarning = new PeerPortWarning(View, parts.Options, parts.Logging.CreateLogger<PeerPortWarning>());
         Timeline = new Timeline(_feed, parts.Time);
         Liveness.Changed += (_, _) => Timeline.Look(View);
-        _rollover = new RolloverMonitor(
-            View, Proposer, Data.Segments, parts.Options.MonitorInterval, parts.Time, parts.Logging.CreateLogger<RolloverMonitor>())
-        {
-            Contents = Data.Contents,
-            EntriesMaxHere = parts.Options.IsSegmentEntriesSet ? parts.Options.SegmentEntriesMax : null,
-        };
-        CompactionOptions compaction = new()
-        {
-            NewSeed = static () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
-            SpareBytes = () => parts.Engine.SpareBytes,
-            DoubtsClock = () => parts.Engine.DoubtsClock,
-        };
-        _compactor = new LogCompactor(
-            new CompactionDependencies(View, Proposer, Data.Committed, Data.Segments, Data.Peers, compaction, parts.Time)
-                { Clock = Data.Clock, Pause = Data.CompactionPause },
-            Data.Segments,
-            _rollover,
-            parts.Logging);
-        Tiering = Data.Tier is not { } tier ? null : new TierController(
-            new TierDependencies(View, Proposer, Data.Reader, Data.Clock, CatchUpAsync, tier.Options, tier.Log, parts.Time),
-            Data.Segments,
-            _rollover,
-            () => _group is { Status.IsLeader: true });
     }
-
-    /// <summary>Null if this node has no object store.</summary>
-    public TierController? Tiering { get; }
 
     /// <summary>This node's view of the cluster metadata and of peer liveness.</summary>
     public ClusterView View { get; }
@@ -165,7 +136,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     /// <summary>Transfers the leadership of one partition to another node.</summary>
     public Task HandOverAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        _rollover.HandOverAsync(cancellationToken, partition);
+        Data.Rollover.HandOverAsync(cancellationToken, partition);
 
     /// <summary>
     /// Transfers segment leadership, then Raft leadership, before a graceful stop. Failover covers anything that is not transferred within
@@ -181,7 +152,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         using CancellationTokenSource bound = new(Limits.HandOverMax, _parts.Time);
         try
         {
-            await _rollover.HandOverAsync(bound.Token);
+            await Data.Rollover.HandOverAsync(bound.Token);
             NodeId heir = Group.Status is { IsLeader: true } status
                 ? GroupMembers.HeirOf(status, View.State.Nodes, View.IsLive)
                 : NodeId.None;
@@ -200,7 +171,6 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _loops.DisposeAsync();
-        _compactor.Dispose();
         await Data.DisposeAsync();
         if (_network is not null)
         {
@@ -252,15 +222,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
                 directory.Reconcile,
                 Data.Reconcile,
                 _records.Reconcile,
-                _rollover.Reconcile,
                 members.Reconcile,
             ],
             _parts.Time,
             _parts.Logging.CreateLogger<Reconciler>());
-        Liveness.Changed += (_, _) => Data.Trigger();
-        Liveness.Changed += (_, _) => _rollover.Trigger();
-        _disks.Changed += (_, _) => _rollover.Trigger();
-        Group.RoleChanged += (_, _) => Data.Trigger();
         RunLoops(reconciler, members);
         _loops.Run("cluster secret distribution", secret.RunAsync);
         _loops.Run("peer discovery", IdentityResolver.Search(_parts, plan, _network, () => !Group.Status.Leader.IsNone).RunAsync);
@@ -372,17 +337,11 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     {
         _loops.Run("metadata reconciliation", reconciler.RunAsync);
         _loops.Run("the store format upgrade", new StoreFormatUpgrader(View, _parts.Engine).RunAsync);
-        _loops.Run("the rollover monitor", _rollover.RunAsync);
-        _loops.Run("log compaction", _compactor.RunAsync);
         _loops.Run("disk-full reporting", _disks.RunAsync);
         _loops.Run("Raft membership reconciliation", members.RunAsync);
         ListenerPublisher listeners = new(View, Proposer, Advertised.Listeners, _parts.Logging.CreateLogger<ListenerPublisher>());
         _loops.Run("publishing the listeners", listeners.RunAsync);
-        Data.RunIn(_loops);
-        if (Tiering is not null)
-        {
-            _loops.Run("tiered storage", Tiering.RunAsync);
-        }
+        Data.RunIn(_loops, Liveness, _disks, Group);
     }
 
     [LoggerMessage(

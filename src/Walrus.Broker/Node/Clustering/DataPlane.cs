@@ -1,9 +1,10 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
-using Walrus.Kafka;
+using Walrus.Consensus.Runtime;
 using Walrus.Peers;
 
 namespace Walrus.Broker.Node.Clustering;
@@ -16,46 +17,74 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     private readonly SegmentMaintenance _maintenance;
     private readonly ProducerHost _producers;
     private readonly AbandonedTransactions _abandoned;
+    private readonly LogCompactor _compactor;
     private readonly PeerRpcClient _calls = new();
     private ClusterMetadata? _seen;
 
     /// <summary>
     /// Creates the components without starting them. <paramref name="replacesStore"/> is true if this store replaces a lost one.
-    /// <paramref name="leads"/> reports whether this node is the metadata leader.
     /// </summary>
-    public DataPlane(
-        NodeDependencies parts, IClusterView view, IMetadataProposer proposer, bool replacesStore, Func<bool> leads, MetadataLease lease)
+    public DataPlane(NodeDependencies parts, MetadataAccess metadata, bool replacesStore, DataPlaneHooks hooks)
     {
+        (IClusterView view, IMetadataProposer proposer, TimeProvider time) = (metadata.View, metadata.Proposer, parts.Time);
         Segments = new SegmentHost(parts.Engine, view.Own, new SegmentHostOptions
         {
             Fsync = parts.Options.Fsync,
-            BootId = BootId.Read(),
+            BootId = hooks.ReadBootId(),
             ReplacesStore = replacesStore,
             HasSuccessor = partition => RolloverPolicy.HasSuccessor(view, partition),
             StoreDirectory = parts.Directory,
-            Time = parts.Time,
+            Time = time,
             Logging = parts.Logging,
         });
-        _producers = new ProducerHost(parts.Engine, Segments, view, proposer, _calls, parts.Time, parts.Logging);
-        Router = new PartitionRouter(view, Segments, parts.Engine.WaitForRoomAsync, _calls, parts.Time, parts.Logging);
-        _peers = new SegmentPeers(view, Segments, parts.Time, parts.Logging);
-        Clock = new ClusterClock(view, _calls, () => parts.Engine.DoubtsClock, parts.Time);
-        CompactionPause = new CompactionPause(view, _calls, parts.Time);
+        _producers = new ProducerHost(parts.Engine, Segments, hooks.ForProducers(view), proposer, _calls, time, parts.Logging);
+        Router = new PartitionRouter(
+            view, hooks.ForRouter(Segments), hooks.ForRouter(parts.Engine.WaitForRoomAsync), hooks.ForRouter(_calls), time, parts.Logging);
+        _peers = new SegmentPeers(view, hooks.ForPeers(Segments), time, parts.Logging);
+        Clock = new ClusterClock(view, _calls, () => parts.Engine.DoubtsClock, time);
         Tier = parts.Options.Tier is { } tier ? new TieredStorage(tier, view, parts) : null;
-        Reader = new PartitionReader(view, _peers, Segments, _peers.Log, parts.Time) { Lease = lease, Remote = Tier?.Reader };
-        Committed = new CommittedReader(Reader, view, parts.Time);
-        Ends = new CommittedEnds(view, _peers, parts.Time);
-        Contents = new SegmentContents(view, _peers, parts.Time);
-        _maintenance = new SegmentMaintenance(parts, view, proposer, (Segments, _peers), Clock, leads);
-        _cursorHost = new CursorHost(view, Segments, Committed, proposer, parts.Time, parts.Logging, Ends);
-        Cursors = new SharedCursors(view, _cursorHost, _calls, parts.Time, parts.Logging);
-        Groups = new ConsumerGroups(view, _cursorHost, _calls, parts.Time, parts.Logging);
+        Reader = new PartitionReader(view, _peers, hooks.ForReader(Segments), _peers.Log, time)
+        {
+            Lease = hooks.ForReader(MetadataLease.Over(view, metadata.CatchUp, time)),
+            Remote = Tier?.Reader,
+        };
+        Committed = new CommittedReader(Reader, view, time);
+        Ends = new CommittedEnds(view, _peers, time);
+
+        ISegmentPeers peers = hooks.ForMaintenance(_peers);
+        Contents = new SegmentContents(view, peers, time);
+        _maintenance = new SegmentMaintenance(parts, metadata, (Segments, _peers), peers, Clock, hooks);
+        Rollover = new RolloverMonitor(
+            view, proposer, Segments, parts.Options.MonitorInterval, time, parts.Logging.CreateLogger<RolloverMonitor>())
+        {
+            Contents = Contents,
+            EntriesMaxHere = parts.Options.IsSegmentEntriesSet ? parts.Options.SegmentEntriesMax : null,
+        };
+        CompactionPause = new CompactionPause(view, _calls, time);
+        CompactionOptions compaction = hooks.ForCompaction(new CompactionOptions
+        {
+            NewSeed = static () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
+            SpareBytes = () => parts.Engine.SpareBytes,
+            DoubtsClock = () => parts.Engine.DoubtsClock,
+        });
+        _compactor = new LogCompactor(
+            new(view, proposer, Committed, Segments, peers, compaction, time) { Clock = Clock, Pause = CompactionPause },
+            Segments,
+            Rollover,
+            parts.Logging);
+        Tiering = Tier is null ? null : new TierController(
+            new(view, proposer, Reader, Clock, metadata.CatchUp, Tier.Options, Tier.Log, time), Segments, Rollover, metadata.IsLeader);
+
+        _cursorHost = new CursorHost(view, hooks.ForCursors(Segments), hooks.ForCursors(Committed), proposer, time, parts.Logging, Ends);
+        Cursors = new SharedCursors(view, _cursorHost, hooks.ForCursors(_calls), time, parts.Logging);
+        Groups = new ConsumerGroups(view, _cursorHost, _calls, time, parts.Logging);
         KafkaRelay = new CoordinatorRelay(view, _calls);
-        CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, parts.Time, parts.Logging.CreateLogger<GroupHost>());
-        KafkaGroups = new GroupHost(coordinators, _calls, Ends.IsLedAsync, parts.Options.FirstRebalanceDelay);
+        CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, time, parts.Logging.CreateLogger<GroupHost>());
+        LeadershipCheck isLed = hooks.ForCoordinators(Ends.IsLedAsync);
+        KafkaGroups = new GroupHost(coordinators, hooks.ForGroups(_calls), isLed, parts.Options.FirstRebalanceDelay);
         ILogger log = parts.Logging.CreateLogger<TransactionHost>();
-        Transactions = new TransactionService(coordinators with { Log = log }, _calls, Ends.IsLedAsync, Router, KafkaGroups);
-        _abandoned = new AbandonedTransactions(view, Segments, KafkaGroups, Transactions, parts.Time, log);
+        Transactions = new TransactionService(coordinators with { Log = log }, _calls, isLed, Router, KafkaGroups, hooks.ForTransactions);
+        _abandoned = new AbandonedTransactions(view, Segments, KafkaGroups, Transactions, time, log);
     }
 
     /// <summary>The local segment replicas.</summary>
@@ -69,6 +98,11 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     /// <summary>Null if this node has no object store.</summary>
     public TieredStorage? Tier { get; }
+
+    /// <summary>Null if this node has no object store.</summary>
+    public TierController? Tiering { get; }
+
+    public RolloverMonitor Rollover { get; }
 
     public ClusterClock Clock { get; }
 
@@ -104,9 +138,6 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     /// <summary>Forwards Kafka requests to remote coordinators.</summary>
     public CoordinatorRelay KafkaRelay { get; }
-
-    /// <summary>Sends requests about segments to their replicas.</summary>
-    public ISegmentPeers Peers => _peers;
 
     public void RegisterWith(PeerServices services)
     {
@@ -146,20 +177,30 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             _seen = state;
             _maintenance.Trigger();
         }
+
+        Rollover.Reconcile(state);
     }
 
-    /// <summary>Starts the maintenance loops.</summary>
-    public void RunIn(TaskSupervisor loops)
+    /// <summary>Starts the maintenance loops, and triggers them when peer liveness, disk space or the metadata leader changes.</summary>
+    public void RunIn(TaskSupervisor loops, PeerLiveness liveness, FullDisks disks, RaftHost group)
     {
+        liveness.Changed += (_, _) => _maintenance.Trigger();
+        liveness.Changed += (_, _) => Rollover.Trigger();
+        disks.Changed += (_, _) => Rollover.Trigger();
+        group.RoleChanged += (_, _) => _maintenance.Trigger();
         _maintenance.RunIn(loops);
+        loops.Run("the rollover monitor", Rollover.RunAsync);
+        loops.Run("log compaction", _compactor.RunAsync);
         loops.Run("aborting abandoned transactions", _abandoned.RunAsync);
+        if (Tiering is not null)
+        {
+            loops.Run("tiered storage", Tiering.RunAsync);
+        }
     }
-
-    /// <summary>Triggers a failover check after peer liveness or the metadata leader has changed.</summary>
-    public void Trigger() => _maintenance.Trigger();
 
     public async ValueTask DisposeAsync()
     {
+        _compactor.Dispose();
         _maintenance.Dispose();
         Tier?.Dispose();
         _peers.StopWaiting();

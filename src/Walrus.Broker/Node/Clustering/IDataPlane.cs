@@ -5,7 +5,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>The parts of the data plane that Kafka handlers use. The cluster simulator has its own implementation.</summary>
+/// <summary>The parts of the data plane that Kafka handlers use.</summary>
 internal interface IDataPlane
 {
     SegmentHost Segments { get; }

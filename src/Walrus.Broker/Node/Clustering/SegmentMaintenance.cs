@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Walrus.Cluster;
 using Walrus.Peers;
 
@@ -13,28 +12,26 @@ internal sealed class SegmentMaintenance : IDisposable
     private readonly ClusterRetention _retention;
     private readonly Scrubber _scrubber;
 
-    /// <summary>
-    /// Creates the loops without starting them. Most act only while <paramref name="leads"/> reports that this node is the metadata leader.
-    /// </summary>
+    /// <summary>Creates the loops without starting them. Most act only while this node is the metadata leader.</summary>
     public SegmentMaintenance(
         NodeDependencies parts,
-        IClusterView view,
-        IMetadataProposer proposer,
+        MetadataAccess metadata,
         (SegmentHost Own, SegmentPeers Others) copies,
+        ISegmentPeers peers,
         ClusterClock clock,
-        Func<bool> leads)
+        DataPlaneHooks hooks)
     {
-        _failover = new FailoverController(view, proposer, copies.Others, leads, parts.Time, parts.Logging);
-        _gaps = new GapFiller(view, copies.Own, copies.Own, copies.Others.Fill, parts.Time, parts.Logging);
-        _repair = new ReplicaRepair(view, proposer, copies.Others, leads, parts.Time, parts.Logging) { Progress = copies.Others.Progress };
-        _scrubber = new Scrubber(
-            view.Meters,
-            copies.Own,
-            parts.Options.Scrub,
-            parts.Time,
-            new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
-            parts.Logging);
-        _retention = new ClusterRetention(view, proposer, copies.Others, leads, parts.Time, parts.Logging) { Clock = clock };
+        (IClusterView view, IMetadataProposer proposer, _, Func<bool> leads) = metadata;
+        ISealedReplicas sealedReplicas = hooks.ForMaintenance(copies.Own);
+        _failover = new FailoverController(view, proposer, peers, leads, parts.Time, parts.Logging);
+        _gaps = new GapFiller(view, copies.Own, sealedReplicas, copies.Others.Fill, parts.Time, parts.Logging);
+        _repair = new ReplicaRepair(view, proposer, peers, leads, parts.Time, parts.Logging) { Progress = copies.Others.Progress };
+        _scrubber = new Scrubber(view.Meters, sealedReplicas, parts.Options.Scrub, parts.Time, hooks.CreateRandom(), parts.Logging);
+        _retention = new ClusterRetention(view, proposer, peers, leads, parts.Time, parts.Logging)
+        {
+            Clock = clock,
+            Interval = hooks.RetentionInterval,
+        };
     }
 
     public void RegisterWith(PeerServices services) => _failover.RegisterWith(services);

@@ -166,7 +166,7 @@ internal sealed class ClusterClients(ClusterWorld world)
             Offset from = new(world.Loop.Random.Below(world.Oracle.Entries.Acknowledged + 1));
             int bytes = world.Loop.Random.Between(1, 500);
             PartitionRead? answer = await node.AskAsync(
-                asked => asked.Data.Reader.ReadAsync(partition, from, bytes, CancellationToken.None), world.Clock, Patience);
+                asked => asked.Reader.ReadAsync(partition, from, bytes, CancellationToken.None), world.Clock, Patience);
             if (answer is { Fate: PartitionReadStatus.Entries } read)
             {
                 foreach (Entry entry in read.Entries)

@@ -61,7 +61,7 @@ internal sealed record CompactionPlan(int MaxKeys, int ChunkBytes, long BytesPer
         };
     }
 
-    public CompactionOptions OptionsFor(SimNode node) => new()
+    public CompactionOptions ApplyTo(CompactionOptions options) => options with
     {
         Interval = TimeSpan.FromMilliseconds(100),
         MinAge = TimeSpan.FromMilliseconds(100),
@@ -69,7 +69,5 @@ internal sealed record CompactionPlan(int MaxKeys, int ChunkBytes, long BytesPer
         ChunkBytes = ChunkBytes,
         BytesPerSecond = BytesPerSecond,
         NewSeed = static () => 1,
-        SpareBytes = () => node.Engine.SpareBytes,
-        DoubtsClock = () => node.Engine.DoubtsClock,
     };
 }

@@ -138,7 +138,7 @@ internal sealed class CompactionWorkload
             (Offset from, int bytes) = (new Offset(scan.End), Random.Pick([300, 2_000]));
             PartitionRead? read = pick() is { } node
                 ? await node.AskAsync(
-                    asked => asked.Data.Reader.ReadAsync(_partition, from, bytes, CancellationToken.None), _world.Clock, RequestTimeout)
+                    asked => asked.Reader.ReadAsync(_partition, from, bytes, CancellationToken.None), _world.Clock, RequestTimeout)
                 : null;
             switch (read)
             {

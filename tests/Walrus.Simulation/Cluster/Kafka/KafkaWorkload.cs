@@ -93,7 +93,7 @@ internal sealed class KafkaWorkload(ClusterWorld world) : IKafkaWorkload
         for (int offset = 0; !_isStopped; offset++)
         {
             await client.PauseAsync(600);
-            if (world.Any() is { } node && node.Data.Kafka!.KafkaGroups.LeaderOf(KafkaPlan.QuietGroup) != node.Life)
+            if (world.Any() is { } node && node.Data.KafkaGroups.LeaderOf(KafkaPlan.QuietGroup) != node.Life)
             {
                 JsonArray topics = KafkaMessages.Topics(_topics[0], new JsonObject { ["offset"] = offset, ["metadata"] = $"{offset}" });
                 JsonObject commit = new() { ["group"] = KafkaPlan.QuietGroup, ["generation"] = -1, ["topics"] = topics };
@@ -128,7 +128,7 @@ internal sealed class KafkaWorkload(ClusterWorld world) : IKafkaWorkload
             _ = await world.Up[world.Resolve(new Aim(AimKind.PartitionLeader, KafkaPlan.GroupLog))].AskAsync(
                 async node =>
                 {
-                    await node.Data.HandOverAsync(log);
+                    await node.Data.Rollover.HandOverAsync(CancellationToken.None, log);
                     return true;
                 },
                 world.Clock,

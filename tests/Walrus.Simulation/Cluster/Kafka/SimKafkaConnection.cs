@@ -40,7 +40,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
         header.Write(frame);
         frame.Write(codec.Write(layout.Request, fields));
 
-        KafkaReply reply = await node.Data.Kafka!.Dispatcher.HandleAsync(Parse(frame.WrittenMemory));
+        KafkaReply reply = await node.Kafka.Dispatcher.HandleAsync(Parse(frame.WrittenMemory));
 
         using IDisposable? lent = reply.Lent;
         IsClosed |= reply.EndsConnection;

@@ -1,4 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Links;
 using Walrus.Broker.Node.Membership;
 using Walrus.Broker.Node.Metadata;
 using Walrus.Cluster;
@@ -19,7 +22,7 @@ internal sealed class SimNode
 {
     private readonly NodeSetting _setting;
     private readonly SimScheduler _scheduler;
-    private readonly NodeData _data;
+    private readonly DataPlane _data;
     private readonly SimLinks _links;
     private readonly RaftClient _raft;
     private readonly MetadataFeed _feed = new();
@@ -48,7 +51,14 @@ internal sealed class SimNode
         };
         _raft = new RaftClient(ClusterChannels.Proposals, new MetadataResultCodec(), Clock);
         Proposer = setting.Mistake.Proposer(new RaftProposer(_raft, _feed), setting);
-        _data = new NodeData(this, setting, () => _group is { Status.IsLeader: true });
+        PeerAddress own = SimNetwork.Address(Number);
+        _data = new DataPlane(
+            new NodeDependencies(Engine, "/data", _links, new Advertisement(own, own.Host, 9091), OptionsOf(setting.World), Clock, logs),
+            new MetadataAccess(View, Proposer, CatchUpAsync, () => LeadsGroup),
+            replacesStore: setting.StoreNumber > 0 && !setting.Mistake.VouchesForNewStore,
+            new SimHooks(setting, Clock));
+        Reader = setting.Mistake.Reader(_data.Committed, setting);
+        Kafka = new NodeKafka(this, setting.Mistake as KafkaMistake);
     }
 
     public NodeIncarnation Life => _setting.Life;
@@ -69,7 +79,12 @@ internal sealed class SimNode
 
     public IMetadataProposer Proposer { get; }
 
-    public NodeData Data => _data;
+    public DataPlane Data => _data;
+
+    /// <summary>The reader of native clients.</summary>
+    public IPartitionReader Reader { get; }
+
+    public NodeKafka Kafka { get; }
 
     /// <summary>Whether it leads the metadata group, as it believes.</summary>
     public bool LeadsGroup => _group is { Status.IsLeader: true };
@@ -145,6 +160,16 @@ internal sealed class SimNode
         _ = Gone.TrySetResult();
     }
 
+    private static NodeOptions OptionsOf(ClusterWorld world) => new()
+    {
+        MonitorInterval = world.Plan.MonitorInterval,
+        SegmentEntriesMax = world.Plan.SegmentEntries,
+        IsSegmentEntriesSet = true,
+        FirstRebalanceDelay = TimeSpan.FromMilliseconds(100),
+        Scrub = world.Plan.Disks.AreDisksStruck ? DiskPlan.Scrubbing : ScrubOptions.Default,
+        Tier = world.Plan.Tier?.OptionsFor(world.Bucket!, world.Mistake, world.Loop.Random),
+    };
+
     private static LogEngine Open(NodeSetting setting, SimScheduler scheduler, SimClock clock, ILoggerFactory logs)
     {
         LogOptions options = new()
@@ -185,15 +210,19 @@ internal sealed class SimNode
         _raft.Join(_network, _group);
         _disks.Join(_network);
         Membership.Join(_network, _group);
-        await _data.StartAsync(_network);
+        await _data.StartAsync(_network, CancellationToken.None);
         _links.Start();
-        Reconciler reconciler = new(View, [Membership.Reconcile, _data.Reconcile], Clock, Logs.CreateLogger<Reconciler>());
-        _liveness.Changed += (_, _) => _data.Trigger();
-        _disks.Changed += (_, _) => _data.Trigger();
-        _group.RoleChanged += (_, _) => _data.Trigger();
+        Reconciler reconciler = new(
+            View,
+            [Membership.Reconcile, state => _data.Reconcile(_setting.Mistake.Believed(state, _setting))],
+            Clock,
+            Logs.CreateLogger<Reconciler>());
+        TaskSupervisor loops = new(Logs.CreateLogger<TaskSupervisor>());
+        _data.RunIn(loops, _liveness, _disks, _group);
+        _ = WatchLoopsAsync(loops);
         Watch(reconciler.RunAsync(_stop.Token));
         Watch(_disks.RunAsync(_stop.Token));
-        foreach (Task loop in _data.Run(_stop.Token).Concat(Membership.Run(_stop.Token)))
+        foreach (Task loop in Membership.Run(_stop.Token))
         {
             Watch(loop);
         }
@@ -236,6 +265,8 @@ internal sealed class SimNode
             Fail(cause);
         }
     }
+
+    private async Task WatchLoopsAsync(TaskSupervisor loops) => Fail(await loops.Failed);
 
     private void Watch(Task loop) => _ = WatchAsync(loop);
 

@@ -58,7 +58,7 @@ internal sealed class BackupCutCheck(ClusterWorld world, string[] groups)
 
     private async ValueTask<ImmutableArray<OutputCount>> CompareAsync(SimNode node)
     {
-        NodeKafka kafka = node.Data.Kafka!;
+        NodeKafka kafka = node.Kafka;
         if (await kafka.BackupCuts.TakeAsync() is not { Error: null } cut)
         {
             return [];
@@ -78,7 +78,7 @@ internal sealed class BackupCutCheck(ClusterWorld world, string[] groups)
         List<OutputCount> counts = [];
         foreach (TopicCutDocument topic in cut.Value.Topics)
         {
-            if (await ReadAsync(kafka.Reader, new PartitionId(new TopicId(topic.Id), default), topic.Partitions[0].End) is { } values)
+            if (await ReadAsync(node.Data.Reader, new PartitionId(new TopicId(topic.Id), default), topic.Partitions[0].End) is { } values)
             {
                 counts.AddRange(groups.Select(group => new OutputCount(
                     topic.Id,

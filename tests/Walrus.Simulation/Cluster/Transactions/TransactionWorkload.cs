@@ -111,7 +111,7 @@ internal sealed class TransactionWorkload(ClusterWorld world) : IKafkaWorkload
     {
         PartitionId partition = world.Oracle.Metadata.Newest.FindTopic(new TopicName(topic))!.PartitionId(0);
         PartitionRead? read = world.Any() is not { HasEntered: true } any ? null : await any.AskAsync(
-            node => node.Data.Reader.ReadAsync(partition, new Offset(from), bytes, CancellationToken.None), world.Clock, DrainTimeout);
+            node => node.Reader.ReadAsync(partition, new Offset(from), bytes, CancellationToken.None), world.Clock, DrainTimeout);
         return read switch
         {
             { Fate: PartitionReadStatus.AtEnd, Next: var next } => Observed(new VisibleRange(topic, from, next.Value, [])),

@@ -91,7 +91,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         while (true)
         {
             PartitionRead? answer = await node.AskAsync(
-                asked => asked.Data.Reader.ReadAsync(partition, log.End, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
+                asked => asked.Reader.ReadAsync(partition, log.End, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
             if (answer is { } read)
             {
                 if (read.Fate is PartitionReadStatus.OutOfRange or PartitionReadStatus.Gone)
@@ -128,7 +128,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
             $"node {node.Number} to hear where {partition} begins",
             StepTimeout);
         PartitionRead? answer = await node.AskAsync(
-            asked => asked.Data.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
+            asked => asked.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
         if (answer is not { Fate: PartitionReadStatus.OutOfRange } gone || gone.Start != start)
         {
             throw new ClusterViolationException(

@@ -71,7 +71,7 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
         SegmentId last = new(partition, world.Oracle.Metadata.Newest.FindPartition(partition)!.Last.Number);
         if (leader.Data.Segments.Find(last) is { } extent
             && await leader.AskAsync(
-                asked => asked.Data.Reader.ReadAsync(partition, extent.Committed, 500, CancellationToken.None),
+                asked => asked.Reader.ReadAsync(partition, extent.Committed, 500, CancellationToken.None),
                 world.Clock,
                 Absence) is { Fate: PartitionReadStatus.Entries } read)
         {

@@ -1,0 +1,11 @@
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Node.Clustering;
+
+/// <summary>What the data plane needs from the metadata Raft group.</summary>
+/// <param name="View">This node's view of the metadata.</param>
+/// <param name="Proposer">Proposes changes.</param>
+/// <param name="CatchUp">Waits until this node has applied all committed changes. Returns false if that fails.</param>
+/// <param name="IsLeader">Reports whether this node is the metadata leader.</param>
+internal sealed record MetadataAccess(
+    IClusterView View, IMetadataProposer Proposer, Func<CancellationToken, ValueTask<bool>> CatchUp, Func<bool> IsLeader);

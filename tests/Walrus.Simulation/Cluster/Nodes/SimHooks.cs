@@ -1,0 +1,55 @@
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Node.Transactions;
+using Walrus.Cluster;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>Connects the production data plane to the seed, the plan and the injected bug.</summary>
+internal sealed class SimHooks(NodeSetting node, SimClock clock) : DataPlaneHooks
+{
+    private readonly ClusterPlan _plan = node.World.Plan;
+    private readonly Mistake _bug = node.Mistake;
+    private readonly KafkaMistake? _kafkaBug = node.Mistake as KafkaMistake;
+
+    public override TimeSpan RetentionInterval => _plan.Disks.RetentionInterval;
+
+    public override string ReadBootId() => node.BootId;
+
+    public override Random CreateRandom() => new(node.Draw());
+
+    public override CompactionOptions ForCompaction(CompactionOptions options) => _plan.Compaction?.ApplyTo(options) ?? options;
+
+    public override IClusterView ForProducers(IClusterView view) => _bug.ProducerView(view);
+
+    public override IPartitionAppender ForRouter(IPartitionAppender appender) =>
+        _plan.HasPipelining ? new BusyNowAndThen(_bug.Appender(appender, node), CreateRandom()) : _bug.Appender(appender, node);
+
+    public override Func<CancellationToken, ValueTask> ForRouter(Func<CancellationToken, ValueTask> waitForRoom) =>
+        _plan.HasPipelining ? new FullNowAndThen(clock).WaitForRoomAsync : waitForRoom;
+
+    public override INodeRpcClient ForRouter(INodeRpcClient calls) => _bug.Calls(calls);
+
+    public override ISegmentReplicas ForPeers(ISegmentReplicas replicas) => _bug.SealedReplicas(replicas, node);
+
+    public override ISegmentReplicas ForReader(ISegmentReplicas replicas) => _bug.ReadReplicas(replicas, node);
+
+    public override MetadataLease? ForReader(MetadataLease lease) => _bug.ReadsWithoutLease ? null : lease;
+
+    public override ISegmentPeers ForMaintenance(ISegmentPeers peers) => _bug.Peers(peers, node);
+
+    public override ISealedReplicas ForMaintenance(ISealedReplicas replicas) => _bug.SealedCopies(replicas);
+
+    public override IPartitionAppender ForCursors(IPartitionAppender appender) => _bug.CursorAppender(appender, node);
+
+    public override IPartitionReader ForCursors(IPartitionReader reader) =>
+        _bug.CursorReader(new SpoilingReader(_bug.Reader(reader, node)), node);
+
+    public override INodeRpcClient ForCursors(INodeRpcClient calls) => _bug.CursorCalls(calls);
+
+    public override LeadershipCheck ForCoordinators(LeadershipCheck isLed) => _kafkaBug?.Leadership ?? isLed;
+
+    public override INodeRpcClient ForGroups(INodeRpcClient calls) => _kafkaBug?.SessionCalls ?? calls;
+
+    public override MarkerWriter ForTransactions(MarkerWriter writeMarkers) => _kafkaBug?.Markers(writeMarkers) ?? writeMarkers;
+}
