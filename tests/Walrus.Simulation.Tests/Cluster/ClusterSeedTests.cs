@@ -114,6 +114,7 @@ public sealed class ClusterSeedTests
     [InlineData(64)]
     [InlineData(KafkaPlan.FirstSeed + 3)]
     [InlineData(KafkaPlan.FirstSeed + 200_201)]
+    [InlineData(CombinedPlan.FirstSeed + 21)]
     [Trait("Run", "long")]
     public async Task Seed_RunAgainInAnotherProcess_BehindOthers_IsTheSame(int seed)
     {

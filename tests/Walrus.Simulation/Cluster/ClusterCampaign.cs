@@ -26,7 +26,7 @@ internal static class ClusterCampaign
         Tell(report);
         if (report.Failures.Count == 0)
         {
-            return 0;
+            return CombinedPlan.Includes(first) ? ReportPairs(new PairCoverage(report.CombinedSeeds)) : 0;
         }
 
         Console.WriteLine(string.Join('\n', report.Failures));
@@ -46,23 +46,20 @@ internal static class ClusterCampaign
     }
 
     /// <summary>Runs seeds one after another in this process, a line for each.</summary>
-    public static int Work(int first, int seeds, int stride, string mistake)
+    public static int Work(int first, int seeds, int stride, string mistake, bool stopsAtFailure = true)
     {
-        Mistake wrong = MistakeList.Find(mistake);
-        for (int seed = first; seed < first + seeds; seed += stride)
+        (Mistake wrong, int exitCode) = (MistakeList.Find(mistake), 0);
+        for (int seed = first; seed < first + seeds && (exitCode == 0 || !stopsAtFailure); seed += stride)
         {
             ClusterResult result = ClusterRunner.Run(seed, wrong);
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{seed} {result.Steps} {result.Acknowledged} {result.HandedOut} {result.Hash:x16} "
-                    + $"{(result.Failure is null ? "ok" : Line(result.Failure.Message))}"));
-            if (result.Failure is not null)
-            {
-                return 1;
-            }
+                    + $"{(result.Failure is null ? "ok" : Line($"{result.Failure.Message} {ClusterPlan.Of(seed).Features}"))}"));
+            exitCode = result.Failure is null ? exitCode : 1;
         }
 
-        return 0;
+        return exitCode;
     }
 
     /// <summary>
@@ -100,6 +97,17 @@ internal static class ClusterCampaign
         Mistake wrong = MistakeList.Find(mistake);
         Console.WriteLine(ClusterRunner.Explain(ClusterRunner.Shorten(ClusterPlan.Of(seed), wrong), wrong));
         return 0;
+    }
+
+    private static int ReportPairs(PairCoverage pairs)
+    {
+        Console.WriteLine($"Seeds with each pair of features:\n{pairs}");
+        foreach (string pair in pairs.Missing)
+        {
+            Console.WriteLine($"No seed combined {pair}: run more seeds.");
+        }
+
+        return pairs.Missing.Any() ? 1 : 0;
     }
 
     private static string OwnProgram()

@@ -9,7 +9,10 @@ namespace Walrus.Simulation.Cluster;
 /// <param name="Acknowledged">Entries that were acknowledged.</param>
 /// <param name="HandedOut">Entries that shared cursors handed out.</param>
 /// <param name="Failures">What workers said of seeds that failed; begins with the seed.</param>
-internal sealed record FleetReport(int Seeds, long Steps, long Acknowledged, long HandedOut, IReadOnlyList<string> Failures);
+internal sealed record FleetReport(int Seeds, long Steps, long Acknowledged, long HandedOut, IReadOnlyList<string> Failures)
+{
+    public IReadOnlyList<int> CombinedSeeds { get; init; } = [];
+}
 
 /// <summary>Runs seeds in several processes of this program at once, for each of them has one thread.</summary>
 /// <param name="program">The program: an executable, or a library for the runtime's host.</param>
@@ -18,6 +21,7 @@ internal sealed class ClusterFleet(string program)
     private const int LongSeedsMin = 2_000;
     private readonly Lock _gate = new();
     private readonly List<string> _failures = [];
+    private readonly List<int> _combined = [];
     private int _seeds;
     private long _steps;
     private long _acknowledged;
@@ -30,7 +34,7 @@ internal sealed class ClusterFleet(string program)
         {
             lock (_gate)
             {
-                return new FleetReport(_seeds, _steps, _acknowledged, _handedOut, [.. _failures]);
+                return new FleetReport(_seeds, _steps, _acknowledged, _handedOut, [.. _failures]) { CombinedSeeds = [.. _combined] };
             }
         }
     }
@@ -105,6 +109,11 @@ internal sealed class ClusterFleet(string program)
         lock (_gate)
         {
             _seeds++;
+            if (int.Parse(words[0], CultureInfo.InvariantCulture) is var seed && CombinedPlan.Includes(seed))
+            {
+                _combined.Add(seed);
+            }
+
             _steps += long.Parse(words[1], CultureInfo.InvariantCulture);
             _acknowledged += long.Parse(words[2], CultureInfo.InvariantCulture);
             _handedOut += long.Parse(words[3], CultureInfo.InvariantCulture);

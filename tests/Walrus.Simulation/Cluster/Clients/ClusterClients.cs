@@ -6,7 +6,7 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>Those who write, read, and take entries by shared cursors, each through any node that runs, until they are stopped.</summary>
-internal sealed class ClusterClients(ClusterWorld world)
+internal sealed class ClusterClients(ClusterWorld world) : IWorkload
 {
     /// <summary>Longer than a node may wait for an outcome.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

@@ -8,7 +8,7 @@ namespace Walrus.Simulation.Cluster;
 /// Consumers of groups, two at each of two groups of a topic: some receive entries, and acknowledge them, give them back, keep them for
 /// longer, or die with them; the others take them for good.
 /// </summary>
-internal sealed class GroupClients(ClusterWorld world)
+internal sealed class GroupClients(ClusterWorld world) : IWorkload
 {
     private const int WorldsPerMille = 250;
 

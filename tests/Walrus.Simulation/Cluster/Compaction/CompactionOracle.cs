@@ -28,7 +28,7 @@ internal sealed record Scan(long Start, long BeganAt)
 }
 
 /// <summary>Compares reads of the compacted topic with the uncompacted log, which it builds from the acknowledgements.</summary>
-internal sealed class CompactionOracle(ClusterWorld world, PartitionId partition)
+internal sealed class CompactionOracle(ClusterWorld world)
 {
     private readonly Dictionary<long, (KeyedRecord Record, long SentAt)> _log = [];
     private readonly List<Scan> _scans = [];
@@ -54,8 +54,8 @@ internal sealed class CompactionOracle(ClusterWorld world, PartitionId partition
     /// </summary>
     public void CheckSwap(PartitionCompacted swap)
     {
-        SegmentId id = new(partition, swap.Result.Segment);
-        if (!world.Plan.Disks.AreDisksStruck && world.Oracle.Metadata.Newest.FindPartition(partition)!.Find(id.Number) is { } output)
+        SegmentId id = new(swap.Partition, swap.Result.Segment);
+        if (!world.Plan.Disks.AreDisksStruck && world.Oracle.Metadata.Newest.FindPartition(id.Partition)!.Find(id.Number) is { } output)
         {
             int complete = output.Replicas.Nodes.Count(node => world.Up.GetValueOrDefault((int)node.Value) is not { HasEntered: true } up
                 || up.Data.Segments.Find(id)?.End == output.SealedEnd);

@@ -19,33 +19,26 @@ internal sealed record CompactionPlan(int MaxKeys, int ChunkBytes, long BytesPer
     /// <summary>Whether the seed ends only after all tombstones have expired, which takes most of its steps.</summary>
     public bool AwaitsExpiry { get; init; }
 
+    /// <summary>The topic of <see cref="CompactionWorkload"/>.</summary>
+    public string Topic { get; init; } = ClusterPlan.PlainTopics[0];
+
     public static bool Includes(int seed) => seed is >= FirstSeed and < FirstSeed + SeedCount;
 
     /// <summary>Keeps a plan's faults. Some seeds have one fault instead: a node that is cut off until tombstones have expired.</summary>
     public static ClusterPlan From(ClusterPlan plan)
     {
         SimRandom random = new((ulong)plan.Seed * 0xD6E8FEB86659FD93);
-        CompactionPlan compaction = new(
-            random.Pick([3, 12, 1_000]),
-            random.Pick([150, 600, 100_000]),
-            random.Pick([8_000L, 1_000_000L]),
-            TimeSpan.FromMilliseconds(random.Pick([0, 0, 700])));
+        CompactionPlan compaction = Draw(random);
         bool isAway = plan.Seed % 8 == 0 && !plan.Disks.AreDisksStruck && !plan.HasMemberChanges;
-        CreateTopic topic = plan.Topics[0];
-        ExtraTopicSettings settings = ExtraTopicSettings.None
-            .With(ExtraTopicSettings.CleanupPolicy, topic.Configuration.Retention is null ? "compact" : "compact,delete")!
-            .With(CompactionSettings.DeleteRetention, $"{DeleteRetention.TotalMilliseconds}")!
-            .With(CompactionSettings.MinLag, $"{compaction.MinLag.TotalMilliseconds}")!
-            .With(CompactionSettings.DirtyRatio, random.Pick(["0", "0.5"]))!
-            .With(CompactionSettings.MaxLag, "2000")!
-            .With(CompactionSettings.SegmentAge, $"{random.Between(200, 1_500)}")!;
+        CreateTopic topic = compaction.Compact(plan.Topics[0], random);
         Aim away = new(AimKind.Node, random.Between(1, 3));
         TimeSpan lasts = isAway ? TimeSpan.FromSeconds(9) : plan.Lasts * 1.5;
         return plan with
         {
             Compaction = compaction with { AwaitsExpiry = plan.Seed % 4 == 1 },
             Level = FormatLevel.Newest,
-            Topics = [topic with { Configuration = topic.Configuration with { Kept = settings } }, .. plan.Topics.Skip(1)],
+            Topics = [topic, .. plan.Topics.Skip(1)],
+            Workloads = Workloads.Compaction,
             HasGroups = false,
             Lasts = lasts,
             Faults = isAway
@@ -59,6 +52,24 @@ internal sealed record CompactionPlan(int MaxKeys, int ChunkBytes, long BytesPer
             At = fault.At + (plan.Lasts / 2),
             Aim = fault.Kind is FaultKind.LastWitness or FaultKind.LoneLeader ? fault.Aim with { Number = 1 } : fault.Aim,
         };
+    }
+
+    public static CompactionPlan Draw(SimRandom random) => new(
+        random.Pick([3, 12, 1_000]),
+        random.Pick([150, 600, 100_000]),
+        random.Pick([8_000L, 1_000_000L]),
+        TimeSpan.FromMilliseconds(random.Pick([0, 0, 700])));
+
+    public CreateTopic Compact(CreateTopic topic, SimRandom random)
+    {
+        ExtraTopicSettings settings = ExtraTopicSettings.None
+            .With(ExtraTopicSettings.CleanupPolicy, topic.Configuration.Retention is null ? "compact" : "compact,delete")!
+            .With(CompactionSettings.DeleteRetention, $"{DeleteRetention.TotalMilliseconds}")!
+            .With(CompactionSettings.MinLag, $"{MinLag.TotalMilliseconds}")!
+            .With(CompactionSettings.DirtyRatio, random.Pick(["0", "0.5"]))!
+            .With(CompactionSettings.MaxLag, "2000")!
+            .With(CompactionSettings.SegmentAge, $"{random.Between(200, 1_500)}")!;
+        return topic with { Configuration = topic.Configuration with { Kept = settings } };
     }
 
     public CompactionOptions ApplyTo(CompactionOptions options) => options with

@@ -23,8 +23,8 @@ internal sealed class CompactionWorkload
     public CompactionWorkload(ClusterWorld world)
     {
         _world = world;
-        _partition = world.Oracle.Metadata.Newest.FindTopic(world.Plan.Topics[0].Name)!.PartitionId(0);
-        _oracle = new CompactionOracle(world, _partition);
+        _partition = world.Oracle.Metadata.Newest.FindTopic(new TopicName(world.Plan.Compaction!.Topic))!.PartitionId(0);
+        _oracle = new CompactionOracle(world);
     }
 
     private PartitionMetadata Partition => _world.Oracle.Metadata.Newest.FindPartition(_partition)!;
@@ -37,10 +37,12 @@ internal sealed class CompactionWorkload
         _clients.AddRange(new[] { ProduceAsync(1), ProduceAsync(2), ScanRepeatedlyAsync(), ScanRepeatedlyAsync() }.Select(WatchAsync));
     }
 
+    /// <summary>Lets the clients finish, without waiting for them.</summary>
+    public void StopClients() => _isStopped = true;
+
     /// <summary>After the faults have ended: compaction must finish on its own, and leave equal replicas and no others.</summary>
     public async Task StopAsync()
     {
-        _isStopped = true;
         await _world.UntilAsync(() => _clients.TrueForAll(client => client.IsCompleted), "the clients to finish", EndTimeout);
         _oracle.CheckScans();
         if (_world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops))

@@ -91,7 +91,7 @@ internal sealed record DiskPlan
                 random.Below(int.MaxValue));
     }
 
-    private static Fault Strike(SimRandom random, int nodes, TimeSpan lasts)
+    public static Fault Strike(SimRandom random, int nodes, TimeSpan lasts)
     {
         FaultKind kind = random.PickWeighted(Kinds);
         int end = (int)lasts.TotalMilliseconds;
@@ -106,7 +106,7 @@ internal sealed record DiskPlan
             random.Below(int.MaxValue));
     }
 
-    private static RetentionBounds Bounds(SimRandom random) => random.Chance(500)
+    public static RetentionBounds Bounds(SimRandom random) => random.Chance(500)
         ? new RetentionBounds(AgeMax: null, BytesMax: random.Between(200, 6_000))
         : new RetentionBounds(AgeMax: TimeSpan.FromMilliseconds(random.Between(100, 2_000)), BytesMax: null);
 }

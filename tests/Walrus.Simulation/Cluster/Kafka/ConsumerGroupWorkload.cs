@@ -8,7 +8,7 @@ namespace Walrus.Simulation.Cluster;
 /// Members of KIP-848 join and leave while their coordinator fails over. No partition may have two owners, nobody may be fenced, and
 /// afterwards the partitions must be spread evenly.
 /// </summary>
-internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IKafkaWorkload
+internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IWorkload
 {
     public const int FirstSeed = 80_000_000;
 
@@ -25,12 +25,14 @@ internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IKafkaWorkload
     public static ClusterPlan PlanFrom(ClusterPlan plan)
     {
         plan = TransactionPlan.From(plan);
-        CreateTopic wide = plan.Topics[1] with { Name = new TopicName(Topic),
-            Partitions = [.. Enumerable.Repeat(plan.Topics[1].Partitions[0], Partitions)] };
+        CreateTopic wide = TopicLike(plan.Topics[1]);
 
         // Faults aim at the first three topics, two of which are the coordinators' then.
-        return plan with { Kafka = KafkaScenario.ConsumerGroups, Compaction = null, Topics = [.. plan.Topics.Skip(1), wide] };
+        return plan with { Workloads = Workloads.ConsumerGroups, Compaction = null, Topics = [.. plan.Topics.Skip(1), wide] };
     }
+
+    public static CreateTopic TopicLike(CreateTopic other) =>
+        other with { Name = new TopicName(Topic), Partitions = [.. Enumerable.Repeat(other.Partitions[0], Partitions)] };
 
     public void Start() => _ = Task.WhenAll(Enumerable.Range(0, Members).Select(member => world.WatchAsync(RunAsync(member))));
 

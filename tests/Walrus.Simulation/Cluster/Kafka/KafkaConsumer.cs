@@ -69,7 +69,7 @@ internal sealed class KafkaConsumer(ClusterWorld world, KafkaOracle oracle, stri
                 && await client.SendToLeaderAsync(topic, KafkaMessages.Fetch(topic, from, waitMs: 500)) is [{ } response]
                 && _positions.GetValueOrDefault(topic, -1) == from)
             {
-                _positions[topic] += response.Records().Count();
+                _positions[topic] = oracle.NextOffset(topic, from, response);
             }
         }
     }

@@ -79,7 +79,7 @@ internal sealed class KafkaOracle(ClusterWorld world)
     {
         foreach (int code in AllowedKafkaErrors.ErrorsIn(response))
         {
-            CheckError(request.Api, (KafkaError)code);
+            CheckError(request, (KafkaError)code);
         }
 
         switch (response.Error() == KafkaError.None ? request.Api : (ApiKey?)null)
@@ -106,12 +106,20 @@ internal sealed class KafkaOracle(ClusterWorld world)
         }
     }
 
-    private static void CheckError(ApiKey api, KafkaError error)
+    /// <summary>Returns the offset to fetch after a response. A consumer that retention has overtaken resets to the log start.</summary>
+    public long NextOffset(string topic, long offset, JsonObject? response) => response.Error() == KafkaError.OffsetOutOfRange
+        ? StartOf(topic)
+        : (response?.Records().LastOrDefault()?.Number("offset") + 1) ?? offset;
+
+    private long StartOf(string topic) => world.Oracle.Metadata.Newest.FindPartition(PartitionOf(topic))!.Start.Value;
+
+    private void CheckError(KafkaRequest request, KafkaError error)
     {
+        (ApiKey api, (string topic, long offset)) = (request.Api, request.Position);
         string seen = $"{api} returned {error}.";
         Demand(AllowedKafkaErrors.ByApi[$"{api}"].Contains((int)error), "AllowedErrors", seen);
         Demand(api != ApiKey.OffsetFetch || error == KafkaError.CoordinatorLoading, "OffsetFetchIsRetried", seen);
-        Demand(error != KafkaError.OffsetOutOfRange, "ConsumedOffsetStaysValid", seen);
+        Demand(error != KafkaError.OffsetOutOfRange || offset < StartOf(topic), "ConsumedOffsetStaysValid", seen);
     }
 
     private static string[] ValuesOf(KafkaRequest produce) =>
@@ -137,7 +145,9 @@ internal sealed class KafkaOracle(ClusterWorld world)
 
     private void CheckRecords(JsonObject response, long next)
     {
-        foreach (JsonNode record in response.Records())
+        // The first batch may start before the requested offset.
+        int earlier = response.Records().FirstOrDefault()?.Parent!.AsArray().SkipLast(1).Count(one => one!.Number("offset") < next) ?? 0;
+        foreach (JsonNode record in response.Records().Skip(earlier))
         {
             long offset = record.Number("offset");
             Demand(offset == next, "FetchIsContiguous", $"{response.Topic()} returned offset {offset} in place of {next}.");

@@ -7,26 +7,14 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>What happens to the Kafka clients of a seed.</summary>
 internal enum KafkaScenario
 {
-    /// <summary>The seed runs native clients instead.</summary>
-    None,
+    /// <summary>The seed's faults.</summary>
+    Faults,
 
     /// <summary>One node is cut off from its peers until the end, while clients still reach it.</summary>
     CutOff,
 
     /// <summary>Nothing fails, but the group log rolls over and changes its leader repeatedly.</summary>
     Rollovers,
-
-    /// <summary>The seed's process and network faults.</summary>
-    Faults,
-
-    /// <summary>The seed's process and network faults, with the clients of <see cref="TransactionWorkload"/>.</summary>
-    Transactions,
-
-    /// <summary>The same faults, with the clients of <see cref="ConsumerGroupWorkload"/>.</summary>
-    ConsumerGroups,
-
-    /// <summary>The same faults, with the clients of <see cref="SchemaWorkload"/>.</summary>
-    Schemas,
 }
 
 /// <summary>The plans with Kafka clients. They have their own range of seeds, so that they do not change any other seed.</summary>
@@ -66,6 +54,7 @@ internal static class KafkaPlan
         plan = plan with
         {
             Topics = [.. plan.Topics.Take(GroupLog), groups, cursors],
+            Workloads = Workloads.ClassicGroups,
             HasGroups = false,
             SegmentEntries = plan.SegmentEntries * Stretch,
         };
@@ -75,7 +64,6 @@ internal static class KafkaPlan
             1 => plan with { Kafka = KafkaScenario.Rollovers, Lasts = TimeSpan.FromSeconds(8), Faults = [] },
             _ => plan with
             {
-                Kafka = KafkaScenario.Faults,
                 Lasts = plan.Lasts * Stretch,
                 Faults = [.. plan.Faults.Where(fault => fault.Kind != FaultKind.StartAdvances)
                     .Select(fault => fault with { At = fault.At * Stretch, Lasts = fault.Lasts * Stretch })],

@@ -6,7 +6,7 @@ using Walrus.Kafka;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>Runs the Kafka clients of a seed.</summary>
-internal sealed class KafkaWorkload(ClusterWorld world) : IKafkaWorkload
+internal sealed class KafkaWorkload(ClusterWorld world) : IWorkload
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(60);
 
@@ -14,7 +14,7 @@ internal sealed class KafkaWorkload(ClusterWorld world) : IKafkaWorkload
     private static readonly TimeSpan ExpiryTolerance = TimeSpan.FromSeconds(1);
 
     private readonly KafkaOracle _oracle = new(world);
-    private readonly string[] _topics = [.. world.Plan.Topics.Take(KafkaPlan.GroupLog).Select(topic => topic.Name.Value)];
+    private readonly string[] _topics = [.. ClusterPlan.PlainTopics];
     private readonly List<Task> _clients = [];
     private bool _isStopped;
     private bool _isDrained;
@@ -61,20 +61,20 @@ internal sealed class KafkaWorkload(ClusterWorld world) : IKafkaWorkload
     private async Task ReadAsync(string topic)
     {
         KafkaClient client = Tracked($"reader of {topic}");
-        (long session, long epoch, int records) = (0, 0, 0);
+        (long session, long epoch, bool hasMoved) = (0, 0, false);
         for (long offset = 0; !_isStopped; await client.PauseAsync(300))
         {
             KafkaRequest fetch = KafkaMessages.Fetch(topic, offset, waitMs: 500);
             (fetch.Fields["session"], fetch.Fields["sessionEpoch"]) = (session, epoch);
-            if (epoch > 0 && records == 0)
+            if (epoch > 0 && !hasMoved)
             {
                 fetch.Fields["topics"] = new JsonArray();
             }
 
             JsonObject? response = (await client.SendToLeaderAsync(topic, fetch))[0];
             session = response?.Number("session") ?? 0;
-            (epoch, records) = (session == 0 ? 0 : epoch + 1, response?.Records().Count() ?? 0);
-            offset += records;
+            long next = _oracle.NextOffset(topic, offset, response);
+            (epoch, hasMoved, offset) = (session == 0 ? 0 : epoch + 1, next != offset, next);
         }
     }
 

@@ -6,7 +6,7 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>Says that entries are durable when they are only written.</summary>
 internal sealed class AcknowledgesBeforeItFlushes : Mistake
 {
-    public override FsyncSchedule EngineSchedule => FsyncSchedule.NoFsync;
+    public override FsyncSchedule? EngineSchedule => FsyncSchedule.NoFsync;
 }
 
 /// <summary>Flushes directories and the first files of a store, and nothing else ever.</summary>

@@ -14,8 +14,8 @@ internal class Mistake
 
     public string Name => GetType().Name;
 
-    /// <summary>When the engine really flushes.</summary>
-    public virtual FsyncSchedule EngineSchedule => FsyncSchedule.SyncEach;
+    /// <summary>When the engine really flushes, if not as configured.</summary>
+    public virtual FsyncSchedule? EngineSchedule => null;
 
     /// <summary>Whether a restarted node goes on in its old life.</summary>
     public virtual bool RestartsInOldLife => false;

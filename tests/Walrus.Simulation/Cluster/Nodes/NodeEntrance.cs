@@ -27,7 +27,8 @@ internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
     }
 
     /// <summary>All founders say the same.</summary>
-    private static BootstrapCluster Founding(ClusterPlan plan) => new(Home, ClusterConfiguration.Default)
+    private static BootstrapCluster Founding(ClusterPlan plan) => new(
+        Home, new ClusterConfiguration(TopicSettings.Default with { ReplicationFactor = plan.ReplicationFactor }))
     {
         Level = plan.Level,
         Seed = plan.Level > FormatLevel.First ? new Guid(plan.Seed, 0, 0, new byte[8]) : default,

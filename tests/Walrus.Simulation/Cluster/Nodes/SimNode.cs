@@ -162,6 +162,7 @@ internal sealed class SimNode
 
     private static NodeOptions OptionsOf(ClusterWorld world) => new()
     {
+        Fsync = world.Plan.Fsync,
         MonitorInterval = world.Plan.MonitorInterval,
         SegmentEntriesMax = world.Plan.SegmentEntries,
         IsSegmentEntriesSet = true,
@@ -175,15 +176,16 @@ internal sealed class SimNode
         LogOptions options = new()
         {
             Directory = "/data",
-            Fsync = setting.Mistake.EngineSchedule,
+            Fsync = setting.Mistake.EngineSchedule ?? setting.World.Plan.Fsync,
             JournalFileBytes = setting.JournalFileBytes,
             JournalFilesMax = 4,
             BackgroundBytesPerSecond = long.MaxValue / 4,
             Time = clock,
             Logging = logs,
         };
-        return new EngineOpener(options, setting.Files, () => setting.Identity, workers: new SimWorkers(setting.World.Loop, scheduler))
-            .Open();
+        Machine machine = setting.World.MachineOf((int)setting.Life.Node.Value);
+        SimWorkers workers = new(setting.World.Loop, scheduler, () => machine.DiskDelay);
+        return new EngineOpener(options, setting.Files, () => setting.Identity, workers: workers).Open();
     }
 
     private async Task LiveAsync()

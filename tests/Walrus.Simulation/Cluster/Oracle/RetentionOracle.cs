@@ -16,6 +16,10 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
         plan.Faults.Count(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops);
 
     private readonly Dictionary<PartitionId, Offset> _starts = [];
+    private readonly Dictionary<TopicName, RetentionBounds> _overrides = [];
+
+    /// <summary>Replaces a topic's planned retention.</summary>
+    public void Override(TopicName topic, RetentionBounds bounds) => _overrides[topic] = bounds;
 
     /// <summary>Somebody asks for the partition to begin there.</summary>
     public void MayBegin(PartitionId partition, Offset start) =>
@@ -40,8 +44,9 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
         }
     }
 
-    private RetentionBounds BoundsOf(TopicMetadata topic) =>
-        plan.Topics.First(planned => planned.Name == topic.Name).Configuration.Retention ?? RetentionBounds.Keep;
+    private RetentionBounds BoundsOf(TopicMetadata topic) => _overrides.TryGetValue(topic.Name, out RetentionBounds? bounds)
+        ? bounds
+        : plan.Topics.First(planned => planned.Name == topic.Name).Configuration.Retention ?? RetentionBounds.Keep;
 
     private void Judge(PartitionId id, RetentionBounds bounds, PartitionMetadata was, PartitionMetadata left)
     {
@@ -60,7 +65,7 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
         long kept = Math.Max(left.Segments.Sum(segment => segment.SealedLength) + gone.SealedLength, entries.CountFrom(id, gone.Base));
         bool isTooLarge = bounds.BytesMax is { } bytes && kept * EntryBytesMax > bytes;
         bool isTooOld = bounds.AgeMax is { } age
-            && (_clocksWrong > (gone.IsRemote ? Limits.ReplicationFactorDefault : gone.Replicas.Count) / 2
+            && (_clocksWrong > (gone.IsRemote ? Math.Min(plan.NodeCount, Limits.ReplicationFactorDefault) : gone.Replicas.Count) / 2
                 || entries.SentAt(id, gone.SealedEnd!.Value.Value - 1) is not { } sent
                 || sent + age.Ticks <= loop.Now);
         if (!isTooLarge && !isTooOld)

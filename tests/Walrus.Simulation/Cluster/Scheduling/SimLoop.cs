@@ -52,6 +52,9 @@ internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
         }
     }
 
+    /// <summary>Advances all clocks at once. Each timer that was due meanwhile fires once.</summary>
+    public void Skip(TimeSpan time) => Now += time.Ticks;
+
     /// <summary>Ends the run with a failure; nothing is done any more.</summary>
     public void Fail(Exception fault) => _fault ??= fault;
 

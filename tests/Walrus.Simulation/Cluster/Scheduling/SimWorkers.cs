@@ -6,9 +6,10 @@ namespace Walrus.Simulation.Cluster;
 /// An engine's workers as work of the node's: a round is one piece of work, some time after the worker was woken. Who waits for the
 /// journal's writer, which is the first that an engine makes, does its round himself: the other workers do when they call it.
 /// </summary>
-internal sealed class SimWorkers(SimLoop loop, SimScheduler owner) : EngineWorkers
+internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan> diskDelay) : EngineWorkers
 {
     private static readonly TimeSpan DelayMax = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan StallPoll = TimeSpan.FromMilliseconds(100);
 
     private readonly List<SimWorker> _workers = [];
     private SimWorker? _atWork;
@@ -121,5 +122,17 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner) : EngineWorke
         }
     }
 
-    private void Later(Action round) => loop.After(TimeSpan.FromTicks(loop.Random.Below((int)DelayMax.Ticks)), owner, round);
+    private void Later(Action round) => After(TimeSpan.FromTicks(loop.Random.Below((int)DelayMax.Ticks)), loop.Now, round);
+
+    private void After(TimeSpan delay, long wokenAt, Action round) => loop.After(delay, owner, () =>
+    {
+        if (loop.Now - wokenAt < diskDelay().Ticks)
+        {
+            After(StallPoll, wokenAt, round);
+        }
+        else
+        {
+            round();
+        }
+    });
 }

@@ -9,7 +9,7 @@ namespace Walrus.Simulation.Cluster;
 /// Clients register and delete schemas at any node while nodes fail. An ID must never name two schemas, an acknowledged version must be
 /// readable at every node, and of two incompatible schemas at most one may be accepted.
 /// </summary>
-internal sealed class SchemaWorkload(ClusterWorld world) : IKafkaWorkload
+internal sealed class SchemaWorkload(ClusterWorld world) : IWorkload
 {
     public const int FirstSeed = 90_000_000;
 
@@ -25,7 +25,7 @@ internal sealed class SchemaWorkload(ClusterWorld world) : IKafkaWorkload
 
     public static bool Includes(int seed) => seed is >= FirstSeed and < FirstSeed + TransactionPlan.SeedCount;
 
-    public static ClusterPlan PlanFrom(ClusterPlan plan) => TransactionPlan.From(plan) with { Kafka = KafkaScenario.Schemas };
+    public static ClusterPlan PlanFrom(ClusterPlan plan) => TransactionPlan.From(plan) with { Workloads = Workloads.Schemas };
 
     public void Start() => _clients = Task.WhenAll(Enumerable.Range(0, Clients).Select(_ => world.WatchAsync(RunAsync())));
 

@@ -8,6 +8,9 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
 {
     private long? _beganAt;
 
+    /// <summary>The requests that wait for a hung store. Null while the store responds.</summary>
+    private List<Action>? _hung;
+
     public SortedDictionary<string, (byte[] Bytes, bool IsIntact)> Objects { get; } = new(StringComparer.Ordinal);
 
     public SortedSet<string> Uploads { get; } = new(StringComparer.Ordinal);
@@ -18,7 +21,13 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
 
     public void StartFaults() => _beganAt = world.Loop.Now;
 
-    public void StopFaults() => _beganAt = null;
+    public void Hang() => _hung ??= [];
+
+    public void StopFaults()
+    {
+        (List<Action>? waiting, _hung, _beganAt) = (_hung, null, null);
+        waiting?.ForEach(static respond => respond());
+    }
 
     public bool Fails() => _beganAt is not null && Random.Chance(plan.FaultsPerMille);
 
@@ -65,20 +74,26 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
                 == TierTotals.Of(Newest, default).Objects,
             "the bucket to hold only the named objects",
             timeout);
-        while (Newest.Topics.Values.FirstOrDefault(topic => TierPolicy.SettingsOf(topic) is not null) is { } topic)
+        await SetTieringAsync(isEnabled: false, timeout);
+    }
+
+    public async Task SetTieringAsync(bool isEnabled, TimeSpan timeout)
+    {
+        string? value = isEnabled ? "true" : null;
+        foreach (TopicMetadata topic in Newest.Topics.Values.Where(static topic => !topic.IsInternal))
         {
-            ConfigureTopic stop = new(
-                topic.Id, topic.ConfigurationVersion,
-                topic.Configuration with { Kept = topic.Configuration.Kept.With(TierSettings.Enable, null)! });
-            _ = world.Any() is { } node
-                ? await node.AskAsync(asked => asked.Proposer.ProposeAsync(stop, CancellationToken.None), world.Clock, timeout)
-                : null;
-            await Task.Delay(TimeSpan.FromMilliseconds(150), world.Clock);
+            await world.ConfigureAsync(topic.Name, own => own with { Kept = own.Kept.With(TierSettings.Enable, value)! }, timeout);
         }
     }
 
     private void Respond<T>(Func<T> effect, TaskCompletionSource<T> response)
     {
+        if (_hung is not null)
+        {
+            _hung.Add(() => Respond(effect, response));
+            return;
+        }
+
         TimeSpan? elapsed = _beganAt is { } began ? new TimeSpan(world.Loop.Now - began) : null;
         if ((elapsed >= plan.Outage.From && elapsed < plan.Outage.To) || Fails())
         {

@@ -28,13 +28,17 @@ internal sealed record TierPlan(
             4 => TransactionPlan.FirstSeed,
             var plain => 1 + (plain * 2_000_000),
         });
+        return AddTo(plan with { Seed = seed }, random);
+    }
+
+    public static ClusterPlan AddTo(ClusterPlan plan, SimRandom random)
+    {
         (string name, string value) = random.Pick([(TierSettings.LocalBytes, "0"), (TierSettings.LocalAge, "300")]);
         ExtraTopicSettings settings = ExtraTopicSettings.None.With(TierSettings.Enable, "true")!.With(name, value)!
             .With(CompactionSettings.SegmentAge, $"{random.Between(200, 1_500)}")!;
         TimeSpan down = plan.Lasts * random.Below(100) / 100;
         return plan with
         {
-            Seed = seed,
             Level = FormatLevel.Newest,
             Faults = [.. plan.Faults.Where(fault => fault.Kind != FaultKind.LevelRises)],
             Topics = [.. plan.Topics.Select(topic => topic.Name.IsReserved ? topic : Tiered(topic, settings))],

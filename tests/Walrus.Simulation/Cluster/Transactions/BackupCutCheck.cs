@@ -76,7 +76,8 @@ internal sealed class BackupCutCheck(ClusterWorld world, string[] groups)
         }
 
         List<OutputCount> counts = [];
-        foreach (TopicCutDocument topic in cut.Value.Topics)
+        foreach (TopicCutDocument topic in cut.Value.Topics
+            .Where(topic => TransactionPlan.Topics.Contains(node.View.State.FindTopic(new TopicId(topic.Id))!.Name.Value)))
         {
             if (await ReadAsync(node.Data.Reader, new PartitionId(new TopicId(topic.Id), default), topic.Partitions[0].End) is { } values)
             {

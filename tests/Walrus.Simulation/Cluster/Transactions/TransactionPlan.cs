@@ -11,7 +11,7 @@ internal static class TransactionPlan
     public const int SeedCount = 10_000_000;
 
     /// <summary>Every transaction writes each of its inputs to both topics.</summary>
-    public static readonly string[] Topics = ["topic-0", "topic-1"];
+    public static readonly string[] Topics = ["output-0", "output-1"];
 
     public static bool Includes(int seed) => seed is >= FirstSeed and < FirstSeed + SeedCount;
 
@@ -35,13 +35,18 @@ internal static class TransactionPlan
         bool compacts = plan.Seed % 3 == 0;
         return plan with
         {
-            Kafka = KafkaScenario.Transactions,
+            Workloads = Workloads.Transactions,
             Level = FormatLevel.Newest,
             Compaction = compacts ? compacted.Compaction : null,
 
             // Faults aim at the first three topics.
-            Topics = [(compacts ? compacted : plan).Topics[0], plan.Topics[1],
-                .. random.Chance(700) ? coordinators : coordinators.Reverse(), cursors],
+            Topics =
+            [
+                (compacts ? compacted : plan).Topics[0] with { Name = new TopicName(Topics[0]) },
+                plan.Topics[1] with { Name = new TopicName(Topics[1]) },
+                .. random.Chance(700) ? coordinators : coordinators.Reverse(),
+                cursors,
+            ],
             HasGroups = false,
             Lasts = plan.Lasts * 2,
             Faults =

@@ -6,7 +6,7 @@ using Walrus.Kafka;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>Runs transactional applications of both transaction versions, and readers of both protocols.</summary>
-internal sealed class TransactionWorkload(ClusterWorld world) : IKafkaWorkload
+internal sealed class TransactionWorkload(ClusterWorld world) : IWorkload
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(90);
     private static readonly string[] Ids = ["classic", "bumping"];

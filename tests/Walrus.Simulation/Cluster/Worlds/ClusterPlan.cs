@@ -1,4 +1,5 @@
 using Walrus.Cluster;
+using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
@@ -17,7 +18,21 @@ internal sealed record ClusterPlan
         (FaultKind.ClockStops, 1),
     ];
 
+    /// <summary>The topics that native clients and the clients of classic Kafka groups share.</summary>
+    public static IReadOnlyList<string> PlainTopics { get; } = ["topic-0", "topic-1"];
+
     public required int Seed { get; init; }
+
+    /// <summary>Null in a focused seed.</summary>
+    public Features? Features { get; init; }
+
+    public Workloads Workloads { get; init; } = Workloads.Native;
+
+    public FsyncSchedule Fsync { get; init; } = FsyncSchedule.SyncEach;
+
+    public int ReplicationFactor { get; init; } = Limits.ReplicationFactorDefault;
+
+    public LastingFault? LastingFault { get; init; }
 
     public required int NodeCount { get; init; }
 
@@ -58,23 +73,22 @@ internal sealed record ClusterPlan
     /// <summary>What there is to disks in it, and what topics keep.</summary>
     public required DiskPlan Disks { get; init; }
 
-    /// <summary>Whether Kafka clients run in place of the native ones, and what happens to them.</summary>
+    /// <summary>What happens to the clients of classic Kafka groups.</summary>
     public KafkaScenario Kafka { get; init; }
 
-    /// <summary>Set if the first topic is compacted. Its clients then run in place of the native ones.</summary>
+    /// <summary>Set if a topic is compacted.</summary>
     public CompactionPlan? Compaction { get; init; }
 
     /// <summary>Set if the topics are tiered.</summary>
     public TierPlan? Tier { get; init; }
 
     /// <summary>The plan of a seed.</summary>
-    public static ClusterPlan Of(int seed) => TierPlan.Includes(seed) ? TierPlan.Of(seed) : Draw(seed);
+    public static ClusterPlan Of(int seed) =>
+        CombinedPlan.Includes(seed) ? CombinedPlan.Of(seed) : TierPlan.Includes(seed) ? TierPlan.Of(seed) : Draw(seed);
 
-    private static ClusterPlan Draw(int seed)
+    /// <summary>Draws process, network and clock faults.</summary>
+    public static List<Fault> DrawFaults(SimRandom random, int nodes, TimeSpan lasts)
     {
-        SimRandom random = new((ulong)seed * 0x9E3779B97F4A7C15);
-        int nodes = random.Chance(150) ? 5 : 3;
-        TimeSpan lasts = TimeSpan.FromMilliseconds(random.Between(1_200, 3_600));
         int count = random.Between(1, 6);
         List<Fault> faults = [];
         for (int i = 0; i < count; i++)
@@ -89,6 +103,15 @@ internal sealed record ClusterPlan
                 random.Below(int.MaxValue)));
         }
 
+        return faults;
+    }
+
+    private static ClusterPlan Draw(int seed)
+    {
+        SimRandom random = new((ulong)seed * 0x9E3779B97F4A7C15);
+        int nodes = random.Chance(150) ? 5 : 3;
+        TimeSpan lasts = TimeSpan.FromMilliseconds(random.Between(1_200, 3_600));
+        List<Fault> faults = DrawFaults(random, nodes, lasts);
         bool hasCoordinators = TransactionPlan.Includes(seed) || ConsumerGroupWorkload.Includes(seed) || SchemaWorkload.Includes(seed);
         bool isKafka = KafkaPlan.Includes(seed) || hasCoordinators;
         DiskPlan disks = isKafka ? DiskPlan.None with { NodeCount = nodes } : DiskPlan.Of(seed, nodes, lasts);
@@ -108,7 +131,7 @@ internal sealed record ClusterPlan
             Topics =
             [
                 .. Enumerable.Range(0, 2).Select(topic =>
-                    Topic($"topic-{topic}", topic, disks.NodeCount, disks.Retention[topic], isAlone: topic == 1 && isAnyAlone)),
+                    Topic(PlainTopics[topic], topic, disks.NodeCount, disks.Retention[topic], isAlone: topic == 1 && isAnyAlone)),
                 CursorsOf(disks.NodeCount),
             ],
             SegmentEntries = random.Between(4, 25),
@@ -150,10 +173,10 @@ internal sealed record ClusterPlan
     private static CreateTopic CursorsOf(int nodes) =>
         new() { Name = CursorTopic.Name, Partitions = [On(2, nodes)], AcceptsAnyCount = true, Configuration = CursorTopic.Configuration };
 
-    /// <summary>Three nodes of them, another one leading for each topic.</summary>
-    private static SegmentAssignment On(int topic, int nodes)
+    /// <summary>Assigns consecutive nodes, with another leader for each topic.</summary>
+    public static SegmentAssignment On(int topic, int nodes, int replicas = 3)
     {
-        NodeId[] on = [.. Enumerable.Range(0, 3).Select(i => new NodeId(((topic + i) % nodes) + 1))];
+        NodeId[] on = [.. Enumerable.Range(0, replicas).Select(i => new NodeId(((topic + i) % nodes) + 1))];
         return new SegmentAssignment(new NodeIncarnation(on[0], new Incarnation(1)), ReplicaSet.Of(on));
     }
 

@@ -13,6 +13,7 @@ namespace Walrus.Simulation.Cluster;
 internal sealed class ClusterWorld : IDisposable
 {
     private const long StepsMax = 500_000;
+    private const long CombinedStepsMax = 3_000_000;
     private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<int, SimNode> _up = [];
@@ -28,7 +29,7 @@ internal sealed class ClusterWorld : IDisposable
     {
         Plan = plan;
         Mistake = mistake;
-        Loop = new SimLoop(new SimRandom((ulong)plan.Seed), StepsMax);
+        Loop = new SimLoop(new SimRandom((ulong)plan.Seed), plan.Features is null ? StepsMax : CombinedStepsMax);
         Trace = isTraced ? new ClusterTrace(Loop) : null;
         _scheduler = NewScheduler();
         Clock = new SimClock(Loop, _scheduler);
@@ -219,6 +220,7 @@ internal sealed class ClusterWorld : IDisposable
         {
             _machines[number].BeforeFlush(-1, null);
             _machines[number].Heal();
+            _machines[number].DiskDelay = TimeSpan.Zero;
             if (_up.TryGetValue(number, out SimNode? node))
             {
                 node.IsPaused = false;
@@ -280,6 +282,21 @@ internal sealed class ClusterWorld : IDisposable
         }
     }
 
+    /// <summary>Changes a topic's configuration through any node, and retries until the change is committed.</summary>
+    public async Task ConfigureAsync(TopicName name, Func<TopicConfiguration, TopicConfiguration> change, TimeSpan timeout)
+    {
+        while (Oracle.Metadata.Newest.FindTopic(name) is { } topic && change(topic.Configuration) != topic.Configuration)
+        {
+            ConfigureTopic command = new(topic.Id, topic.ConfigurationVersion, change(topic.Configuration));
+            if (Any() is { } node)
+            {
+                await node.AskAsync(asked => asked.Proposer.ProposeAsync(command, CancellationToken.None), Clock, timeout);
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(150), Clock);
+        }
+    }
+
     private async Task LiveThroughAsync()
     {
         foreach (int number in Nodes)
@@ -291,42 +308,13 @@ internal sealed class ClusterWorld : IDisposable
             () => Plan.Topics.All(topic => _up.Values.All(node => node.HasEntered && node.View.State.FindTopic(topic.Name) is not null)),
             "the cluster to begin",
             TimeSpan.FromSeconds(30));
-        IKafkaWorkload? kafka = Plan.Kafka switch
-        {
-            KafkaScenario.None => null,
-            KafkaScenario.Transactions => new TransactionWorkload(this),
-            KafkaScenario.ConsumerGroups => new ConsumerGroupWorkload(this),
-            KafkaScenario.Schemas => new SchemaWorkload(this),
-            _ => new KafkaWorkload(this),
-        };
         Partitions =
         [
-            .. Plan.Topics.Where(topic => kafka is null or KafkaWorkload && !topic.Name.IsReserved && !topic.Configuration.Kept.IsCompacted)
+            .. Plan.Topics.Where(topic => ClusterPlan.PlainTopics.Contains(topic.Name.Value) && !topic.Configuration.Kept.IsCompacted)
             .Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0)),
         ];
-        ClusterClients clients = new(this);
-        GroupClients? groups = Plan.HasGroups ? new GroupClients(this) : null;
-        FaultPerformer faults = new(this, new DiskFaults(this, _machines, _casualties), _scheduler);
-        CompactionWorkload? compaction = Plan.Compaction is null || kafka is not null ? null : new CompactionWorkload(this);
-        if (Plan is { Kafka: KafkaScenario.None, Compaction: null })
-        {
-            clients.Start();
-        }
-
-        kafka?.Start();
-        compaction?.Start();
-        groups?.Start();
-        faults.Start();
-        Bucket?.StartFaults();
         _ = WatchAsync(ObserveAsync());
-        await Task.Delay(Plan.Lasts, Clock);
-        faults.Stop();
-        await HealAsync();
-        await clients.StopAsync();
-        await (groups?.StopAsync() ?? Task.CompletedTask);
-        await (kafka?.StopAsync() ?? Task.CompletedTask);
-        await faults.ChangesEnded;
-        await new ClusterEnding(this, clients, groups, compaction).DemandAsync();
+        await new ClusterScenario(this, new FaultPerformer(this, new DiskFaults(this, _machines, _casualties), _scheduler)).RunAsync();
     }
 
     /// <summary>Checks the step invariants while clients and faults are active.</summary>
@@ -347,7 +335,7 @@ internal sealed class ClusterWorld : IDisposable
         }
     }
 
-    private Machine MachineOf(int number)
+    public Machine MachineOf(int number)
     {
         if (!_machines.TryGetValue(number, out Machine? machine))
         {

@@ -16,6 +16,11 @@ internal sealed class FaultPerformer(ClusterWorld world, DiskFaults disks, SimSc
         {
             world.Loop.After(fault.At, scheduler, () => Begin(fault));
         }
+
+        if (world.Plan.LastingFault is { } lasting)
+        {
+            world.Loop.After(lasting.At, scheduler, () => lasting.Start(world));
+        }
     }
 
     /// <summary>Nothing happens any more; whoever calls heals what has not ended.</summary>

@@ -23,6 +23,9 @@ internal sealed class Machine(int number, bool canFail)
 
     public SimFileSystem Disk { get; set; } = new();
 
+    /// <summary>The least time that a round of the engine's threads takes.</summary>
+    public TimeSpan DiskDelay { get; set; }
+
     public int Life { get; set; }
 
     public int PowerCuts { get; set; }

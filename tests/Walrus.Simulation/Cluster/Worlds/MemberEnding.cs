@@ -27,7 +27,7 @@ internal sealed class MemberEnding(ClusterWorld world)
             Patience);
 
     private bool HasItsCopies(SegmentMetadata segment) => !segment.IsSealed || segment.SealedEnd == segment.Base || segment.IsRemote
-        || (segment.Replicas.Count >= Math.Min(Limits.ReplicationFactorDefault, world.Nodes.Count)
+        || (segment.Replicas.Count >= Math.Min(world.Plan.ReplicationFactor, world.Nodes.Count)
             && segment.Replicas.Nodes.All(node => world.Nodes.Contains((int)node.Value)));
 
     private bool IsGroupAsItShouldBe() => world.Up.Values.FirstOrDefault(node => node.LeadsGroup) is { } leader

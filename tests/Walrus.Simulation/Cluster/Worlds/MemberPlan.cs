@@ -11,14 +11,14 @@ internal static class MemberPlan
     public static List<Fault> Draw(int seed, int founders, TimeSpan lasts)
     {
         SimRandom random = new((ulong)seed * 0xD1342543DE82EF95);
-        List<Fault> changes = [];
-        if (!random.Chance(WorldsPerMille))
-        {
-            return changes;
-        }
+        return random.Chance(WorldsPerMille) ? Draw(random, founders, lasts) : [];
+    }
 
+    public static List<Fault> Draw(SimRandom random, int founders, TimeSpan lasts)
+    {
+        List<Fault> changes = [];
         int soon = (int)lasts.TotalMilliseconds / 2;
-        int joining = random.Below(10) switch { < 2 => 0, < 8 => 1, _ => 2 };
+        int joining = random.Below(10) switch { < 2 when founders > 1 => 0, < 8 => 1, _ => 2 };
         for (int i = 1; i <= joining; i++)
         {
             changes.Add(Change(random.Below(soon), FaultKind.Join, new Aim(AimKind.Node, founders + i)));

@@ -1,7 +1,7 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>The Kafka clients of a seed.</summary>
-internal interface IKafkaWorkload
+/// <summary>The clients of one feature.</summary>
+internal interface IWorkload
 {
     void Start();
 

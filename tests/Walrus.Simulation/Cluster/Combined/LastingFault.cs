@@ -1,0 +1,61 @@
+namespace Walrus.Simulation.Cluster;
+
+internal enum LastingFaultKind
+{
+    IsolatedNode,
+    BrokenLink,
+
+    /// <summary>The node loses its links to two others, which are often the followers of a segment that it leads.</summary>
+    TwoBrokenLinks,
+    HungDisk,
+    SlowDisk,
+    HungStore,
+}
+
+/// <summary>
+/// A fault without an end of its own. It starts under load. It is suspended for the audit of all replicas, and then stays for the rest of
+/// the run, in which <see cref="LastingFaultCheck"/> demands progress.
+/// </summary>
+internal sealed record LastingFault(LastingFaultKind Kind, int Dice, TimeSpan At)
+{
+    private static readonly TimeSpan SlowFlush = TimeSpan.FromSeconds(2);
+
+    public static LastingFault Draw(SimRandom random, Features features, TimeSpan lasts)
+    {
+        LastingFaultKind[] possible = [.. Enum.GetValues<LastingFaultKind>().Where(kind => kind switch
+        {
+            LastingFaultKind.HungStore => features.Tiering,
+            LastingFaultKind.TwoBrokenLinks => features.Nodes == 5,
+            LastingFaultKind.IsolatedNode or LastingFaultKind.BrokenLink => features.Nodes > 1,
+            _ => true,
+        })];
+        return new LastingFault(random.Pick(possible), random.Below(100), lasts * random.Below(100) / 100);
+    }
+
+    /// <summary>Starts the fault. Returns the node without which the others are healthy and connected, or 0 if all are.</summary>
+    public int Start(ClusterWorld world)
+    {
+        int[] nodes = [.. world.Nodes.Select((_, index) => world.Nodes[(Dice + index) % world.Nodes.Count])];
+        world.Note($"{Kind} of node {nodes[0]} starts");
+        switch (Kind)
+        {
+            case LastingFaultKind.HungStore:
+                world.Bucket!.Hang();
+                return 0;
+            case LastingFaultKind.HungDisk or LastingFaultKind.SlowDisk:
+                world.MachineOf(nodes[0]).DiskDelay = Kind == LastingFaultKind.SlowDisk ? SlowFlush : TimeSpan.MaxValue;
+                break;
+            default:
+                int links = Kind switch { LastingFaultKind.BrokenLink => 1, LastingFaultKind.TwoBrokenLinks => 2, _ => nodes.Length };
+                foreach (int other in nodes.Skip(1).Take(links))
+                {
+                    world.Network.Block(nodes[0], other);
+                    world.Network.Block(other, nodes[0]);
+                }
+
+                break;
+        }
+
+        return nodes[0];
+    }
+}

@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>Under a fault that never heals, whatever has a healthy majority must make progress, and leaders must settle.</summary>
+internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
+{
+    private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(25);
+
+    /// <summary>Shorter than one flush of a slow disk.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(1);
+
+    private ClusterMetadata Newest => world.Oracle.Metadata.Newest;
+
+    public static string ProgressRule(LastingFaultKind kind) => $"ProgressWith{kind}";
+
+    public static string SettlingRule(LastingFaultKind kind) => $"LeadersSettleWith{kind}";
+
+    public async Task RunAsync()
+    {
+        int sick = fault.Start(world);
+        if (!PendingChecks.IsEnabled(ProgressRule(fault.Kind)) || !HasMajority([.. world.Nodes]))
+        {
+            return;
+        }
+
+        await (fault.Kind == LastingFaultKind.HungStore ? world.Bucket!.SetTieringAsync(isEnabled: true, QuietTime) : Task.CompletedTask);
+        await Task.WhenAll(
+            from item in Newest.Partitions()
+            where item.Id.Number.Value == 0 && (!item.Topic.IsInternal || item.Topic.Name == GroupTopic.Name)
+                && item.Partition.Segments.Where(static segment => segment is { IsRemote: false, IsSlot: false })
+                    .All(segment => HasMajority([.. segment.Replicas.Nodes.Select(static node => (int)node.Value)]))
+            select DemandProgressAsync(item.Id, item.Topic.IsInternal, sick));
+        if (PendingChecks.IsEnabled(SettlingRule(fault.Kind)))
+        {
+            await DemandSettledAsync();
+        }
+
+        bool HasMajority(int[] nodes) => 2 * nodes.Count(node => node != sick) > nodes.Length;
+    }
+
+    private static async ValueTask<bool> CommitOffsetAsync(SimNode node)
+    {
+        JsonObject commit = new()
+        {
+            ["group"] = KafkaPlan.AbandonedGroup,
+            ["generation"] = -1,
+            ["topics"] = KafkaMessages.Topics(ClusterPlan.PlainTopics[0], new JsonObject { ["offset"] = 0 }),
+        };
+        return (await new SimKafkaConnection(node, null).HandleAsync(new(ApiKey.OffsetCommit, 8, commit))).Error() == KafkaError.None;
+    }
+
+    /// <summary>A write must succeed through one of the healthy nodes.</summary>
+    private async Task DemandProgressAsync(PartitionId partition, bool isGroupLog, int sick)
+    {
+        for (long began = world.Clock.GetTimestamp(); world.Clock.GetElapsedTime(began) < RecoveryTime;)
+        {
+            SimNode node = world.Loop.Random.Pick([.. world.Up.Values.Where(up => up.Number != sick)]);
+            if (await node.AskAsync<bool>(isGroupLog ? CommitOffsetAsync : AppendAsync, world.Clock, RequestTimeout) == true)
+            {
+                return;
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(200), world.Clock);
+        }
+
+        throw new ClusterViolationException(ProgressRule(fault.Kind), $"{partition} took no write without node {sick}. {world.Describe()}");
+
+        async ValueTask<bool> AppendAsync(SimNode node) =>
+            (await ClusterClients.Put(node, partition, "probe")).Fate == RoutingOutcome.Acknowledged;
+    }
+
+    /// <summary>Without writes, a leader may move once more, but not twice.</summary>
+    private async Task DemandSettledAsync()
+    {
+        await Task.Delay(RecoveryTime / 4, world.Clock);
+        Dictionary<PartitionId, List<NodeId>> leaders = [];
+        for (long began = world.Clock.GetTimestamp(); world.Clock.GetElapsedTime(began) < QuietTime;)
+        {
+            foreach ((PartitionId id, _, PartitionMetadata partition) in Newest.Partitions())
+            {
+                NodeId leader = partition.Last.Leader.Node;
+                if (!leaders.TryAdd(id, [leader]) && leaders[id][^1] != leader)
+                {
+                    leaders[id].Add(leader);
+                }
+
+                if (leaders[id].Count > 2)
+                {
+                    throw new ClusterViolationException(SettlingRule(fault.Kind), $"{id} had the leaders {string.Join(' ', leaders[id])}.");
+                }
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(100), world.Clock);
+        }
+    }
+}

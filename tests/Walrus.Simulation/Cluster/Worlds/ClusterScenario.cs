@@ -1,0 +1,49 @@
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>The phases of a run: clients under faults, the audit of the healed cluster, and then weeks or a lasting fault.</summary>
+internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
+{
+    private static readonly (Workloads Kind, Func<ClusterWorld, IWorkload> Create)[] KafkaWorkloads =
+    [
+        (Workloads.ClassicGroups, static world => new KafkaWorkload(world)),
+        (Workloads.ConsumerGroups, static world => new ConsumerGroupWorkload(world)),
+        (Workloads.Transactions, static world => new TransactionWorkload(world)),
+        (Workloads.Schemas, static world => new SchemaWorkload(world)),
+    ];
+
+    public async Task RunAsync()
+    {
+        ClusterPlan plan = world.Plan;
+        ClusterClients clients = new(world);
+        GroupClients? groups = plan.HasGroups ? new GroupClients(world) : null;
+        CompactionWorkload? compaction = plan.Workloads.HasFlag(Workloads.Compaction) ? new CompactionWorkload(world) : null;
+        IWorkload[] workloads =
+        [
+            .. plan.Workloads.HasFlag(Workloads.Native) ? new[] { clients } : [],
+            .. groups is null ? [] : new[] { groups },
+            .. KafkaWorkloads.Where(workload => plan.Workloads.HasFlag(workload.Kind)).Select(workload => workload.Create(world)),
+        ];
+        Array.ForEach(workloads, static workload => workload.Start());
+        compaction?.Start();
+        faults.Start();
+        world.Bucket?.StartFaults();
+        await Task.Delay(plan.Lasts, world.Clock);
+
+        faults.Stop();
+        await world.HealAsync();
+        compaction?.StopClients();
+        await Task.WhenAll(workloads.Select(workload => world.WatchAsync(workload.StopAsync())));
+        await faults.ChangesEnded;
+        await new ClusterEnding(world, clients, groups, compaction).DemandAsync();
+
+        if (plan.Features is { Weeks: true })
+        {
+            await new WeeksCheck(world).RunAsync();
+        }
+
+        if (plan.LastingFault is { } lasting)
+        {
+            await new LastingFaultCheck(world, lasting).RunAsync();
+        }
+    }
+}
