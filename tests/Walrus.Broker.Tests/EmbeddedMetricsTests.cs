@@ -54,7 +54,7 @@ public sealed class EmbeddedMetricsTests
             string text = await http.GetStringAsync(new Uri(cluster.HttpAddressOf(node), "metrics"));
             string[] series = [.. text.Split('\n').Where(line => line.StartsWith('w')).Select(line => line[..line.LastIndexOf(' ')])];
 
-            series.Where(name => name.Split('_')[1] is "storage" or "node").ShouldBeUnique();
+            series.ShouldBeUnique();
             series.ShouldContain("walrus_storage_appends_total");
             series.ShouldContain("walrus_raft_persist_duration_seconds_count");
             series.ShouldContain("walrus_compaction_blocked");
