@@ -52,7 +52,7 @@ test: ## Builds, analyzes and runs all tests except the long ones; ARGS go to do
 test-quick: ## Runs the in-process tests
 	@WALRUS_RUN=quick '$(ROOT)/eng/run-tests' $(ARGS)
 
-test-all: ## Runs the long tests too (about two hours); ARGS selects parts
+test-all: ## Runs the long tests too (several hours); ARGS selects parts
 	@DOTNET='$(DOTNET)' '$(ROOT)/eng/test-all' $(ARGS)
 
 analyze: ## Rebuilds everything with the analyzers
@@ -78,7 +78,7 @@ standalone: ## Builds self-contained executables and Debian packages in out/stan
 
 SEEDS ?= 10000
 MINUTES ?= 0
-FIRST ?= 1
+FIRST ?=
 SEED ?=
 
 TLA2TOOLS ?=
@@ -86,11 +86,11 @@ MODELS ?=
 
 simulate: ## Runs SEEDS Raft simulations from seed FIRST, for at most MINUTES; SEED=n replays one
 	@$(COMPILE) '$(ROOT)/tests/Walrus.Simulation'
-	@$(DOTNET) run --project '$(ROOT)/tests/Walrus.Simulation' -c $(CONFIGURATION) --no-build -- $(if $(SEED),explain $(SEED),run $(FIRST) $(SEEDS) $(MINUTES))
+	@$(DOTNET) run --project '$(ROOT)/tests/Walrus.Simulation' -c $(CONFIGURATION) --no-build -- $(if $(SEED),explain $(SEED),run $(or $(FIRST),1) $(SEEDS) $(MINUTES))
 
-simulate-cluster: ## Runs the cluster simulator, with the same variables
+simulate-cluster: ## Runs the cluster simulator, with the same variables; starts at the combined seeds
 	@$(COMPILE) '$(ROOT)/tests/Walrus.Simulation'
-	@$(DOTNET) run --project '$(ROOT)/tests/Walrus.Simulation' -c $(CONFIGURATION) --no-build -- $(if $(SEED),cluster-explain $(SEED),cluster-run $(FIRST) $(SEEDS) $(MINUTES))
+	@$(DOTNET) run --project '$(ROOT)/tests/Walrus.Simulation' -c $(CONFIGURATION) --no-build -- $(if $(SEED),cluster-explain $(SEED),cluster-run $(or $(FIRST),200000000) $(SEEDS) $(MINUTES))
 
 spec: ## Checks the TLA+ models in spec/ with TLC; TLA2TOOLS names its jar
 	@TLA2TOOLS='$(TLA2TOOLS)' MODELS='$(MODELS)' '$(ROOT)/eng/run-spec'

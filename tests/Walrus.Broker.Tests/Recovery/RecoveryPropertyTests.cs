@@ -8,6 +8,7 @@ namespace Walrus.Broker.Tests.Recovery;
 /// Loses a cluster several times, and recovers it from its backup or from its bucket. All generations share one backup directory. The seed
 /// draws the topics and the requests. Rollovers, uploads, retention and compaction run at their own pace.
 /// </summary>
+[Trait("Run", "long")]
 public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
 {
     private const int Generations = 3;

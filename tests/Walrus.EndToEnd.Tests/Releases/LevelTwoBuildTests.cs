@@ -1,3 +1,5 @@
+using Confluent.Kafka;
+using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.Testing.Programs;
 
@@ -6,6 +8,26 @@ namespace Walrus.EndToEnd.Tests.Releases;
 [Trait("Run", "long")]
 public sealed class LevelTwoBuildTests(LevelTwoBuild older) : MixedBuildsTests(older), IClassFixture<LevelTwoBuild>
 {
+    [Fact]
+    public async Task Backup_AtLevelTwo_WaitsForAnOpenTransactionAndWarns()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = OlderProgram });
+        await using WalrusClient client = cluster[1].Connect();
+        await client.CreateTopicAsync(Topic);
+        (string address, string backup) = (cluster.ClientAddress(1), Path.Combine(cluster.Folder, "backup"));
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(
+            new ProducerConfig { BootstrapServers = address, TransactionalId = "stuck", TransactionTimeoutMs = 20_000 }).Build();
+        producer.InitTransactions(Wait.Timeout);
+        producer.BeginTransaction();
+        await producer.ProduceAsync(Topic, new Message<Null, string> { Value = "times out" });
+        await client.PutAsync(Topic, "behind it");
+
+        (await WalrusCli.RunAsync("backup", backup, "--json", "--addr", address)).ShouldMention("warnings", "level 3");
+
+        await WalrusCli.RunAsync("restore", backup, Topic, "--as", "copy", "--addr", address);
+        (await client.ReadAsync("copy", ReadFrom.Start).SingleAsync()).Data.Text.ShouldBe("behind it");
+    }
+
     [Fact]
     public async Task Data_WrittenByThisBuildAtLevelTwo_SurvivesARollback()
     {
