@@ -28,7 +28,7 @@ internal sealed partial class BackupStore(IObjectStore objects)
     private bool IsPrepared => Directory.Exists(Path.Combine(Location, Manifests)) && Directory.Exists(Path.Combine(Location, Topics));
 
     /// <summary>Matches the keys of segment files. A backup deletes no other object below <c>topics/</c>.</summary>
-    [GeneratedRegex(@"^topics/[0-9a-f-]{36}/[0-9]+-[0-9]+\.[0-9]+-[0-9]+-[0-9]+\.segment\z")]
+    [GeneratedRegex(@"^topics/[0-9a-f-]{36}/[0-9]+-[0-9]+\.[0-9]+-[0-9]+-[0-9]+\.segment\z", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex SegmentKeyPattern { get; }
 
     /// <summary>Opens a store to read it.</summary>

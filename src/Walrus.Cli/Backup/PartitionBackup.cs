@@ -37,6 +37,7 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
 
     private IEnumerable<WantedSegment> Wanted => WantedSegment.Of(context.Cut.Cluster.ClusterId, Range, _layout.Described.Segments);
 
+    /// <summary>Copies the missing ranges, and plans again whenever the segments change.</summary>
     /// <exception cref="UnknownTopicException">The topic was deleted.</exception>
     public async Task<BackupPartition> RunAsync(CancellationToken cancellationToken)
     {

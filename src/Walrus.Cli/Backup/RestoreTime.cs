@@ -8,7 +8,9 @@ internal static partial class RestoreTime
 {
     /// <summary>Matches a date that starts with its year, or one with a month's name and a year. Other dates are ambiguous.</summary>
     [GeneratedRegex(
-        @"^\s*\d{4}\D\d\d?\D\d|^(?=.*\b\d{4}\b).*(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)", RegexOptions.IgnoreCase)]
+        @"^\s*\d{4}\D\d\d?\D\d|^(?=.*\b\d{4}\b).*(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)",
+        RegexOptions.IgnoreCase,
+        Timeout.Infinite)]
     private static partial Regex CompleteDate { get; }
 
     /// <summary>
