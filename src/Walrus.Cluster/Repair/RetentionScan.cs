@@ -95,7 +95,9 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
             start = Agreed(segment.Replicas.Count, reported.Select(ages => ages.FindYounger(age)), start);
             if (segment.SealedEnd is not { } sealedEnd || start < sealedEnd)
             {
-                rest = reported.Count == 0 ? TimeSpan.Zero : reported.Min(ages => ages.Until(age) ?? age);
+                // A replica that doubts its clock reports all its records as new, for at most ClockDoubt.
+                rest = reported.Count == 0 ? TimeSpan.Zero
+                    : reported.Select(ages => ages.Until(age) ?? age).Append(Limits.ClockDoubt).Min();
                 break;
             }
         }

@@ -47,10 +47,10 @@ internal sealed class StoreMaintenance : IDisposable
         Notice();
     }
 
-    /// <summary>Starts the retention timer once any topic has a limit.</summary>
+    /// <summary>Starts the retention timer once any topic has a limit. The timer also ends the pause after a clock jump.</summary>
     public void RetentionChanged()
     {
-        if (!_isClockRunning && _context.Catalog.Topics.Any(topic => !topic.Retention.KeepsAll))
+        if (!_isClockRunning && (_context.Times.Clock.IsDoubted || _context.Catalog.Topics.Any(topic => !topic.Retention.KeepsAll)))
         {
             _isClockRunning = true;
             _ = _timer.Change(_options.RetentionInterval, _options.RetentionInterval);

@@ -148,6 +148,25 @@ public sealed class ClockTests
         await engine.DisposeAsync().Soon();
     }
 
+    /// <summary>A broker applies retention itself, so its engine has no topic with a limit.</summary>
+    [Fact]
+    public async Task Pause_InAStoreWithoutRetentionLimits_EndsAfterAnHour()
+    {
+        TendedStore store = new();
+        (LogEngine first, PartitionLog log) = await store.OpenLogAsync();
+        await log.FillAsync(10, TendedStore.Length);
+        await first.DisposeAsync().Soon();
+        store.Time.JumpWallClock(2 * Week);
+        await using LogEngine engine = store.Open();
+        engine.DoubtsClock.ShouldBeTrue();
+
+        store.Time.Stall(Limits.ClockDoubt);
+        store.Time.Advance(Limits.RetentionIntervalMin);
+
+        await TendedStore.UntilAsync(() => !engine.DoubtsClock, "the pause has ended");
+        engine.Topics[0].Partitions[0].FindYounger(Week).Value.ShouldBe(10);
+    }
+
     private static async Task<(LogEngine Engine, PartitionLog Log)> BeginAsync(TendedStore store)
     {
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
