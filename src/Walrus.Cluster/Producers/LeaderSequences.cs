@@ -30,6 +30,9 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     /// </summary>
     private readonly Dictionary<ProducerBatch, Offset> _unplaced = [];
 
+    /// <summary>A lower bound for the transactional batches whose write has failed with an unknown outcome.</summary>
+    private Offset _uncertainFrom = new(long.MaxValue);
+
     /// <summary>How many producers evicted from the full producer table have already been counted in the metrics.</summary>
     private int _displaced;
 
@@ -89,11 +92,16 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         }
     }
 
-    /// <summary>Records that the local log rejected the batch.</summary>
-    public void Failed(in ProducerBatch batch)
+    /// <summary>Records that the local log failed to write the batch. If the store has failed, the batch may be in the log.</summary>
+    public void Failed(in ProducerBatch batch, bool mayBeStored = false)
     {
         lock (_gate)
         {
+            if (mayBeStored && _unplaced.TryGetValue(batch, out Offset from))
+            {
+                _uncertainFrom = Offset.Min(_uncertainFrom, from);
+            }
+
             RollBack(batch);
             _ = _unsettled.Add(batch.Stamp.Id);
         }
@@ -119,7 +127,7 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     {
         lock (_gate)
         {
-            return _unplaced.Values.Aggregate(table.FindStableEnd(highWatermark), Offset.Min);
+            return _unplaced.Values.Aggregate(Offset.Min(table.FindStableEnd(highWatermark), _uncertainFrom), Offset.Min);
         }
     }
 

@@ -94,6 +94,19 @@ public sealed class LeaderSequencesTests : IDisposable
         _appended.ShouldBe([First, Second, First, Second]);
     }
 
+    [Theory]
+    [InlineData(true, 5)]
+    [InlineData(false, 8)]
+    public void StableEnd_AfterAFailedTransactionalWrite_StopsBeforeItIfItMayBeStored(bool mayBeStored, long expected)
+    {
+        ProducerBatch batch = new(First, 3) { IsTransactional = true };
+        _sequences.Decide(batch, new SequenceContext(true, 1) { LogEnd = new Offset(5) }, First, _appended.Add, out _, out _);
+
+        _sequences.Failed(batch, mayBeStored);
+
+        _sequences.FindStableEnd(new Offset(8)).Value.ShouldBe(expected);
+    }
+
     private (SequenceVerdict Verdict, TaskCompletionSource<AppendOutcome>? Own, Task<AppendOutcome>? End) Decide(ProducerStamp stamp)
     {
         SequenceVerdict verdict = _sequences.Decide(

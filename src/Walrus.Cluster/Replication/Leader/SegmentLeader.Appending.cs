@@ -30,7 +30,7 @@ internal sealed partial class SegmentLeader
     /// <summary>Called by <see cref="AppendWaiter"/> when the local write succeeds or fails.</summary>
     public void OnLocal(AppendWaiter waiter, in AppendResult result, StorageException? failure)
     {
-        waiter.Sequence?.Settle(failure is null ? result.First : null);
+        waiter.Sequence?.Settle(failure is null ? result.First : null, mayBeStored: _parts.Engine.State == EngineState.Failed);
         if (failure is not null)
         {
             _fence.Exit();

@@ -235,7 +235,7 @@ internal sealed partial class SegmentLeader
         /// <summary>
         /// Updates the producer state before any caller sees the result. <paramref name="first"/> is null if the write failed.
         /// </summary>
-        public void Settle(Offset? first)
+        public void Settle(Offset? first, bool mayBeStored)
         {
             if (first is { } at)
             {
@@ -243,7 +243,7 @@ internal sealed partial class SegmentLeader
             }
             else
             {
-                sequences.Failed(batch);
+                sequences.Failed(batch, mayBeStored);
             }
         }
 
