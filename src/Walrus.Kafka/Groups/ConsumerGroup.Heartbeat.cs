@@ -59,12 +59,15 @@ internal sealed partial class ConsumerGroup
                 : KafkaError.None;
         }
 
-        // The member's previous epoch is also accepted, because the response that carried the new epoch may have been lost.
         return error != KafkaError.None ? error
             : slot!.State is { Classic: not null } ? KafkaError.UnknownMemberId
             : request.Epoch < JoinEpoch || request.Epoch == slot.State.Epoch ? KafkaError.None
-            : request.Epoch == slot.State.PreviousEpoch && owned?.IsSubsetOf(slot.State.Held) == true ? KafkaError.None
+            : MayHaveMissedResponse(slot.State) && owned?.IsSubsetOf(slot.State.Held) == true ? KafkaError.None
             : KafkaError.FencedMemberEpoch;
+
+        // The response with the newest epoch may have been lost, or have gone to a delayed copy of an earlier heartbeat.
+        bool MayHaveMissedResponse(ConsumerMember member) =>
+            member.PreviousEpoch > JoinEpoch && request.Epoch >= member.PreviousEpoch && request.Epoch < member.Epoch;
     }
 
     private ConsumerMember Merge(

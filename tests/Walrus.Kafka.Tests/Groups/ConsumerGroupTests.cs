@@ -32,6 +32,18 @@ public sealed class ConsumerGroupTests
     }
 
     [Fact]
+    public void Heartbeat_AfterADelayedCopyOfAnEarlierOne_IsNotFenced()
+    {
+        ConsumerGroupHeartbeatRequest earlier = new("g", "a", Join("a").Epoch) { Owned = [] };
+        _catalog = new([Orders with { Partitions = 5 }], static (_, _) => true);
+        int current = Send(earlier).Epoch;
+        _catalog = new([Orders with { Partitions = 6 }], static (_, _) => true);
+        Send(earlier).Epoch.ShouldBeGreaterThan(current);
+
+        Send(earlier with { Epoch = current }).Error.ShouldBe(KafkaError.None);
+    }
+
+    [Fact]
     public void Member_ThatDoesNotRevoke_IsRemovedAfterItsRebalanceTimeout()
     {
         int epoch = Join("a").Epoch;
