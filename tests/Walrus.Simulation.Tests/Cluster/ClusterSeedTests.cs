@@ -100,6 +100,9 @@ public sealed class ClusterSeedTests
     [InlineData(50_200_423)]
     [InlineData(60_001_805)]
     [InlineData(60_013_165)]
+    [InlineData(200_000_113)]
+    [InlineData(200_000_438)]
+    [InlineData(200_000_441)]
     [Trait("Run", "long")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");

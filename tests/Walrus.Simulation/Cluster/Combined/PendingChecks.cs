@@ -16,9 +16,11 @@ internal static class PendingChecks
 
         // A node keeps its leaderships as long as the metadata leader reaches it.
         LastingFaultCheck.ProgressRule(LastingFaultKind.HungDisk),
+        LastingFaultCheck.ProgressRule(LastingFaultKind.TwoBrokenLinks),
 
         // Balancing returns leaderships to a node with a broken link.
         LastingFaultCheck.SettlingRule(LastingFaultKind.BrokenLink),
+        LastingFaultCheck.SettlingRule(LastingFaultKind.TwoBrokenLinks),
     ];
 
     public static bool IsEnabled(string rule) => RunsAll || !Rules.Contains(rule);

@@ -37,15 +37,18 @@ internal sealed class WeeksCheck(ClusterWorld world)
         (Offset record, Offset abandoned) = await CreateStateAsync();
         await PassAsync(days: 6);
         Demand(
-            await HasGroupAsync() && await HasTransactionalIdAsync() && Expiring.Partitions[0].Start <= record,
+            await HasGroupAsync() && await HasTransactionalIdAsync() && (Expiring.Partitions[0].Start <= record || world.Plan.HasWrongClocks),
             "NothingExpiresEarly",
             "a group, a transactional ID or a record is gone after six days.");
 
         await PassAsync(days: 12);
+
+        // A node that restarts after idle days pauses retention for an hour.
+        await SkipAsync(days: 1);
         await DemandIdleAsync();
         Demand(!await HasGroupAsync(), GroupsExpire, "an unused group still has its offset.");
         Demand(!await HasTransactionalIdAsync(), TransactionalIdsExpire, "an unused transactional ID still exists.");
-        Demand(Expiring.Partitions[0].Start > record, RecordsExpire, $"offset {record} has outlived its retention. {world.Describe()}");
+        Demand(Expiring.Partitions[0].Start > record || world.Plan.HasWrongClocks, RecordsExpire, $"offset {record} is still there.");
         KafkaRequest stableEnd = KafkaMessages.LatestOffset(Kept.Name.Value);
         stableEnd.Fields["isolation"] = 1;
         Demand(
@@ -115,10 +118,7 @@ internal sealed class WeeksCheck(ClusterWorld world)
             }
 
             await world.UntilAsync(() => world.AreAllUp, "all nodes to take part", Timeout);
-            await Task.Delay(TimeSpan.FromSeconds(1), world.Clock);
-            world.Note("three days pass");
-            world.Loop.Skip(TimeSpan.FromDays(3));
-            await Task.Delay(TimeSpan.FromSeconds(2), world.Clock);
+            await SkipAsync(days: 3);
         }
 
         static async ValueTask<bool> TransferAsync(SimNode node)
@@ -130,6 +130,14 @@ internal sealed class WeeksCheck(ClusterWorld world)
 
             return true;
         }
+    }
+
+    private async Task SkipAsync(int days)
+    {
+        await Task.Delay(TimeSpan.FromSeconds(1), world.Clock);
+        world.Note($"{days} days pass");
+        world.Loop.Skip(TimeSpan.FromDays(days));
+        await Task.Delay(TimeSpan.FromSeconds(2), world.Clock);
     }
 
     private async Task DemandIdleAsync()

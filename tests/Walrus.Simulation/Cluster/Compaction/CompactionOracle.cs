@@ -34,8 +34,7 @@ internal sealed class CompactionOracle(ClusterWorld world)
     private readonly List<Scan> _scans = [];
 
     /// <summary>A wrong clock can shorten the lag and the retention of tombstones.</summary>
-    private readonly bool _areClocksRight =
-        !world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops);
+    private readonly bool _areClocksRight = !world.Plan.HasWrongClocks;
 
     public long End => _log.Count;
 

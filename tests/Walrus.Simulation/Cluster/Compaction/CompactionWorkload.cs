@@ -45,7 +45,7 @@ internal sealed class CompactionWorkload
     {
         await _world.UntilAsync(() => _clients.TrueForAll(client => client.IsCompleted), "the clients to finish", EndTimeout);
         _oracle.CheckScans();
-        if (_world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops))
+        if (_world.Plan.HasWrongClocks)
         {
             return; // A wrong clock delays compaction by its error.
         }

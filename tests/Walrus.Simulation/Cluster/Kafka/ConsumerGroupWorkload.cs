@@ -61,9 +61,18 @@ internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IWorkload
                 ["topics"] = new JsonArray(Topic),
                 ["owned"] = new JsonArray(),
             };
+            (int unanswered, bool? mayRejoinLate) = (connection.Unanswered, null);
             do
             {
-                Accept(member, heartbeat, await SendAsync());
+                // As in Kafka, a delayed copy of a join request resets the member, and so fences it.
+                JsonObject response = await SendAsync();
+                mayRejoinLate ??= connection.Unanswered > unanswered;
+                if (mayRejoinLate.Value && response.Error() == KafkaError.FencedMemberEpoch)
+                {
+                    break;
+                }
+
+                Accept(member, heartbeat, response);
                 await connection.PauseAsync(300);
             }
             while (!_isStopped && (_isSettling || !world.Loop.Random.Chance(150)));

@@ -17,6 +17,9 @@ internal sealed class DelayingConnection(ClusterWorld world, string name, int de
 
     private SimKafkaConnection? _connection;
 
+    /// <summary>The number of requests that a node may still relay, although the client has given up on them.</summary>
+    public int Unanswered { get; private set; }
+
     /// <summary>Repeats a request until its response has no retriable error.</summary>
     public async Task<JsonObject> SendUntilFinalAsync(KafkaRequest request)
     {
@@ -48,6 +51,7 @@ internal sealed class DelayingConnection(ClusterWorld world, string name, int de
         }
 
         JsonObject? response = await DeliverAsync(connection, request);
+        Unanswered += response is null ? 1 : 0;
         response = world.Loop.Random.Chance(LostResponsesPerMille) ? null : response;
 
         // After these errors, clients retry on the same connection.

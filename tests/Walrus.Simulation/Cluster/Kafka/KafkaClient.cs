@@ -79,7 +79,7 @@ internal sealed class KafkaClient(ClusterWorld world, KafkaOracle oracle, string
         {
             world.Trace?.Note(name, $"{request.Api} at node {connection.Node.Number}: {response.Error()}");
             oracle.Received(name, request, sentAt, mustBeCurrent, response);
-            bool isFetched = response.Error() is KafkaError.None or KafkaError.NotLeader;
+            bool isFetched = response.Error() is KafkaError.None or KafkaError.NotLeader or KafkaError.OffsetOutOfRange;
             connection.Fetched = request.Api != ApiKey.Fetch ? connection.Fetched : isFetched ? request.Position.Topic : null;
         }
 

@@ -62,8 +62,13 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
     /// <summary>Waits until no upload, replica drop or sweep is pending. Then stops tiering, so that replicas can be compared.</summary>
     public async Task WaitForIdleAndStopAsync(TimeSpan timeout)
     {
-        bool areClocksRight =
-            !world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops);
+        bool areClocksRight = !world.Plan.HasWrongClocks;
+        if (world.Up.Values.Count(static node => node.Engine.DoubtsClock) * 2 >= world.Up.Count)
+        {
+            // A segment without arrival times is uploaded only when a majority trusts its clock again.
+            world.Loop.Skip(2 * Limits.ClockDoubt);
+        }
+
         await world.UntilAsync(
             () => Newest.TierId != Guid.Empty && TierPolicy.PartitionsOf(Newest).All(item => PartitionTiers.Of(item.Partition).Local
                 .All(segment => segment.Object is not null && (!areClocksRight || item.Partition.HoldsProducerState(segment)))),

@@ -23,7 +23,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         if (world.Plan.Disks.IsAnythingTrimmed)
         {
             RetentionEnd retention = new(world);
-            if (world.Plan.Faults.Any(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops))
+            if (world.Plan.HasWrongClocks)
             {
                 await retention.DemandOldOnesGoneAsync(StepTimeout);
             }
