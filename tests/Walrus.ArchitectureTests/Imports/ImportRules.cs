@@ -48,7 +48,7 @@ internal static class ImportRules
         ["Walrus.Node"] = new(
             [
                 "Walrus.Primitives", "Walrus.Storage", "Walrus.Peers", "Walrus.Cluster", "Walrus.Broker", "Walrus.ObjectStorage",
-                "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure",
+                "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure", "Walrus.Security",
             ],
             ["System.CommandLine"]),
         ["Walrus.Client"] = new(

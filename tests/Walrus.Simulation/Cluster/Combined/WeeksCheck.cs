@@ -37,7 +37,8 @@ internal sealed class WeeksCheck(ClusterWorld world)
         (Offset record, Offset abandoned) = await CreateStateAsync();
         await PassAsync(days: 6);
         Demand(
-            await HasGroupAsync() && await HasTransactionalIdAsync() && (Expiring.Partitions[0].Start <= record || world.Plan.HasWrongClocks),
+            await HasGroupAsync() && await HasTransactionalIdAsync()
+                && (Expiring.Partitions[0].Start <= record || world.Plan.HasWrongClocks),
             "NothingExpiresEarly",
             "a group, a transactional ID or a record is gone after six days.");
 
