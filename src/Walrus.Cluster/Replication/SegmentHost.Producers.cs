@@ -11,7 +11,11 @@ public sealed partial class SegmentHost
     /// Recovers the producers' sequence numbers for a new segment leader, which needs them to accept idempotent writes. Set before
     /// <see cref="StartAsync"/>.
     /// </summary>
-    internal ISequencePreparer? Preparer { get; set; }
+    internal ISequencePreparer? Preparer
+    {
+        get => _reconciler.Preparer;
+        set => _reconciler.Preparer = value;
+    }
 
     /// <summary>
     /// Merges a sealed segment's producer state into <paramref name="table"/>. Returns false if the local replica is missing or incomplete.
@@ -20,7 +24,7 @@ public sealed partial class SegmentHost
     /// <exception cref="StorageException">The replica cannot be read.</exception>
     internal async Task<bool> AddProducersAsync(SegmentId segment, Offset end, ProducerTable table, CancellationToken cancellationToken)
     {
-        if (FindReplica(segment) is not { Log: { } log, Leader: null } copy)
+        if (_catalog.FindReplica(segment) is not { Log: { } log, Leader: null } copy)
         {
             // There is no local replica, or this node still leads the segment because it has not applied the seal yet. The caller retries.
             return false;
@@ -46,26 +50,27 @@ public sealed partial class SegmentHost
     }
 
     /// <inheritdoc/>
-    public Offset? FindStableEnd(SegmentId segment) => FindLed(segment)?.FindStableEnd();
+    public Offset? FindStableEnd(SegmentId segment) => _reconciler.FindLeader(segment)?.FindStableEnd();
 
     /// <summary>Describes a partition's producers. Returns null unless this node leads it and has recovered their state.</summary>
     internal ProducerSummary[]? DescribeProducers(PartitionId partition) =>
-        _led.GetValueOrDefault(partition)?.DescribeProducers(onlyOpen: false);
+        _reconciler.Leaders.GetValueOrDefault(partition)?.DescribeProducers(onlyOpen: false);
 
     /// <summary>The open transactions in the partitions that this node leads.</summary>
     internal IEnumerable<(PartitionId Partition, ProducerSummary Producer)> OpenTransactions =>
-        _led.SelectMany(static led => led.Value.DescribeProducers(onlyOpen: true) ?? [], static (led, producer) => (led.Key, producer));
+        _reconciler.Leaders.SelectMany(
+            static led => led.Value.DescribeProducers(onlyOpen: true) ?? [], static (led, producer) => (led.Key, producer));
 
     /// <summary>The number of replicas with a producer index in memory.</summary>
-    internal int CopiesWithProducers => AllCopies.Count(static copy => copy.Producers is not null);
+    internal int CopiesWithProducers => _catalog.All.Count(static copy => copy.Producers is not null);
 
     /// <summary>Evicts the producer indexes of earlier segments, once the snapshot for <paramref name="segment"/> is stored.</summary>
     internal void ForgetProducersBelow(SegmentId segment)
     {
-        int first = Volatile.Read(ref _known).FindPartition(segment.Partition)?.First.Number.Value ?? segment.Number.Value;
+        int first = _catalog.Metadata.FindPartition(segment.Partition)?.First.Number.Value ?? segment.Number.Value;
         for (int number = segment.Number.Value - 1; number >= first; number--)
         {
-            FindReplica(new SegmentId(segment.Partition, new SegmentNumber(number)))?.ForgetProducers();
+            _catalog.FindReplica(new SegmentId(segment.Partition, new SegmentNumber(number)))?.ForgetProducers();
         }
     }
 

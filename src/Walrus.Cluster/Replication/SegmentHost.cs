@@ -17,20 +17,23 @@ namespace Walrus.Cluster;
 /// <para>Durability follows the engine's fsync policy. If the engine fails, appends fail and this node stops acknowledging; the engine's
 /// owner must react.</para>
 /// </remarks>
-public sealed partial class SegmentHost
-    : IPartitionAppender, ISegmentReplicas, ILedSegments, IPeerMessageHandler, IPeerObserver, IAsyncDisposable
+public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, ILedSegments, IAsyncDisposable
 {
-    private readonly CommittedCounts _counts = new();
     private readonly LogEngine _engine;
-    private readonly NodeIncarnation _own;
     private readonly SegmentHostOptions _options;
     private readonly ReplicationLog _log;
     private readonly ReplicationMeter _meter;
+    private readonly ScrubMeter _scrub;
+    private readonly ReplicaCatalog _catalog;
+    private readonly CopiedBatchWriter _writer;
+    private readonly UnassignedReplicas _unassigned;
+    private readonly SealedReplicas _sealed;
+    private readonly DiskReplacement _diskReplacement;
+    private readonly ReplicaReconciler _reconciler;
     private readonly CancellationTokenSource _stop = new();
     private readonly TriggeredLoop _ticks;
     private Action<SegmentId>? _observers;
     private Func<NodeId, SegmentId, bool>? _isWatched;
-    private Running? _running;
     private Task _ticking = Task.CompletedTask;
     private int _isDisposed;
 
@@ -40,33 +43,52 @@ public sealed partial class SegmentHost
     public SegmentHost(LogEngine engine, NodeIncarnation own, SegmentHostOptions options)
     {
         _engine = engine;
-        _own = own;
         _options = options;
         _log = new ReplicationLog(options.Logging.CreateLogger("Walrus.Cluster.Replication"));
         _ticks = new TriggeredLoop(Limits.ReplicationRestInterval, options.Time);
         NodeMeters meters = new(own.Node, options.StoreDirectory);
-        _scrub = new ScrubMeter(meters, () => Damaged.Count);
-        _meter = new ReplicationMeter(meters, Lags, () => _led.Count, () => Volatile.Read(ref _running)?.Copies.Count ?? 0);
+        _scrub = new ScrubMeter(meters, () => _sealed?.Damaged.Count ?? 0); // A listener can poll before the constructor returns.
+        _catalog = new ReplicaCatalog(own);
+        _writer = new CopiedBatchWriter(engine, options);
+        _unassigned = new UnassignedReplicas(_catalog, options.Time);
+        _sealed = new SealedReplicas(_catalog, _unassigned, engine, _writer, _scrub, _log);
+        _diskReplacement = new DiskReplacement(_catalog, engine, options);
+        _reconciler = new ReplicaReconciler(_catalog, _sealed, _unassigned, _diskReplacement, _log);
+        _meter = new ReplicationMeter(meters, Lags, () => _reconciler.Leaders.Count, () => _catalog.Running?.Copies.Count ?? 0);
+        Handler = new ReplicationHandler(_catalog, _reconciler, engine, _meter, _log);
     }
+
+    /// <summary>Verifies and replaces the replicas of sealed segments.</summary>
+    public ISealedReplicas SealedReplicas => _sealed;
+
+    /// <summary>
+    /// Completes once the replicas affected by a disk replacement are marked as possibly truncated. Until then, the node neither leads nor
+    /// follows, and should not become active. If <see cref="SegmentHostOptions.ReplacesStore"/> is false, completes as soon as metadata is
+    /// first applied.
+    /// </summary>
+    public Task Settled => _diskReplacement.Settled;
 
     /// <summary>A snapshot of the open segments that this node leads, as input for <see cref="RolloverPolicy"/>.</summary>
     public IReadOnlyCollection<OpenSegmentFacts> Open =>
-        [.. _led.Select(led => led.Value.Describe(Volatile.Read(ref _known))).OfType<OpenSegmentFacts>()];
+        [.. _reconciler.Leaders.Select(led => led.Value.Describe(_catalog.Metadata)).OfType<OpenSegmentFacts>()];
 
     /// <summary>The high watermarks of the partitions that this node leads.</summary>
-    public IEnumerable<(PartitionId Partition, Offset End)> LedEnds => _led.Select(static led => (led.Key, led.Value.Committed));
+    public IEnumerable<(PartitionId Partition, Offset End)> LedEnds =>
+        _reconciler.Leaders.Select(static led => (led.Key, led.Value.Committed));
 
     /// <inheritdoc cref="ActiveLeaders.Visits"/>
-    internal long LeaderVisits => Volatile.Read(ref _running)?.Parts.Active.Visits ?? 0;
+    internal long LeaderVisits => _catalog.Running?.Context.Active.Visits ?? 0;
+
+    internal ReplicationHandler Handler { get; }
 
     /// <summary>
     /// Registers the replication handlers. Call before the network starts. Messages before <see cref="StartAsync"/> are dropped.
     /// </summary>
     public void RegisterWith(PeerServices services)
     {
-        services.OnMessage(ClusterChannels.Replication, ReplicationCodec.AppendKind, this)
-            .OnMessage(ClusterChannels.Replication, ReplicationCodec.AnswerKind, this)
-            .Observe(this);
+        services.OnMessage(ClusterChannels.Replication, ReplicationCodec.AppendKind, Handler)
+            .OnMessage(ClusterChannels.Replication, ReplicationCodec.AnswerKind, Handler)
+            .Observe(Handler);
     }
 
     /// <summary>Loads the local replicas and their fences, and starts the host. Call once.</summary>
@@ -74,7 +96,7 @@ public sealed partial class SegmentHost
     /// <exception cref="InvalidDataException">The fence log is corrupt or from a newer version.</exception>
     public async Task StartAsync(PeerNetwork network, CancellationToken cancellationToken)
     {
-        if (_running is not null)
+        if (_catalog.Running is not null)
         {
             throw new InvalidOperationException("The segment host was already started.");
         }
@@ -87,45 +109,53 @@ public sealed partial class SegmentHost
             // Below format level 2, followers do not report which segments their readers wait for, so high watermark updates are never
             // delayed.
             MayDeferWatermark = (follower, segment) =>
-                Volatile.Read(ref _known).Level >= FormatLevel.Two && _isWatched?.Invoke(follower, segment) == false,
+                _catalog.Metadata.Level >= FormatLevel.Two && _isWatched?.Invoke(follower, segment) == false,
         };
         SegmentWork work = new(_options.Time, _log, stop);
         ReplicaTable copies = new(parts, work, stop);
         await copies.LoadAsync(BootMark.Of(_options.Fsync, _options.BootId), cancellationToken);
-        if (_options.ReplacesStore && _engine.FindValue(SettledMark) is null)
+        if (_diskReplacement.IsPending)
         {
             // The previous run did not finish recording the disk replacement. Recording starts again when metadata is first applied.
             copies.MarkAllPossiblyTruncated();
         }
 
-        _startedAt = _options.Time.GetTimestamp();
-        Volatile.Write(ref _running, new Running(parts, copies, work));
+        _unassigned.Start();
+        _catalog.Start(new RunningHost(parts, copies, work));
         _ticking = BackgroundWork.Start(() => TickAsync(stop), CancellationToken.None);
     }
 
+    /// <summary>
+    /// Brings the local replicas in line with new cluster metadata: ends lost leaderships, creates logs in the background, closes finished
+    /// segments, deletes obsolete replicas and starts new leaderships. Data is deleted only if the metadata proves it obsolete. Ignores
+    /// older or empty metadata, and calls before <see cref="StartAsync"/>. Not thread-safe.
+    /// </summary>
+    public void Reconcile(ClusterMetadata state) => _reconciler.Reconcile(state);
+
     /// <inheritdoc/>
     public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value) =>
-        _led.TryGetValue(partition, out SegmentLeader? leader)
+        _reconciler.Leaders.TryGetValue(partition, out SegmentLeader? leader)
             ? leader.AppendAsync(value)
             : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
 
     /// <inheritdoc/>
     public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries) =>
-        _led.TryGetValue(partition, out SegmentLeader? leader)
+        _reconciler.Leaders.TryGetValue(partition, out SegmentLeader? leader)
             ? leader.AppendAsync(entries)
             : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
 
     /// <inheritdoc/>
     public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) =>
-        _led.TryGetValue(partition, out SegmentLeader? leader)
+        _reconciler.Leaders.TryGetValue(partition, out SegmentLeader? leader)
             ? leader.AppendAsync(append)
             : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
 
     /// <summary>Returns the number of offsets that were committed under this node's leadership, by topic.</summary>
-    public IReadOnlyDictionary<TopicId, long> CountCommitted() => _counts.Snapshot();
+    public IReadOnlyDictionary<TopicId, long> CountCommitted() => _reconciler.CountCommitted();
 
     /// <inheritdoc/>
-    public Task WhenInitialized(PartitionId partition) => _led.GetValueOrDefault(partition)?.WhenInitialized() ?? Task.CompletedTask;
+    public Task WhenInitialized(PartitionId partition) =>
+        _reconciler.Leaders.GetValueOrDefault(partition)?.WhenInitialized() ?? Task.CompletedTask;
 
     /// <summary>
     /// Prepares a rollover: rejects new appends, waits until all records are committed and returns the end offset for
@@ -133,13 +163,13 @@ public sealed partial class SegmentHost
     /// <see cref="Reopen"/>, even after cancellation.
     /// </summary>
     public async ValueTask<Offset?> DrainAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken) =>
-        FindLed(segment) is { } leader && leader.Lease.Epoch == epoch ? await leader.DrainAsync(cancellationToken) : null;
+        _reconciler.FindLeader(segment) is { } leader && leader.Lease.Epoch == epoch ? await leader.DrainAsync(cancellationToken) : null;
 
     /// <summary>
     /// Accepts appends again after an attempt to close the segment was rejected. Never call this while the metadata command that fixes the
     /// segment's end offset could still commit, because later appends would be truncated.
     /// </summary>
-    public void Reopen(SegmentId segment) => FindLed(segment)?.Reopen();
+    public void Reopen(SegmentId segment) => _reconciler.FindLeader(segment)?.Reopen();
 
     /// <summary>Ends all leaderships and waits for background work. Keeps the replicas on disk. Idempotent.</summary>
     public async ValueTask DisposeAsync()
@@ -149,17 +179,17 @@ public sealed partial class SegmentHost
             return;
         }
 
-        foreach ((_, SegmentLeader leader) in _led)
+        foreach ((_, SegmentLeader leader) in _reconciler.Leaders)
         {
             _ = leader.EndAsync();
         }
 
         await _stop.CancelAsync();
         await _ticking;
-        if (_running is { } running)
+        if (_catalog.Running is { } running)
         {
             await running.Work.SettleAsync();
-            await running.Parts.Senders.EndAsync();
+            await running.Context.Senders.EndAsync();
         }
 
         _meter.Dispose();
@@ -167,11 +197,8 @@ public sealed partial class SegmentHost
         _stop.Dispose();
     }
 
-    private SegmentLeader? FindLed(SegmentId segment) =>
-        _led.TryGetValue(segment.Partition, out SegmentLeader? leader) && leader.Lease.Segment == segment.Number ? leader : null;
-
     private IEnumerable<Measurement<long>> Lags() =>
-        from led in _led
+        from led in _reconciler.Leaders
         from lag in led.Value.Lags()
         group lag.Entries by lag.Node into follower
         select new Measurement<long>(follower.Max(), new KeyValuePair<string, object?>("walrus.replication.follower", follower.Key.Value));
@@ -194,10 +221,10 @@ public sealed partial class SegmentHost
 
     private ValueTask Tick()
     {
-        HostContext parts = _running!.Parts;
+        HostContext parts = _catalog.Running!.Context;
         if (parts.Active.TakeReconnected(parts.Senders.IsConnected))
         {
-            foreach ((_, SegmentLeader leader) in _led)
+            foreach ((_, SegmentLeader leader) in _reconciler.Leaders)
             {
                 leader.ResumeFollowers();
             }
@@ -205,11 +232,8 @@ public sealed partial class SegmentHost
 
         parts.Senders.SendDeferred();
         bool isSoon = parts.Active.Tick();
-        ExpireRetainedReplicas(_running);
+        _unassigned.DeleteExpired(_catalog.Running);
         _ticks.Interval = isSoon ? Limits.ReplicationTick : Limits.ReplicationRestInterval;
         return ValueTask.CompletedTask;
     }
-
-    /// <summary>The components created by <see cref="StartAsync"/>.</summary>
-    private sealed record Running(HostContext Parts, ReplicaTable Copies, SegmentWork Work);
 }

@@ -45,7 +45,7 @@ internal sealed class WorldNode : IAsyncDisposable
         _peers = new SegmentPeers(View, Segments, Clock, logs);
         Reader = new PartitionReader(View, _peers, Segments, _peers.Log, Clock);
         _failover = new FailoverController(View, View, _peers, () => leads(own), Clock, logs);
-        _gaps = new GapFiller(View, Segments, Segments, _peers.Fill, Clock, logs);
+        _gaps = new GapFiller(View, Segments, Segments.SealedReplicas, _peers.Fill, Clock, logs);
         _rollover = new RolloverMonitor(
             View, View, Segments, Look, Clock, NullLogger<RolloverMonitor>.Instance) { EntriesMaxHere = plan.SegmentEntries };
         PeerServices services = new();

@@ -22,7 +22,7 @@ internal sealed class SegmentMaintenance : IDisposable
         DataPlaneHooks hooks)
     {
         (IClusterView view, IMetadataProposer proposer, _, Func<bool> leads) = metadata;
-        ISealedReplicas sealedReplicas = hooks.ForMaintenance(copies.Own);
+        ISealedReplicas sealedReplicas = hooks.ForMaintenance(copies.Own.SealedReplicas);
         _failover = new FailoverController(view, proposer, peers, leads, parts.Time, parts.Logging);
         _gaps = new GapFiller(view, copies.Own, sealedReplicas, copies.Others.Fill, parts.Time, parts.Logging);
         _repair = new ReplicaRepair(view, proposer, peers, leads, parts.Time, parts.Logging) { Progress = copies.Others.Progress };

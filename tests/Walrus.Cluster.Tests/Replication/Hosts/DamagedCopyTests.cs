@@ -14,22 +14,22 @@ public sealed class DamagedCopyTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         SegmentId segment = await SealedAsync(cluster);
         SegmentHost host = cluster[3].Host;
-        host.Sealed.ShouldBe([segment]);
+        host.SealedReplicas.Sealed.ShouldBe([segment]);
 
         host.MarkDamaged(segment, Damage);
 
         host.Find(segment).ShouldBeNull();
         host.Read(segment, Offset.Zero, new Offset(6), 1 << 20).ShouldBeNull();
         host.Damaged.ShouldBe([segment]);
-        host.Sealed.ShouldBeEmpty();
-        host.Check(segment, null, 1024).ShouldBe(SealedPiece.Gone);
-        (await cluster.EndAsync(host.ReplaceAsync(segment, CancellationToken.None), "no replacement")).ShouldBeFalse();
+        host.SealedReplicas.Sealed.ShouldBeEmpty();
+        host.SealedReplicas.Check(segment, null, 1024).ShouldBe(SealedPiece.Gone);
+        (await cluster.EndAsync(host.SealedReplicas.ReplaceAsync(segment, CancellationToken.None), "no replacement")).ShouldBeFalse();
         await HealAsync(cluster, segment);
 
         cluster.Extent(3, segment).ShouldBe(new ReplicaExtent(Offset.Zero, new Offset(6), new Offset(6)));
         host.Damaged.ShouldBeEmpty();
         cluster[3].Engine.FindTopic(new TopicName("__seg.1.0.1")).ShouldBeNull("the damaged one is dropped");
-        host.Check(segment, null, 1 << 20).IsLast.ShouldBeTrue();
+        host.SealedReplicas.Check(segment, null, 1 << 20).IsLast.ShouldBeTrue();
 
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(), incarnation: 2);
         cluster.Scene.Does(Register(3, incarnation: 2));
@@ -45,7 +45,7 @@ public sealed class DamagedCopyTests
         SegmentId segment = await SealedAsync(cluster);
         cluster[3].Host.MarkDamaged(segment, Damage);
         SealedReplacement? begun =
-            await cluster.EndAsync(cluster[3].Host.BeginReplacementAsync(segment, CancellationToken.None), "the beginning");
+            await cluster.EndAsync(cluster[3].Host.SealedReplicas.BeginReplacementAsync(segment, CancellationToken.None), "the beginning");
         begun.ShouldBe(new SealedReplacement(Offset.Zero, new Offset(6)));
 
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(), incarnation: 2);
@@ -66,9 +66,9 @@ public sealed class DamagedCopyTests
         SegmentId segment = await SealedAsync(cluster);
         cluster[3].Host.MarkDamaged(segment, Damage);
 
-        cluster[3].Host.ServeDamaged(segment).ShouldBeTrue();
+        cluster[3].Host.SealedReplicas.ServeDamaged(segment).ShouldBeTrue();
 
-        cluster[3].Host.ServeDamaged(segment).ShouldBeFalse("it is said once");
+        cluster[3].Host.SealedReplicas.ServeDamaged(segment).ShouldBeFalse("it is said once");
         using BatchReadResult read = cluster[3].Host.Read(segment, Offset.Zero, new Offset(6), 1 << 20).ShouldNotBeNull();
         cluster[3].Host.Damaged.ShouldBe([segment], "it is not healed by that");
         cluster[3].Engine.FindTopic(new TopicName("__seg.1.0.1")).ShouldNotBeNull();
@@ -88,7 +88,7 @@ public sealed class DamagedCopyTests
 
         cluster.Extent(1, segment).End.ShouldBe(new Offset(6));
         cluster[1].Host.Damaged.ShouldBe([segment]);
-        cluster[1].Host.ServeDamaged(segment).ShouldBeFalse("it was said when it was found");
+        cluster[1].Host.SealedReplicas.ServeDamaged(segment).ShouldBeFalse("it was said when it was found");
     }
 
     [Fact]
@@ -118,11 +118,11 @@ public sealed class DamagedCopyTests
     private static async Task HealAsync(HostCluster cluster, SegmentId segment)
     {
         SegmentHost host = cluster[3].Host;
-        _ = await cluster.EndAsync(host.BeginReplacementAsync(segment, CancellationToken.None), "the beginning");
+        _ = await cluster.EndAsync(host.SealedReplicas.BeginReplacementAsync(segment, CancellationToken.None), "the beginning");
         using BatchReadResult batches = cluster[1].Host.Read(segment, Offset.Zero, new Offset(6), 1 << 20).ShouldNotBeNull();
         (await cluster.EndAsync(
-            host.FillReplacementAsync(segment, Offset.Zero, new CopiedBatches(batches.Batches), CancellationToken.None),
+            host.SealedReplicas.FillReplacementAsync(segment, Offset.Zero, new CopiedBatches(batches.Batches), CancellationToken.None),
             "the fill")).ShouldBe(new Offset(6));
-        (await cluster.EndAsync(host.ReplaceAsync(segment, CancellationToken.None), "the replacement")).ShouldBeTrue();
+        (await cluster.EndAsync(host.SealedReplicas.ReplaceAsync(segment, CancellationToken.None), "the replacement")).ShouldBeTrue();
     }
 }

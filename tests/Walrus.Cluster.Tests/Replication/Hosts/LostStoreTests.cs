@@ -76,7 +76,7 @@ public sealed class LostStoreTests
                 new FollowerResponse(FollowerResponseStatus.Taken, 1, new Offset(5), new Offset(5), new SegmentEpoch(0))),
             late);
         PeerIdentity former = new(Home, Life(3).Node, new Incarnation(1), HostNode.Address(3));
-        await cluster[1].Host.HandleAsync(
+        await cluster[1].Host.Handler.HandleAsync(
             new PeerMessage(former, ClusterChannels.Replication.Number, ReplicationCodec.AnswerKind, late), CancellationToken.None);
         cluster.Extent(1, segment).Committed.ShouldBe(new Offset(4));
         append.IsCompleted.ShouldBeFalse("only the lost store is said to have it");

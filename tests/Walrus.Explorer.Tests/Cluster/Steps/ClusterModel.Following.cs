@@ -2,7 +2,7 @@ using Walrus.Cluster.Replication;
 
 namespace Walrus.Explorer.Tests.Cluster;
 
-/// <content>A follower: SegmentHost.HandleAsync, LocalReplica.Take and SendAsync.</content>
+/// <content>A follower: ReplicationHandler.HandleAsync, LocalReplica.Take and SendAsync.</content>
 internal sealed partial class ClusterModel
 {
     private void TakeAppend(Draft draft, AppendSent message)

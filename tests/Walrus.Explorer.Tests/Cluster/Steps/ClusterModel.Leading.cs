@@ -124,7 +124,7 @@ internal sealed partial class ClusterModel
         draft.Set(node, copy with { Leader = copy.Leader! with { Step = copy.Leader.Step.After(step => step.Tick(PatienceOver)) } });
     }
 
-    /// <summary>SegmentHost.TakeAnswer and SegmentLeader.Answered.</summary>
+    /// <summary>ReplicationHandler.TakeAnswer and SegmentLeader.Answered.</summary>
     private void TakeAnswer(Draft draft, AnswerSent message)
     {
         if (draft.Known(message.To).FindNode(message.From.Node) is { } known && message.From.Incarnation < known.Incarnation)

@@ -1,10 +1,12 @@
-using Walrus.Cluster.Replication;
 using Walrus.Peers;
+using Walrus.Storage;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Replication;
 
-/// <content>Inbound replication messages.</content>
-public sealed partial class SegmentHost
+/// <summary>Passes inbound replication messages and link changes to the local followers and leaders. Thread-safe.</summary>
+internal sealed class ReplicationHandler(
+    ReplicaCatalog catalog, ReplicaReconciler reconciler, LogEngine engine, ReplicationMeter meter, ReplicationLog logger)
+    : IPeerMessageHandler, IPeerObserver
 {
     /// <summary>
     /// Handles a leader's append or a follower's response. Logs and drops malformed messages. Applies backpressure while the engine's write
@@ -12,7 +14,7 @@ public sealed partial class SegmentHost
     /// </summary>
     public async ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _running) is not { } running)
+        if (catalog.Running is not { } running)
         {
             return;
         }
@@ -25,13 +27,13 @@ public sealed partial class SegmentHost
 
         if (!ReplicationCodec.TryRead(message.Payload.Span, out AppendMessage append))
         {
-            _log.Unreadable(message.From.Node);
+            logger.Unreadable(message.From.Node);
             return;
         }
 
         if (append.BatchBytes > 0)
         {
-            await _engine.WaitForRoomAsync(cancellationToken);
+            await engine.WaitForRoomAsync(cancellationToken);
         }
 
         NodeIncarnation from = new(message.From.Node, message.From.Incarnation);
@@ -48,7 +50,7 @@ public sealed partial class SegmentHost
     {
         if (lane == ClusterChannels.Replication.Lane)
         {
-            foreach ((_, SegmentLeader leader) in _led)
+            foreach ((_, SegmentLeader leader) in reconciler.Leaders)
             {
                 leader.LinkUp(peer.Node);
             }
@@ -60,7 +62,7 @@ public sealed partial class SegmentHost
     {
         if (lane == ClusterChannels.Replication.Lane)
         {
-            foreach ((_, SegmentLeader leader) in _led)
+            foreach ((_, SegmentLeader leader) in reconciler.Leaders)
             {
                 leader.LinkLost(peer);
             }
@@ -71,26 +73,26 @@ public sealed partial class SegmentHost
     {
         if (!ReplicationCodec.TryRead(message.Payload.Span, out FollowerResponseMessage read))
         {
-            _log.Unreadable(message.From.Node);
+            logger.Unreadable(message.From.Node);
         }
-        else if (Volatile.Read(ref _known).FindNode(message.From.Node) is { } node && message.From.Incarnation < node.Incarnation)
+        else if (catalog.Metadata.FindNode(message.From.Node) is { } node && message.From.Incarnation < node.Incarnation)
         {
             // Ignore an acknowledgement that the follower sent before it restarted, because the restart may have lost that data.
-            _meter.Refused(FollowerResponseStatus.Unknown);
+            meter.Refused(FollowerResponseStatus.Unknown);
         }
-        else if (FindLed(read.Segment) is { } leader && leader.Lease.Epoch == read.Epoch)
+        else if (reconciler.FindLeader(read.Segment) is { } leader && leader.Lease.Epoch == read.Epoch)
         {
             leader.Answered(message.From.Node, message.From.Incarnation, read.Answer);
         }
     }
 
     /// <summary>Rejects an append for a segment that this node does not follow. Best effort, because the leader retries.</summary>
-    private void Refuse(Running running, NodeId leader, in AppendMessage message, FollowerResponseStatus fate)
+    private void Refuse(RunningHost running, NodeId leader, in AppendMessage message, FollowerResponseStatus fate)
     {
-        _meter.Refused(fate);
+        meter.Refused(fate);
         byte[] bytes = new byte[ReplicationCodec.AnswerBytes];
         FollowerResponse response = new(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0));
         ReplicationCodec.Write(new FollowerResponseMessage(message.Segment, message.Epoch, response), bytes);
-        running.Parts.Senders.TrySend(leader, ReplicationCodec.AnswerKind, new PeerPayload(bytes));
+        running.Context.Senders.TrySend(leader, ReplicationCodec.AnswerKind, new PeerPayload(bytes));
     }
 }

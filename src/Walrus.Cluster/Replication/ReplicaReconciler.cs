@@ -1,45 +1,58 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Walrus.Cluster.Replication;
 
-namespace Walrus.Cluster;
+namespace Walrus.Cluster.Replication;
 
-/// <content>Reconciles local replicas with the metadata.</content>
-public sealed partial class SegmentHost
+/// <summary>
+/// Applies metadata changes to the local replicas, and owns this node's leaderships. Thread-safe, except for <see cref="Reconcile"/>.
+/// </summary>
+internal sealed class ReplicaReconciler(
+    ReplicaCatalog catalog,
+    SealedReplicas sealedReplicas,
+    UnassignedReplicas unassigned,
+    DiskReplacement diskReplacement,
+    ReplicationLog logger)
 {
-    private readonly ConcurrentDictionary<PartitionId, SegmentLeader> _led = new();
-    private readonly ConcurrentDictionary<SegmentId, Offset> _lacking = new();
-    private ClusterMetadata _known = ClusterMetadata.Empty;
+    private readonly ConcurrentDictionary<PartitionId, SegmentLeader> _leaders = new();
+    private readonly CommittedCounts _counts = new();
     private LeaseSet _leases = LeaseSet.Empty;
 
-    /// <summary>
-    /// Brings the local replicas in line with new cluster metadata: ends lost leaderships, creates logs in the background, closes finished
-    /// segments, deletes obsolete replicas and starts new leaderships. Data is deleted only if the metadata proves it obsolete. Ignores
-    /// older or empty metadata, and calls before <see cref="StartAsync"/>. Not thread-safe.
-    /// </summary>
+    /// <inheritdoc cref="SegmentHost.Preparer"/>
+    public ISequencePreparer? Preparer { get; set; }
+
+    /// <summary>The leaders of the partitions that this node leads.</summary>
+    public IReadOnlyDictionary<PartitionId, SegmentLeader> Leaders => _leaders;
+
+    public SegmentLeader? FindLeader(SegmentId segment) =>
+        _leaders.TryGetValue(segment.Partition, out SegmentLeader? leader) && leader.Lease.Segment == segment.Number ? leader : null;
+
+    /// <inheritdoc cref="SegmentHost.CountCommitted"/>
+    public IReadOnlyDictionary<TopicId, long> CountCommitted() => _counts.Snapshot();
+
+    /// <inheritdoc cref="SegmentHost.Reconcile"/>
     public void Reconcile(ClusterMetadata state)
     {
-        if (Volatile.Read(ref _running) is not { } running
+        if (catalog.Running is not { } running
             || state.Cluster == ClusterId.None
-            || ReferenceEquals(state, _known)
-            || state.Version < _known.Version)
+            || ReferenceEquals(state, catalog.Metadata)
+            || state.Version < catalog.Metadata.Version)
         {
             return;
         }
 
-        if (!HasSettled(running, state))
+        if (!diskReplacement.HasSettled(running, state))
         {
             return;
         }
 
-        ClusterMetadata before = _known; // No volatile read is needed, because only this method writes the field.
+        ClusterMetadata before = catalog.Metadata;
         bool isFirst = before.Cluster == ClusterId.None;
-        bool isBegun = IncludesThisIncarnation(before) != IncludesThisIncarnation(state);
+        bool isBegun = catalog.IncludesThisIncarnation(before) != catalog.IncludesThisIncarnation(state);
         bool isSame = ReferenceEquals(before.Topics, state.Topics) && !isBegun;
-        (LeaseSet leases, LeaseDiff diff) = _leases.Advance(before, state, _own);
+        (LeaseSet leases, LeaseDiff diff) = _leases.Advance(before, state, catalog.Own);
         foreach (Lease lease in diff.Revoked)
         {
-            if (_led.TryRemove(lease.Partition, out SegmentLeader? leader))
+            if (_leaders.TryRemove(lease.Partition, out SegmentLeader? leader))
             {
                 _ = leader.EndAsync();
                 _counts.End(leader, state);
@@ -72,18 +85,10 @@ public sealed partial class SegmentHost
         }
 
         _leases = leases;
-        Volatile.Write(ref _known, state);
+        catalog.Publish(state);
     }
 
-    /// <summary>
-    /// True once the metadata includes this node's registration since its latest start, and therefore everything committed before the
-    /// restart. Until then the node must not follow any leader. Older metadata can show a sealed segment as open, and the node no longer
-    /// has a record of having fenced that segment's leader.
-    /// </summary>
-    private bool IncludesThisIncarnation(ClusterMetadata state) =>
-        state.FindNode(_own.Node) is { } known && known.Incarnation >= _own.Incarnation;
-
-    private void ReconcileTopics(Running running, ClusterMetadata before, ClusterMetadata state)
+    private void ReconcileTopics(RunningHost running, ClusterMetadata before, ClusterMetadata state)
     {
         int kept = 0;
         foreach ((TopicId id, TopicMetadata topic) in state.Topics)
@@ -116,14 +121,14 @@ public sealed partial class SegmentHost
         }
     }
 
-    private void ReconcilePartition(Running running, TopicMetadata topic, int number, PartitionMetadata? before, ClusterMetadata state)
+    private void ReconcilePartition(RunningHost running, TopicMetadata topic, int number, PartitionMetadata? before, ClusterMetadata state)
     {
         PartitionId id = topic.PartitionId(number);
         PartitionMetadata partition = topic.Partitions[number];
         for (int trimmed = before?.First.Number.Value ?? int.MaxValue; trimmed < partition.First.Number.Value; trimmed++)
         {
             SegmentId gone = new(id, new SegmentNumber(trimmed));
-            _ = _lacking.TryRemove(gone, out _);
+            sealedReplicas.CancelRepair(gone);
             if (running.Copies.Find(gone) is { } copy)
             {
                 running.Copies.Delete(copy, "its segment was trimmed");
@@ -134,7 +139,7 @@ public sealed partial class SegmentHost
         {
             if (segment.IsSlot)
             {
-                DeleteAbortedOutput(running, new SegmentId(id, segment.Number), partition);
+                UnassignedReplicas.DeleteAbortedOutput(running, new SegmentId(id, segment.Number), partition);
             }
             else if (!ReferenceEquals(before?.Find(segment.Number), segment))
             {
@@ -146,25 +151,11 @@ public sealed partial class SegmentHost
     }
 
     /// <summary>
-    /// Deletes the local replica that a cancelled compaction pass wrote. <paramref name="slot"/> is the empty segment that was reserved for
-    /// the pass's output. The replica is kept if the metadata shows that no pass has used the slot yet. A restarted node replays old
-    /// metadata, so the replica may belong to a pass that appears later.
-    /// </summary>
-    private static void DeleteAbortedOutput(Running running, SegmentId slot, PartitionMetadata partition)
-    {
-        if (running.Copies.Find(slot) is { } copy && partition.FindStored(slot.Number) is { IsSlot: true } empty
-            && !partition.IsUnused(empty))
-        {
-            running.Copies.Delete(copy, "its compaction pass was cancelled");
-        }
-    }
-
-    /// <summary>
     /// Deletes the records below the log start offset from the local replica of the partition's oldest segment. A sealed segment is skipped
     /// if the replica is incomplete or still needed to recover producer sequence numbers. An unsealed segment is trimmed only when it is
     /// large, to free disk space. Lagging followers then skip the deleted part.
     /// </summary>
-    private static void TrimFront(Running running, PartitionId id, PartitionMetadata partition)
+    private static void TrimFront(RunningHost running, PartitionId id, PartitionMetadata partition)
     {
         SegmentMetadata first = partition.First;
         if (partition.Trimmed == 0 || running.Copies.Find(new SegmentId(id, first.Number)) is not { Damage: null, Log: { } log } copy)
@@ -179,9 +170,9 @@ public sealed partial class SegmentHost
         }
     }
 
-    private void ReconcileSegment(Running running, TopicMetadata topic, SegmentId id, SegmentMetadata segment, ClusterMetadata state)
+    private void ReconcileSegment(RunningHost running, TopicMetadata topic, SegmentId id, SegmentMetadata segment, ClusterMetadata state)
     {
-        bool isHeld = segment.Replicas.Contains(_own.Node);
+        bool isHeld = segment.Replicas.Contains(catalog.Own.Node);
         if (segment.SealedEnd is { } end)
         {
             // An empty segment needs no replica, except below format level 2, where a peer may query the replica to recover producer state.
@@ -189,7 +180,7 @@ public sealed partial class SegmentHost
             LearnSeal(running, id, end, isHeld,
                 isEmpty ? "the segment is sealed and empty" : segment.IsRemote ? "the segment is in the object store" : null);
         }
-        else if (isHeld && IncludesThisIncarnation(state))
+        else if (isHeld && catalog.IncludesThisIncarnation(state))
         {
             LocalReplica copy = running.Copies.Make(id, segment.Base, OnLog);
             Follow(
@@ -206,7 +197,7 @@ public sealed partial class SegmentHost
     /// are missing. Deletes the replica if it is not assigned to this node, or if <paramref name="obsolete"/> gives a reason why no node
     /// needs one.
     /// </summary>
-    private void LearnSeal(Running running, SegmentId id, Offset end, bool isHeld, string? obsolete)
+    private void LearnSeal(RunningHost running, SegmentId id, Offset end, bool isHeld, string? obsolete)
     {
         LocalReplica? copy = running.Copies.Find(id);
         if (copy is not null && copy.SealedEnd is null)
@@ -218,16 +209,15 @@ public sealed partial class SegmentHost
 
         if (!isHeld || obsolete is not null)
         {
-            _ = _lacking.TryRemove(id, out _);
-            if (copy is not null && (obsolete is not null || !IsKept(copy)))
+            sealedReplicas.CancelRepair(id);
+            if (copy is not null && (obsolete is not null || !unassigned.IsRetained(copy)))
             {
                 running.Copies.Delete(copy, obsolete ?? "the segment is sealed, and its replicas are assigned to other nodes");
             }
         }
         else if (copy is null || copy.End < end)
         {
-            // Schedule a repair. If no records turn out to be missing, the Gaps property removes the entry.
-            _lacking[id] = end;
+            sealedReplicas.ScheduleRepair(id, end);
         }
     }
 
@@ -246,14 +236,14 @@ public sealed partial class SegmentHost
         if (segment.Status == SegmentStatus.Open)
         {
             copy.OpenEpoch = segment.Epoch;
-            if (segment.Leader != _own && copy.SealedEnd is null)
+            if (segment.Leader != catalog.Own && copy.SealedEnd is null)
             {
                 copy.Follow(segment.Leader, segment.Epoch);
             }
         }
     }
 
-    private void Grant(Running running, Lease lease, ClusterMetadata state)
+    private void Grant(RunningHost running, Lease lease, ClusterMetadata state)
     {
         SegmentId id = new(lease.Partition, lease.Segment);
         if (running.Copies.Find(id) is not { } copy || copy.SealedEnd is not null)
@@ -263,18 +253,21 @@ public sealed partial class SegmentHost
 
         if (copy.WasLoaded || copy.Leader is not null)
         {
-            _log.NotResumed(id);
+            logger.NotResumed(id);
             return;
         }
 
         TopicMetadata topic = state.FindTopic(lease.Partition.Topic)!;
-        SegmentLeader leader = new(_own.Node, copy, lease, state.SettingsOf(topic).Acks, running.Parts) { Stores = StoresOf(lease, state) };
+        SegmentLeader leader = new(catalog.Own.Node, copy, lease, state.SettingsOf(topic).Acks, running.Context)
+        {
+            Stores = StoresOf(lease, state),
+        };
         if (!copy.TryLead(leader))
         {
             return; // A failover has already fenced the replica.
         }
 
-        _led[lease.Partition] = leader;
+        _leaders[lease.Partition] = leader;
         _counts.Begin(leader);
         PartitionMetadata? partition = topic.Find(lease.Partition.Number);
         SegmentMetadata? previous = partition?.Find(new SegmentNumber(lease.Segment.Value - 1));
@@ -295,19 +288,22 @@ public sealed partial class SegmentHost
         }
     }
 
+    private static ImmutableArray<(NodeId Node, long Store)> StoresOf(Lease lease, ClusterMetadata state) =>
+        [.. lease.Replicas.Nodes.Select(node => (node, state.FindNode(node)?.StoreNumber ?? 0))];
+
     private void SetPolicies(ClusterMetadata state, TopicMetadata topic)
     {
         AckPolicy acks = state.SettingsOf(topic).Acks;
         for (int number = 0; number < topic.Partitions.Length; number++)
         {
-            _led.GetValueOrDefault(topic.PartitionId(number))?.SetPolicy(acks);
+            _leaders.GetValueOrDefault(topic.PartitionId(number))?.SetPolicy(acks);
         }
     }
 
     /// <summary>
     /// Deletes the replicas of deleted topics and trimmed segments. Keeps replicas whose topic or segment is newer than this metadata.
     /// </summary>
-    private void DeleteObsoleteReplicas(Running running, ClusterMetadata state)
+    private void DeleteObsoleteReplicas(RunningHost running, ClusterMetadata state)
     {
         foreach (LocalReplica copy in running.Copies.All)
         {
@@ -325,12 +321,6 @@ public sealed partial class SegmentHost
             }
         }
 
-        foreach ((SegmentId id, _) in _lacking)
-        {
-            if (state.FindPartition(id.Partition)?.Find(id.Number) is null)
-            {
-                _ = _lacking.TryRemove(id, out _);
-            }
-        }
+        sealedReplicas.CancelObsoleteRepairs(state);
     }
 }
