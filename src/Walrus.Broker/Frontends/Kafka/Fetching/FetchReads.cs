@@ -57,13 +57,16 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     public async ValueTask AdvanceAsync()
     {
         (FoundBytes, _heldBytes, _inFlight, _prompt, HasFirstAttempt, Grace) = (0, 0, 0, 0, false, TimeSpan.Zero);
-        session.Active.ForEach(Collect);
+        foreach (SessionPartition partition in session.Active)
+        {
+            Collect(partition);
+        }
 
         // The response's byte limit applies in request order, not in the order in which the reads finish.
         long earlierBytes = 0;
         foreach (SessionPartition partition in session.Active)
         {
-            while (NextOffset(partition, earlierBytes) is { } from)
+            while (partition.NextOffset(earlierBytes) is { } from)
             {
                 if (_lease is null && call.Responses is { } budget)
                 {
@@ -97,7 +100,11 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
 
         bool starts = !_isCounting && FoundBytes > 0;
         _isCounting |= starts;
-        session.Active.ForEach(Drop);
+        foreach (SessionPartition partition in session.Active)
+        {
+            partition.DropRead();
+        }
+
         _lease?.Dispose();
         _lease = null;
         return starts;
@@ -108,8 +115,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     {
         foreach (SessionPartition partition in _isCounting ? session.Active : [])
         {
-            Drop(partition);
-            partition.Found = default;
+            partition.Rewind();
         }
 
         (bool wasCounting, _isCounting) = (_isCounting, false);
@@ -119,13 +125,11 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     /// <summary>Returns a partition's part of the response. Call once for each active partition, in order.</summary>
     public (ReadOnlyMemory<byte> Records, (long Producer, long First)[]? Aborted) TakeRecords(SessionPartition partition)
     {
-        if (partition.Read is not { Result: { } result } read)
+        if (partition.TakeOrParkRead(call.Responses, context.Time) is not { Result: { } result } read)
         {
-            partition.Read?.Park(call.Responses, context.Time);
             return default;
         }
 
-        partition.Read = null;
         _sent.Add(read);
         if (partition is not { Rejection: null, Tail: { } tail })
         {
@@ -164,26 +168,6 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
 
     private static long SizeOf(in PartitionRead read) => read.Lent?.Bytes ?? read.Batches.Length;
 
-    private static void Drop(SessionPartition partition)
-    {
-        partition.Read?.Release();
-        partition.Read = null;
-    }
-
-    /// <summary>Returns the offset at which to start the partition's next read, or null if no read should start now.</summary>
-    private static Offset? NextOffset(SessionPartition partition, long earlierBytes)
-    {
-        if (partition is not { Rejection: null, Read: null, Tail: not null }
-            || (partition.Found.Bytes >= partition.Request.BytesMax && earlierBytes + partition.Found.Bytes > 0))
-        {
-            return null;
-        }
-
-        Offset from = partition.Found.Bytes > 0 ? partition.Found.Next : new Offset(partition.Request.Offset);
-        partition.HasFailed &= from < partition.ReadableEnd;
-        return from < partition.ReadableEnd ? from : null;
-    }
-
     /// <summary>Starts a read. Returns false if this and all later partitions must wait for other reads or for the next request.</summary>
     private bool TryStart(SessionPartition partition, Offset from, long reservedBytes)
     {
@@ -201,7 +185,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         (PartitionId id, int bytesMax) = (partition.Id!.Value, (int)Math.Max(Math.Min(wanted, free), 1));
         ValueTask<PartitionRead> read = isBacklog && session.Active.Count > 1 ? new(BackgroundWork.Start(() => Read().AsTask())) : Read();
         Task<PartitionRead> task = session.WakingAsync(read, new PartitionRead(PartitionReadStatus.Unavailable, [], default));
-        partition.Read = new PendingRead(task, from, tail, bytesMax, context.Time.GetTimestamp());
+        partition.BeginRead(new PendingRead(task, from, tail, bytesMax, context.Time.GetTimestamp()));
         FoundBytes -= partition.Found.Bytes;
         Collect(partition);
         return true;
@@ -214,16 +198,8 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     /// <summary>Applies the partition's finished read, and adds the partition to the totals.</summary>
     private void Collect(SessionPartition partition)
     {
-        if (partition.Read is { IsParked: true } parked && !(parked.TryResume() && IsReusable(parked, partition)))
-        {
-            Drop(partition);
-        }
-
-        if (partition.Read is { } finished && finished.TryFinish())
-        {
-            Apply(partition, finished.Result!.Value);
-        }
-
+        partition.ResumeRead(context.View);
+        partition.CollectRead(_isCounting);
         FoundBytes += partition.Found.Bytes;
         if (partition.Read is { Result: { } held })
         {
@@ -248,42 +224,4 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         partition is { Read: { Result: null } read, HasFailed: false }
             ? SlowAfter - context.Time.GetElapsedTime(read.StartedAt)
             : TimeSpan.Zero;
-
-    /// <summary>
-    /// Whether this request can use a read that an earlier request started. The partition's last segment must be unchanged, because a
-    /// failover can truncate the log.
-    /// </summary>
-    private bool IsReusable(PendingRead read, SessionPartition partition) =>
-        read.From.Value == partition.Request.Offset
-        && context.View.State.FindPartition(partition.Id!.Value)?.Last.Number == read.Chain.Last.Number;
-
-    private void Apply(SessionPartition partition, PartitionRead read)
-    {
-        partition.Undecided = read.Undecided is { } undecided ? (undecided, partition.Read!.HighWatermark) : null;
-        if (read is { Fate: PartitionReadStatus.AtEnd, Undecided: not null })
-        {
-            partition.HasFailed = false;
-            Drop(partition);
-            return;
-        }
-
-        if (read.Fate != PartitionReadStatus.Entries)
-        {
-            partition.Reject(read.Fate switch
-            {
-                PartitionReadStatus.OutOfRange => KafkaError.OffsetOutOfRange,
-                PartitionReadStatus.Gone => KafkaError.UnknownTopicOrPartition,
-                _ => KafkaError.NotLeader,
-            });
-            Drop(partition);
-            return;
-        }
-
-        Offset next = RecordBatches.NextOf(read.Batches.Span);
-        (partition.Found, partition.HasFailed) = ((partition.Found.Bytes + read.Batches.Length, next), false);
-        if (_isCounting)
-        {
-            Drop(partition);
-        }
-    }
 }

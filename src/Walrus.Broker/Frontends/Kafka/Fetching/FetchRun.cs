@@ -123,14 +123,20 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
 
         if (topic is not null && context.Services.Fetch.TakeInjectedError(topic) is { } injected)
         {
-            partition.Reject(injected.KafkaCode ?? KafkaError.NotLeader);
-            partition.HasFailed = false; // Return an injected error at once, without the delay for unavailable partitions.
+            partition.RejectImmediately(injected.KafkaCode ?? KafkaError.NotLeader);
             return null;
         }
 
         bool isInvalid = id is null && (number < 0 || (partition.Topic.Name is { } name && !TopicName.TryParse(name, out _)));
-        partition.Lookup = id is not null || isInvalid || finished is not null ? null
-            : partition.Lookup ?? (_catchUp ??= session.WakingAsync(context.Topics.TryCatchUpAsync(), false));
+        if (id is not null || isInvalid || finished is not null)
+        {
+            partition.EndLookup();
+        }
+        else if (partition.Lookup is null)
+        {
+            partition.BeginLookup(_catchUp ??= session.WakingAsync(context.Topics.TryCatchUpAsync(), false));
+        }
+
         if (id is null && partition.Lookup is null)
         {
             partition.Reject(
@@ -150,9 +156,7 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         List<SessionPartition> changed = [];
         foreach (SessionPartition partition in session.Active)
         {
-            FetchedPartition? before = partition.Response;
-            FetchedPartition now = partition.Response = ResponseOf(partition);
-            if (partition.Rejection is not null || !now.Records.IsEmpty || now != before)
+            if (partition.Respond(ResponseOf(partition)))
             {
                 changed.Add(partition);
             }

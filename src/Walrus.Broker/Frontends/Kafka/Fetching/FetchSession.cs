@@ -41,7 +41,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     public int Requested { get; private set; }
 
     /// <summary>The partitions that have changed, have records or an error, or await I/O. Sorted by <see cref="Refresh"/>.</summary>
-    public List<SessionPartition> Active => _active;
+    public IReadOnlyList<SessionPartition> Active => _active;
 
     /// <summary>Applies a full request, which replaces the requested partitions and the session's ID.</summary>
     public KafkaError Restart(FetchRequest request, int id)
@@ -175,12 +175,16 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     /// Moves a partition that has returned records to the end of the serving order, so that no partition starves when responses reach their
     /// size limit.
     /// </summary>
-    public void MoveToBack(SessionPartition partition) => (partition.Order, _isSorted) = (++_order, false);
+    public void MoveToBack(SessionPartition partition)
+    {
+        partition.MoveTo(++_order);
+        _isSorted = false;
+    }
 
     /// <summary>Deactivates the idle partitions after a response, and regularly removes omitted ones.</summary>
     public void EndRequest()
     {
-        _ = _active.RemoveAll(static partition => !(partition.IsActive = partition.EndRequest()));
+        _ = _active.RemoveAll(static partition => partition.EndRequest());
         if (context.Time.GetElapsedTime(_sweptAt) >= OmittedMin)
         {
             long before = _orderAtSweep;
@@ -248,13 +252,13 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
         return named;
     }
 
-    private void DeactivateOmitted() => _active.RemoveAll(static partition => !(partition.IsActive = partition.IsRequested));
+    private void DeactivateOmitted() => _active.RemoveAll(static partition => partition.DeactivateIfOmitted());
 
     private void Activate(SessionPartition? partition)
     {
-        if (partition is { IsActive: false, IsRequested: true })
+        if (partition?.TryActivate() == true)
         {
-            (partition.IsActive, _isSorted) = (true, false);
+            _isSorted = false;
             _active.Add(partition);
         }
     }
@@ -262,7 +266,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     private void Omit(SessionPartition partition)
     {
         Requested -= partition.IsRequested ? 1 : 0;
-        partition.IsRequested = false;
+        partition.Omit();
     }
 
     private void RemoveWhere(Func<SessionPartition, bool> isRemoved)

@@ -1,7 +1,9 @@
 using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Memory;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
+using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
@@ -10,6 +12,7 @@ namespace Walrus.Broker.Frontends.Kafka.Fetching;
 /// so that the consumer never sees a lower value than it saw on another node. Later responses use the locally tracked high watermark. A
 /// fetch offset is rejected only after the leader has confirmed the log end offset. Not thread-safe.
 /// </summary>
+/// <remarks>Only this class changes the partition's fetch state. The session and its requests decide when each step runs.</remarks>
 internal sealed class SessionPartition(TopicReference topic)
 {
     private Task<ConfirmedPartition?>? _confirming;
@@ -22,6 +25,12 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>True if the consumer may have read from another node since the pending high watermark confirmation started.</summary>
     private bool _isConfirmingTooOld;
 
+    /// <summary>
+    /// The offset at which a read stopped because of an open transaction, and the high watermark at that time. The value applies until the
+    /// high watermark advances.
+    /// </summary>
+    private (Offset Offset, Offset HighWatermark)? _undecided;
+
     public TopicReference Topic => topic;
 
     /// <summary>The partition's entry in the Fetch request, with the fetch offset and the byte limit.</summary>
@@ -31,53 +40,47 @@ internal sealed class SessionPartition(TopicReference topic)
     public PartitionId? Id { get; private set; }
 
     /// <summary>The partition's rank in the session. Partitions with a lower value are served first.</summary>
-    public long Order { get; set; }
+    public long Order { get; private set; }
 
     /// <summary>False while the client omits the partition.</summary>
-    public bool IsRequested { get; set; }
+    public bool IsRequested { get; private set; }
 
     /// <summary>True while the partition is in <see cref="FetchSession.Active"/>.</summary>
-    public bool IsActive { get; set; }
+    public bool IsActive { get; private set; }
 
     /// <summary>True from a failed or overdue lookup, confirmation or read until one succeeds. Responses do not wait for retries.</summary>
-    public bool HasFailed { get; set; }
+    public bool HasFailed { get; private set; }
 
     /// <summary>
     /// A pending metadata refresh, started because the partition is unknown on this node. Its result is false if the refresh failed.
     /// </summary>
-    public Task<bool>? Lookup { get; set; }
+    public Task<bool>? Lookup { get; private set; }
 
     /// <summary>The partition's segments and high watermark. Null until the fetch offset has been validated.</summary>
     public PartitionTail? Tail { get; private set; }
 
     /// <summary>The partition's response if the current request gets an error or a diverging epoch for it. Otherwise null.</summary>
-    public FetchedPartition? Rejection { get; set; }
+    public FetchedPartition? Rejection { get; private set; }
 
     /// <summary>The partition's read that is in flight, or a finished read whose records the current request holds.</summary>
-    public PendingRead? Read { get; set; }
+    public PendingRead? Read { get; private set; }
 
     /// <summary>
     /// The size of the records that the current request has found in this partition, and the offset after the last of them.
     /// </summary>
-    public (long Bytes, Offset Next) Found { get; set; }
-
-    /// <summary>
-    /// The offset at which a read stopped because of an open transaction, and the high watermark at that time. The value applies until the
-    /// high watermark advances.
-    /// </summary>
-    public (Offset Offset, Offset HighWatermark)? Undecided { get; set; }
+    public (long Bytes, Offset Next) Found { get; private set; }
 
     /// <summary>
     /// The end (exclusive) of the records that this consumer may read: the high watermark, or the start of an open transaction for a
     /// read_committed consumer. <see cref="Tail"/> must be set.
     /// </summary>
-    public Offset ReadableEnd => Undecided is var (offset, seen) && seen == Tail!.Value.HighWatermark ? offset : Tail!.Value.HighWatermark;
+    public Offset ReadableEnd => _undecided is var (offset, seen) && seen == Tail!.Value.HighWatermark ? offset : Tail!.Value.HighWatermark;
 
     /// <summary>The last stable offset that the leader has confirmed, unless the high watermark has advanced since.</summary>
     public Offset? ConfirmedStableEnd => _confirmedEnds.HighWatermark == Tail?.HighWatermark ? _confirmedEnds.StableEnd : null;
 
     /// <summary>This partition's part of the last response. Its records are removed when the request ends.</summary>
-    public FetchedPartition? Response { get; set; }
+    public FetchedPartition? Response { get; private set; }
 
     /// <summary>Applies a request's fields. Returns true if the partition must be examined.</summary>
     public bool Update(FetchPartition fetch)
@@ -89,17 +92,44 @@ internal sealed class SessionPartition(TopicReference topic)
         _isConfirmed &= !mayHaveMoved;
         _isConfirmingTooOld |= mayHaveMoved;
         Response = IsRequested ? Response : null;
-        Undecided = mayHaveMoved || fetch.Offset > Undecided?.Offset.Value ? null : Undecided;
+        _undecided = mayHaveMoved || fetch.Offset > _undecided?.Offset.Value ? null : _undecided;
         (Request, IsRequested) = (fetch, true);
         return isChanged;
     }
 
+    public void Omit() => IsRequested = false;
+
+    public void MoveTo(long order) => Order = order;
+
+    /// <summary>Returns false if the partition is already active, or the client omits it.</summary>
+    public bool TryActivate()
+    {
+        if (IsActive || !IsRequested)
+        {
+            return false;
+        }
+
+        IsActive = true;
+        return true;
+    }
+
+    /// <summary>Deactivates an active partition if the client omits it. Returns true in that case.</summary>
+    public bool DeactivateIfOmitted()
+    {
+        IsActive = IsRequested;
+        return !IsActive;
+    }
+
+    public void BeginLookup(Task<bool> lookup) => Lookup = lookup;
+
+    public void EndLookup() => Lookup = null;
+
     /// <summary>Sets the partition's ID and clears all state, which may belong to a deleted topic with the same name.</summary>
     public void Rebind(PartitionId? id)
     {
-        Read?.Release();
-        (Id, Tail, Read, Found) = (id, null, null, default);
-        (_confirming, _isConfirmed, _logEnd, _confirmedEnds, Undecided) = (null, false, default, default, null);
+        Rewind();
+        (Id, Tail) = (id, null);
+        (_confirming, _isConfirmed, _logEnd, _confirmedEnds, _undecided) = (null, false, default, default, null);
     }
 
     /// <summary>Suspends the partition until its leader has confirmed the high watermark again.</summary>
@@ -113,6 +143,13 @@ internal sealed class SessionPartition(TopicReference topic)
     {
         Rejection = new FetchedPartition(Request.Partition, error);
         HasFailed = error == KafkaError.NotLeader;
+    }
+
+    /// <summary>Rejects the partition without the delay that applies to unavailable partitions.</summary>
+    public void RejectImmediately(KafkaError error)
+    {
+        Reject(error);
+        HasFailed = false;
     }
 
     /// <summary>
@@ -143,17 +180,119 @@ internal sealed class SessionPartition(TopicReference topic)
         }
     }
 
+    /// <summary>Returns the offset at which to start the partition's next read, or null if no read should start now.</summary>
+    public Offset? NextOffset(long earlierBytes)
+    {
+        if (this is not { Rejection: null, Read: null, Tail: not null }
+            || (Found.Bytes >= Request.BytesMax && earlierBytes + Found.Bytes > 0))
+        {
+            return null;
+        }
+
+        Offset from = Found.Bytes > 0 ? Found.Next : new Offset(Request.Offset);
+        HasFailed &= from < ReadableEnd;
+        return from < ReadableEnd ? from : null;
+    }
+
+    public void BeginRead(PendingRead read) => Read = read;
+
+    /// <summary>
+    /// Takes over a read that an earlier request started, or drops it if this request cannot use it. The partition's last segment must be
+    /// unchanged, because a failover can truncate the log.
+    /// </summary>
+    public void ResumeRead(IClusterView view)
+    {
+        if (Read is not { IsParked: true } parked)
+        {
+            return;
+        }
+
+        if (!parked.TryResume()
+            || parked.From.Value != Request.Offset
+            || view.State.FindPartition(Id!.Value)?.Last.Number != parked.Chain.Last.Number)
+        {
+            DropRead();
+        }
+    }
+
+    /// <summary>Applies a read that has just finished. If <paramref name="isCounting"/>, keeps only the size of its records.</summary>
+    public void CollectRead(bool isCounting)
+    {
+        if (Read is not { } read || !read.TryFinish())
+        {
+            return;
+        }
+
+        PartitionRead result = read.Result!.Value;
+        _undecided = result.Undecided is { } undecided ? (undecided, read.HighWatermark) : null;
+        HasFailed = false;
+        if (result.Fate == PartitionReadStatus.Entries)
+        {
+            Found = (Found.Bytes + result.Batches.Length, RecordBatches.NextOf(result.Batches.Span));
+        }
+        else if (result is not { Fate: PartitionReadStatus.AtEnd, Undecided: not null })
+        {
+            Reject(result.Fate switch
+            {
+                PartitionReadStatus.OutOfRange => KafkaError.OffsetOutOfRange,
+                PartitionReadStatus.Gone => KafkaError.UnknownTopicOrPartition,
+                _ => KafkaError.NotLeader,
+            });
+        }
+
+        if (isCounting || result.Fate != PartitionReadStatus.Entries)
+        {
+            DropRead();
+        }
+    }
+
+    /// <summary>Transfers a collected read to the caller, who must release it. Otherwise parks any read and returns null.</summary>
+    public PendingRead? TakeOrParkRead(ByteBudget? budget, TimeProvider time)
+    {
+        if (Read is not { Result: not null } read)
+        {
+            Read?.Park(budget, time);
+            return null;
+        }
+
+        Read = null;
+        return read;
+    }
+
+    /// <summary>Frees the read's buffer. Its records still count in <see cref="Found"/>.</summary>
+    public void DropRead()
+    {
+        Read?.Release();
+        Read = null;
+    }
+
+    /// <summary>Discards the records found so far, so that the next read starts at the fetch offset.</summary>
+    public void Rewind()
+    {
+        DropRead();
+        Found = default;
+    }
+
+    /// <summary>Sets <see cref="Response"/>. Returns true if an incremental response must include it.</summary>
+    public bool Respond(FetchedPartition response)
+    {
+        bool isChanged = Rejection is not null || !response.Records.IsEmpty || response != Response;
+        Response = response;
+        return isChanged;
+    }
+
     public void DropRecords() =>
         Response = Response is { Records.IsEmpty: false } ? Response with { Records = default, Aborted = null } : Response;
 
-    /// <summary>Clears the finished request's state. Returns true if the next request must examine the partition again.</summary>
+    /// <summary>Clears the finished request's state. Deactivates the partition and returns true if it is idle.</summary>
     public bool EndRequest()
     {
         bool isIdle = Rejection is null && _confirming is null && Read is null && Tail is not null && ReadableEnd.Value <= Request.Offset;
         DropRecords();
         _isConfirmingTooOld |= HasFailed;
         (Rejection, Found) = (null, default);
-        return !isIdle;
+        IsActive = !isIdle;
+        return isIdle;
     }
 
     /// <summary>The response for an offset or epoch that does not match the log. Null when the position is valid.</summary>
