@@ -1,17 +1,14 @@
 using Walrus.Broker.Faults;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Cluster;
-using Walrus.Kafka;
 
 namespace Walrus.Broker.Services;
 
 /// <summary>
-/// The topic, produce and fetch services. They do not depend on <c>ClusterNode</c>, so the cluster simulator runs them too.
+/// The topic, produce, transaction and fetch services. They do not depend on <c>ClusterNode</c>, so the simulator runs them too.
 /// </summary>
 internal sealed class LogServices
 {
-    private readonly InjectedErrors? _injected;
-
     public LogServices(
         IClusterView view,
         TopicLookup lookup,
@@ -21,12 +18,13 @@ internal sealed class LogServices
         InjectedErrors? injected = null,
         TierController? tiering = null)
     {
-        (Lookup, _injected) = (lookup, injected);
+        Lookup = lookup;
         FetchResolver = ResolverFor(ClientRequest.Fetch);
         Metadata = new MetadataUpdater(proposer, time);
         Topics = new TopicService(view, lookup, Metadata, data.Ends, time) { Tiering = tiering };
         Produce = new ProduceService(view, lookup, ResolverFor(ClientRequest.Produce), data.Router, Metadata, time);
         Transactional = new TransactionalAppender(Produce, join => data.Transactions.SendAsync(join));
+        Transactions = new ProducerTransactionService(data, Produce, injected);
         Fetch = new FetchService(view, FetchResolver, data, new MetadataLease(lookup.TryCatchUpAsync, time), time);
 
         ITopicResolver ResolverFor(ClientRequest request) =>
@@ -45,8 +43,7 @@ internal sealed class LogServices
 
     public TransactionalAppender Transactional { get; }
 
-    public FetchService Fetch { get; }
+    public ProducerTransactionService Transactions { get; }
 
-    /// <summary>Returns the next error that a test has injected for commits of this transactional ID.</summary>
-    public KafkaError? TakeInjectedCommitError(string transactionalId) => _injected?.Take(ClientRequest.Commit, transactionalId);
+    public FetchService Fetch { get; }
 }

@@ -1,6 +1,6 @@
 using Walrus.Broker.Node.KafkaGroups;
-using Walrus.Broker.Node.Transactions;
 using Walrus.Broker.Results;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Kafka.Transactions;
@@ -10,7 +10,7 @@ namespace Walrus.Broker.Frontends.Kafka.Transactions;
 /// <summary>Handles InitProducerId, AddPartitionsToTxn, AddOffsetsToTxn and EndTxn.</summary>
 internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
 {
-    private delegate TransactionResult Decision(TransactionTable table, TransactionCall call);
+    private ProducerTransactionService Transactions => context.Services.Transactions;
 
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.InitProducerId, ApiKey.AddPartitionsToTxn, ApiKey.AddOffsetsToTxn, ApiKey.EndTxn];
@@ -43,7 +43,8 @@ internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
 
     private async Task<InitProducerIdResponse> InitializeAsync(string id, InitProducerIdRequest request, KafkaCall call)
     {
-        TransactionResult result = await RunAsync(id, call, (table, at) => table.Initialize(id, request.Timeout, request.Producer, at));
+        TransactionResult result =
+            ForVersion(call, await Transactions.InitializeAsync(id, request, call.Client.Connection, call.StopWaiting));
         return new InitProducerIdResponse(result.Error, result.Producer.Id, result.Producer.Epoch);
     }
 
@@ -61,9 +62,8 @@ internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
                 Find(topic, partition) is null ? KafkaError.UnknownTopicOrPartition : KafkaError.OperationNotAttempted);
         }
 
-        TransactionResult result = await RunAsync(request.TransactionalId, call, (table, at) =>
-            table.Add(request.TransactionalId, request.Producer, [.. participants.OfType<Participant>()], at));
-        return request.Respond((_, _) => result.Error);
+        KafkaError error = await AddAsync(request.TransactionalId, request.Producer, participants.OfType<Participant>(), call);
+        return request.Respond((_, _) => error);
 
         Participant?[] Resolve() =>
             [.. request.Topics.SelectMany(static topic => topic.Partitions, (topic, number) => Find(topic.Topic, number))];
@@ -77,35 +77,21 @@ internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
 
     private async Task<KafkaError> AddOffsetsAsync(AddOffsetsToTxnRequest request, KafkaCall call) =>
         !await context.EnsureCoordinatorsAsync(GroupTopic.Name) ? KafkaError.CoordinatorNotAvailable
-        : (await RunAsync(request.TransactionalId, call, (table, at) =>
-            table.Add(request.TransactionalId, request.Producer, [Participant.OfGroup(request.Group)], at))).Error;
+        : await AddAsync(request.TransactionalId, request.Producer, [Participant.OfGroup(request.Group)], call);
 
     private async Task<EndTxnResponse> EndAsync(EndTxnRequest request, KafkaCall call)
     {
-        TransactionResult result = request.IsCommit && context.Services.TakeInjectedCommitError(request.TransactionalId) is { } injected
-            ? new TransactionResult(injected)
-            : await RunAsync(request.TransactionalId, call, (table, at) => table.End(request, at));
+        TransactionResult result = ForVersion(call, await Transactions.EndAsync(request, call.Client.Connection, call.StopWaiting));
         return new EndTxnResponse(result.Error, result.Producer);
     }
 
-    private async Task<TransactionResult> RunAsync(string id, KafkaCall call, Decision decide)
-    {
-        TransactionHost host = context.Data.Transactions.Coordinators;
-        TransactionResult result = await AttemptAsync(unusedId: null);
-        if (ReferenceEquals(result, TransactionResult.NeedsProducerId)
-            && await context.Services.Produce.AllocateProducerIdAsync() is { Error: null, Value: var unused })
-        {
-            result = await AttemptAsync(unused.Value);
-        }
+    private async Task<KafkaError> AddAsync(string id, ProducerIdentity producer, IEnumerable<Participant> participants, KafkaCall call) =>
+        ForVersion(call, await Transactions.AddAsync(id, producer, participants, call.Client.Connection, call.StopWaiting)).Error;
 
-        // Request versions from before KIP-588 do not support PRODUCER_FENCED and get INVALID_PRODUCER_EPOCH instead.
+    /// <summary>Request versions from before KIP-588 do not support PRODUCER_FENCED and get INVALID_PRODUCER_EPOCH instead.</summary>
+    private static TransactionResult ForVersion(KafkaCall call, TransactionResult result)
+    {
         bool knowsFenced = call.Header.Version >= (call.Fields is InitProducerIdRequest ? 4 : 2);
         return result.Error == KafkaError.ProducerFenced && !knowsFenced ? new TransactionResult(KafkaError.InvalidProducerEpoch) : result;
-
-        Task<TransactionResult> AttemptAsync(long? unusedId) => host.RunAsync(
-            id,
-            (table, now, effects) => decide(table, new TransactionCall(now, effects, call.Client.Connection, unusedId)),
-            awaitsMarkers: call.Fields is EndTxnRequest,
-            call.StopWaiting);
     }
 }
