@@ -67,7 +67,11 @@ internal sealed class FileLoggerProvider : ILoggerProvider
             try
             {
                 // Seek to the current end. After an external truncation, the old position would leave a hole of zeros.
-                _ = _file.BaseStream.CanSeek ? _file.BaseStream.Seek(0, SeekOrigin.End) : 0;
+                if (_file.BaseStream.CanSeek)
+                {
+                    _ = _file.BaseStream.Seek(0, SeekOrigin.End);
+                }
+
                 _formatter.Write(entry, null, _file);
             }
             catch (IOException)

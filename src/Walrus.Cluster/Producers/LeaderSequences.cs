@@ -176,8 +176,17 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         Place(batch);
     }
 
-    private void Place(in ProducerBatch batch) =>
-        _ = batch.Marker is not null ? _ending.Remove(batch.Stamp.Id) : batch.IsTransactional && _unplaced.Remove(batch);
+    private void Place(in ProducerBatch batch)
+    {
+        if (batch.Marker is not null)
+        {
+            _ = _ending.Remove(batch.Stamp.Id);
+        }
+        else if (batch.IsTransactional)
+        {
+            _ = _unplaced.Remove(batch);
+        }
+    }
 
     private bool IsUnderWay(ProducerId producer) => _inFlight.Keys.Any(batch => batch.Stamp.Id == producer);
 }

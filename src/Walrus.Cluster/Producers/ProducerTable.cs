@@ -231,7 +231,11 @@ internal sealed partial class ProducerTable
 
     private void Forget(LinkedListNode<ProducerId> producer)
     {
-        _ = _producers.Remove(producer.Value, out ProducerRecord? record) && _unstable.Remove(record);
+        if (_producers.Remove(producer.Value, out ProducerRecord? record))
+        {
+            _ = _unstable.Remove(record);
+        }
+
         _byLastSeen.Remove(producer);
     }
 }

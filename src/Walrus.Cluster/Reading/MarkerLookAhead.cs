@@ -222,7 +222,10 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
         foreach ((PartitionId partition, List<SharedScan> scans) in _scans)
         {
             _ = scans.RemoveAll(scan => time.GetElapsedTime(scan.UsedAt) >= IdleMax);
-            _ = scans.Count == 0 && _scans.Remove(partition);
+            if (scans.Count == 0)
+            {
+                _ = _scans.Remove(partition);
+            }
         }
 
         _hasScans = _scans.Count > 0;

@@ -19,7 +19,10 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
         {
             foreach ((SegmentId id, SegmentObject stored) in _lost)
             {
-                _ = parts.View.State.FindPartition(id.Partition)?.Find(id.Number)?.Object != stored && _lost.TryRemove(id, out _);
+                if (parts.View.State.FindPartition(id.Partition)?.Find(id.Number)?.Object != stored)
+                {
+                    _ = _lost.TryRemove(id, out _);
+                }
             }
 
             return _lost.Keys.OrderBy(static id => (id.Partition, id.Number.Value));
@@ -63,7 +66,11 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
             }
 
             // If the proposal fails, the next check decides again which replicas to drop.
-            _ = present.Count > 0 && (await parts.Proposer.ProposeAsync(new DropReplicas([.. present]), cancellationToken)).IsSuccess;
+            if (present.Count > 0)
+            {
+                _ = await parts.Proposer.ProposeAsync(new DropReplicas([.. present]), cancellationToken);
+            }
+
             return null;
         });
     }

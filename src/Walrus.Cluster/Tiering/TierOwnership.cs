@@ -72,7 +72,11 @@ internal sealed class TierOwnership(TierDependencies parts)
             }
 
             byte[] claim = new TierOwner(state.Cluster.ToString(), parts.Options.NewId(), Epoch: 0, IsAdopting: false).Encode();
-            _ = mayClaim && await parts.Store.TryCreateAsync(TierOwner.Key, claim, cancellationToken);
+            if (mayClaim)
+            {
+                _ = await parts.Store.TryCreateAsync(TierOwner.Key, claim, cancellationToken);
+            }
+
             owner = await TierOwner.ReadAsync(parts.Store, cancellationToken);
         }
 

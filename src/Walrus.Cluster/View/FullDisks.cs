@@ -73,9 +73,15 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
         }
 
         bool isFull = message.Payload.Span[0] != 0;
-        _ = isFull
-            ? ImmutableInterlocked.Update(ref _others, static (others, from) => others.SetItem(from.Node, from.Incarnation), from)
-            : ImmutableInterlocked.TryRemove(ref _others, from.Node, out _);
+        if (isFull)
+        {
+            _ = ImmutableInterlocked.Update(ref _others, static (others, from) => others.SetItem(from.Node, from.Incarnation), from);
+        }
+        else
+        {
+            _ = ImmutableInterlocked.TryRemove(ref _others, from.Node, out _);
+        }
+
         if (isFull ? from.Incarnation > known : known.Value > 0)
         {
             Changed?.Invoke(this, EventArgs.Empty);

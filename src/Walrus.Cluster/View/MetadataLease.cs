@@ -20,8 +20,11 @@ internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider 
         async () =>
         {
             bool isCurrent = false;
-            _ = view.HasMajority
-                && await time.WithinAsync(Limits.TopicLookupMax, async token => isCurrent = await catchUp(token), CancellationToken.None);
+            if (view.HasMajority)
+            {
+                _ = await time.WithinAsync(Limits.TopicLookupMax, async token => isCurrent = await catchUp(token), CancellationToken.None);
+            }
+
             return isCurrent;
         },
         time);

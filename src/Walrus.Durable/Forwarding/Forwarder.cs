@@ -259,7 +259,15 @@ internal sealed partial class Forwarder : IAsyncDisposable
         lock (_gate)
         {
             bool isNew = problem is not null && _problems.GetValueOrDefault(place) != problem;
-            _ = problem is null ? _problems.Remove(place) : (_problems[place] = problem) is not null;
+            if (problem is null)
+            {
+                _ = _problems.Remove(place);
+            }
+            else
+            {
+                _problems[place] = problem;
+            }
+
             if (isNew)
             {
                 LogWaiting($"{place}: {problem}");

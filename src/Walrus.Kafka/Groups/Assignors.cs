@@ -137,9 +137,13 @@ internal static class Assignors
 
             void Change(int member, int by)
             {
-                _ = all.Remove((counts[member], member)) & donors.Remove((counts[member], member));
+                _ = all.Remove((counts[member], member));
+                _ = donors.Remove((counts[member], member));
                 counts[member] += by;
-                _ = all.Add((counts[member], member)) && Held[member].Count > 0 && donors.Add((counts[member], member));
+                if (all.Add((counts[member], member)) && Held[member].Count > 0)
+                {
+                    _ = donors.Add((counts[member], member));
+                }
             }
         }
 

@@ -202,7 +202,10 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
         Drop(slot.State.Id);
         effects.Records.Add(new ConsumerGroupChanged(name, Epoch, [slot.State.Id], []));
         _removed.Enqueue(slot.State.Id);
-        _ = _removed.Count > RemovedKept && _removed.TryDequeue(out _);
+        if (_removed.Count > RemovedKept)
+        {
+            _ = _removed.TryDequeue(out _);
+        }
     }
 
     private void Drop(string id)

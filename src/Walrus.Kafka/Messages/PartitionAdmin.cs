@@ -17,7 +17,11 @@ public sealed record ElectLeadersRequest(IReadOnlyList<TopicPartitions>? Topics)
     /// <summary>Decodes the request body.</summary>
     public static ElectLeadersRequest Read(ref KafkaReader from)
     {
-        _ = from.Version >= 1 ? from.Int8() : 0;
+        if (from.Version >= 1)
+        {
+            _ = from.Int8();
+        }
+
         ElectLeadersRequest request = new(from.NullableStructs(TopicPartitions.Read));
         _ = from.Int32();
         from.EndStruct();

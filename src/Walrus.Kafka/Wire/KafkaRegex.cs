@@ -20,11 +20,16 @@ public static class KafkaRegex
             : pattern.Contains("[:", StringComparison.Ordinal) && pattern.Contains(":]", StringComparison.Ordinal)
                 ? "POSIX classes such as [:digit:] are not supported; use ranges such as 0-9"
             : null;
+        if (error is not null)
+        {
+            return null;
+        }
+
         try
         {
             // Validate the pattern on its own first. Otherwise unbalanced parentheses, as in "a)|(b", could escape the anchors added below.
-            _ = error is null ? new Regex(pattern, RegexOptions.ExplicitCapture, Regex.InfiniteMatchTimeout) : null;
-            return error is null ? new Regex($@"\A(?:{pattern})\z", Options, Regex.InfiniteMatchTimeout) : null;
+            _ = new Regex(pattern, RegexOptions.ExplicitCapture, Regex.InfiniteMatchTimeout);
+            return new Regex($@"\A(?:{pattern})\z", Options, Regex.InfiniteMatchTimeout);
         }
         catch (Exception invalid) when (invalid is ArgumentException or NotSupportedException)
         {

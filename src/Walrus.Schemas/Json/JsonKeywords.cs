@@ -65,7 +65,10 @@ internal sealed class JsonKeywords(JsonElement schema, JsonRules rules, Func<str
                 Dictionary<string, JsonRules> values = new(StringComparer.Ordinal);
                 foreach (JsonRules one in (name == "const" ? [value] : ItemsOf(keyword)).Select(Describe))
                 {
-                    _ = rules.Values?.ContainsKey(one.Value!) != false && values.TryAdd(one.Value!, one);
+                    if (rules.Values?.ContainsKey(one.Value!) != false)
+                    {
+                        _ = values.TryAdd(one.Value!, one);
+                    }
                 }
 
                 rules.Values = values;

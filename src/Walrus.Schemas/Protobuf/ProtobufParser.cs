@@ -100,7 +100,15 @@ internal static class ProtobufParser
                 throw new SchemaException($"the text is nested more than {Limits.SchemaDepthMax} levels deep");
             }
 
-            _ = rest[0] == '/' && length > 1 ? kept.Append(' ').Append('\n', rest[..length].Count('\n')) : kept.Append(rest[..length]);
+            if (rest[0] == '/' && length > 1)
+            {
+                _ = kept.Append(' ').Append('\n', rest[..length].Count('\n'));
+            }
+            else
+            {
+                _ = kept.Append(rest[..length]);
+            }
+
             rest = rest[length..];
         }
 

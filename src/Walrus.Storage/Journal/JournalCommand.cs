@@ -33,7 +33,14 @@ internal abstract class JournalCommand<T> : StagedWork
             AfterCommit();
         }
 
-        _ = _refusal is null ? _done.TrySetResult(Outcome) : _done.TrySetException(_refusal);
+        if (_refusal is null)
+        {
+            _ = _done.TrySetResult(Outcome);
+        }
+        else
+        {
+            _ = _done.TrySetException(_refusal);
+        }
     }
 
     /// <inheritdoc/>

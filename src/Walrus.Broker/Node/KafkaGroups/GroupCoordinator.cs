@@ -22,7 +22,10 @@ internal sealed class GroupCoordinator : Coordinator<GroupTable>
             table.Resume(resumedAt = now);
             _awaitsSessions = table.Sessions(now).Any();
         });
-        _ = _awaitsSessions ? ContinueSessionsAsync(resumedAt) : null;
+        if (_awaitsSessions)
+        {
+            _ = ContinueSessionsAsync(resumedAt);
+        }
     }
 
     /// <summary>Returns the state of all groups as log records.</summary>

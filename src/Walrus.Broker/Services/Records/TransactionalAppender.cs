@@ -80,7 +80,10 @@ internal sealed class TransactionalAppender(ProduceService produce, Func<JoinTra
             {
                 lock (_gate)
                 {
-                    _ = --verification.Batches == 0 && _verifying.Remove(request);
+                    if (--verification.Batches == 0)
+                    {
+                        _ = _verifying.Remove(request);
+                    }
                 }
             }
         });

@@ -21,7 +21,11 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     public bool TryTake(QueuedCursorRequest turn)
     {
         bool isTaken = _turns.TryAdd(turn, out bool begins);
-        _ = begins ? RunAsync() : null;
+        if (begins)
+        {
+            _ = RunAsync();
+        }
+
         return isTaken;
     }
 

@@ -152,7 +152,11 @@ internal sealed partial class SegmentLeader
     /// <summary>Handles an admitted append that the engine rejected synchronously.</summary>
     private AppendOutcome NotBegun(StorageException failure, bool isForQuorum)
     {
-        _ = isForQuorum ? Interlocked.Decrement(ref _pending) : 0;
+        if (isForQuorum)
+        {
+            _ = Interlocked.Decrement(ref _pending);
+        }
+
         _fence.Exit();
         if (failure is DiskFullException && _parts.Options.HasSuccessor(Lease.Partition))
         {

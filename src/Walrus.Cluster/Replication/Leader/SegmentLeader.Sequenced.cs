@@ -145,7 +145,11 @@ internal sealed partial class SegmentLeader
             return FinishAsync(append, isForQuorum, own);
         }
 
-        _ = isForQuorum ? Interlocked.Decrement(ref _pending) : 0;
+        if (isForQuorum)
+        {
+            _ = Interlocked.Decrement(ref _pending);
+        }
+
         _fence.Exit();
         return end is not null ? new ValueTask<AppendOutcome>(end) : decision.Verdict switch
         {

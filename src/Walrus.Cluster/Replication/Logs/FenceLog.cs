@@ -98,8 +98,17 @@ internal sealed class FenceLog(LogEngine engine, PartitionLog log)
     /// Tracks the oldest record of this log that a segment still needs, which limits trimming. A <see cref="FenceRecordKind.Continued"/>
     /// record (the segment was reopened) makes all of the segment's records obsolete.
     /// </summary>
-    private void Keep(in FenceRecord note, Offset at) =>
-        _ = note.Kind == FenceRecordKind.Continued ? _oldest.Remove(note.Segment) : _oldest.TryAdd(note.Segment, at);
+    private void Keep(in FenceRecord note, Offset at)
+    {
+        if (note.Kind == FenceRecordKind.Continued)
+        {
+            _ = _oldest.Remove(note.Segment);
+        }
+        else
+        {
+            _ = _oldest.TryAdd(note.Segment, at);
+        }
+    }
 
     private void Replay(Action<FenceRecord> take)
     {

@@ -243,7 +243,10 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
             await deletion.WaitAsync(cancellationToken);
             lock (_gate)
             {
-                _ = _deletions.GetValueOrDefault(copy.Id) == deletion && _deletions.Remove(copy.Id);
+                if (_deletions.GetValueOrDefault(copy.Id) == deletion)
+                {
+                    _ = _deletions.Remove(copy.Id);
+                }
             }
         });
     }

@@ -134,7 +134,10 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
             while (Deferred.TryDequeue(out Sendable? item))
             {
                 _ = item.ExchangeDeferred(false);
-                _ = item.TryMark() && Turns.Writer.TryWrite(item);
+                if (item.TryMark())
+                {
+                    _ = Turns.Writer.TryWrite(item);
+                }
             }
         }
     }
