@@ -92,11 +92,10 @@ internal sealed class CompactionOutput
     }
 
     /// <summary>
-    /// Has the replica nodes that satisfy <paramref name="canStore"/> copy the compacted output. Returns null once a majority of the
-    /// replicas have flushed all <paramref name="records"/>, and otherwise the failure reason. Replica repair fills the remaining replicas
-    /// later.
+    /// Has the replica nodes that satisfy <paramref name="canStore"/> copy the compacted output. Succeeds once a majority of the
+    /// replicas have flushed all <paramref name="records"/>. Replica repair fills the remaining replicas later.
     /// </summary>
-    public async Task<string?> ReplicateAsync(long records, Func<NodeId, bool> canStore, CancellationToken cancellationToken)
+    public async Task<WorkResult> ReplicateAsync(long records, Func<NodeId, bool> canStore, CancellationToken cancellationToken)
     {
         NodeId[] nodes = [.. _segment.Replicas.Nodes.Where(canStore)];
         bool[] copied = await Task.WhenAll(nodes.Select(node => CopyAsync(node, cancellationToken)));
@@ -110,9 +109,9 @@ internal sealed class CompactionOutput
         }
 
         return complete >= _segment.Replicas.AckQuorum
-            ? null
-            : $"only {complete} of {_segment.Replicas.Count} replicas stored the compacted segment, "
-                + $"but {_segment.Replicas.AckQuorum} are needed";
+            ? WorkResult.Success
+            : WorkResult.Failure($"only {complete} of {_segment.Replicas.Count} replicas stored the compacted segment, "
+                + $"but {_segment.Replicas.AckQuorum} are needed");
     }
 
     /// <summary>Returns the ages of the records of a segment that exists only in the object store. An unknown age is zero.</summary>

@@ -6,12 +6,12 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// One compaction of one partition. The pass indexes the keys of the dirty range, and writes the surviving records to a slot (an empty
-/// segment reserved for the output). It then replicates the output and replaces the input segments. Methods that return a string return the
-/// reason for a failure, or null on success. A failure leaves the inputs unchanged.
+/// segment reserved for the output). It then replicates the output and replaces the input segments. A failure leaves the inputs
+/// unchanged.
 /// </summary>
 internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap keys, CompactionLog log, PartitionId id)
 {
-    private const string Obsolete = "the partition changed during the compaction pass";
+    private static readonly WorkResult Obsolete = WorkResult.Failure("the partition changed during the compaction pass");
 
     private readonly long _startedAt = parts.Time.GetTimestamp();
     private readonly RepairThrottle _throttle = new(parts.Options.BytesPerSecond, parts.Time);
@@ -25,12 +25,17 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     /// </summary>
     public bool HasUsedSlot { get; private set; }
 
-    /// <summary>Runs the pass that is due according to <paramref name="policy"/>. Returns null on success, or the failure reason.</summary>
+    /// <summary>Runs the pass that is due according to <paramref name="policy"/>.</summary>
     /// <exception cref="StorageException">The output cannot be written.</exception>
     /// <exception cref="InvalidDataException">An input batch is malformed.</exception>
-    public async Task<string?> RunAsync(CompactionPolicy policy, CancellationToken cancellationToken)
+    public async Task<WorkResult> RunAsync(CompactionPolicy policy, CancellationToken cancellationToken)
     {
-        if ((CheckResources(policy.Partition) ?? await IndexAsync(policy, cancellationToken)) is { } notIndexed)
+        if (CheckResources(policy.Partition) is { IsSuccess: false } notStarted)
+        {
+            return notStarted;
+        }
+
+        if (await IndexAsync(policy, cancellationToken) is { IsSuccess: false } notIndexed)
         {
             return notIndexed;
         }
@@ -40,41 +45,46 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             return Obsolete;
         }
 
-        if (CheckResources(current.Partition) is { } lacking)
+        if (CheckResources(current.Partition) is { IsSuccess: false } lacking)
         {
             return lacking;
         }
 
         HasUsedSlot = true;
         BeginCompaction begin = new(id, slot.Number, parts.View.Own, current.Partition.Last.Replicas);
-        return await ProposeAsync(begin, cancellationToken) ?? await RewriteAsync(slot.Number, cancellationToken);
+        WorkResult begun = await ProposeAsync(begin, cancellationToken);
+        return begun.IsSuccess ? await RewriteAsync(slot.Number, cancellationToken) : begun;
     }
 
     /// <summary>Checks that this node has space for the output, and that enough replicas can store it.</summary>
-    private string? CheckResources(PartitionMetadata partition)
+    private WorkResult CheckResources(PartitionMetadata partition)
     {
         ReplicaSet replicas = partition.Last.Replicas;
         long needed = _dirtyBytesKept + (partition.CompactedEnd is null ? 0 : partition.First.KnownBytes ?? 0);
         long spare = Math.Max(parts.Options.SpareBytes(), 0);
-        return spare <= needed
-            ? string.Create(
+        if (spare <= needed)
+        {
+            return WorkResult.Failure(string.Create(
                 CultureInfo.InvariantCulture,
-                $"the compacted segment needs about {needed} bytes, but only {spare} are available; free disk space or enlarge the disk")
-            : replicas.Nodes.Count(CanStore) < replicas.AckQuorum ? "too few replicas are reachable and have free disk space"
-            : null;
+                $"the compacted segment needs about {needed} bytes, but only {spare} are available; free disk space or enlarge the disk"));
+        }
+
+        return replicas.Nodes.Count(CanStore) < replicas.AckQuorum
+            ? WorkResult.Failure("too few replicas are reachable and have free disk space")
+            : WorkResult.Success;
     }
 
     private bool CanStore(NodeId node) => parts.View.IsLive(node) && !parts.View.IsFull(node);
 
     /// <summary>Fills the key map from the dirty range, until the range ends or the map is full.</summary>
-    private async Task<string?> IndexAsync(CompactionPolicy policy, CancellationToken cancellationToken)
+    private async Task<WorkResult> IndexAsync(CompactionPolicy policy, CancellationToken cancellationToken)
     {
         (Offset start, _cleanEnd) = (policy.DirtyStart, policy.DirtyEnd);
         (long records, long keyless, long bytes) = (0, 0, 0);
         keys.Reset(_cleanEnd - start, parts.Options.NewSeed());
-        string? failure = await ReadAsync(start, _cleanEnd, Index, cancellationToken);
+        WorkResult outcome = await ReadAsync(start, _cleanEnd, Index, cancellationToken);
         _dirtyBytesKept = (long)((double)bytes * (keys.Count + keyless) / Math.Max(records, 1));
-        return failure;
+        return outcome;
 
         ValueTask<bool> Index(ReadOnlyMemory<byte> batches)
         {
@@ -91,7 +101,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
         }
     }
 
-    private async Task<string?> RewriteAsync(SegmentNumber slot, CancellationToken cancellationToken)
+    private async Task<WorkResult> RewriteAsync(SegmentNumber slot, CancellationToken cancellationToken)
     {
         // No other compaction pass can complete while this one is pending, so the tombstone state read here stays valid.
         if (parts.PolicyOf(id) is not { Partition: { PendingOutput: { SealedEnd: { } end } output } partition } policy
@@ -105,27 +115,31 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
         CompactionOutput writer = await CompactionOutput.OpenAsync(parts, id, partition, cancellationToken);
         using BatchFilter filter = new();
         ArrayBufferWriter<byte> kept = new();
-        string? failure = await ReadAsync(output.Base, end, CopyAsync, cancellationToken);
-        if (failure is not null || !await writer.FinishAsync(cancellationToken))
+        if (await ReadAsync(output.Base, end, CopyAsync, cancellationToken) is { IsSuccess: false } notCopied)
         {
-            return failure ?? Obsolete;
+            return notCopied;
+        }
+
+        if (!await writer.FinishAsync(cancellationToken))
+        {
+            return Obsolete;
         }
 
         long records = selector.Kept + writer.Placeholders;
-        if (await writer.ReplicateAsync(records, CanStore, cancellationToken) is { } notReplicated)
+        if (await writer.ReplicateAsync(records, CanStore, cancellationToken) is { IsSuccess: false } notReplicated)
         {
             return notReplicated;
         }
 
         CompactionResult result = new(slot, cleanEnd, parts.Now, parts.Time.GetElapsedTime(_startedAt), records, selector.Removed);
         CompleteCompaction complete = new(id, result, writer.Bytes, selector.TombstonesEnd, selector.KeepsEarlierTombstones);
-        failure = await ProposeAsync(complete, cancellationToken);
-        if (failure is null)
+        WorkResult outcome = await ProposeAsync(complete, cancellationToken);
+        if (outcome.IsSuccess)
         {
             log.Completed(id, result);
         }
 
-        return failure;
+        return outcome;
 
         ValueTask<bool> CopyAsync(ReadOnlyMemory<byte> batches)
         {
@@ -137,9 +151,9 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
 
     /// <summary>
     /// Reads the batches of an offset range and passes them to <paramref name="consume"/>, stopping early if it returns false. Reads are
-    /// throttled to <c>CompactionOptions.BytesPerSecond</c>. Returns null on success or an early stop, and otherwise the failure reason.
+    /// throttled to <c>CompactionOptions.BytesPerSecond</c>. An early stop is a success.
     /// </summary>
-    private async Task<string?> ReadAsync(
+    private async Task<WorkResult> ReadAsync(
         Offset from, Offset end, Func<ReadOnlyMemory<byte>, ValueTask<bool>> consume, CancellationToken cancellationToken)
     {
         while (from < end)
@@ -153,9 +167,10 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
 
             if (read.Fate != PartitionReadStatus.Entries)
             {
-                return read.Fate == PartitionReadStatus.AtEnd && read.Next >= end ? null
-                    : read.Undecided is { } open ? $"the transaction at offset {open} is still open"
-                    : read.Reason ?? Obsolete;
+                return read.Fate == PartitionReadStatus.AtEnd && read.Next >= end ? WorkResult.Success
+                    : read.Undecided is { } open ? WorkResult.Failure($"the transaction at offset {open} is still open")
+                    : read.Reason is { } reason ? WorkResult.Failure(reason)
+                    : Obsolete;
             }
 
             ReadOnlyMemory<byte> batches = RecordBatches.Until(read.Batches, end);
@@ -164,7 +179,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
                 from = RecordBatches.NextOf(read.Batches.Span);
                 if (!await consume(batches))
                 {
-                    return null;
+                    return WorkResult.Success;
                 }
             }
             finally
@@ -177,11 +192,11 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             await Task.Yield(); // Local reads complete synchronously and would otherwise hold a pool thread for the whole pass.
         }
 
-        return null;
+        return WorkResult.Success;
     }
 
-    /// <summary>Proposes an idempotent command until its outcome is known. Returns null on success, or the failure reason.</summary>
-    private async Task<string?> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken)
+    /// <summary>Proposes an idempotent command until its outcome is known.</summary>
+    private async Task<WorkResult> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken)
     {
         ProposalOutcome outcome;
         while ((outcome = await parts.Proposer.ProposeAsync(command, cancellationToken)).Fate == ProposalStatus.Unknown)
@@ -189,6 +204,6 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             await Task.Delay(Limits.RolloverRetryPause, parts.Time, cancellationToken);
         }
 
-        return outcome.IsSuccess ? null : outcome.Describe();
+        return outcome.IsSuccess ? WorkResult.Success : WorkResult.Failure(outcome.Describe());
     }
 }

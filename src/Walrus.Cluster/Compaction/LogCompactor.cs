@@ -169,23 +169,23 @@ internal sealed class LogCompactor : IDisposable
     private async Task CompactAsync(PartitionId partition, CompactionPolicy policy, CancellationToken cancellationToken)
     {
         CompactionPass pass = new(_parts, _keys, _log, partition);
-        string? failure;
+        WorkResult result;
         try
         {
-            failure = await pass.RunAsync(policy, cancellationToken);
+            result = await pass.RunAsync(policy, cancellationToken);
         }
         catch (Exception exception) when (exception is StorageException or InvalidDataException)
         {
-            failure = exception.Message;
+            result = WorkResult.Failure(exception.Message);
         }
 
         TimeSpan previous =
             _failed.TryRemove(partition, out (long At, TimeSpan Backoff) earlier) ? earlier.Backoff : _parts.Options.Interval;
-        if (failure is not null && _parts.PolicyOf(partition) is not null)
+        if (!result.IsSuccess && _parts.PolicyOf(partition) is not null)
         {
             TimeSpan backoff = new(Math.Min(2 * previous.Ticks, (pass.HasUsedSlot ? MaxBackoffAfterSlot : MaxBackoff).Ticks));
             _failed[partition] = (_parts.Time.GetTimestamp(), backoff);
-            _log.Failed(partition, failure, backoff);
+            _log.Failed(partition, result.Reason, backoff);
         }
     }
 }

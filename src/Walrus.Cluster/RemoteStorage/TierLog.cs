@@ -46,13 +46,10 @@ internal sealed partial class TierLog : IDisposable
 
     public void CountError(string operation) => _errors.Add(1, new KeyValuePair<string, object?>("operation", operation));
 
-    /// <summary>
-    /// Records the outcome of an operation. A null <paramref name="problem"/> means success. Logs only a change between success and
-    /// failure.
-    /// </summary>
-    public void Report(string operation, string? problem)
+    /// <summary>Records the outcome of an operation. Logs only a change between success and failure.</summary>
+    public void Report(string operation, WorkResult result)
     {
-        if (problem is null)
+        if (result.IsSuccess)
         {
             if (_problems.TryRemove(operation, out _))
             {
@@ -63,12 +60,12 @@ internal sealed partial class TierLog : IDisposable
         }
 
         CountError(operation);
-        if (_problems.TryAdd(operation, problem))
+        if (_problems.TryAdd(operation, result.Reason))
         {
-            LogFailed(_log, operation, problem);
+            LogFailed(_log, operation, result.Reason);
         }
 
-        _problems[operation] = problem;
+        _problems[operation] = result.Reason;
     }
 
     /// <summary>Clears the error of an operation that is no longer needed.</summary>

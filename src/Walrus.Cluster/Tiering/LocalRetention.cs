@@ -71,7 +71,7 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
                 _ = await parts.Proposer.ProposeAsync(new DropReplicas([.. present]), cancellationToken);
             }
 
-            return null;
+            return WorkResult.Success;
         });
     }
 }

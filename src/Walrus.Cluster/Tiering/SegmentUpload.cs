@@ -35,27 +35,28 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
     private EntryTimestamp Latest =>
         new(Math.Clamp(_chunks.Max(static chunk => chunk.Latest.UnixMilliseconds), 0, Limits.MetadataNumberMax));
 
-    /// <summary>Returns an error message, or null once the metadata has accepted the object or no longer needs it.</summary>
+    /// <summary>Succeeds once the metadata has accepted the object or no longer needs it.</summary>
     /// <exception cref="ObjectStoreException">A request to the store failed.</exception>
-    public async Task<string?> RunAsync(CancellationToken cancellationToken)
+    public async Task<WorkResult> RunAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return await UploadAsync(cancellationToken) is { } problem && !IsObsolete ? problem : null;
+            return await UploadAsync(cancellationToken) is { IsSuccess: false } failed && !IsObsolete ? failed : WorkResult.Success;
         }
         catch (ObjectStoreException) when (IsObsolete)
         {
-            return null;
+            return WorkResult.Success;
         }
     }
 
-    private async Task<string?> UploadAsync(CancellationToken cancellationToken)
+    private async Task<WorkResult> UploadAsync(CancellationToken cancellationToken)
     {
         // A segment sealed at format level 0 has no recorded arrival times, so its retention period starts now.
         SegmentTimes? known = Segment.Facts.Times ?? (await parts.Clock.ReadAsync(cancellationToken) is { } now ? new(now, now) : null);
         if (known is not { } times)
         {
-            return "cannot determine the current time for the segment's retention: too few reachable nodes have a reliable clock";
+            return WorkResult.Failure(
+                "cannot determine the current time for the segment's retention: too few reachable nodes have a reliable clock");
         }
 
         await parts.Store.PutAsync($"{Key}", WriteAsync(times, cancellationToken), cancellationToken);
@@ -72,7 +73,7 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
 
         if (!isIntact)
         {
-            return $"{parts.Store.NameOf($"{Key}")} differs from what was uploaded: check the object store";
+            return WorkResult.Failure($"{parts.Store.NameOf($"{Key}")} differs from what was uploaded: check the object store");
         }
 
         SegmentObject stored = new(Key.Generation, Key.Id, BatchBytes + _tail.Length, _chunks.Count, Latest);
@@ -85,11 +86,11 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
 
         if (!outcome.IsSuccess)
         {
-            return $"cannot record the upload of segment {parts.View.State.NameOf(id)}: {outcome.Describe()}";
+            return WorkResult.Failure($"cannot record the upload of segment {parts.View.State.NameOf(id)}: {outcome.Describe()}");
         }
 
         parts.Log.Uploaded(stored.Length);
-        return null;
+        return WorkResult.Success;
     }
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> WriteAsync(

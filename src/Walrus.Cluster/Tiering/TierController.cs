@@ -58,7 +58,7 @@ internal sealed class TierController
         using SegmentJobs uploads = new(UploadsMax, _parts.Options.RetryDelay, _parts.Time)
         {
             Ended = _loop.Trigger,
-            Failed = (_, defect) => _parts.Log.Report(Upload, defect.ToString()),
+            Failed = (_, defect) => _parts.Log.Report(Upload, WorkResult.Failure(defect.ToString())),
         };
 
         // The loops are separate, so that a long cleanup of the object store delays neither uploads nor the freeing of local disk space.

@@ -20,20 +20,20 @@ internal sealed record TierDependencies(
 
     public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
 
-    /// <summary>Runs an operation that returns its error message or null, and records the outcome. Returns true on success.</summary>
-    public async Task<bool> TryAsync(string operation, Func<Task<string?>> work)
+    /// <summary>Runs an operation and records the outcome. Returns true on success.</summary>
+    public async Task<bool> TryAsync(string operation, Func<Task<WorkResult>> work)
     {
-        string? problem;
+        WorkResult result;
         try
         {
-            problem = await work();
+            result = await work();
         }
         catch (ObjectStoreException failure)
         {
-            problem = failure.Message;
+            result = WorkResult.Failure(failure.Message);
         }
 
-        Log.Report(operation, problem);
-        return problem is null;
+        Log.Report(operation, result);
+        return result.IsSuccess;
     }
 }

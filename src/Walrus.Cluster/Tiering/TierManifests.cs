@@ -16,10 +16,10 @@ internal sealed class TierManifests(TierDependencies parts)
     private volatile Written? _written;
 
     /// <summary>
-    /// A callback that returns a manifest or an error message. The manifest includes all changes made before the call. The property is null
+    /// A callback that returns a manifest or a failure. The manifest includes all changes made before the call. The property is null
     /// while the node starts.
     /// </summary>
-    public Func<Task<(byte[]? Manifest, string? Problem)>>? Describe { get; set; }
+    public Func<Task<(byte[] Manifest, WorkResult Result)>>? Describe { get; set; }
 
     /// <summary>
     /// True if a new manifest should be written, because the last one is old or outdated. Changes to consumer offsets do not count.
@@ -62,10 +62,10 @@ internal sealed class TierManifests(TierDependencies parts)
         Describe is { } describe && await parts.TryAsync(Operation, async () =>
         {
             ClusterMetadata state = parts.View.State;
-            (byte[]? manifest, string? problem) = await describe().WaitAsync(cancellationToken);
-            if (manifest is null)
+            (byte[] manifest, WorkResult result) = await describe().WaitAsync(cancellationToken);
+            if (!result.IsSuccess)
             {
-                return $"cannot collect the cluster's metadata for the manifest in the object store: {problem}";
+                return WorkResult.Failure($"cannot collect the cluster's metadata for the manifest in the object store: {result.Reason}");
             }
 
             await parts.Store.PutAsync(owner.ManifestKey(state.Version.Value, parts.Time.GetUtcNow()), manifest, cancellationToken);
@@ -85,7 +85,7 @@ internal sealed class TierManifests(TierDependencies parts)
                 await parts.Store.AbortAsync(upload, cancellationToken);
             }
 
-            return null;
+            return WorkResult.Success;
         });
 
     private sealed record Written(ClusterMetadata State, long At);

@@ -26,39 +26,46 @@ internal sealed class TierOwnership(TierDependencies parts)
         TierOwner? owner = null;
         bool isOwn = await parts.TryAsync(Operation, async () =>
         {
-            string? problem = null;
+            WorkResult result = WorkResult.Success;
             return await parts.Time.WithinAsync(
-                Timeout, async token => (owner, problem) = await ReadAsync(mayClaim, token).WaitAsync(token), cancellationToken)
-                ? problem
-                : $"{Location} did not respond within {Timeout.TotalSeconds} s";
+                Timeout, async token => (owner, result) = await ReadAsync(mayClaim, token).WaitAsync(token), cancellationToken)
+                ? result
+                : WorkResult.Failure($"{Location} did not respond within {Timeout.TotalSeconds} s");
         });
         return isOwn ? owner : null;
     }
 
     /// <summary>
     /// Records in the metadata that this cluster uses the object store that <c>restore --adopt</c> transferred to it from a lost cluster.
-    /// Returns an error message, or null on success.
     /// </summary>
     /// <exception cref="ObjectStoreException">The store cannot be read.</exception>
-    public async Task<string?> BeginAdoptionAsync(CancellationToken cancellationToken) =>
-        await TierOwner.ReadAsync(parts.Store, cancellationToken) is not { IsAdopting: true } owner
-        || owner.Cluster != parts.View.State.Cluster.ToString()
-            ? $"this node's --tier is {Location}, which is not the object store given to `restore --adopt`"
-            : parts.View.State.TierId == owner.Tier ? null
-            : await parts.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken) is { IsSuccess: false } failed
-            ? failed.Describe()
-            : null;
+    public async Task<WorkResult> BeginAdoptionAsync(CancellationToken cancellationToken)
+    {
+        if (await TierOwner.ReadAsync(parts.Store, cancellationToken) is not { IsAdopting: true } owner
+            || owner.Cluster != parts.View.State.Cluster.ToString())
+        {
+            return WorkResult.Failure($"this node's --tier is {Location}, which is not the object store given to `restore --adopt`");
+        }
+
+        if (parts.View.State.TierId == owner.Tier)
+        {
+            return WorkResult.Success;
+        }
+
+        ProposalOutcome outcome = await parts.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken);
+        return outcome.IsSuccess ? WorkResult.Success : WorkResult.Failure(outcome.Describe());
+    }
 
     /// <summary>
-    /// Returns the object store's ownership record, or an error message if this cluster may not use the store. Both are null until the
+    /// Returns the object store's ownership record, or a failure if this cluster may not use the store. The record is null until the
     /// metadata leader has claimed a new store.
     /// </summary>
-    private async Task<(TierOwner? Owner, string? Problem)> ReadAsync(bool mayClaim, CancellationToken cancellationToken)
+    private async Task<(TierOwner? Owner, WorkResult Result)> ReadAsync(bool mayClaim, CancellationToken cancellationToken)
     {
         ClusterMetadata state = parts.View.State;
         if (parts.Options.IsPrivate && state.Nodes.Values.Count(static node => node.Status != NodeStatus.Removed) > 1)
         {
-            return (null, $"only this node can read {Location}: give all nodes one shared object store");
+            return Failure($"only this node can read {Location}: give all nodes one shared object store");
         }
 
         TierOwner? owner = await TierOwner.ReadAsync(parts.Store, cancellationToken);
@@ -68,7 +75,7 @@ internal sealed class TierOwnership(TierDependencies parts)
             // this cluster would delete those segments as obsolete.
             if (await parts.Store.ListAsync("", cancellationToken).AnyAsync(static item => item.Key != TierOwner.Key, cancellationToken))
             {
-                return (null, $"{Location} contains other objects: set --tier to an empty prefix or directory");
+                return Failure($"{Location} contains other objects: set --tier to an empty prefix or directory");
             }
 
             byte[] claim = new TierOwner(state.Cluster.ToString(), parts.Options.NewId(), Epoch: 0, IsAdopting: false).Encode();
@@ -87,11 +94,13 @@ internal sealed class TierOwnership(TierDependencies parts)
 
         state = parts.View.State;
         return owner is not null && owner.Cluster != state.Cluster.ToString()
-            ? (null, $"{Location} belongs to cluster {owner.Cluster}: change --tier, or rebuild that cluster with `restore --adopt`")
+            ? Failure($"{Location} belongs to cluster {owner.Cluster}: change --tier, or rebuild that cluster with `restore --adopt`")
             : owner is { IsAdopting: true }
-                ? (null, $"the transfer of {Location} to this cluster is not complete: finish `restore --adopt`")
-            : state.TierId == Guid.Empty ? (null, null)
-            : owner?.Tier != state.TierId ? (null, $"{Location} is not this cluster's object store: set the same --tier on all nodes")
-            : (owner, null);
+                ? Failure($"the transfer of {Location} to this cluster is not complete: finish `restore --adopt`")
+            : state.TierId == Guid.Empty ? (null, WorkResult.Success)
+            : owner?.Tier != state.TierId ? Failure($"{Location} is not this cluster's object store: set the same --tier on all nodes")
+            : (owner, WorkResult.Success);
+
+        static (TierOwner?, WorkResult) Failure(string reason) => (null, WorkResult.Failure(reason));
     }
 }

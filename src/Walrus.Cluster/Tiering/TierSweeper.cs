@@ -53,20 +53,20 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
             .Select(static item => item.Key).Where(isObsolete).ToArrayAsync(cancellationToken);
         if (keys.Length + uploads.Length == 0)
         {
-            return null;
+            return WorkResult.Success;
         }
 
         // Catch up with the metadata only now, after listing the objects and checking that no "restore --adopt" is in progress. Older
         // metadata could lack a listed topic, whose objects would then appear obsolete.
         if (await ownership.CheckAsync(mayClaim: false, cancellationToken) is not { } owner || !await parts.CatchUp(cancellationToken))
         {
-            return "obsolete objects cannot be deleted while the object store or the metadata leader is unavailable";
+            return WorkResult.Failure("obsolete objects cannot be deleted while the object store or the metadata leader is unavailable");
         }
 
         isObsolete = TestOf(parts.View.State);
         if (!await manifests.EnsureAsync(owner, cancellationToken))
         {
-            return "obsolete objects cannot be deleted until a new manifest is written";
+            return WorkResult.Failure("obsolete objects cannot be deleted until a new manifest is written");
         }
 
         foreach (IncompleteUpload upload in uploads.Where(upload => isObsolete(upload.Key)))
@@ -81,7 +81,7 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
             parts.Log.Swept();
         }
 
-        return null;
+        return WorkResult.Success;
     });
 
     private static Func<string, bool> TestOf(ClusterMetadata state)

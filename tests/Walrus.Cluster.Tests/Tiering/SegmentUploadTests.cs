@@ -25,7 +25,7 @@ public sealed class SegmentUploadTests
         TierDependencies parts = new(view, cluster, nodes[1].Reader, null!, null!, new(store, Guid.NewGuid), log, TimeProvider.System);
 
         cluster.Intercept = static _ => new ProposalOutcome(ProposalStatus.Rejected, null);
-        (await UploadAsync()).ShouldNotBeNull().ShouldContain("cannot record");
+        (await UploadAsync()).Reason.ShouldNotBeNull().ShouldContain("cannot record");
 
         cluster.Intercept = command =>
         {
@@ -33,8 +33,8 @@ public sealed class SegmentUploadTests
             cluster.Do(own with { Object = own.Object with { Id = 1 } });
             return null;
         };
-        (await UploadAsync()).ShouldBeNull();
+        (await UploadAsync()).Reason.ShouldBeNull();
 
-        Task<string?> UploadAsync() => new SegmentUpload(parts, new RepairThrottle(1 << 30, parts.Time), topic, id).RunAsync(default);
+        Task<WorkResult> UploadAsync() => new SegmentUpload(parts, new RepairThrottle(1 << 30, parts.Time), topic, id).RunAsync(default);
     }
 }

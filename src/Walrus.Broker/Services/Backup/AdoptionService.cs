@@ -42,7 +42,7 @@ internal sealed class AdoptionService(IClusterView view, LogServices log, TierOw
         try
         {
             return ownership is null ? Invalid("this node has no object store: start all nodes with --tier")
-                : await ownership.BeginAdoptionAsync(timeout.Token) is { } problem ? Invalid(problem)
+                : await ownership.BeginAdoptionAsync(timeout.Token) is { IsSuccess: false } failed ? Invalid(failed.Reason)
                 : null;
         }
         catch (Exception failure) when (failure is ObjectStoreException or OperationCanceledException)

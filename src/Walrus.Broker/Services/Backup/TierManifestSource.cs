@@ -8,9 +8,9 @@ namespace Walrus.Broker.Services;
 internal sealed class TierManifestSource(IClusterView view, TopicLookup topics, BackupService backup, TimeProvider time)
 {
     /// <summary>
-    /// Returns the manifest for tiered storage, or an error message. The manifest is a backup manifest that lists no files.
+    /// Returns the manifest for tiered storage, or a failure. The manifest is a backup manifest that lists no files.
     /// </summary>
-    public async Task<(byte[]? Manifest, string? Problem)> DescribeAsync()
+    public async Task<(byte[] Manifest, WorkResult Result)> DescribeAsync()
     {
         DateTimeOffset began = time.GetUtcNow();
         List<PositionsDocument> shares = [];
@@ -37,7 +37,7 @@ internal sealed class TierManifestSource(IClusterView view, TopicLookup topics, 
         {
             Registry = SchemaAdmin.CopyOf(state.Schemas),
         };
-        return error is null ? (ManifestFile.Encode(manifest), null) : (null, error.Message);
+        return error is null ? (ManifestFile.Encode(manifest), WorkResult.Success) : ([], WorkResult.Failure(error.Message));
     }
 
     private static BackupPartition PartitionOf(PartitionMetadata partition, int number) =>
