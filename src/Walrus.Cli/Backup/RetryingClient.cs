@@ -27,8 +27,10 @@ internal sealed class RetryingClient(WalrusClient client, TimeProvider time, Tim
     public async Task<T> RetryAsync<T>(Func<WalrusClient, Task<T>> ask, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        for (var pause = PauseMin; ; pause = pause * 2 < Limits.ImportRetryPauseMax ? pause * 2 : Limits.ImportRetryPauseMax)
+        var backoff = new Backoff(PauseMin, Limits.ImportRetryPauseMax, static () => 0);
+        while (true)
         {
+            var pause = backoff.Next();
             try
             {
                 return await ask(client);

@@ -3,21 +3,15 @@ namespace Walrus.Cli.Import;
 /// <summary>Exponential backoff that stops after <paramref name="retryFor"/> without progress.</summary>
 internal sealed class RetryPause(TimeSpan retryFor)
 {
-    private TimeSpan _next = Limits.ImportRetryPauseMin;
+    private readonly Backoff _backoff = new(Limits.ImportRetryPauseMin, Limits.ImportRetryPauseMax, static () => 0);
 
     /// <summary>Resets the backoff after progress.</summary>
-    public void Reset() => _next = Limits.ImportRetryPauseMin;
+    public void Reset() => _backoff.Reset();
 
     /// <summary>Returns the next delay, or null if that delay would end more than <c>retryFor</c> after the last progress.</summary>
     public TimeSpan? Next(TimeSpan sinceProgress)
     {
-        var pause = _next;
-        if (sinceProgress + pause > retryFor)
-        {
-            return null;
-        }
-
-        _next = pause * 2 < Limits.ImportRetryPauseMax ? pause * 2 : Limits.ImportRetryPauseMax;
-        return pause;
+        var pause = _backoff.Next();
+        return sinceProgress + pause > retryFor ? null : pause;
     }
 }

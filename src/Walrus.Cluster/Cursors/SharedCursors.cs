@@ -64,7 +64,8 @@ internal sealed class SharedCursors : IAsyncDisposable
     {
         int partitions = topic.Partitions.Length;
         long began = _route.Time.GetTimestamp();
-        for (TimeSpan pause = Limits.RoutePauseMin; ; pause = pause * 2 < Limits.RoutePauseMax ? pause * 2 : Limits.RoutePauseMax)
+        Backoff? backoff = null;
+        while (true)
         {
             string? problem = null;
             for (int i = 0; i < partitions; i++)
@@ -86,7 +87,8 @@ internal sealed class SharedCursors : IAsyncDisposable
                 return problem is null ? new CursorRpcResponse(CursorStatus.Empty) : CursorRpcResponse.Unmoved(problem);
             }
 
-            await Task.Delay(pause, _route.Time, _gates.Stopping).Quietly();
+            backoff ??= new Backoff(Limits.RoutePauseMin, Limits.RoutePauseMax, static () => 0);
+            await Task.Delay(backoff.Next(), _route.Time, _gates.Stopping).Quietly();
         }
     }
 

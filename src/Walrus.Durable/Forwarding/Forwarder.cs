@@ -142,7 +142,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
     /// </summary>
     private async Task<int> CountAsync(TopicName topic)
     {
-        TimeSpan pause = TimeSpan.FromMilliseconds(50);
+        Backoff? backoff = null;
         while (true)
         {
             if (_store.PartitionsOf(topic) is { } known)
@@ -159,8 +159,8 @@ internal sealed partial class Forwarder : IAsyncDisposable
             catch (TargetException failure)
             {
                 Say(failure.Message);
-                await Task.Delay(pause, _parts.Time, _stop.Token).ConfigureAwait(false);
-                pause = pause * 2 < PauseMax ? pause * 2 : PauseMax;
+                backoff ??= new Backoff(TimeSpan.FromMilliseconds(50), PauseMax, static () => 0);
+                await Task.Delay(backoff.Next(), _parts.Time, _stop.Token).ConfigureAwait(false);
             }
         }
     }

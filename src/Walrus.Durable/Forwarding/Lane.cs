@@ -17,8 +17,8 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
     private readonly Channel<StoredEntry> _waiting =
         Channel.CreateUnbounded<StoredEntry>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<StoredEntry> _batch = [];
+    private readonly Backoff _backoff = new(PauseMin, PauseMax, static () => 0);
     private LaneState? _state = store.StateOf(place);
-    private int _failures;
 
     public void Add(StoredEntry entry) => _ = _waiting.Writer.TryWrite(entry);
 
@@ -42,7 +42,7 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
                 await NoteAsync(reached).ConfigureAwait(false);
                 (isReady, needsRescan) = (true, false);
                 parts.Report(place, null);
-                _failures = 0;
+                _backoff.Reset();
                 Arrived();
             }
             catch (TargetException failure)
@@ -121,10 +121,6 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
         _batch.RemoveRange(0, arrived);
     }
 
-    private async Task PauseAsync()
-    {
-        TimeSpan pause = PauseMin * (1 << Math.Min(_failures++, 10));
-        await Task.Delay(pause < PauseMax ? pause : PauseMax, parts.Time, parts.Stop)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
+    private async Task PauseAsync() =>
+        await Task.Delay(_backoff.Next(), parts.Time, parts.Stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -158,10 +158,10 @@ internal sealed partial class TransactionService : IPeerRequestHandler
             new ProducerId(decided.Marker.Id), new ProducerEpoch(decided.Marker.Epoch), decided.Number, decided.IsCommitted is true);
         return Task.WhenAll(decided.Participants.Select(async participant =>
         {
-            for (TimeSpan pause = Limits.RoutePauseMin; !await TryWriteAsync(participant, marker);)
+            Backoff backoff = new(Limits.RoutePauseMin, Limits.RoutePauseMax, static () => 0);
+            while (!await TryWriteAsync(participant, marker))
             {
-                await Task.Delay(pause, _time, cancellationToken);
-                pause = 2 * pause < Limits.RoutePauseMax ? 2 * pause : Limits.RoutePauseMax;
+                await Task.Delay(backoff.Next(), _time, cancellationToken);
             }
         }));
     }
