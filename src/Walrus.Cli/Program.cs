@@ -27,7 +27,7 @@ internal static class Program
             TimeProvider.System,
             StandardStreams.HistoryPath(),
             interrupts,
-            parts => new RadLineSource(Terminal(parts.Colours), parts))
+            options => new RadLineSource(Terminal(options.Colours), options))
         {
             Environment = Environment.GetEnvironmentVariable,
             AskSecret = StandardStreams.AskSecret,

@@ -13,27 +13,27 @@ namespace Walrus.Consensus.Runtime;
 /// </remarks>
 public sealed class RaftHost : IAsyncDisposable
 {
-    private readonly HostContext _parts;
+    private readonly HostContext _context;
     private readonly Task<Exception?> _loop;
     private readonly ITimer _timer;
 
-    private RaftHost(HostContext parts, RaftNode core)
+    private RaftHost(HostContext context, RaftNode core)
     {
-        _parts = parts;
-        HostLoop loop = new(parts, core, () => RoleChanged?.Invoke(this, EventArgs.Empty));
+        _context = context;
+        HostLoop loop = new(context, core, () => RoleChanged?.Invoke(this, EventArgs.Empty));
         loop.PublishStatus();
-        parts.Log.Started(core.Id, core.Term, core.Last, core.Members);
-        if (parts.Store.Loss is { } loss)
+        context.Log.Started(core.Id, core.Term, core.Last, core.Members);
+        if (context.Store.Loss is { } loss)
         {
-            parts.Log.Lost(core.Id, loss);
+            context.Log.Lost(core.Id, loss);
         }
 
         _loop = BackgroundWork.Start(loop.RunAsync);
 
         // Deliver one heartbeat interval's ticks at once, to reduce wake-ups on an idle node.
-        int ticks = Math.Min(parts.Options.Raft.HeartbeatTicks, Limits.RaftTicksAtOnceMax);
-        TimeSpan period = parts.Options.Tick * ticks;
-        _timer = parts.Options.Time.CreateTimer(_ => parts.Inbox.AddTicks(ticks), null, period, period);
+        int ticks = Math.Min(context.Options.Raft.HeartbeatTicks, Limits.RaftTicksAtOnceMax);
+        TimeSpan period = context.Options.Tick * ticks;
+        _timer = context.Options.Time.CreateTimer(_ => context.Inbox.AddTicks(ticks), null, period, period);
     }
 
     /// <summary>
@@ -43,7 +43,7 @@ public sealed class RaftHost : IAsyncDisposable
     public event EventHandler? RoleChanged;
 
     /// <summary>The latest status of this Raft node.</summary>
-    public RaftStatus Status => _parts.Status;
+    public RaftStatus Status => _context.Status;
 
     /// <summary>
     /// Completes when the host has stopped. The result is the exception that stopped it, or null if it was disposed. The task never faults.
@@ -76,15 +76,15 @@ public sealed class RaftHost : IAsyncDisposable
         RaftHostOptions options, IRaftStore store, IStateMachine machine, IRaftTransport transport)
     {
         options.Check();
-        HostContext parts = new(options, store, machine, transport);
+        HostContext context = new(options, store, machine, transport);
         try
         {
-            RaftNode core = await RaftNodeLoader.OpenAsync(parts);
-            return new RaftHost(parts, core);
+            RaftNode core = await RaftNodeLoader.OpenAsync(context);
+            return new RaftHost(context, core);
         }
         catch
         {
-            parts.Dispose();
+            context.Dispose();
             throw;
         }
     }
@@ -117,7 +117,7 @@ public sealed class RaftHost : IAsyncDisposable
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public ValueTask<bool> WaitAppliedAsync(LogIndex index, CancellationToken cancellationToken) =>
-        _parts.Applied.WaitAsync(index, cancellationToken);
+        _context.Applied.WaitAsync(index, cancellationToken);
 
     /// <summary>Starts a leadership transfer to <paramref name="to"/>. <see cref="RoleChanged"/> reports the result.</summary>
     public ValueTask<RaftResult> TransferLeadershipAsync(NodeId to, CancellationToken cancellationToken = default) =>
@@ -129,37 +129,37 @@ public sealed class RaftHost : IAsyncDisposable
     /// </summary>
     public bool Receive(Message message)
     {
-        bool isTaken = _parts.Inbox.TryAdd(message);
+        bool isTaken = _context.Inbox.TryAdd(message);
         if (!isTaken)
         {
-            _parts.Meter.Dropped();
+            _context.Meter.Dropped();
         }
 
         return isTaken;
     }
 
     /// <summary>Reports that messages to <paramref name="node"/> were lost, which triggers retransmission.</summary>
-    public void ReportUnreachable(NodeId node) => _parts.Inbox.AddUnreachable(node);
+    public void ReportUnreachable(NodeId node) => _context.Inbox.AddUnreachable(node);
 
     /// <summary>Counts and logs a message that is malformed or has a wrong sender ID.</summary>
     internal void ReportUnreadable(NodeId from, string reason)
     {
-        _parts.Meter.Unreadable();
-        _parts.Log.Unreadable(Status.Id, from, reason);
+        _context.Meter.Unreadable();
+        _context.Log.Unreadable(Status.Id, from, reason);
     }
 
     /// <summary>Finishes pending writes, completes all requests and stops. Does not rethrow the failure in <see cref="Stopped"/>.</summary>
     public async ValueTask DisposeAsync()
     {
-        _parts.Inbox.Close();
+        _context.Inbox.Close();
         await _timer.DisposeAsync();
         _ = await _loop;
-        _parts.Dispose();
+        _context.Dispose();
     }
 
     private async ValueTask<RaftResult> AskAsync(HostRequest request, CancellationToken cancellationToken)
     {
-        if (!await _parts.Inbox.AddAsync(request, cancellationToken))
+        if (!await _context.Inbox.AddAsync(request, cancellationToken))
         {
             request.Stopped();
         }

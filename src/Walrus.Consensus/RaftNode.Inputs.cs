@@ -7,20 +7,20 @@ public sealed partial class RaftNode
     public void Tick()
     {
         Enter();
-        _parts.TermAndRole.Tick();
+        _context.TermAndRole.Tick();
         if (_leadership is { } leadership)
         {
             leadership.Tick();
-            if (_parts.TermAndRole.IsQuorumCheckDue)
+            if (_context.TermAndRole.IsQuorumCheckDue)
             {
-                _parts.TermAndRole.RestartElectionTimer();
+                _context.TermAndRole.RestartElectionTimer();
                 if (!leadership.TakeQuorumCheck())
                 {
                     Follow(Term, NodeId.None);
                 }
             }
         }
-        else if (_parts.TermAndRole.IsElectionDue)
+        else if (_context.TermAndRole.IsElectionDue)
         {
             StartElection();
         }
@@ -49,7 +49,7 @@ public sealed partial class RaftNode
         Enter();
         ProposalResult result = data.Length > Limits.ProposalBytesMax
             ? new ProposalResult(ProposalOutcome.TooLarge, LogPosition.Zero, Leader)
-            : Append(_parts.Options.IsBarrier(data) ? EntryKind.Barrier : EntryKind.Command, data);
+            : Append(_context.Options.IsBarrier(data) ? EntryKind.Barrier : EntryKind.Command, data);
         Leave();
         return result;
     }
@@ -76,7 +76,7 @@ public sealed partial class RaftNode
         if (_leadership is { } leadership)
         {
             outcome = TransferOutcome.Invalid;
-            if (leadership.Table.Find(to) is { } progress && _parts.Rules.Electorate(Members).Contains(to))
+            if (leadership.Table.Find(to) is { } progress && _context.Rules.Electorate(Members).Contains(to))
             {
                 outcome = TransferOutcome.Begun;
                 leadership.Transfer.Begin(to);
@@ -132,7 +132,7 @@ public sealed partial class RaftNode
             return ProposalOutcome.NotLeader;
         }
 
-        if (!_parts.Rules.MayChangeMembership(leadership.IsChangePending, leadership.HasCommittedInTerm))
+        if (!_context.Rules.MayChangeMembership(leadership.IsChangePending, leadership.HasCommittedInTerm))
         {
             return ProposalOutcome.ChangePending;
         }
@@ -161,7 +161,7 @@ public sealed partial class RaftNode
             return new ProposalResult(ProposalOutcome.NotLeader, LogPosition.Zero, Leader);
         }
 
-        bool isFull = leadership.UncommittedBytes > 0 && leadership.UncommittedBytes + data.Length > _parts.Options.UncommittedBytes;
+        bool isFull = leadership.UncommittedBytes > 0 && leadership.UncommittedBytes + data.Length > _context.Options.UncommittedBytes;
         bool isBusy = leadership.Transfer.IsUnderWay || isFull || Last.Index.Value >= Limits.LogPositionMax - 1;
         return isBusy
             ? new ProposalResult(ProposalOutcome.Busy, LogPosition.Zero, Leader)

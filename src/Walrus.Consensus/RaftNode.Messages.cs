@@ -77,7 +77,7 @@ public sealed partial class RaftNode
 
         if (Leader == message.From)
         {
-            _parts.TermAndRole.RestartElectionTimer();
+            _context.TermAndRole.RestartElectionTimer();
         }
         else
         {
@@ -96,21 +96,21 @@ public sealed partial class RaftNode
     /// <summary>Sends the current term to a stale leader or candidate, so that it steps down.</summary>
     private void RespondToStaleTerm(Message message)
     {
-        if (message is VoteRequest { IsPreVote: true } request && _parts.Options.MayVote)
+        if (message is VoteRequest { IsPreVote: true } request && _context.Options.MayVote)
         {
-            _voting.Refuse(request);
+            _voting.Reject(request);
         }
         else if (message is AppendRequest or Heartbeat or SnapshotChunk)
         {
-            _parts.Outbox.Add(new AppendReply(Id, message.From, Term, LogIndex.Zero, IsRejected: true, LogPosition.Zero));
+            _context.Outbox.Add(new AppendReply(Id, message.From, Term, LogIndex.Zero, IsRejected: true, LogPosition.Zero));
         }
     }
 
-    private bool MayStand => _parts.IsElectable && _snapshots.Installing is null && Term.Value < Limits.LogPositionMax - 1;
+    private bool MayStand => _context.IsElectable && _snapshots.Installing is null && Term.Value < Limits.LogPositionMax - 1;
 
     private void StartElection()
     {
-        _parts.TermAndRole.RestartElectionTimer();
+        _context.TermAndRole.RestartElectionTimer();
         if (MayStand)
         {
             Conclude(_candidacy.StartPreVote());
@@ -129,22 +129,22 @@ public sealed partial class RaftNode
         }
         else if (state == ElectionState.Won)
         {
-            _parts.TermAndRole.Lead();
-            _leadership = new Leadership(_parts);
+            _context.TermAndRole.Lead();
+            _leadership = new Leadership(_context);
         }
     }
 
     private void Follow(Term term, NodeId leader)
     {
-        _parts.TermAndRole.Follow(term, leader);
-        _leadership?.Reads.Refuse(_endedReads);
+        _context.TermAndRole.Follow(term, leader);
+        _leadership?.Reads.Reject(_endedReads);
         _leadership = null;
     }
 
     private void StepDownIfRemoved()
     {
-        bool isVoter = _parts.Rules.Electorate(Members).Contains(Id);
-        if (_leadership is { } leadership && _parts.Rules.StepsDown(isVoter, leadership.IsChangePending))
+        bool isVoter = _context.Rules.Electorate(Members).Contains(Id);
+        if (_leadership is { } leadership && _context.Rules.StepsDown(isVoter, leadership.IsChangePending))
         {
             // Send the commit index before stepping down, so that followers can apply without waiting for an election.
             leadership.Dispatch(_endedReads);

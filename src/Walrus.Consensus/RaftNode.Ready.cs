@@ -51,7 +51,7 @@ public sealed partial class RaftNode
         _told = _ready.SoftState ?? _told;
         if (_ready.EntryList.Count > 0)
         {
-            _parts.Log.Persisted(_ready.EntryList[^1].Position);
+            _context.Log.Persisted(_ready.EntryList[^1].Position);
         }
 
         _ready.Clear();
@@ -62,7 +62,7 @@ public sealed partial class RaftNode
 
     private void FillPersistence()
     {
-        RaftLog log = _parts.Log;
+        RaftLog log = _context.Log;
         LogIndex durablyCommitted = LogIndex.Max(_persisted.Committed, LogIndex.Min(log.Committed, log.Stable));
         HardState hard = new(Term, Vote, durablyCommitted);
         _ready.HardState = hard == _persisted ? null : hard;
@@ -77,25 +77,25 @@ public sealed partial class RaftNode
     private void FillMessages()
     {
         bool mayBeEarly = _leadership is not null && IsTermDurable;
-        foreach (Message message in _parts.Outbox)
+        foreach (Message message in _context.Outbox)
         {
             bool isEarly = mayBeEarly && message is (AppendRequest or Heartbeat or SnapshotChunk);
             (isEarly ? _ready.EarlyMessageList : _ready.MessageList).Add(message);
         }
 
-        _parts.Outbox.Clear();
+        _context.Outbox.Clear();
     }
 
     private void FillCommitted()
     {
-        RaftLog log = _parts.Log;
-        LogIndex through = _parts.Rules.Applicable(log.Committed, log.Last.Index);
+        RaftLog log = _context.Log;
+        LogIndex through = _context.Rules.Applicable(log.Committed, log.Last.Index);
         if (through <= log.Applied || _snapshots.Installing is not null)
         {
             return;
         }
 
-        log.Read(log.Applied.Next, through, _parts.Options.ApplyBytes, _ready.CommittedList);
+        log.Read(log.Applied.Next, through, _context.Options.ApplyBytes, _ready.CommittedList);
         log.HandOver(_ready.CommittedList[^1].Index);
         foreach (LogEntry entry in _ready.CommittedList)
         {

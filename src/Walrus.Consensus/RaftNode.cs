@@ -8,7 +8,7 @@ namespace Walrus.Consensus;
 /// <remarks>After any exception, every later call throws <see cref="BrokenInvariantException"/>.</remarks>
 public sealed partial class RaftNode
 {
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly Candidacy _candidacy;
     private readonly Voting _voting;
     private readonly AppendHandler _appends;
@@ -36,48 +36,48 @@ public sealed partial class RaftNode
         TermAndRole standing = isBehindLog
             ? new TermAndRole(options, rules, jitter, raftLog.Last.Term, NodeId.None)
             : new TermAndRole(options, rules, jitter, hard.Term, hard.Vote);
-        _parts = new NodeContext(options, rules, standing, raftLog);
-        _candidacy = new Candidacy(_parts);
-        _voting = new Voting(_parts);
-        _appends = new AppendHandler(_parts);
-        _snapshots = new SnapshotReceiver(_parts);
+        _context = new NodeContext(options, rules, standing, raftLog);
+        _candidacy = new Candidacy(_context);
+        _voting = new Voting(_context);
+        _appends = new AppendHandler(_context);
+        _snapshots = new SnapshotReceiver(_context);
         _persisted = hard;
     }
 
     /// <summary>This node's member ID.</summary>
-    public NodeId Id => _parts.Id;
+    public NodeId Id => _context.Id;
 
     /// <summary>The current term.</summary>
-    public Term Term => _parts.TermAndRole.Term;
+    public Term Term => _context.TermAndRole.Term;
 
     /// <summary>The current role.</summary>
-    public Role Role => _parts.TermAndRole.Role;
+    public Role Role => _context.TermAndRole.Role;
 
     /// <summary>The leader, if known.</summary>
-    public NodeId Leader => _parts.TermAndRole.Leader;
+    public NodeId Leader => _context.TermAndRole.Leader;
 
     /// <summary>The latest membership in the log, committed or not.</summary>
-    public MemberSet Members => _parts.Members;
+    public MemberSet Members => _context.Members;
 
     /// <summary>The end of the log, durable or not.</summary>
-    public LogPosition Last => _parts.Log.Last;
+    public LogPosition Last => _context.Log.Last;
 
     /// <summary>The last entry known to be committed.</summary>
-    public LogIndex Committed => _parts.Log.Committed;
+    public LogIndex Committed => _context.Log.Committed;
 
     /// <summary>The last index delivered to the host for applying.</summary>
-    public LogIndex Applied => _parts.Log.Applied;
+    public LogIndex Applied => _context.Log.Applied;
 
     /// <summary>This node's vote in <see cref="Term"/>.</summary>
-    internal NodeId Vote => _parts.TermAndRole.Vote;
+    internal NodeId Vote => _context.TermAndRole.Vote;
 
     /// <summary>The Raft log, exposed for tests and the simulator's checks.</summary>
-    internal RaftLog Log => _parts.Log;
+    internal RaftLog Log => _context.Log;
 
     /// <summary>
     /// Returns the membership to record in a snapshot at <paramref name="index"/>, which must be applied and not compacted.
     /// </summary>
-    public MemberSet MembersAt(LogIndex index) => _parts.Log.Memberships.At(index);
+    public MemberSet MembersAt(LogIndex index) => _context.Log.Memberships.At(index);
 
     /// <summary>
     /// Returns a member's replication state and match index. Null if this node is not the leader or the member is unknown.
@@ -93,7 +93,7 @@ public sealed partial class RaftNode
     public bool Compact(LogIndex through)
     {
         Enter();
-        RaftLog log = _parts.Log;
+        RaftLog log = _context.Log;
         bool isCovered = log.Snapshot is { Members.Voters.IsEmpty: false, Bytes: <= Limits.SnapshotBytesMax } snapshot
             && through <= snapshot.Position.Index;
         bool isAllowed =

@@ -19,7 +19,7 @@ internal sealed class KafkaTarget : IDurableTarget
     private readonly Guid _log;
     private readonly KafkaTimeouts _timeouts;
     private readonly TimeProvider _time;
-    private ProducerInstance? _life;
+    private ProducerInstance? _instance;
     private long _quietSince;
     private volatile string? _problem;
 
@@ -41,7 +41,7 @@ internal sealed class KafkaTarget : IDurableTarget
         {
             try
             {
-                using IAdminClient admin = new DependentAdminClientBuilder(Life().Producer.Handle).Build();
+                using IAdminClient admin = new DependentAdminClientBuilder(CurrentInstance().Producer.Handle).Build();
                 TopicMetadata found = admin.GetMetadata(topic.Value, AnswerMax).Topics.Single();
                 return found.Partitions.Count > 0 ? found.Partitions.Count : throw new TargetException($"{topic}: {found.Error.Reason}");
             }
@@ -85,19 +85,19 @@ internal sealed class KafkaTarget : IDurableTarget
     public async Task<LaneState> SendAsync(
         TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
     {
-        ProducerInstance life = Life();
+        ProducerInstance instance = CurrentInstance();
         TopicPartition partition = new(place.Topic.Value, place.Partition);
         List<Task<DeliveryResult<byte[]?, byte[]?>>> sent = [];
         try
         {
             foreach (StoredEntry entry in entries)
             {
-                sent.Add(life.Producer.ProduceAsync(partition, ToMessage(entry.ToSend(_log)), CancellationToken.None));
+                sent.Add(instance.Producer.ProduceAsync(partition, ToMessage(entry.ToSend(_log)), CancellationToken.None));
             }
 
             Task all = Task.WhenAll(sent);
-            if (await Task.WhenAny(all, life.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken).ConfigureAwait(false)
-                == life.Ended)
+            if (await Task.WhenAny(all, instance.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken).ConfigureAwait(false)
+                == instance.Ended)
             {
                 throw new TargetException(
                     $"{place}: the request was interrupted because the Kafka producer was recreated.", needsRescan: true);
@@ -111,7 +111,7 @@ internal sealed class KafkaTarget : IDurableTarget
         {
             // Replace the producer, so that later entries cannot overtake the failed one. ObjectDisposedException means that another
             // partition already replaced it.
-            Replace(life);
+            Replace(instance);
             string reason = (failure as KafkaException)?.Error.Reason ?? _problem ?? "the brokers do not respond.";
             throw new TargetException($"{place}: {reason}", needsRescan: true, failure);
         }
@@ -120,13 +120,13 @@ internal sealed class KafkaTarget : IDurableTarget
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        ProducerInstance? life;
+        ProducerInstance? instance;
         lock (_gate)
         {
-            (life, _life) = (_life, null);
+            (instance, _instance) = (_instance, null);
         }
 
-        await Task.Run(() => life?.End()).ConfigureAwait(false);
+        await Task.Run(() => instance?.End()).ConfigureAwait(false);
     }
 
     /// <summary>Copies a client configuration. Confluent.Kafka's own copy constructors would share the original's dictionary.</summary>
@@ -168,28 +168,28 @@ internal sealed class KafkaTarget : IDurableTarget
         };
     }
 
-    private ProducerInstance Life()
+    private ProducerInstance CurrentInstance()
     {
         lock (_gate)
         {
-            return _life ??= new ProducerInstance(_config, error => _problem = error.Reason);
+            return _instance ??= new ProducerInstance(_config, error => _problem = error.Reason);
         }
     }
 
-    private void Replace(ProducerInstance life)
+    private void Replace(ProducerInstance instance)
     {
         lock (_gate)
         {
-            if (_life != life)
+            if (_instance != instance)
             {
                 return;
             }
 
-            _life = null;
+            _instance = null;
             Volatile.Write(ref _quietSince, _time.GetTimestamp());
         }
 
-        life.End();
+        instance.End();
     }
 
     /// <summary>Scans the partition from the last checkpoint, and uses the entry headers to find the first undelivered entry.</summary>

@@ -76,13 +76,13 @@ public static class KafkaLimits
     internal const int TransactionalIdCharsMax = 4 * 1024 * 1024;
 
     /// <summary>How long an idle transactional ID is kept: Kafka's <c>transactional.id.expiration.ms</c>.</summary>
-    public static readonly TimeSpan TransactionalIdKept = TimeSpan.FromDays(7);
+    public static readonly TimeSpan TransactionalIdExpiration = TimeSpan.FromDays(7);
 
     /// <summary>
     /// How long an empty, inactive group keeps its offsets: Kafka's <c>offsets.retention.minutes</c>. The period restarts when the
     /// coordinator moves.
     /// </summary>
-    public static readonly TimeSpan PositionsKept = TimeSpan.FromDays(7);
+    public static readonly TimeSpan OffsetsRetention = TimeSpan.FromDays(7);
 
     /// <summary>The minimum session timeout: Kafka's <c>group.min.session.timeout.ms</c>.</summary>
     public static readonly TimeSpan SessionTimeoutMin = TimeSpan.FromSeconds(6);

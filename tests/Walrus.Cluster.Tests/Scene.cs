@@ -96,7 +96,7 @@ internal sealed class Scene : IMetadataListener
     public MetadataResult Refuses(MetadataCommand command, MetadataError refusal)
     {
         MetadataResult result = Idle(command, MetadataOutcome.Refused);
-        result.Refusal.ShouldBe(refusal);
+        result.Rejection.ShouldBe(refusal);
         MetadataErrorTexts.Describe(result).ShouldNotBeEmpty();
         return result;
     }
@@ -110,7 +110,7 @@ internal sealed class Scene : IMetadataListener
         int before = Events.Count;
         MetadataResult result = Do(command);
         result.ShouldSatisfyAllConditions(
-            () => result.Outcome.ShouldBe(MetadataOutcome.Done, result.Refusal.ToString()), () => result.IsSuccess.ShouldBeTrue());
+            () => result.Outcome.ShouldBe(MetadataOutcome.Done, result.Rejection.ToString()), () => result.IsSuccess.ShouldBeTrue());
         return Events[before..];
     }
 
@@ -144,7 +144,7 @@ internal sealed class Scene : IMetadataListener
         ClusterMetadata before = State;
         int events = Events.Count;
         MetadataResult result = Do(command);
-        result.Outcome.ShouldBe(outcome, result.Refusal.ToString());
+        result.Outcome.ShouldBe(outcome, result.Rejection.ToString());
         (State with { Version = before.Version }).ShouldBe(before);
         Events.Count.ShouldBe(events);
         return result;

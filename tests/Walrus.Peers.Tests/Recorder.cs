@@ -39,7 +39,7 @@ internal sealed class Recorder : IPeerObserver, IPeerMessageHandler
     public void Disconnected(NodeId peer, PeerLane lane, LinkEndReason reason, int messagesLost) =>
         _ended.Writer.TryWrite((peer, lane, reason, messagesLost));
 
-    public void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text) =>
+    public void Rejected(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text) =>
         _refused.Writer.TryWrite((lane, refusal, isOurs, text));
 
     public ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken)

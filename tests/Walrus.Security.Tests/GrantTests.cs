@@ -60,24 +60,25 @@ public sealed class GrantTests
     public void Changes_AreAllOrNothing()
     {
         AccessTable table = Apply(AccessTable.Empty, new SetUser(new User("shop")));
-        (AccessTable same, AccessRefusal refusal) =
+        (AccessTable same, AccessRejection refusal) =
             AccessChanges.Apply(table, table.Version, [new SetUser(new User("other")), new SetUser(new User("bad\n"))]);
-        (refusal, ReferenceEquals(same, table)).ShouldBe((AccessRefusal.Invalid, true));
-        AccessChanges.Apply(table, table.Version - 1, [new SetUser(new User("other"))]).Refusal.ShouldBe(AccessRefusal.Changed);
+        (refusal, ReferenceEquals(same, table)).ShouldBe((AccessRejection.Invalid, true));
+        AccessChanges.Apply(table, table.Version - 1, [new SetUser(new User("other"))]).Rejection.ShouldBe(AccessRejection.Changed);
         // A retry finds itself done.
-        AccessChanges.Apply(table, table.Version - 1, [new SetUser(new User("shop"))]).ShouldBe((table, AccessRefusal.None));
+        AccessChanges.Apply(table, table.Version - 1, [new SetUser(new User("shop"))]).ShouldBe((table, AccessRejection.None));
     }
 
     [Fact]
     public void Changes_ThatWouldLockEverybodyOut_AreRefused()
     {
-        AccessChanges.Apply(AccessTable.Empty, 0, [new SetMode(AccessMode.Required)]).Refusal.ShouldBe(AccessRefusal.NoAdministrator);
+        AccessChanges.Apply(AccessTable.Empty, 0, [new SetMode(AccessMode.Required)]).Rejection.ShouldBe(AccessRejection.NoAdministrator);
         AccessTable table =
             Apply(AccessTable.Empty, new SetUser(new User("boss") { IsAdministrator = true }), new SetMode(AccessMode.Required));
-        AccessChanges.Apply(table, table.Version, [new DropUser("boss")]).Refusal.ShouldBe(AccessRefusal.NoAdministrator);
-        AccessChanges.Apply(table, table.Version, [new SetUser(new User("boss"))]).Refusal.ShouldBe(AccessRefusal.NoAdministrator);
-        AccessChanges.Apply(table, table.Version, [new SetUser(new User("next") { IsAdministrator = true }), new DropUser("boss")]).Refusal
-            .ShouldBe(AccessRefusal.None);
+        AccessChanges.Apply(table, table.Version, [new DropUser("boss")]).Rejection.ShouldBe(AccessRejection.NoAdministrator);
+        AccessChanges.Apply(table, table.Version, [new SetUser(new User("boss"))]).Rejection.ShouldBe(AccessRejection.NoAdministrator);
+        AccessChanges.Apply(table, table.Version, [new SetUser(new User("next") { IsAdministrator = true }), new DropUser("boss")])
+            .Rejection
+            .ShouldBe(AccessRejection.None);
     }
 
     [Fact]
@@ -97,8 +98,8 @@ public sealed class GrantTests
 
     private static AccessTable Apply(AccessTable table, params ImmutableArray<AccessChange> changes)
     {
-        (AccessTable after, AccessRefusal refusal) = AccessChanges.Apply(table, table.Version, changes);
-        refusal.ShouldBe(AccessRefusal.None);
+        (AccessTable after, AccessRejection refusal) = AccessChanges.Apply(table, table.Version, changes);
+        refusal.ShouldBe(AccessRejection.None);
         return after;
     }
 }

@@ -42,7 +42,7 @@ internal sealed partial class ClientConnectionHandler(
         bool hasSlot = slots.TryTake();
         try
         {
-            await (hasSlot && descriptors.HasRoomFor(connection) ? ServeAsync(connection) : RefuseAsync(connection, hasSlot));
+            await (hasSlot && descriptors.HasRoomFor(connection) ? ServeAsync(connection) : RejectAsync(connection, hasSlot));
         }
         catch (Exception gone) when (gone is OperationCanceledException or IOException or SocketException or AuthenticationException)
         {
@@ -98,7 +98,7 @@ internal sealed partial class ClientConnectionHandler(
             }
             else if (tls.IsRequired && protocol is ClientProtocol.Text or ClientProtocol.Kafka)
             {
-                await RefusePlainAsync(connection, protocol);
+                await RejectPlainAsync(connection, protocol);
                 return;
             }
 
@@ -171,7 +171,7 @@ internal sealed partial class ClientConnectionHandler(
         }
     }
 
-    private async Task RefusePlainAsync(ConnectionContext connection, ClientProtocol protocol)
+    private async Task RejectPlainAsync(ConnectionContext connection, ClientProtocol protocol)
     {
         Log.Plain(log);
         if (protocol == ClientProtocol.Text)
@@ -181,18 +181,18 @@ internal sealed partial class ClientConnectionHandler(
         }
     }
 
-    private async Task RefuseAsync(ConnectionContext connection, bool hasSlot)
+    private async Task RejectAsync(ConnectionContext connection, bool hasSlot)
     {
         if (hasSlot)
         {
-            Log.OutOfDescriptors(log, descriptors.Max, descriptors.Kept);
+            Log.OutOfDescriptors(log, descriptors.Max, descriptors.Reserved);
         }
         else
         {
             Log.Refused(log, slots.Max);
         }
 
-        probe.Refused();
+        probe.Rejected();
         if (descriptors.IsNearlyOut(connection))
         {
             return;

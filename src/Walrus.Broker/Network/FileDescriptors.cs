@@ -24,16 +24,16 @@ internal sealed class FileDescriptors(int max)
     public int Max => max;
 
     /// <summary>The number of descriptors that client connections must not use.</summary>
-    public int Kept { get; } = Math.Min(Limits.DescriptorsKept, max / 8);
+    public int Reserved { get; } = Math.Min(Limits.DescriptorsKept, max / 8);
 
     /// <summary>
     /// Whether the connection can be served without using the file descriptors reserved for storage and the runtime. Always true for a
     /// connection without a socket.
     /// </summary>
-    public bool HasRoomFor(ConnectionContext connection) => !IsAbove(connection, max - Kept);
+    public bool HasRoomFor(ConnectionContext connection) => !IsAbove(connection, max - Reserved);
 
     /// <summary>Whether descriptors are so scarce that the connection must be closed without an error response.</summary>
-    public bool IsNearlyOut(ConnectionContext connection) => IsAbove(connection, max - (Kept / 2));
+    public bool IsNearlyOut(ConnectionContext connection) => IsAbove(connection, max - (Reserved / 2));
 
     /// <summary>The soft limit in the text of <c>/proc/self/limits</c>.</summary>
     internal static int Parse(string limits)

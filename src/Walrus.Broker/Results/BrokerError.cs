@@ -30,7 +30,7 @@ internal sealed record BrokerError(BrokerErrorCode Code, string Message)
     public static BrokerError EndUnavailable { get; } = new(BrokerErrorCode.Unavailable, ErrorTexts.EndUnavailable);
 
     /// <summary>The reason why the metadata state machine rejected the change, if it did.</summary>
-    public MetadataError Refusal { get; init; }
+    public MetadataError Rejection { get; init; }
 
     /// <summary>Overrides the error code that a Kafka client receives.</summary>
     public KafkaError? KafkaCode { get; init; }
@@ -62,9 +62,9 @@ internal sealed record BrokerError(BrokerErrorCode Code, string Message)
 
     public static BrokerError Rejected(MetadataResult result)
     {
-        BrokerError error = result.Refusal == MetadataError.UnknownNode
+        BrokerError error = result.Rejection == MetadataError.UnknownNode
             ? UnknownNode(result.Node.Node)
             : Invalid(MetadataErrorTexts.Describe(result));
-        return error with { Refusal = result.Refusal };
+        return error with { Rejection = result.Rejection };
     }
 }

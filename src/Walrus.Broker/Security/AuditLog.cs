@@ -14,12 +14,12 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     public void LoginFailed(ClientSession session, string mechanism, string reason) =>
         LogLoginFailed(_log, session.Host, mechanism, reason);
 
-    public void TokenRefused(string why) => LogTokenRefused(_log, why);
+    public void TokenRejected(string why) => LogTokenRefused(_log, why);
 
     public void NotLoggedIn(ClientSession session, string request) =>
-        Refused(session, session.User is null ? $"send {request}" : $"send {request}: the login has expired or the user was deleted");
+        Rejected(session, session.User is null ? $"send {request}" : $"send {request}: the login has expired or the user was deleted");
 
-    public void Refused(ClientSession session, string what) =>
+    public void Rejected(ClientSession session, string what) =>
         LogRefused(_log, session.User ?? "a client without a login", session.Host, what);
 
     public void Changed(ClientSession session, string what) =>

@@ -89,7 +89,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
             return await AdmitAsync(session, mechanism, user, LoginTerms.At(state().Access, user) with { Expires = expires });
         }
 
-        audit.TokenRefused(problem!);
+        audit.TokenRejected(problem!);
         return await RejectAsync(session, mechanism, "the token is invalid");
     }
 

@@ -62,15 +62,15 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
             ResourceKind.Cluster => session.May(table, right.Operation, ResourceKind.Cluster, Grant.ClusterName),
             _ => session.MayAny(table, right.Operation, ResourceKind.Topic),
         };
-        string? refused = isAllowed ? null : right.Resource == ResourceKind.Topic ? $"{right.Words} topic {topic}" : right.Words;
+        string? rejected = isAllowed ? null : right.Resource == ResourceKind.Topic ? $"{right.Words} topic {topic}" : right.Words;
         if (isAllowed
             && right.GroupOperation != Operation.None
             && !session.May(table, right.GroupOperation, ResourceKind.Group, group!))
         {
-            refused = $"use group {group}";
+            rejected = $"use group {group}";
         }
 
-        return refused is null ? null : Deny(session, refused);
+        return rejected is null ? null : Deny(session, rejected);
     }
 
     /// <summary>Whether the client may perform an operation. Audits nothing.</summary>
@@ -82,7 +82,7 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
     /// </summary>
     public BrokerError Deny(ClientSession session, string action)
     {
-        audit.Refused(session, action);
+        audit.Rejected(session, action);
         return new BrokerError(BrokerErrorCode.Forbidden, AccessErrors.MayNot(session.User, action));
     }
 

@@ -28,7 +28,7 @@ internal sealed class ConditionalUpdater(
                 Result<MetadataCommand?> planned = plan(view.State);
                 BrokerError? error =
                     planned.Error ?? (planned.Value is { } command ? (await metadata.ProposeAsync(command, timeout.Token)).Error : null);
-                if (error?.Refusal != conflict)
+                if (error?.Rejection != conflict)
                 {
                     return error;
                 }

@@ -25,7 +25,7 @@ internal sealed class MetadataUpdater(IMetadataProposer proposer, TimeProvider t
             {
                 { Result: { IsSuccess: true } result } => result,
                 { Result: { } rejected } => BrokerError.Rejected(rejected),
-                { Fate: ProposalStatus.Unknown } => BrokerError.OutcomeUnknown("the metadata leader did not respond in time"),
+                { Status: ProposalStatus.Unknown } => BrokerError.OutcomeUnknown("the metadata leader did not respond in time"),
                 _ => BrokerError.Unavailable("the metadata service on this node has stopped"),
             };
         }

@@ -16,7 +16,7 @@ internal sealed class ConnectionProbe
 
     private readonly UpDownCounter<long> _active;
     private readonly Counter<long> _opened;
-    private readonly Counter<long> _refused;
+    private readonly Counter<long> _rejected;
     private readonly Counter<long> _failed;
     private readonly Counter<long> _requests;
     private readonly Histogram<double> _duration;
@@ -28,7 +28,7 @@ internal sealed class ConnectionProbe
     {
         _active = meter.CreateUpDownCounter<long>("walrus.node.connections.active", "{connections}", "Client connections open now.");
         _opened = meter.CreateCounter<long>("walrus.node.connections.opened", "{connections}", "Client connections accepted.");
-        _refused = meter.CreateCounter<long>(
+        _rejected = meter.CreateCounter<long>(
             "walrus.node.connections.refused", "{connections}", "Client connections rejected because of the connection limit.");
         _failed = meter.CreateCounter<long>(
             "walrus.node.connections.failed",
@@ -51,7 +51,7 @@ internal sealed class ConnectionProbe
 
     public void Closed() => _active.Add(-1);
 
-    public void Refused() => _refused.Add(1);
+    public void Rejected() => _rejected.Add(1);
 
     public void Failed() => _failed.Add(1);
 

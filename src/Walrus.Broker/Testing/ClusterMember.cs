@@ -108,7 +108,9 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
 
     /// <summary>Returns a partition's leader from this node's metadata. Null if the node is down or the partition is unknown.</summary>
     public int? LeaderOf(TopicName topic, int partition) =>
-        Part?.View.State.FindTopic(topic)?.Find(new PartitionNumber(partition)) is { } chain ? (int)chain.Last.Leader.Node.Value : null;
+        Part?.View.State.FindTopic(topic)?.Find(new PartitionNumber(partition)) is { } metadata
+            ? (int)metadata.Last.Leader.Node.Value
+            : null;
 
     /// <summary>Transfers a partition's leadership to another node.</summary>
     public Task HandOverAsync(TopicName topic, int partition, CancellationToken cancellationToken) =>

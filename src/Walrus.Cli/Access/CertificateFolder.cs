@@ -14,8 +14,8 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
 {
     private const int SerialBytes = 16;
 
-    private static readonly TimeSpan AuthorityLife = TimeSpan.FromDays(3650);
-    private static readonly TimeSpan Life = TimeSpan.FromDays(825); // Some TLS clients reject certificates that are valid for longer.
+    private static readonly TimeSpan AuthorityLifetime = TimeSpan.FromDays(3650);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(825); // Some TLS clients reject certificates that are valid for longer.
     private static readonly TimeSpan Early = TimeSpan.FromHours(1); // Backdates certificates to tolerate clock skew.
 
     private string AuthorityCertificate => Path.Combine(directory, "ca.crt");
@@ -41,7 +41,7 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         DateTimeOffset now = time.GetUtcNow();
-        using X509Certificate2 authority = request.CreateSelfSigned(now - Early, now + AuthorityLife);
+        using X509Certificate2 authority = request.CreateSelfSigned(now - Early, now + AuthorityLifetime);
         WriteSecret(AuthorityKey, key.ExportPkcs8PrivateKeyPem());
         File.WriteAllText(AuthorityCertificate, authority.ExportCertificatePem() + "\n");
     }
@@ -110,7 +110,7 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
 
         DateTimeOffset now = time.GetUtcNow();
         var last = new DateTimeOffset(authority.NotAfter);
-        DateTimeOffset end = now + Life < last ? now + Life : last;
+        DateTimeOffset end = now + Lifetime < last ? now + Lifetime : last;
         using X509Certificate2 issued = request.Create(authority, now - Early, end, RandomNumberGenerator.GetBytes(SerialBytes));
         WriteSecret(path + ".key", key.ExportPkcs8PrivateKeyPem());
         File.WriteAllText(path + ".crt", issued.ExportCertificatePem() + "\n");

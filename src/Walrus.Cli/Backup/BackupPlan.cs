@@ -46,9 +46,9 @@ internal readonly record struct WantedSegment(int Number, long Base, long Epoch,
 internal readonly record struct MissingRun(WantedSegment Segment, long First);
 
 /// <summary>The incremental backup plan for one partition.</summary>
-/// <param name="Kept">The reusable files, in offset order.</param>
+/// <param name="Retained">The reusable files, in offset order.</param>
 /// <param name="Missing">The ranges to copy, newest first, so that concurrent retention cannot create a gap.</param>
-internal sealed record BackupPlan(IReadOnlyList<BackupRun> Kept, IReadOnlyList<MissingRun> Missing)
+internal sealed record BackupPlan(IReadOnlyList<BackupRun> Retained, IReadOnlyList<MissingRun> Missing)
 {
     /// <summary>
     /// If a segment's last backup file is smaller than this, the next backup rewrites it together with the new records, to avoid many small

@@ -63,7 +63,7 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
             return null;
         }
 
-        var runs = new List<BackupRun>(plan.Kept);
+        var runs = new List<BackupRun>(plan.Retained);
         foreach (var missing in plan.Missing)
         {
             for (var at = missing.First; at < missing.Segment.End; at = runs[^1].End)
@@ -84,7 +84,7 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
     private async Task CheckReuseAsync(BackupPlan plan, CancellationToken cancellationToken)
     {
         var (start, stable, _) = Range;
-        if (plan.Kept.LastOrDefault(run => run.End <= stable) is not { } newest)
+        if (plan.Retained.LastOrDefault(run => run.End <= stable) is not { } newest)
         {
             return;
         }

@@ -216,9 +216,9 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
                         ]));
                 }
             }
-            catch (ServerErrorException refused) when (!refused.IsTransient)
+            catch (ServerErrorException rejected) when (!rejected.IsTransient)
             {
-                note($"the offsets of Kafka group {group.Key} were not restored: {refused.Message}, and repeat with --resume");
+                note($"the offsets of Kafka group {group.Key} were not restored: {rejected.Message}, and repeat with --resume");
             }
         }
 

@@ -17,13 +17,13 @@ internal static class BackupCommand
     /// <summary>The default retry period, which outlasts a failover or a node restart.</summary>
     public static readonly TimeSpan RetryForDefault = TimeSpan.FromMinutes(1);
 
-    private const long KeptDefault = 7;
+    private const long RetainedDefault = 7;
 
     public static Command Create(CommandRunner runner)
     {
         var target = new StoreOptions();
         var keep = Arguments.Number(
-            "--keep", $"Number of backups to keep, including this one (default: {KeptDefault})", "N", 1, int.MaxValue);
+            "--keep", $"Number of backups to keep, including this one (default: {RetainedDefault})", "N", 1, int.MaxValue);
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = Quiet();
         var json = Json();
@@ -35,7 +35,7 @@ internal static class BackupCommand
             session,
             new Request(
                 target.Open(result),
-                (int)(result.GetValue(keep) ?? KeptDefault),
+                (int)(result.GetValue(keep) ?? RetainedDefault),
                 result.GetValue(retryFor) ?? RetryForDefault,
                 result.GetValue(quiet),
                 IsJson(session, result.GetValue(json))),

@@ -13,7 +13,7 @@ internal enum ImportStart
     AlreadyComplete,
 
     /// <summary>The state file does not match the request.</summary>
-    Refuse,
+    Reject,
 }
 
 /// <summary>Where an import starts. <paramref name="Reason"/> explains a rejected state file.</summary>
@@ -52,7 +52,7 @@ internal readonly record struct ImportPlan(ImportStart Start, ImportState? State
 
         if (Contradiction(state, source, address, topic) is { } contradiction)
         {
-            return new ImportPlan(ImportStart.Refuse, state, contradiction);
+            return new ImportPlan(ImportStart.Reject, state, contradiction);
         }
 
         return new ImportPlan(

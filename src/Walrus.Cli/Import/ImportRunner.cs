@@ -102,7 +102,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         _stateFile = new ImportStateFile(request.StateFile ?? ImportStateFile.PathBeside(request.Path));
         var state = request.Resume ? _stateFile.Load() : null;
         var plan = ImportPlan.Decide(request.Resume, state, content, session.Settings.Address.ToString(), request.Topic);
-        return plan.Start == ImportStart.Refuse
+        return plan.Start == ImportStart.Reject
             ? throw new CliException(
                 ExitCode.Refused,
                 $"cannot resume from {_stateFile.Path}: {plan.Reason}; remove the file to import from the start, "

@@ -32,7 +32,7 @@ internal sealed class LineBatchReader(
     Stream source, int lineBytesMax, long linesBefore, long bytesBefore, bool waitsForLines, bool leavesOpenLine = false)
 {
     private readonly LineSplitter _splitter = new(lineBytesMax);
-    private ReadOnlyMemory<byte>? _kept;
+    private ReadOnlyMemory<byte>? _retained;
     private Task<int>? _reading;
     private long _lines = linesBefore;
     private long _taken;
@@ -53,7 +53,7 @@ internal sealed class LineBatchReader(
         while (true)
         {
             var step = LineStep.Line;
-            if (_kept is not { } line)
+            if (_retained is not { } line)
             {
                 step = _splitter.Next(out line);
                 Form = _lines == 0 && step == LineStep.Line ? SourceForm.Of(line.Span) : Form;
@@ -64,7 +64,7 @@ internal sealed class LineBatchReader(
                 case LineStep.Line when !Utf8.IsValid(line.Span):
                     return BatchEnd.LineNotUtf8;
                 case LineStep.Line when batch.HasRoomFor(line.Length):
-                    _kept = null;
+                    _retained = null;
                     _lines++;
                     _taken = _splitter.BytesTaken;
                     batch.Add(line.Span, bytesBefore + _taken);
@@ -72,7 +72,7 @@ internal sealed class LineBatchReader(
                 case LineStep.Line:
                     // Keep the line for the next batch. It points into the splitter's buffer, which is not refilled before the line is
                     // used.
-                    _kept = line;
+                    _retained = line;
                     return BatchEnd.Full;
                 case LineStep.NeedInput:
                     _reading ??= source.ReadAsync(_splitter.GetMemory(), cancellationToken).AsTask();

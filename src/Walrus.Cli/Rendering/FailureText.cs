@@ -18,7 +18,7 @@ internal static class FailureText
         ObjectStorage.ObjectStoreException failure => (ExitCode.Refused, failure.Message),
         BrokenOutputException broken => (ExitCode.Refused, $"cannot write the output: {OneLine(broken.Message)}"),
         ServerErrorException error => (ExitCode.Refused, $"ERR {error.Message}{Advice(error)}"),
-        LoginFailedException refused => (ExitCode.Refused, $"login failed at {address}: {OneLine(refused.Reason)}"),
+        LoginFailedException rejected => (ExitCode.Refused, $"login failed at {address}: {OneLine(rejected.Reason)}"),
         ConnectionFailedException failed => (ExitCode.NoConnection,
             $"cannot connect to {address}{Reason(failed)}: start a broker with `walrus`, or set --addr"),
         OutcomeUnknownException { InnerException: ServerErrorException error } => (ExitCode.NoConnection,

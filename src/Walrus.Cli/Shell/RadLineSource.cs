@@ -9,17 +9,17 @@ internal sealed class RadLineSource : ILineSource
 {
     private readonly LineEditor _editor;
 
-    public RadLineSource(IAnsiConsole terminal, LineEditorOptions parts)
+    public RadLineSource(IAnsiConsole terminal, LineEditorOptions options)
     {
-        var prompt = parts.Colours ? $"[bold cyan]{parts.Prompt.TrimEnd()}[/]" : parts.Prompt.TrimEnd();
+        var prompt = options.Colours ? $"[bold cyan]{options.Prompt.TrimEnd()}[/]" : options.Prompt.TrimEnd();
         _editor = new LineEditor(terminal)
         {
             MultiLine = false,
             Prompt = new LineEditorPrompt(prompt),
-            Completion = new Completion(parts.Complete),
-            Highlighter = parts.Colours ? Words() : null,
+            Completion = new Completion(options.Complete),
+            Highlighter = options.Colours ? Words() : null,
         };
-        foreach (var line in parts.History)
+        foreach (var line in options.History)
         {
             _editor.History.Add(line);
         }

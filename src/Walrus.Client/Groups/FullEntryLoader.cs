@@ -61,7 +61,7 @@ internal static class FullEntryLoader
             BlockRequest request = new(topic, TopicId.None, first.Partition, new SegmentNumber(0), first.Offset, bytes);
             return (await client.ReadBlockAsync(request, cancellationToken).ConfigureAwait(false))?.Records ?? [];
         }
-        catch (ServerErrorException refused) when (refused.Code == ServerErrorCode.UnknownSegment)
+        catch (ServerErrorException rejected) when (rejected.Code == ServerErrorCode.UnknownSegment)
         {
             return [];
         }

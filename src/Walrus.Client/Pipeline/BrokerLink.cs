@@ -205,10 +205,10 @@ internal sealed class BrokerLink : IAsyncDisposable
         Exception cause = await connection.RunAsync().ConfigureAwait(false);
         Volatile.Write(ref _connection, null);
         bool isViolation = cause is ProtocolViolationException;
-        bool isRefused = cause is ServerErrorException;
+        bool isRejected = cause is ServerErrorException;
         _queue.Break(
-            request => cause is LoginExpiredException || (request.IsRepeatable && !isViolation && !isRefused),
-            request => isRefused || (isViolation && request.IsRepeatable) ? cause : UnknownOutcome(address, request, cause));
+            request => cause is LoginExpiredException || (request.IsRepeatable && !isViolation && !isRejected),
+            request => isRejected || (isViolation && request.IsRepeatable) ? cause : UnknownOutcome(address, request, cause));
         if (_isStopping)
         {
             return;
@@ -281,9 +281,9 @@ internal sealed class BrokerLink : IAsyncDisposable
         _lastFailure = failure;
         Log.ConnectFailed(_logger, failure.Address, failure.Reason, pause);
         TakeAttempt()?.TrySetException(failure.InnerException as LoginFailedException ?? (Exception)failure);
-        if (failure.InnerException is LoginFailedException refused)
+        if (failure.InnerException is LoginFailedException rejected)
         {
-            _queue.FailWaiting(() => refused); // Fail the queued requests now: retrying a rejected login would only make them time out.
+            _queue.FailWaiting(() => rejected); // Fail the queued requests now: retrying a rejected login would only make them time out.
         }
 
         await PauseAsync(pause).ConfigureAwait(false);

@@ -104,8 +104,8 @@ internal sealed class Connection : IDisposable
             while (!_isClosed)
             {
                 output.Clear();
-                ReadOnlyMemory<byte> lent = _queue.TakeForWriting(output, Limits.ClientWriteBytesTarget, _time.GetTimestamp());
-                if (output.WrittenBytes == 0 && lent.IsEmpty)
+                ReadOnlyMemory<byte> borrowed = _queue.TakeForWriting(output, Limits.ClientWriteBytesTarget, _time.GetTimestamp());
+                if (output.WrittenBytes == 0 && borrowed.IsEmpty)
                 {
                     await _work.WaitAsync().ConfigureAwait(false);
                     // Yield so that concurrent callers can enqueue requests for the same write. With 64 callers, this raised throughput
@@ -120,9 +120,9 @@ internal sealed class Connection : IDisposable
                     rest = rest[await _wire.SendAsync(rest).ConfigureAwait(false)..];
                 }
 
-                while (!lent.IsEmpty)
+                while (!borrowed.IsEmpty)
                 {
-                    lent = lent[await _wire.SendAsync(lent).ConfigureAwait(false)..];
+                    borrowed = borrowed[await _wire.SendAsync(borrowed).ConfigureAwait(false)..];
                 }
             }
 
@@ -190,7 +190,7 @@ internal sealed class Connection : IDisposable
 
     private void Deliver(in ReadOnlySequence<byte> body, long now)
     {
-        if (!HasAnswered && IsRefusal(body))
+        if (!HasAnswered && IsRejection(body))
         {
             throw new ServerErrorException(ErrorTexts.TooManyConnections);
         }
@@ -220,7 +220,7 @@ internal sealed class Connection : IDisposable
     }
 
     /// <summary>Detects the unsolicited error that a broker sends when it is at its connection limit.</summary>
-    private static bool IsRefusal(in ReadOnlySequence<byte> body)
+    private static bool IsRejection(in ReadOnlySequence<byte> body)
     {
         Response response = ResponseParser.Parse(RequestKind.Put, body); // Errors have the same format for every request kind.
         return response.Kind == ResponseKind.Error && ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.TooManyConnections;

@@ -50,7 +50,7 @@ internal abstract class PendingRequest
     /// The frame, if it is sent directly from the caller's memory without copying; otherwise empty. The socket may still read that memory
     /// after the request has failed.
     /// </summary>
-    public virtual ReadOnlyMemory<byte> LentFrame => default;
+    public virtual ReadOnlyMemory<byte> BorrowedFrame => default;
 
     /// <summary>The command and topic, such as <c>PUT logs</c>, for use in error messages.</summary>
     public string Description => Topic.Value.Length == 0 ? KindWord : $"{KindWord} {Topic}";

@@ -81,13 +81,14 @@ internal sealed class RequestQueue
     /// sent.
     /// </summary>
     /// <returns>
-    /// A frame in the caller's memory (<see cref="PendingRequest.LentFrame"/>) to send after the output buffer, or empty if there is none.
+    /// A frame in the caller's memory (<see cref="PendingRequest.BorrowedFrame"/>) to send after the output buffer, or empty if there is
+    /// none.
     /// </returns>
     public ReadOnlyMemory<byte> TakeForWriting(FrameBuffer output, int bytesTarget, long now)
     {
         lock (_lock)
         {
-            ReadOnlyMemory<byte> lent = default;
+            ReadOnlyMemory<byte> borrowed = default;
             while (_closed is null && _waiting.Count > 0)
             {
                 PendingRequest request = _waiting[0];
@@ -98,13 +99,13 @@ internal sealed class RequestQueue
                     continue;
                 }
 
-                if (_framesInFlight == _inFlightMax || output.WrittenBytes >= bytesTarget || !lent.IsEmpty)
+                if (_framesInFlight == _inFlightMax || output.WrittenBytes >= bytesTarget || !borrowed.IsEmpty)
                 {
                     break;
                 }
 
                 request.Write(output);
-                lent = request.LentFrame;
+                borrowed = request.BorrowedFrame;
                 _heardAt = _framesInFlight == 0 ? now : _heardAt;
                 _framesInFlight++;
                 if (!request.IsInFlight)
@@ -114,7 +115,7 @@ internal sealed class RequestQueue
                 }
             }
 
-            return lent;
+            return borrowed;
         }
     }
 
@@ -276,31 +277,31 @@ internal sealed class RequestQueue
     }
 
     /// <summary>Fails all current and future requests.</summary>
-    /// <param name="refusal">Creates the exception for unsent requests.</param>
+    /// <param name="rejection">Creates the exception for unsent requests.</param>
     /// <param name="failureOf">Creates the exception for requests that may have been sent.</param>
-    public void Close(Func<Exception> refusal, Func<PendingRequest, Exception> failureOf)
+    public void Close(Func<Exception> rejection, Func<PendingRequest, Exception> failureOf)
     {
         lock (_lock)
         {
-            _closed ??= refusal; // This stops the writer, so requests that are requeued below are not sent.
+            _closed ??= rejection; // This stops the writer, so requests that are requeued below are not sent.
         }
 
         Break(static request => request.IsRepeatable, failureOf);
-        FailWaiting(refusal);
+        FailWaiting(rejection);
     }
 
     /// <summary>Fails all requests that wait to be sent.</summary>
-    public void FailWaiting(Func<Exception> refusal)
+    public void FailWaiting(Func<Exception> rejection)
     {
-        List<PendingRequest> refused = [];
+        List<PendingRequest> rejected = [];
         lock (_lock)
         {
             for (int i = 0; i < _waiting.Count; i++)
             {
                 if (!_waiting[i].IsSettled)
                 {
-                    _waiting[i].Fail(refusal());
-                    refused.Add(_waiting[i]);
+                    _waiting[i].Fail(rejection());
+                    rejected.Add(_waiting[i]);
                 }
             }
 
@@ -308,7 +309,7 @@ internal sealed class RequestQueue
             _settledWaiting = 0;
         }
 
-        Publish(refused);
+        Publish(rejected);
     }
 
     /// <summary>

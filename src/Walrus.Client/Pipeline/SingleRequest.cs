@@ -6,7 +6,7 @@ namespace Walrus.Client;
 
 /// <summary>
 /// A pooled single-frame request that backs its own <see cref="ValueTask"/>, so a steady-state PUT does not allocate. It references the
-/// caller's payload until it completes. After a failure, the socket may still be reading a <see cref="LentFrame"/>.
+/// caller's payload until it completes. After a failure, the socket may still be reading a <see cref="BorrowedFrame"/>.
 /// </summary>
 internal sealed class SingleRequest :
     PendingRequest,
@@ -19,7 +19,7 @@ internal sealed class SingleRequest :
     /// A frame of at least this size is sent directly from the caller's memory. Smaller frames are copied, so that several fit into one
     /// socket write.
     /// </summary>
-    private const int LentFrameBytesMin = 32 * 1024;
+    private const int BorrowedFrameBytesMin = 32 * 1024;
 
     private readonly RequestPool _pool;
     private ManualResetValueTaskSourceCore<Answer> _core = new() { RunContinuationsAsynchronously = true };
@@ -44,8 +44,8 @@ internal sealed class SingleRequest :
 
     public override bool IsWritten => _isWritten;
 
-    public override ReadOnlyMemory<byte> LentFrame =>
-        Kind == RequestKind.Produce && _payload.Length >= LentFrameBytesMin ? _payload : default;
+    public override ReadOnlyMemory<byte> BorrowedFrame =>
+        Kind == RequestKind.Produce && _payload.Length >= BorrowedFrameBytesMin ? _payload : default;
 
     /// <summary>Configures a request whose only argument is the topic.</summary>
     public SingleRequest As(RequestKind kind, TopicName topic = default)
@@ -216,7 +216,7 @@ internal sealed class SingleRequest :
             case RequestKind.Put:
                 RequestWriter.WritePut(output, Topic, _payload.Span);
                 break;
-            case RequestKind.Produce when !LentFrame.IsEmpty:
+            case RequestKind.Produce when !BorrowedFrame.IsEmpty:
                 break;
             case RequestKind.Produce or RequestKind.Append or RequestKind.SetAccess or RequestKind.Save or >= RequestKind.Restore:
                 _payload.Span.CopyTo(output.GetSpan(_payload.Length));

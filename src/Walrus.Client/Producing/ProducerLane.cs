@@ -6,7 +6,7 @@ namespace Walrus.Client.Producing;
 /// The idempotent sender for one partition. Assigns sequence numbers, keeps up to <see cref="Limits.ProducerBatchesInFlightMax"/> batches
 /// in flight, and resends them in order after a failure. After abandoning a batch, it switches to a new producer id (KIP-360).
 /// </summary>
-internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int partition, Action lookAgain)
+internal sealed class ProducerLane(ProducerContext context, TopicName topic, int partition, Action lookAgain)
 {
     private readonly Lock _gate = new();
     private readonly Queue<ProducerItem> _waiting = new();
@@ -25,7 +25,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         {
             if (_stoppedBy is not null)
             {
-                parts.Puts.Fail(item, _stoppedBy);
+                context.Puts.Fail(item, _stoppedBy);
                 return;
             }
 
@@ -51,15 +51,15 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             while (FillOrSleep())
             {
                 SendAttemptResult end = await SendAsync().ConfigureAwait(false);
-                if (end.Fate == SendAttemptOutcome.Stored)
+                if (end.Outcome == SendAttemptOutcome.Stored)
                 {
                     continue;
                 }
 
                 Decide(end);
-                if (end.Fate != SendAttemptOutcome.Refused)
+                if (end.Outcome != SendAttemptOutcome.Rejected)
                 {
-                    await parts.PauseAsync(_failures++).ConfigureAwait(false);
+                    await context.PauseAsync(_failures++).ConfigureAwait(false);
                 }
             }
         }
@@ -100,14 +100,14 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
         List<ProducerItem> items = [_waiting.Dequeue()];
         int bytes = items[0].Bytes;
         while (items.Count < Limits.ProducerBatchEntriesMax && _waiting.TryPeek(out ProducerItem? next)
-            && bytes + next.Bytes <= parts.Options.BatchBytes
-            && bytes + next.Bytes + RequestWriter.ProduceOverheadBytesMax(topic, items.Count + 1) <= parts.Options.MaxFrameBytes)
+            && bytes + next.Bytes <= context.Options.BatchBytes
+            && bytes + next.Bytes + RequestWriter.ProduceOverheadBytesMax(topic, items.Count + 1) <= context.Options.MaxFrameBytes)
         {
             bytes += next.Bytes;
             items.Add(_waiting.Dequeue());
         }
 
-        return new ProducerBatch(items, parts.Puts);
+        return new ProducerBatch(items, context.Puts);
     }
 
     /// <summary>
@@ -115,9 +115,9 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     /// </summary>
     private async Task<SendAttemptResult> SendAsync()
     {
-        WalrusClient server = parts.Servers.Present(out int place);
+        WalrusClient server = context.Servers.Present(out int place);
         SendAttemptResult end;
-        using CancellationTokenSource round = CancellationTokenSource.CreateLinkedTokenSource(parts.Stop);
+        using CancellationTokenSource round = CancellationTokenSource.CreateLinkedTokenSource(context.Stop);
         try
         {
             if (_window[0].Attempt is null)
@@ -133,18 +133,18 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             // Connecting or getting a producer ID failed, so no batch was sent.
             end = new SendAttemptResult(
                 cause is ServerErrorException { Code: ServerErrorCode.UnknownCommand }
-                    ? SendAttemptOutcome.Refused
+                    ? SendAttemptOutcome.Rejected
                     : SendAttemptOutcome.NotNow,
                 cause);
         }
 
-        if (end.Fate != SendAttemptOutcome.Stored)
+        if (end.Outcome != SendAttemptOutcome.Stored)
         {
             await round.CancelAsync().ConfigureAwait(false); // Cancel the batches that are still unsent.
             await SettleAsync().ConfigureAwait(false);
             if (end.IsServersFault)
             {
-                parts.Servers.Leave(place);
+                context.Servers.Leave(place);
             }
         }
 
@@ -175,7 +175,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             }
 
             SendAttemptResult end = await EndOfAsync(head).ConfigureAwait(false);
-            if (end.Fate != SendAttemptOutcome.Stored)
+            if (end.Outcome != SendAttemptOutcome.Stored)
             {
                 return end;
             }
@@ -220,7 +220,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
                     $"PRODUCE {topic}: an earlier batch failed. This batch may have been sent, so its outcome is unknown."));
         }
 
-        batch.MayBeStored |= end.Fate == SendAttemptOutcome.Unknown;
+        batch.MayBeStored |= end.Outcome == SendAttemptOutcome.Unknown;
         return end;
     }
 
@@ -245,25 +245,25 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             return; // Nothing to retry: the remaining attempts completed and stored their batches.
         }
 
-        if (end.Fate is SendAttemptOutcome.Refused or SendAttemptOutcome.OutOfOrder)
+        if (end.Outcome is SendAttemptOutcome.Rejected or SendAttemptOutcome.OutOfOrder)
         {
             lookAgain(); // Refresh the topic's partition count, because the topic may have been recreated.
         }
 
         ProducerBatch head = _window[0];
-        if (end.Fate == SendAttemptOutcome.Refused)
+        if (end.Outcome == SendAttemptOutcome.Rejected)
         {
             GiveUp(head, end.Cause!);
         }
-        else if (parts.IsOver(head.Deadline))
+        else if (context.IsOver(head.Deadline))
         {
-            string what = $"PRODUCE {topic}: not stored within {parts.Options.DeliveryTimeout}; last error: {end.Cause?.Message}";
+            string what = $"PRODUCE {topic}: not stored within {context.Options.DeliveryTimeout}; last error: {end.Cause?.Message}";
             GiveUp(
                 head,
                 new RequestTimeoutException(head.MayBeStored ? what + " It may still be stored." : what, head.MayBeStored, end.Cause));
             GiveUpOthers(new RequestTimeoutException(what, isOutcomeUnknown: false, end.Cause));
         }
-        else if (end.Fate == SendAttemptOutcome.OutOfOrder && !head.MayBeStored)
+        else if (end.Outcome == SendAttemptOutcome.OutOfOrder && !head.MayBeStored)
         {
             // The broker did not expect this sequence number. Either the leader expired this producer's state, or it lost acknowledged
             // batches, which is possible unless acks=quorum. This batch was not stored, so resend it under a new producer ID.
@@ -277,7 +277,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
             ? new OutcomeUnknownException(
                 $"PRODUCE {topic}: the request failed, but the batch may have been stored. {cause.Message}", cause)
             : cause;
-        if (parts.Options.StopAtFailure)
+        if (context.Options.StopAtFailure)
         {
             Stop(failure);
             return;
@@ -294,7 +294,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
     /// </summary>
     private void GiveUpOthers(RequestTimeoutException cause)
     {
-        while (_window.Count > 0 && parts.IsOver(_window[0].Deadline))
+        while (_window.Count > 0 && context.IsOver(_window[0].Deadline))
         {
             _window[0].Fail(cause);
             _window.RemoveAt(0);
@@ -302,9 +302,9 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
 
         lock (_gate)
         {
-            while (_waiting.TryPeek(out ProducerItem? item) && parts.IsOver(item.Deadline))
+            while (_waiting.TryPeek(out ProducerItem? item) && context.IsOver(item.Deadline))
             {
-                parts.Puts.Fail(_waiting.Dequeue(), cause);
+                context.Puts.Fail(_waiting.Dequeue(), cause);
             }
         }
     }
@@ -352,7 +352,7 @@ internal sealed class ProducerLane(ProducerParts parts, TopicName topic, int par
 
             while (_waiting.TryDequeue(out ProducerItem? item))
             {
-                parts.Puts.Fail(item, cause);
+                context.Puts.Fail(item, cause);
             }
 
             _window.Clear();

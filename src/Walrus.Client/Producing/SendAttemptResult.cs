@@ -17,15 +17,15 @@ internal enum SendAttemptOutcome
     Unknown = 3,
 
     /// <summary>The batch was rejected permanently.</summary>
-    Refused = 4,
+    Rejected = 4,
 }
 
-internal readonly record struct SendAttemptResult(SendAttemptOutcome Fate, WalrusException? Cause = null)
+internal readonly record struct SendAttemptResult(SendAttemptOutcome Outcome, WalrusException? Cause = null)
 {
     /// <summary>Whether to fail over, because this server did not respond or could not reach the leader.</summary>
     public bool IsServersFault =>
         Cause is ConnectionFailedException or RequestTimeoutException or OutcomeUnknownException or ProtocolViolationException
-        || (Cause is ServerErrorException && Fate == SendAttemptOutcome.NotNow);
+        || (Cause is ServerErrorException && Outcome == SendAttemptOutcome.NotNow);
 
     /// <summary>Classifies a client exception.</summary>
     public static SendAttemptResult Of(WalrusException cause) => cause switch
@@ -44,7 +44,7 @@ internal readonly record struct SendAttemptResult(SendAttemptOutcome Fate, Walru
         ServerErrorCode.Unavailable or ServerErrorCode.TooManyProducers or ServerErrorCode.TooManyConnections => SendAttemptOutcome.NotNow,
         ServerErrorCode.UnknownCommand or ServerErrorCode.UnknownTopic or ServerErrorCode.UnknownPartition
             or ServerErrorCode.UnknownSegment or ServerErrorCode.InvalidRequest or ServerErrorCode.InvalidFrameLength
-            or ServerErrorCode.InvalidUtf8 or ServerErrorCode.ProducerFenced => SendAttemptOutcome.Refused,
+            or ServerErrorCode.InvalidUtf8 or ServerErrorCode.ProducerFenced => SendAttemptOutcome.Rejected,
         _ => SendAttemptOutcome.Unknown, // Any other error, such as a storage failure, may have left the batch in the log.
     };
 }

@@ -4,7 +4,7 @@ namespace Walrus.Client.Producing;
 internal sealed class TopicRoute
 {
     private readonly Lock _gate = new();
-    private readonly ProducerParts _parts;
+    private readonly ProducerContext _context;
     private readonly TopicName _topic;
     private readonly Queue<ProducerItem> _early = new();
     private ProducerLane[] _lanes = [];
@@ -13,9 +13,9 @@ internal sealed class TopicRoute
     private Partitioner _partitioner;
     private uint _turn;
 
-    public TopicRoute(ProducerParts parts, TopicName topic)
+    public TopicRoute(ProducerContext context, TopicName topic)
     {
-        _parts = parts;
+        _context = context;
         _topic = topic;
     }
 
@@ -62,7 +62,7 @@ internal sealed class TopicRoute
         {
             // Refresh the partition count for the next entry, because the partition may have been added since the last refresh.
             _isKnown = false;
-            _parts.Puts.Fail(item, new ServerErrorException($"unknown partition {partition} of topic {_topic}"));
+            _context.Puts.Fail(item, new ServerErrorException($"unknown partition {partition} of topic {_topic}"));
         }
     }
 
@@ -72,30 +72,30 @@ internal sealed class TopicRoute
         {
             for (int round = 0; ; round++)
             {
-                WalrusClient server = _parts.Servers.Present(out int place);
+                WalrusClient server = _context.Servers.Present(out int place);
                 try
                 {
-                    await server.ConnectAsync(_parts.Stop).ConfigureAwait(false);
-                    TopicState state = await server.StateAsync(_topic.Value, _parts.Stop).ConfigureAwait(false);
+                    await server.ConnectAsync(_context.Stop).ConfigureAwait(false);
+                    TopicState state = await server.StateAsync(_topic.Value, _context.Stop).ConfigureAwait(false);
                     Open(Math.Max(1, state.Partitions.Count), state.Partitioner);
                     return;
                 }
                 catch (WalrusException cause)
                 {
-                    if (SendAttemptResult.Of(cause).Fate == SendAttemptOutcome.Refused)
+                    if (SendAttemptResult.Of(cause).Outcome == SendAttemptOutcome.Rejected)
                     {
                         Fail(cause, static _ => true);
                         return;
                     }
 
-                    _parts.Servers.Leave(place);
-                    if (!Fail(cause, item => _parts.IsOver(item.Deadline)))
+                    _context.Servers.Leave(place);
+                    if (!Fail(cause, item => _context.IsOver(item.Deadline)))
                     {
                         return;
                     }
                 }
 
-                await _parts.PauseAsync(round).ConfigureAwait(false);
+                await _context.PauseAsync(round).ConfigureAwait(false);
             }
         }
         catch (Exception fault)
@@ -113,7 +113,7 @@ internal sealed class TopicRoute
             [
                 .. _lanes.Take(partitions),
                 .. Enumerable.Range(0, partitions).Skip(_lanes.Length)
-                .Select(partition => new ProducerLane(_parts, _topic, partition, Forget)),
+                .Select(partition => new ProducerLane(_context, _topic, partition, Forget)),
             ];
             _partitioner = partitioner;
             _isKnown = true;
@@ -132,7 +132,7 @@ internal sealed class TopicRoute
         {
             while (_early.TryPeek(out ProducerItem? item) && over(item))
             {
-                _parts.Puts.Fail(_early.Dequeue(), cause);
+                _context.Puts.Fail(_early.Dequeue(), cause);
             }
 
             _isLooking = _early.Count > 0;

@@ -21,7 +21,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly WalrusProducerOptions _options;
     private readonly ServerRing _servers;
-    private readonly ProducerParts _parts;
+    private readonly ProducerContext _context;
     private readonly long _deliveryTicks;
     private int _isDisposed;
 
@@ -32,7 +32,7 @@ public sealed class WalrusProducer : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         _options = options.Snapshot();
         _servers = new ServerRing(_options);
-        _parts = new ProducerParts(_options, _servers, _stop.Token);
+        _context = new ProducerContext(_options, _servers, _stop.Token);
         _deliveryTicks = (long)(_options.DeliveryTimeout.TotalSeconds * _options.TimeProvider.TimestampFrequency);
     }
 
@@ -104,13 +104,13 @@ public sealed class WalrusProducer : IAsyncDisposable
         cancellationToken.ThrowIfCancellationRequested();
         TopicName name = new(topic);
         Require(name, item.Bytes);
-        _parts.Puts.Add(item);
-        _topics.GetOrAdd(name, static (topicName, parts) => new TopicRoute(parts, topicName), _parts).Add(item);
+        _context.Puts.Add(item);
+        _topics.GetOrAdd(name, static (topicName, context) => new TopicRoute(context, topicName), _context).Add(item);
         return cancellationToken.CanBeCanceled ? item.Task.WaitAsync(cancellationToken) : item.Task;
     }
 
     /// <summary>Completes when all earlier writes have succeeded or failed.</summary>
-    public Task FlushAsync(CancellationToken cancellationToken = default) => _parts.Puts.FlushAsync(cancellationToken);
+    public Task FlushAsync(CancellationToken cancellationToken = default) => _context.Puts.FlushAsync(cancellationToken);
 
     /// <summary>
     /// Stops the producer. Unacknowledged writes throw <see cref="ObjectDisposedException"/>, but their entries may be stored. Call

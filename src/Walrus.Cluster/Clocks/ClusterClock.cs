@@ -47,7 +47,7 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
 
         using NodeResponse response =
             await calls.AskAsync(node, ClusterChannels.Notices, Kind, PeerPayload.Empty, Timeout, cancellationToken);
-        return response is { Fate: NodeResponseStatus.Answered, Payload.Length: sizeof(long) }
+        return response is { Status: NodeResponseStatus.Answered, Payload.Length: sizeof(long) }
             ? BinaryPrimitives.ReadInt64LittleEndian(response.Payload.Span)
             : 0;
     }

@@ -24,7 +24,7 @@ public static class DisplayNames
     {
         SegmentId segment => state.NameOf(segment),
         PartitionId partition => state.NameOf(partition),
-        NodeIncarnation life => state.NameOf(life.Node),
+        NodeIncarnation incarnation => state.NameOf(incarnation.Node),
         NodeId node => state.NameOf(node),
         IHasDisplayName named => named.NameIn(state),
         _ => null,

@@ -116,7 +116,7 @@ public enum AppendStatus
 /// The result of an append. <paramref name="Offset"/> is set on success, except under <see cref="AckPolicy.None"/>.
 /// <paramref name="Failure"/> is the storage error, if any.
 /// </summary>
-public readonly record struct AppendOutcome(AppendStatus Fate, Offset Offset = default, StorageException? Failure = null)
+public readonly record struct AppendOutcome(AppendStatus Status, Offset Offset = default, StorageException? Failure = null)
 {
     /// <summary>The expected sequence number for OutOfOrder, or the current epoch for Fenced; otherwise 0.</summary>
     public int Number { get; init; }

@@ -16,7 +16,7 @@ public sealed class PooledValues(IDisposable lender, long bytes)
     public void Hold() => Interlocked.Increment(ref _holders);
 
     /// <summary>Releases a reference; the caller must not touch the values afterwards.</summary>
-    public void LetGo()
+    public void Release()
     {
         if (Interlocked.Decrement(ref _holders) == 0)
         {

@@ -25,7 +25,7 @@ internal sealed record CompactionDependencies(
     {
         ClusterMetadata state = View.State;
         return state.FindTopic(id.Topic) is { } topic && state.Compacts(topic) && topic.Find(id.Number) is { } partition
-            ? new CompactionPolicy(partition, CompactionSettings.Of(topic.Configuration.Kept), Options.MinAge, Now, !Options.DoubtsClock())
+            ? new CompactionPolicy(partition, CompactionSettings.Of(topic.Configuration.Extra), Options.MinAge, Now, !Options.DoubtsClock())
             {
                 StableEnd =
                     state.HasTransactions() ? Replicas.FindStableEnd(new SegmentId(id, partition.Last.Number)) ?? Offset.Zero : null,

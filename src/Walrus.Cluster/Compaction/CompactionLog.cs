@@ -28,7 +28,7 @@ internal sealed partial class CompactionLog : IDisposable
     {
         _passes.Add(1, new KeyValuePair<string, object?>("outcome", "completed"));
         _removed.Add(result.Removed);
-        LogCompleted(_log, partition, result.CleanEnd, result.Kept, result.Removed, result.Duration);
+        LogCompleted(_log, partition, result.CleanEnd, result.Retained, result.Removed, result.Duration);
     }
 
     public void Failed(PartitionId partition, string reason, TimeSpan backoff)

@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class CompactionOutput
 {
-    private readonly CompactionDependencies _parts;
+    private readonly CompactionDependencies _context;
     private readonly SegmentId _id;
     private readonly SegmentMetadata _segment;
     private readonly List<StoredAge> _ages = [];
@@ -18,16 +18,16 @@ internal sealed class CompactionOutput
     private Offset _end;
     private Offset _buffered;
 
-    private CompactionOutput(CompactionDependencies parts, PartitionId partition, SegmentMetadata segment)
+    private CompactionOutput(CompactionDependencies context, PartitionId partition, SegmentMetadata segment)
     {
-        (_parts, _id, _segment, _end) = (parts, new SegmentId(partition, segment.Number), segment, segment.Base);
+        (_context, _id, _segment, _end) = (context, new SegmentId(partition, segment.Number), segment, segment.Base);
 
         // Throttle the output, because it is written through the same write-ahead journal as client appends.
-        _throttle = new RepairThrottle(Limits.RepairBytesPerSecond, parts.Time);
+        _throttle = new RepairThrottle(Limits.RepairBytesPerSecond, context.Time);
     }
 
     /// <summary>The size of the local replica.</summary>
-    public long Bytes => _parts.Replicas.BytesOf(_id);
+    public long Bytes => _context.Replicas.BytesOf(_id);
 
     /// <summary>
     /// The number of placeholder records in the compacted output, 0 or 1. A sealed segment must have a record at its last offset. If the
@@ -35,31 +35,31 @@ internal sealed class CompactionOutput
     /// </summary>
     public int Placeholders { get; private set; }
 
-    private bool IsPending => _parts.View.State.FindPartition(_id.Partition)?.PendingOutput?.Number == _id.Number;
+    private bool IsPending => _context.View.State.FindPartition(_id.Partition)?.PendingOutput?.Number == _id.Number;
 
     /// <summary>
     /// Prepares to write the output segment of the running pass. The output inherits the ages of the input records, because otherwise every
     /// pass would restart their retention period.
     /// </summary>
     public static async Task<CompactionOutput> OpenAsync(
-        CompactionDependencies parts, PartitionId id, PartitionMetadata partition, CancellationToken cancellationToken)
+        CompactionDependencies context, PartitionId id, PartitionMetadata partition, CancellationToken cancellationToken)
     {
-        CompactionOutput output = new(parts, id, partition.PendingOutput!);
+        CompactionOutput output = new(context, id, partition.PendingOutput!);
         Offset end = output._segment.SealedEnd!.Value;
         foreach (SegmentMetadata input in partition.Segments.Where(input => input.SealedLength > 0 && input.Base < end))
         {
             IReadOnlyList<StoredAge> ages = await OriginalAges.QueryAsync(
-                parts.Peers, new SegmentId(id, input.Number), input.Replicas.Nodes.Where(parts.View.IsLive), input.Replicas.Count,
-                cancellationToken) ?? await RemoteAgesAsync(parts, partition, input, cancellationToken);
+                context.Peers, new SegmentId(id, input.Number), input.Replicas.Nodes.Where(context.View.IsLive), input.Replicas.Count,
+                cancellationToken) ?? await RemoteAgesAsync(context, partition, input, cancellationToken);
             output._ages.AddRange(ages.Select((age, index) => index == 0 ? age with { From = input.Base } : age));
         }
 
-        output._agesReadAt = parts.Time.GetTimestamp();
+        output._agesReadAt = context.Time.GetTimestamp();
 
         // The component that hosts local replicas applies a metadata change slightly later than the cluster view, so wait for it.
-        while (output.IsPending && !parts.Replicas.IsPendingOutput(output._id))
+        while (output.IsPending && !context.Replicas.IsPendingOutput(output._id))
         {
-            await Task.Delay(Limits.ReadPause, parts.Time, cancellationToken);
+            await Task.Delay(Limits.ReadPause, context.Time, cancellationToken);
         }
 
         return output;
@@ -68,7 +68,7 @@ internal sealed class CompactionOutput
     /// <summary>Adds batches to the output, possibly buffering them. Returns false if the compaction pass was cancelled.</summary>
     public async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> batches, CancellationToken cancellationToken)
     {
-        if (_buffer.WrittenCount + batches.Length > _parts.Options.ChunkBytes && !await FlushAsync(cancellationToken))
+        if (_buffer.WrittenCount + batches.Length > _context.Options.ChunkBytes && !await FlushAsync(cancellationToken))
         {
             return false;
         }
@@ -82,7 +82,7 @@ internal sealed class CompactionOutput
     public async ValueTask<bool> FinishAsync(CancellationToken cancellationToken)
     {
         Offset end = _segment.SealedEnd!.Value;
-        if (_buffered < end && _parts.View.State.FindPartition(_id.Partition)?.Start < end)
+        if (_buffered < end && _context.View.State.FindPartition(_id.Partition)?.Start < end)
         {
             Placeholders = 1;
             _buffer.Write(ControlBatches.Placeholder(new Offset(end.Value - 1), default));
@@ -104,7 +104,7 @@ internal sealed class CompactionOutput
         int complete = 0;
         foreach (NodeId node in nodes.Where((_, index) => copied[index]))
         {
-            ReplicaStats? replica = await _parts.Peers.DescribeAsync(node, new ContentRequest(_id), cancellationToken);
+            ReplicaStats? replica = await _context.Peers.DescribeAsync(node, new ContentRequest(_id), cancellationToken);
             complete += replica?.End == _end && replica.Value.Entries == records ? 1 : 0;
         }
 
@@ -116,10 +116,10 @@ internal sealed class CompactionOutput
 
     /// <summary>Returns the ages of the records of a segment that exists only in the object store. An unknown age is zero.</summary>
     private static async Task<StoredAge[]> RemoteAgesAsync(
-        CompactionDependencies parts, PartitionMetadata partition, SegmentMetadata input, CancellationToken cancellationToken)
+        CompactionDependencies context, PartitionMetadata partition, SegmentMetadata input, CancellationToken cancellationToken)
     {
         ArrivalMark[] marks = input.IsRemote ? [.. partition.ArrivalsOf(input)] : [];
-        return marks.Length > 0 && parts.Clock is { } clock && await clock.ReadAsync(cancellationToken) is { } now
+        return marks.Length > 0 && context.Clock is { } clock && await clock.ReadAsync(cancellationToken) is { } now
             ? [.. marks.Select((mark, index) => new StoredAge(index == 0 ? input.Base : marks[index - 1].End, mark.AgeAt(now)))]
             : [new StoredAge(input.Base, TimeSpan.Zero)];
     }
@@ -127,10 +127,10 @@ internal sealed class CompactionOutput
     private async Task<bool> CopyAsync(NodeId node, CancellationToken cancellationToken)
     {
         const int MaxAttempts = 10;
-        for (int failures = 0; failures < MaxAttempts && IsPending && _parts.View.IsLive(node);)
+        for (int failures = 0; failures < MaxAttempts && IsPending && _context.View.IsLive(node);)
         {
             CopyResponse? response =
-                await _parts.Peers.CopyAsync(node, new CopyRequest(_id, _parts.View.Own.Node, _end), cancellationToken);
+                await _context.Peers.CopyAsync(node, new CopyRequest(_id, _context.View.Own.Node, _end), cancellationToken);
             if (response?.Progress == CopyProgress.Whole)
             {
                 return true;
@@ -139,7 +139,7 @@ internal sealed class CompactionOutput
             if (response?.Progress != CopyProgress.UnderWay)
             {
                 // The target node may not have applied the BeginCompaction metadata command yet, so retry after a pause.
-                await Task.Delay(Limits.ReadPause * ++failures, _parts.Time, cancellationToken);
+                await Task.Delay(Limits.ReadPause * ++failures, _context.Time, cancellationToken);
             }
         }
 
@@ -153,11 +153,11 @@ internal sealed class CompactionOutput
             return true;
         }
 
-        TimeSpan elapsed = _parts.Time.GetElapsedTime(_agesReadAt);
+        TimeSpan elapsed = _context.Time.GetElapsedTime(_agesReadAt);
         StoredAge[] ages = [.. OriginalAges.From(_ages, _end).Select(age => age with { Age = age.Age + elapsed })];
-        _parts.Replicas.KeepDuringCopy(_id);
+        _context.Replicas.KeepDuringCopy(_id);
         Offset before = _end;
-        _end = await _parts.Replicas.FillAsync(_id, before, new CopiedBatches(_buffer.WrittenMemory, ages), cancellationToken);
+        _end = await _context.Replicas.FillAsync(_id, before, new CopiedBatches(_buffer.WrittenMemory, ages), cancellationToken);
         await _throttle.WaitAsync(_buffer.WrittenCount, cancellationToken);
         _buffer.ResetWrittenCount();
         return _end > before;

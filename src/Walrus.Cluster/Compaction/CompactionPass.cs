@@ -9,16 +9,16 @@ namespace Walrus.Cluster;
 /// segment reserved for the output). It then replicates the output and replaces the input segments. A failure leaves the inputs
 /// unchanged.
 /// </summary>
-internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap keys, CompactionLog log, PartitionId id)
+internal sealed class CompactionPass(CompactionDependencies context, KeyOffsetMap keys, CompactionLog log, PartitionId id)
 {
     private static readonly WorkResult Obsolete = WorkResult.Failure("the partition changed during the compaction pass");
 
-    private readonly long _startedAt = parts.Time.GetTimestamp();
-    private readonly RepairThrottle _throttle = new(parts.Options.BytesPerSecond, parts.Time);
+    private readonly long _startedAt = context.Time.GetTimestamp();
+    private readonly RepairThrottle _throttle = new(context.Options.BytesPerSecond, context.Time);
     private Offset _cleanEnd;
 
     /// <summary>The approximate size of the dirty range's records that survive compaction.</summary>
-    private long _dirtyBytesKept;
+    private long _dirtyBytesRetained;
 
     /// <summary>
     /// True once the pass has tried to reserve a segment for its output. If the pass fails earlier, the metadata is unchanged.
@@ -40,7 +40,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             return notIndexed;
         }
 
-        if (parts.PolicyOf(id) is not { } current || current.FindSlot(_cleanEnd) is not { } slot || slot.Base > policy.StableEnd)
+        if (context.PolicyOf(id) is not { } current || current.FindSlot(_cleanEnd) is not { } slot || slot.Base > policy.StableEnd)
         {
             return Obsolete;
         }
@@ -51,7 +51,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
         }
 
         HasUsedSlot = true;
-        BeginCompaction begin = new(id, slot.Number, parts.View.Own, current.Partition.Last.Replicas);
+        BeginCompaction begin = new(id, slot.Number, context.View.Own, current.Partition.Last.Replicas);
         WorkResult begun = await ProposeAsync(begin, cancellationToken);
         return begun.IsSuccess ? await RewriteAsync(slot.Number, cancellationToken) : begun;
     }
@@ -60,8 +60,8 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     private WorkResult CheckResources(PartitionMetadata partition)
     {
         ReplicaSet replicas = partition.Last.Replicas;
-        long needed = _dirtyBytesKept + (partition.CompactedEnd is null ? 0 : partition.First.KnownBytes ?? 0);
-        long spare = Math.Max(parts.Options.SpareBytes(), 0);
+        long needed = _dirtyBytesRetained + (partition.CompactedEnd is null ? 0 : partition.First.KnownBytes ?? 0);
+        long spare = Math.Max(context.Options.SpareBytes(), 0);
         if (spare <= needed)
         {
             return WorkResult.Failure(string.Create(
@@ -74,16 +74,16 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             : WorkResult.Success;
     }
 
-    private bool CanStore(NodeId node) => parts.View.IsLive(node) && !parts.View.IsFull(node);
+    private bool CanStore(NodeId node) => context.View.IsLive(node) && !context.View.IsFull(node);
 
     /// <summary>Fills the key map from the dirty range, until the range ends or the map is full.</summary>
     private async Task<WorkResult> IndexAsync(CompactionPolicy policy, CancellationToken cancellationToken)
     {
         (Offset start, _cleanEnd) = (policy.DirtyStart, policy.DirtyEnd);
         (long records, long keyless, long bytes) = (0, 0, 0);
-        keys.Reset(_cleanEnd - start, parts.Options.NewSeed());
+        keys.Reset(_cleanEnd - start, context.Options.NewSeed());
         WorkResult outcome = await ReadAsync(start, _cleanEnd, Index, cancellationToken);
-        _dirtyBytesKept = (long)((double)bytes * (keys.Count + keyless) / Math.Max(records, 1));
+        _dirtyBytesRetained = (long)((double)bytes * (keys.Count + keyless) / Math.Max(records, 1));
         return outcome;
 
         ValueTask<bool> Index(ReadOnlyMemory<byte> batches)
@@ -104,7 +104,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     private async Task<WorkResult> RewriteAsync(SegmentNumber slot, CancellationToken cancellationToken)
     {
         // No other compaction pass can complete while this one is pending, so the tombstone state read here stays valid.
-        if (parts.PolicyOf(id) is not { Partition: { PendingOutput: { SealedEnd: { } end } output } partition } policy
+        if (context.PolicyOf(id) is not { Partition: { PendingOutput: { SealedEnd: { } end } output } partition } policy
             || output.Number != slot)
         {
             return Obsolete;
@@ -112,7 +112,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
 
         Offset cleanEnd = Offset.Max(_cleanEnd, partition.Compaction.CleanEnd);
         RecordSelector selector = new(keys, cleanEnd, end, partition.Compaction.Tombstones, policy.AreTombstonesExpired);
-        CompactionOutput writer = await CompactionOutput.OpenAsync(parts, id, partition, cancellationToken);
+        CompactionOutput writer = await CompactionOutput.OpenAsync(context, id, partition, cancellationToken);
         using BatchFilter filter = new();
         ArrayBufferWriter<byte> kept = new();
         if (await ReadAsync(output.Base, end, CopyAsync, cancellationToken) is { IsSuccess: false } notCopied)
@@ -125,13 +125,13 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             return Obsolete;
         }
 
-        long records = selector.Kept + writer.Placeholders;
+        long records = selector.Retained + writer.Placeholders;
         if (await writer.ReplicateAsync(records, CanStore, cancellationToken) is { IsSuccess: false } notReplicated)
         {
             return notReplicated;
         }
 
-        CompactionResult result = new(slot, cleanEnd, parts.Now, parts.Time.GetElapsedTime(_startedAt), records, selector.Removed);
+        CompactionResult result = new(slot, cleanEnd, context.Now, context.Time.GetElapsedTime(_startedAt), records, selector.Removed);
         CompleteCompaction complete = new(id, result, writer.Bytes, selector.TombstonesEnd, selector.KeepsEarlierTombstones);
         WorkResult outcome = await ProposeAsync(complete, cancellationToken);
         if (outcome.IsSuccess)
@@ -158,16 +158,17 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     {
         while (from < end)
         {
-            PartitionRead read = await parts.Reader.ReadBatchesAsync(id, within: null, from, parts.Options.ChunkBytes, cancellationToken);
-            if (read.Fate == PartitionReadStatus.OutOfRange)
+            PartitionRead read =
+                await context.Reader.ReadBatchesAsync(id, within: null, from, context.Options.ChunkBytes, cancellationToken);
+            if (read.Status == PartitionReadStatus.OutOfRange)
             {
                 from = read.Start; // Retention has deleted the records below the log start offset.
                 continue;
             }
 
-            if (read.Fate != PartitionReadStatus.Entries)
+            if (read.Status != PartitionReadStatus.Entries)
             {
-                return read.Fate == PartitionReadStatus.AtEnd && read.Next >= end ? WorkResult.Success
+                return read.Status == PartitionReadStatus.AtEnd && read.Next >= end ? WorkResult.Success
                     : read.Undecided is { } open ? WorkResult.Failure($"the transaction at offset {open} is still open")
                     : read.Reason is { } reason ? WorkResult.Failure(reason)
                     : Obsolete;
@@ -184,7 +185,7 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
             }
             finally
             {
-                read.Lent?.LetGo();
+                read.Buffer?.Release();
             }
 
             log.Read(batches.Length);
@@ -199,9 +200,9 @@ internal sealed class CompactionPass(CompactionDependencies parts, KeyOffsetMap 
     private async Task<WorkResult> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken)
     {
         ProposalOutcome outcome;
-        while ((outcome = await parts.Proposer.ProposeAsync(command, cancellationToken)).Fate == ProposalStatus.Unknown)
+        while ((outcome = await context.Proposer.ProposeAsync(command, cancellationToken)).Status == ProposalStatus.Unknown)
         {
-            await Task.Delay(Limits.RolloverRetryPause, parts.Time, cancellationToken);
+            await Task.Delay(Limits.RolloverRetryPause, context.Time, cancellationToken);
         }
 
         return outcome.IsSuccess ? WorkResult.Success : WorkResult.Failure(outcome.Describe());

@@ -15,7 +15,7 @@ internal sealed class LogCompactor : IDisposable
 
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(1);
 
-    private readonly CompactionDependencies _parts;
+    private readonly CompactionDependencies _context;
     private readonly ILedSegments _led;
     private readonly RolloverMonitor _rollover;
     private readonly CompactionLog _log;
@@ -29,12 +29,12 @@ internal sealed class LogCompactor : IDisposable
     private PartitionId _previous;
     private ClusterMetadata? _withoutPendingPasses;
 
-    public LogCompactor(CompactionDependencies parts, ILedSegments led, RolloverMonitor rollover, ILoggerFactory loggers)
+    public LogCompactor(CompactionDependencies context, ILedSegments led, RolloverMonitor rollover, ILoggerFactory loggers)
     {
-        (_parts, _led, _rollover) = (parts, led, rollover);
-        _log = new CompactionLog(loggers.CreateLogger<LogCompactor>(), parts.View.Meters, () => _failed.Count);
-        _keys = new KeyOffsetMap(parts.Options.MaxKeys);
-        _loop = new TriggeredLoop(parts.Options.Interval, parts.Time);
+        (_context, _led, _rollover) = (context, led, rollover);
+        _log = new CompactionLog(loggers.CreateLogger<LogCompactor>(), context.View.Meters, () => _failed.Count);
+        _keys = new KeyOffsetMap(context.Options.MaxKeys);
+        _loop = new TriggeredLoop(context.Options.Interval, context.Time);
     }
 
     /// <summary>Runs until cancelled, then waits for any running pass to stop. Unexpected exceptions are logged and rethrown.</summary>
@@ -43,7 +43,8 @@ internal sealed class LogCompactor : IDisposable
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            await _loop.RunAsync(CheckAsync, _parts.Options.Interval / 20, stop.Token).ReportingDefectsAsync(_log.Died, cancellationToken);
+            await _loop.RunAsync(CheckAsync, _context.Options.Interval / 20, stop.Token)
+                .ReportingDefectsAsync(_log.Died, cancellationToken);
         }
         finally
         {
@@ -63,7 +64,7 @@ internal sealed class LogCompactor : IDisposable
             await finished.Task;
         }
 
-        ClusterMetadata state = _parts.View.State;
+        ClusterMetadata state = _context.View.State;
         await AbortOrphansAsync(state, cancellationToken);
         OpenSegmentFacts[] led =
             state.Topics.Values.Any(state.Compacts) ? [.. _led.Open.Where(open => state.Compacts(open.Partition.Topic))] : [];
@@ -92,14 +93,14 @@ internal sealed class LogCompactor : IDisposable
                 case CompactionStep.Roll:
                     rolls.Add(open);
                     break;
-                case CompactionStep.Compact when _pass is null && _parts.Pause?.IsActive != true:
+                case CompactionStep.Compact when _pass is null && _context.Pause?.IsActive != true:
                     Start(open.Partition, policy.ForPass(), cancellationToken);
                     break;
             }
         }
 
         // Failed proposals can be ignored: the next periodic check proposes them again if they are still needed.
-        await Task.WhenAll(commands.Select(command => _parts.Proposer.ProposeAsync(command, cancellationToken).AsTask()));
+        await Task.WhenAll(commands.Select(command => _context.Proposer.ProposeAsync(command, cancellationToken).AsTask()));
         await _rollover.RollInPlaceAsync(rolls, RolloverReason.Compaction, cancellationToken);
     }
 
@@ -109,13 +110,13 @@ internal sealed class LogCompactor : IDisposable
     /// <summary>Returns a partition's policy. For a tiered topic, first updates its <see cref="UploadedStableEnd"/>.</summary>
     private CompactionPolicy? ObservePolicy(PartitionId id)
     {
-        CompactionPolicy? policy = _parts.PolicyOf(id);
-        if (policy is not { StableEnd: { } stableEnd, Partition: var partition } || !IsTiered(_parts.View.State, id))
+        CompactionPolicy? policy = _context.PolicyOf(id);
+        if (policy is not { StableEnd: { } stableEnd, Partition: var partition } || !IsTiered(_context.View.State, id))
         {
             return policy;
         }
 
-        if (_parts.Replicas.Find(new SegmentId(id, partition.Last.Number)) is { } replica)
+        if (_context.Replicas.Find(new SegmentId(id, partition.Last.Number)) is { } replica)
         {
             _uploaded[id] = _uploaded.GetValueOrDefault(id).Observe(partition, stableEnd, replica.End);
         }
@@ -134,7 +135,7 @@ internal sealed class LogCompactor : IDisposable
             return;
         }
 
-        NodeId own = _parts.View.Own.Node;
+        NodeId own = _context.View.Own.Node;
         _withoutPendingPasses = state;
         foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
         {
@@ -147,17 +148,18 @@ internal sealed class LogCompactor : IDisposable
             if (_pass?.Partition != id
                 && (partition.Compaction.Pending!.Worker.Node == own || (!state.Compacts(topic) && partition.Last.Leader.Node == own)))
             {
-                _ = await _parts.Proposer.ProposeAsync(new AbortCompaction(id, output.Number), cancellationToken);
+                _ = await _context.Proposer.ProposeAsync(new AbortCompaction(id, output.Number), cancellationToken);
             }
         }
     }
 
-    private bool IsRunning(NodeIncarnation worker, PartitionId partition) => worker.Node == _parts.View.Own.Node
+    private bool IsRunning(NodeIncarnation worker, PartitionId partition) => worker.Node == _context.View.Own.Node
         ? _pass?.Partition == partition
-        : _parts.View.State.FindNode(worker.Node)?.Life == worker && _parts.View.IsLive(worker.Node);
+        : _context.View.State.FindNode(worker.Node)?.CurrentIncarnation == worker && _context.View.IsLive(worker.Node);
 
     private bool IsBackingOff(PartitionId partition) =>
-        _failed.TryGetValue(partition, out (long At, TimeSpan Backoff) failure) && _parts.Time.GetElapsedTime(failure.At) < failure.Backoff;
+        _failed.TryGetValue(partition, out (long At, TimeSpan Backoff) failure)
+            && _context.Time.GetElapsedTime(failure.At) < failure.Backoff;
 
     private void Start(PartitionId partition, CompactionPolicy policy, CancellationToken cancellationToken)
     {
@@ -168,7 +170,7 @@ internal sealed class LogCompactor : IDisposable
 
     private async Task CompactAsync(PartitionId partition, CompactionPolicy policy, CancellationToken cancellationToken)
     {
-        CompactionPass pass = new(_parts, _keys, _log, partition);
+        CompactionPass pass = new(_context, _keys, _log, partition);
         WorkResult result;
         try
         {
@@ -180,11 +182,11 @@ internal sealed class LogCompactor : IDisposable
         }
 
         TimeSpan previous =
-            _failed.TryRemove(partition, out (long At, TimeSpan Backoff) earlier) ? earlier.Backoff : _parts.Options.Interval;
-        if (!result.IsSuccess && _parts.PolicyOf(partition) is not null)
+            _failed.TryRemove(partition, out (long At, TimeSpan Backoff) earlier) ? earlier.Backoff : _context.Options.Interval;
+        if (!result.IsSuccess && _context.PolicyOf(partition) is not null)
         {
             TimeSpan backoff = new(Math.Min(2 * previous.Ticks, (pass.HasUsedSlot ? MaxBackoffAfterSlot : MaxBackoff).Ticks));
-            _failed[partition] = (_parts.Time.GetTimestamp(), backoff);
+            _failed[partition] = (_context.Time.GetTimestamp(), backoff);
             _log.Failed(partition, result.Reason, backoff);
         }
     }

@@ -12,7 +12,7 @@ internal sealed class RecordSelector(KeyOffsetMap latest, Offset cleanEnd, Offse
 {
     private Offset? _firstTombstone;
 
-    public long Kept { get; private set; }
+    public long Retained { get; private set; }
 
     public long Removed { get; private set; }
 
@@ -37,7 +37,7 @@ internal sealed class RecordSelector(KeyOffsetMap latest, Offset cleanEnd, Offse
         }
 
         _firstTombstone ??= isRemovable && record.IsTombstone ? record.Offset : null;
-        Kept++;
+        Retained++;
         return true;
     }
 }

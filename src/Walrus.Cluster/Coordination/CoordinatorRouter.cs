@@ -40,7 +40,7 @@ internal static class CoordinatorRouter
         }
 
         using NodeResponse received = await request.ForwardAsync(coordinator, timeout);
-        TResponse? response = received.Fate == NodeResponseStatus.Answered ? request.Decode(coordinator, received.Payload.Span) : default;
-        return new CoordinatorResult<TResponse>(received.Fate, response, received.Text);
+        TResponse? response = received.Status == NodeResponseStatus.Answered ? request.Decode(coordinator, received.Payload.Span) : default;
+        return new CoordinatorResult<TResponse>(received.Status, response, received.Text);
     }
 }

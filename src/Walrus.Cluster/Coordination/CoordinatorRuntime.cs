@@ -8,23 +8,23 @@ namespace Walrus.Cluster;
 /// snapshot at the start of the open segment. It then starts a coordinator and deletes the earlier segments. Thread-safe.
 /// </summary>
 /// <param name="topic">The internal topic.</param>
-/// <param name="parts">The dependencies.</param>
+/// <param name="context">The dependencies.</param>
 /// <param name="newState">Creates an empty state. The argument is true if replay starts at the partition's first record.</param>
 /// <param name="newOwner">Creates the coordinator once the snapshot is acknowledged.</param>
 public sealed class CoordinatorRuntime<TState, TOwner>(
-    TopicName topic, CoordinatorDependencies parts, Func<bool, TState> newState, Func<OwnedSegment, TState, TOwner> newOwner)
+    TopicName topic, CoordinatorDependencies context, Func<bool, TState> newState, Func<OwnedSegment, TState, TOwner> newOwner)
     : IAsyncDisposable
     where TState : class, IPartitionState
     where TOwner : class, ICoordinator<TState>
 {
     private readonly Lock _gate = new();
-    private readonly StateLoader<TState> _loader = new(parts.Reader, parts.View, newState);
-    private readonly CoordinationLog _log = new(parts.Log, parts.View.Own.Node);
+    private readonly StateLoader<TState> _loader = new(context.Reader, context.View, newState);
+    private readonly CoordinationLog _log = new(context.Log, context.View.Own.Node);
     private readonly HashSet<Task> _tasks = [];
     private readonly CancellationTokenSource _stopping = new();
     private ImmutableArray<OwnedPartition<TOwner>> _partitions = [];
     private long _snapshots;
-    private long _sweptAt = parts.Time.GetTimestamp();
+    private long _sweptAt = context.Time.GetTimestamp();
     private bool _isStopped;
 
     /// <summary>The topic's partition count, or 0 until the topic is known.</summary>
@@ -64,9 +64,9 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
                 Reconcile(state, owned, known.Partitions[owned.Partition.Number.Value], effects);
             }
 
-            if (parts.Time.GetElapsedTime(_sweptAt) >= Limits.CursorIdleMax)
+            if (context.Time.GetElapsedTime(_sweptAt) >= Limits.CursorIdleMax)
             {
-                _sweptAt = parts.Time.GetTimestamp();
+                _sweptAt = context.Time.GetTimestamp();
                 effects.AddRange(Serving.Select(owner => (Action)owner.Sweep));
             }
         }
@@ -107,8 +107,8 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
             Fail(owned);
         }
 
-        bool mayRetry = parts.Time.GetTimestamp() >= owned.RetryAt;
-        SegmentMetadata? held = OwnershipRules.Held(state, partition, parts.View.Own);
+        bool mayRetry = context.Time.GetTimestamp() >= owned.RetryAt;
+        SegmentMetadata? held = OwnershipRules.Held(state, partition, context.View.Own);
         switch (OwnershipRules.Decide(held?.Number, owned.State, owned.Segment?.Number ?? default, mayRetry))
         {
             case OwnershipStep.Release:
@@ -119,7 +119,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
                 TState? handedOn = owned.Owner?.TryTransferState(held!.Base);
                 OwnedSegment segment = owned.Segment is { } same && same.Number == held!.Number
                     ? same
-                    : new OwnedSegment(owned.Partition, held!, parts.View, parts.Appender);
+                    : new OwnedSegment(owned.Partition, held!, context.View, context.Appender);
                 Retire(owned, effects);
                 CancellationTokenSource cancellation = new();
                 owned.Become(OwnershipState.Loading, segment, cancellation);
@@ -152,12 +152,16 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
     }
 
     private async Task LoadAsync(
-        OwnedPartition<TOwner> owned, OwnedSegment segment, PartitionMetadata chain, TState? handedOn, CancellationTokenSource cancellation)
+        OwnedPartition<TOwner> owned,
+        OwnedSegment segment,
+        PartitionMetadata metadata,
+        TState? handedOn,
+        CancellationTokenSource cancellation)
     {
         bool isServed = false;
         try
         {
-            TState state = handedOn ?? await _loader.ReadAsync(chain, segment, cancellation.Token);
+            TState state = handedOn ?? await _loader.ReadAsync(metadata, segment, cancellation.Token);
             await _loader.WriteAsync(state, segment, Interlocked.Increment(ref _snapshots), cancellation.Token);
             isServed = TryServe(owned, segment, state);
             if (isServed)
@@ -213,8 +217,8 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
         {
             ProposalOutcome outcome = default;
             TrimSegments trim = new(owned.Partition, through);
-            bool isAnswered = await parts.Time.WithinAsync(
-                Limits.CursorTrimMax, async bound => outcome = await parts.Proposer.ProposeAsync(trim, bound), _stopping.Token);
+            bool isAnswered = await context.Time.WithinAsync(
+                Limits.CursorTrimMax, async bound => outcome = await context.Proposer.ProposeAsync(trim, bound), _stopping.Token);
             problem = !isAnswered ? "the request timed out" : outcome.IsSuccess ? null : outcome.Describe();
         }
         catch (Exception e)
@@ -240,7 +244,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
         owned.RetryAt = RetryAt();
     }
 
-    private long RetryAt() => parts.Time.GetTimestamp() + (long)(Limits.CursorLoadPause.TotalSeconds * parts.Time.TimestampFrequency);
+    private long RetryAt() => context.Time.GetTimestamp() + (long)(Limits.CursorLoadPause.TotalSeconds * context.Time.TimestampFrequency);
 
     private void Run(Task task)
     {

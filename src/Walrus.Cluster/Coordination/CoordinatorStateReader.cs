@@ -25,13 +25,13 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
         string? problem = null;
         for (int attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            if (view.State.FindPartition(partition) is not { } chain)
+            if (view.State.FindPartition(partition) is not { } metadata)
             {
                 return (null, $"partition {partition} does not exist");
             }
 
-            TState state = newState(chain.First.Number == SegmentNumber.First);
-            problem = await ReplayAsync(state, partition, chain.Start, end, cancellationToken);
+            TState state = newState(metadata.First.Number == SegmentNumber.First);
+            problem = await ReplayAsync(state, partition, metadata.Start, end, cancellationToken);
             if (problem is null)
             {
                 return (state, null);
@@ -47,14 +47,14 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
         while (end is null || from < end)
         {
             PartitionRead read = await reader.ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
-            if (read.Fate == PartitionReadStatus.AtEnd && end is null)
+            if (read.Status == PartitionReadStatus.AtEnd && end is null)
             {
                 break;
             }
 
-            if (read.Fate != PartitionReadStatus.Entries)
+            if (read.Status != PartitionReadStatus.Entries)
             {
-                return $"partition {partition} cannot be read at offset {from}: {read.Reason ?? read.Fate.ToString()}";
+                return $"partition {partition} cannot be read at offset {from}: {read.Reason ?? read.Status.ToString()}";
             }
 
             foreach (Entry entry in read.Entries.TakeWhile(entry => end is null || entry.Offset < end))

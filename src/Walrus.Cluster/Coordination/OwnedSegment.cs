@@ -50,7 +50,7 @@ public sealed class OwnedSegment(PartitionId partition, SegmentMetadata segment,
     public bool TryAcknowledge(in AppendOutcome outcome)
     {
         Offset at = outcome.Offset;
-        if (outcome.Fate != AppendStatus.Acknowledged || at < Base || view.State.FindPartition(partition)?.At(at)?.Number != Number)
+        if (outcome.Status != AppendStatus.Acknowledged || at < Base || view.State.FindPartition(partition)?.At(at)?.Number != Number)
         {
             return false;
         }

@@ -37,7 +37,7 @@ internal static class OwnershipRules
     {
         SegmentMetadata last = partition.Last;
         return last.Status == SegmentStatus.Open && last.Leader == own
-            && state.FindNode(own.Node) is { } node && node.Life == own && node.Status != NodeStatus.Removed
+            && state.FindNode(own.Node) is { } node && node.CurrentIncarnation == own && node.Status != NodeStatus.Removed
             ? last
             : null;
     }

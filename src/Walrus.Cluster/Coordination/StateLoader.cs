@@ -14,9 +14,9 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     /// are no earlier segments, for example because an operator has trimmed them.
     /// </summary>
     /// <exception cref="IOException">Part of the log is currently unreadable.</exception>
-    public async Task<TState> ReadAsync(PartitionMetadata chain, OwnedSegment segment, CancellationToken cancellationToken)
+    public async Task<TState> ReadAsync(PartitionMetadata metadata, OwnedSegment segment, CancellationToken cancellationToken)
     {
-        List<SegmentMetadata> before = [.. chain.Segments.Where(item => item.Number.Value < segment.Number.Value)];
+        List<SegmentMetadata> before = [.. metadata.Segments.Where(item => item.Number.Value < segment.Number.Value)];
         TState state = newState(before.Count == 0);
         int next = before.Count;
         while (next > 0 && !state.IsWhole)
@@ -89,9 +89,9 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     {
         if (!segment.TryAcknowledge(outcome))
         {
-            throw new IOException(outcome.Fate == AppendStatus.Acknowledged
+            throw new IOException(outcome.Status == AppendStatus.Acknowledged
                 ? "the segment rolled over while the coordinator's state snapshot was being written"
-                : $"the snapshot was not acknowledged: {outcome.Failure?.Message ?? outcome.Fate.ToString()}");
+                : $"the snapshot was not acknowledged: {outcome.Failure?.Message ?? outcome.Status.ToString()}");
         }
     }
 
@@ -108,11 +108,11 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     /// <summary>Replays a range and returns the offset reached.</summary>
     private async Task<Offset> ReplayAsync(TState state, SegmentId segment, Offset from, Offset end, CancellationToken cancellationToken)
     {
-        while (from < end && await ReadAsync(segment, from, cancellationToken) is { Fate: not PartitionReadStatus.AtEnd } read)
+        while (from < end && await ReadAsync(segment, from, cancellationToken) is { Status: not PartitionReadStatus.AtEnd } read)
         {
-            if (read.Fate != PartitionReadStatus.Entries)
+            if (read.Status != PartitionReadStatus.Entries)
             {
-                throw new IOException($"segment {segment.Number} cannot be read at offset {from}: {read.Reason ?? read.Fate.ToString()}");
+                throw new IOException($"segment {segment.Number} cannot be read at offset {from}: {read.Reason ?? read.Status.ToString()}");
             }
 
             foreach (Entry entry in read.Entries)

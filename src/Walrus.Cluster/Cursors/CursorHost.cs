@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class CursorHost : IAsyncDisposable
 {
-    private readonly CoordinatorContext _parts;
+    private readonly CoordinatorContext _context;
     private readonly CoordinatorRuntime<CursorTable, CursorCoordinator> _owners;
 
     /// <summary>
@@ -25,13 +25,13 @@ internal sealed class CursorHost : IAsyncDisposable
         CommittedEnds? ends = null)
     {
         ILogger logger = loggers.CreateLogger<CursorHost>();
-        _parts = new CoordinatorContext(view, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
-        _parts = ends is null ? _parts : _parts with { IsLed = ends.IsLedAsync, FindEnd = ends.FindAsync };
+        _context = new CoordinatorContext(view, reader, new ReadAheadBudget(), time, new CursorLog(logger, view.Own.Node));
+        _context = ends is null ? _context : _context with { IsLed = ends.IsLedAsync, FindEnd = ends.FindAsync };
         _owners = new CoordinatorRuntime<CursorTable, CursorCoordinator>(
             CursorTopic.Name,
             new CoordinatorDependencies(view, appender, reader, proposer, time, logger),
             static isWhole => new CursorTable(isWhole),
-            (segment, table) => new CursorCoordinator(segment, table, _parts));
+            (segment, table) => new CursorCoordinator(segment, table, _context));
     }
 
     /// <inheritdoc cref="CoordinatorRuntime{TState, TOwner}.Reconcile(ClusterMetadata)"/>
@@ -71,7 +71,7 @@ internal sealed class CursorHost : IAsyncDisposable
         where TRequest : INativeCoordinatorRequest
         where TResponse : INativeCoordinatorResponse<TResponse>
     {
-        ClusterMetadata state = _parts.View.State;
+        ClusterMetadata state = _context.View.State;
         if (!turn.Question.IsKnownIn(state))
         {
             // A topic ID below NextTopic belongs to a deleted topic. Any other ID is new and has not reached this node's metadata yet.
@@ -87,7 +87,7 @@ internal sealed class CursorHost : IAsyncDisposable
         if (ownership is null)
         {
             turn.Complete(TResponse.Unmoved(
-                $"node {_parts.View.Own.Node} is not the {TRequest.Noun}'s coordinator, or has not loaded its state yet"));
+                $"node {_context.View.Own.Node} is not the {TRequest.Noun}'s coordinator, or has not loaded its state yet"));
         }
 
         return ownership;

@@ -29,11 +29,11 @@ public enum CursorStatus
 }
 
 /// <summary>The response to a cursor request.</summary>
-/// <param name="Fate">The status.</param>
+/// <param name="Status">The status.</param>
 /// <param name="Position">The cursor's next offset, for a seek or position query. Null if the cursor does not exist.</param>
 /// <param name="Entry">The consumed record, which no other caller receives.</param>
 /// <param name="Reason">The error message, or null.</param>
-public readonly record struct CursorRpcResponse(CursorStatus Fate, Offset? Position = null, Entry? Entry = null, string? Reason = null)
+public readonly record struct CursorRpcResponse(CursorStatus Status, Offset? Position = null, Entry? Entry = null, string? Reason = null)
     : INativeCoordinatorResponse<CursorRpcResponse>
 {
     /// <summary>The topic was deleted.</summary>

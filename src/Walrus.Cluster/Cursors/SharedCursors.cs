@@ -76,7 +76,7 @@ internal sealed class SharedCursors : IAsyncDisposable
                 {
                     problem = retryReason.Reason;
                 }
-                else if (await call.End is { Fate: not CursorStatus.Empty } response)
+                else if (await call.End is { Status: not CursorStatus.Empty } response)
                 {
                     return response;
                 }

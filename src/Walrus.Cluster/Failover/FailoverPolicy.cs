@@ -68,7 +68,7 @@ public static class FailoverPolicy
             return SealReason.LeaderRemoved;
         }
 
-        if (leader.Life != segment.Leader)
+        if (leader.CurrentIncarnation != segment.Leader)
         {
             return SealReason.LeaderRestarted;
         }

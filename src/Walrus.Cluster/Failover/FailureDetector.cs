@@ -70,9 +70,9 @@ internal sealed class FailureDetector(IClusterView view, TimeProvider time) : IP
     }
 
     /// <inheritdoc/>
-    public void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text)
+    public void Rejected(NodeId peer, PeerLane lane, HandshakeError rejection, bool isOurs, string text)
     {
-        if (lane == PeerLane.Urgent && refusal == HandshakeError.Unreachable)
+        if (lane == PeerLane.Urgent && rejection == HandshakeError.Unreachable)
         {
             Gone(peer);
         }

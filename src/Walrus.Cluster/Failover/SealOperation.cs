@@ -189,7 +189,7 @@ internal sealed class SealOperation(
             return (to, now) => to.SourceFailed(part, isLost: false, now);
         }
 
-        if (piece.Header.Fate != ReplicaReadStatus.Batches
+        if (piece.Header.Status != ReplicaReadStatus.Batches
             || !RecordBatches.TryMeasure(piece.Batches.Span, out (Offset First, Offset Next) range, out _)
             || range.First < part.From
             || range.Next > part.Until)
@@ -221,7 +221,7 @@ internal sealed class SealOperation(
             && state.Level > FormatLevel.First
             && state.FindTopic(wanted.Partition.Topic) is { IsInternal: false };
         if (!mayBe
-            || state.FindNode(segment.Leader.Node) is not { Status: NodeStatus.Alive, Life: var leader }
+            || state.FindNode(segment.Leader.Node) is not { Status: NodeStatus.Alive, CurrentIncarnation: var leader }
             || !view.CanLead(leader.Node)
             || !SealTransitions.MayContinue(segment, leader))
         {
@@ -274,10 +274,11 @@ internal sealed class SealOperation(
     /// True if the proposal can be retried: its outcome is unknown, or it was rejected only because of the nodes chosen for the next
     /// segment.
     /// </summary>
-    private static bool MayRepeat(ProposalOutcome outcome) => outcome.Fate == ProposalStatus.Unknown
+    private static bool MayRepeat(ProposalOutcome outcome) => outcome.Status == ProposalStatus.Unknown
         || outcome.Result is
         {
-            Refusal: MetadataError.UnknownNode or MetadataError.NodeRemoved or MetadataError.NodeNotActive or MetadataError.StaleIncarnation
+            Rejection: MetadataError.UnknownNode or MetadataError.NodeRemoved or MetadataError.NodeNotActive
+                or MetadataError.StaleIncarnation
                 or MetadataError.LeaderNotReplica or MetadataError.TooManySegments,
         };
 

@@ -48,8 +48,8 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     /// space and not be a replica yet. The choice is deterministic, so that a retried failover resumes the same copy.
     /// </summary>
     public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Candidates
-        .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Life.Node))
-        .Min(candidate => (NodeId?)candidate.Life.Node);
+        .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Incarnation.Node))
+        .Min(candidate => (NodeId?)candidate.Incarnation.Node);
 
     /// <summary>Invalidates the cached load after a change of membership or liveness.</summary>
     public void Forget()

@@ -66,7 +66,7 @@ public sealed class LeaseSet
     }
 
     private static bool MayLead(ClusterMetadata state, NodeIncarnation own) =>
-        state.FindNode(own.Node) is { Status: not NodeStatus.Removed } node && node.Life == own;
+        state.FindNode(own.Node) is { Status: not NodeStatus.Removed } node && node.CurrentIncarnation == own;
 }
 
 /// <summary>

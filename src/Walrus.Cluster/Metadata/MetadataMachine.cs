@@ -28,7 +28,7 @@ public sealed class MetadataMachine(IMetadataListener? listener = null)
         }
 
         MetadataTransition transition = decoded is null
-            ? MetadataTransition.Refused(before, unreadable)
+            ? MetadataTransition.Rejected(before, unreadable)
             : MetadataRules.Apply(before, decoded);
         ClusterMetadata after = transition.State with { Version = new MetadataVersion(index) };
         Volatile.Write(ref _state, after);

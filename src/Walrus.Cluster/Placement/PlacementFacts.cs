@@ -66,7 +66,8 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
         bool areDraining = !nodes.Contains((NodeStatus.Alive, true));
         IEnumerable<NodeMetadata> eligible = nodes[(areDraining ? NodeStatus.Draining : NodeStatus.Alive, true)];
         return new PlacementFacts(
-            [.. eligible.Select(node => new PlacementCandidate(node.Life, 0, 0) { IsFull = isFull?.Invoke(node.Id) ?? false })],
+            [.. eligible.Select(node =>
+                new PlacementCandidate(node.CurrentIncarnation, 0, 0) { IsFull = isFull?.Invoke(node.Id) ?? false })],
             [.. nodes[(NodeStatus.Alive, false)].Select(node => node.Id)],
             areDraining);
     }
@@ -88,7 +89,7 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
         Candidates =
         [
             .. from candidate in Candidates
-               let load = more(candidate.Life.Node)
+               let load = more(candidate.Incarnation.Node)
                select candidate with
                {
                    Leaderships = candidate.Leaderships + load.Leaderships,
@@ -102,7 +103,7 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
 /// A node that can receive new segments. <paramref name="Leaderships"/> counts the unsealed segments that it leads.
 /// <paramref name="Replicas"/> counts those that it stores, as leader or follower.
 /// </summary>
-public readonly record struct PlacementCandidate(NodeIncarnation Life, int Leaderships, int Replicas)
+public readonly record struct PlacementCandidate(NodeIncarnation Incarnation, int Leaderships, int Replicas)
 {
     /// <summary>True if the node's disk is full. It can be a follower and catch up later, but should not lead.</summary>
     public bool IsFull { get; init; }

@@ -24,7 +24,7 @@ public static class SegmentPlacement
         {
             PlacementCandidate leader =
                 facts.Leaders.OrderBy(candidate => candidate.Leaderships).ThenBy(candidate => candidate.Replicas).First();
-            SegmentAssignment assignment = new(leader.Life, Around(facts, leader.Life.Node, replicationFactor));
+            SegmentAssignment assignment = new(leader.Incarnation, Around(facts, leader.Incarnation.Node, replicationFactor));
             placed.Add(assignment);
             facts = facts.With(assignment);
         }
@@ -47,7 +47,7 @@ public static class SegmentPlacement
         }
 
         PlacementFacts others = facts.Without(current);
-        if (keepsLeader && others.Leaders.Any(candidate => candidate.Life == current.Leader))
+        if (keepsLeader && others.Leaders.Any(candidate => candidate.Incarnation == current.Leader))
         {
             return new SegmentAssignment(current.Leader, Around(others, current.Leader.Node, replicationFactor));
         }
@@ -56,7 +56,7 @@ public static class SegmentPlacement
         // other nodes would keep the partition indefinitely.
         int bound = facts.Leaders.Min(candidate => candidate.Leaderships) + Limits.LeadershipSlackSegments + 1;
         PlacementCandidate leader = Rotation(others.Leaders, current.Leader.Node).First(candidate => candidate.Leaderships <= bound);
-        return new SegmentAssignment(leader.Life, Around(others, leader.Life.Node, replicationFactor));
+        return new SegmentAssignment(leader.Incarnation, Around(others, leader.Incarnation.Node, replicationFactor));
     }
 
     /// <summary>
@@ -72,7 +72,7 @@ public static class SegmentPlacement
 
         PlacementFacts others = facts.Without(current);
         PlacementCandidate leader = Rotation(others.Leaders, current.Leader.Node).OrderBy(candidate => candidate.Leaderships).First();
-        return new SegmentAssignment(leader.Life, Around(others, leader.Life.Node, replicationFactor));
+        return new SegmentAssignment(leader.Incarnation, Around(others, leader.Incarnation.Node, replicationFactor));
     }
 
     /// <summary>
@@ -82,7 +82,7 @@ public static class SegmentPlacement
     /// </summary>
     public static ReplicaSet ForRepair(PlacementFacts facts, ReplicaSet present, int replicationFactor)
     {
-        List<NodeId> kept = [.. present.Nodes.Where(node => facts.Candidates.Any(candidate => candidate.Life.Node == node))];
+        List<NodeId> kept = [.. present.Nodes.Where(node => facts.Candidates.Any(candidate => candidate.Incarnation.Node == node))];
         if (kept.Count == 0 || facts.AreDraining)
         {
             return present;
@@ -92,7 +92,7 @@ public static class SegmentPlacement
         [
             .. facts.Candidates.OrderBy(candidate => candidate.IsFull)
             .ThenBy(candidate => candidate.Replicas)
-            .Select(candidate => candidate.Life.Node)
+            .Select(candidate => candidate.Incarnation.Node)
             .Where(node => !kept.Contains(node)),
             .. present.Nodes.Where(facts.Away.Contains),
         ];
@@ -104,15 +104,16 @@ public static class SegmentPlacement
     private static ReplicaSet Around(PlacementFacts facts, NodeId leader, int replicationFactor)
     {
         IEnumerable<NodeId> followers = Rotation(facts.Candidates, leader)
-            .Where(candidate => candidate.Life.Node != leader)
+            .Where(candidate => candidate.Incarnation.Node != leader)
             .OrderBy(candidate => candidate.IsFull)
             .ThenBy(candidate => candidate.Replicas)
-            .Select(candidate => candidate.Life.Node)
+            .Select(candidate => candidate.Incarnation.Node)
             .Take(Math.Min(replicationFactor, Limits.ReplicationFactorMax) - 1);
         return ReplicaSet.Of([leader, .. followers]);
     }
 
     /// <summary>Orders the candidates cyclically by ID, starting after <paramref name="node"/>.</summary>
     private static IEnumerable<PlacementCandidate> Rotation(IEnumerable<PlacementCandidate> candidates, NodeId node) =>
-        candidates.Where(candidate => candidate.Life.Node > node).Concat(candidates.Where(candidate => candidate.Life.Node <= node));
+        candidates.Where(candidate => candidate.Incarnation.Node > node)
+            .Concat(candidates.Where(candidate => candidate.Incarnation.Node <= node));
 }

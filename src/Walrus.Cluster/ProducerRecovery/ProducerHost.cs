@@ -305,7 +305,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     {
         using NodeResponse response = await _calls.AskAsync(
             node, ClusterChannels.Appends, ProducerService.Ask, new PeerPayload(ask.Encode()), timeout, stop);
-        return response.Fate == NodeResponseStatus.Answered
+        return response.Status == NodeResponseStatus.Answered
             && ProducerStateResponse.TryDecode(response.Payload.Span, ProducerClock.ElapsedOf(_time), out ProducerStateResponse read)
             ? read
             : null;
@@ -342,7 +342,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             new PeerPayload(new StoreProducerStateRequest(segment).Encode(), table),
             timeout,
             stop);
-        return response.Fate == NodeResponseStatus.Answered && response.Payload.Span is [1];
+        return response.Status == NodeResponseStatus.Answered && response.Payload.Span is [1];
     }
 
     /// <summary>The state that one segment's recovery attempts share.</summary>

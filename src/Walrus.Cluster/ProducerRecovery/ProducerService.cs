@@ -37,12 +37,12 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
                 return PeerReply.Answer(new[] { (byte)(isKept ? 1 : 0) });
             }
 
-            return PeerReply.Refuse(Malformed, "the producer state request is malformed");
+            return PeerReply.Reject(Malformed, "the producer state request is malformed");
         }
         catch (StorageException failure)
         {
             log.StoreFailed(failure.Message);
-            return PeerReply.Refuse(StoreFailed, $"the store failed: {failure.GetType().Name}");
+            return PeerReply.Reject(StoreFailed, $"the store failed: {failure.GetType().Name}");
         }
     }
 

@@ -11,7 +11,7 @@ namespace Walrus.Cluster.Producers;
 internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 {
     private const string Prefix = "__prod.";
-    private readonly ConcurrentDictionary<PartitionId, Kept> _kept = new();
+    private readonly ConcurrentDictionary<PartitionId, StoredSnapshot> _snapshots = new();
     private readonly AsyncFifoLock[] _turns = [.. Enumerable.Range(0, 4096).Select(_ => new AsyncFifoLock())];
 
     /// <summary>Loads all snapshots. An undecodable snapshot counts as missing, and recovery then queries peers.</summary>
@@ -19,9 +19,9 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     {
         foreach (Topic topic in engine.EnumerateTopics())
         {
-            if (TryParse(topic.Name, out PartitionId partition) && topic.Partitions[0] is { } log && Read(log) is { } kept)
+            if (TryParse(topic.Name, out PartitionId partition) && topic.Partitions[0] is { } log && Read(log) is { } stored)
             {
-                _kept[partition] = kept;
+                _snapshots[partition] = stored;
             }
         }
     }
@@ -29,12 +29,13 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     /// <summary>
     /// Returns the segment at whose start the partition's latest producer state snapshot was taken, or null if no snapshot is stored.
     /// </summary>
-    public SegmentNumber? FindSegment(PartitionId partition) => _kept.TryGetValue(partition, out Kept kept) ? kept.Segment : null;
+    public SegmentNumber? FindSegment(PartitionId partition) =>
+        _snapshots.TryGetValue(partition, out StoredSnapshot stored) ? stored.Segment : null;
 
     /// <summary>Returns the latest snapshot, or null.</summary>
     public (SegmentNumber Segment, ProducerTable Table)? Find(PartitionId partition) =>
-        _kept.TryGetValue(partition, out Kept kept) && ProducerTableCodec.Decode(kept.State.Span, kept.At) is { } table
-            ? (kept.Segment, table)
+        _snapshots.TryGetValue(partition, out StoredSnapshot stored) && ProducerTableCodec.Decode(stored.State.Span, stored.At) is { } table
+            ? (stored.Segment, table)
             : null;
 
     /// <summary>
@@ -46,7 +47,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         TurnOf(partition).RunAsync(async () =>
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (_kept.TryGetValue(partition, out Kept before) && before.Segment.Value > segment.Value)
+            if (_snapshots.TryGetValue(partition, out StoredSnapshot before) && before.Segment.Value > segment.Value)
             {
                 return false;
             }
@@ -72,18 +73,18 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
                 _ = await log.TrimAsync(first.Value, CancellationToken.None);
             }
 
-            _kept[partition] = new Kept(segment, state, ProducerClock.ElapsedOf(time));
+            _snapshots[partition] = new StoredSnapshot(segment, state, ProducerClock.ElapsedOf(time));
             return true;
         });
 
     /// <summary>Deletes the snapshots of deleted topics.</summary>
     public async Task DeleteAsync(Func<TopicId, bool> isGone, CancellationToken cancellationToken)
     {
-        foreach (PartitionId partition in _kept.Keys.Where(partition => isGone(partition.Topic)))
+        foreach (PartitionId partition in _snapshots.Keys.Where(partition => isGone(partition.Topic)))
         {
             cancellationToken.ThrowIfCancellationRequested();
             _ = await TurnOf(partition).RunAsync(async () =>
-                _kept.TryRemove(partition, out _) && await engine.DeleteTopicAsync(NameOf(partition), CancellationToken.None));
+                _snapshots.TryRemove(partition, out _) && await engine.DeleteTopicAsync(NameOf(partition), CancellationToken.None));
         }
     }
 
@@ -108,7 +109,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
         return true;
     }
 
-    private Kept? Read(PartitionLog log)
+    private StoredSnapshot? Read(PartitionLog log)
     {
         ProducerSnapshotChunks pieces = new();
         for (Offset at = log.Start; at < log.End; at += 1)
@@ -118,10 +119,10 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
 
         TimeSpan now = ProducerClock.ElapsedOf(time);
         return pieces.Last is var (segment, state) && ProducerTableCodec.Decode(state, now) is not null
-            ? new Kept(segment, state, now)
+            ? new StoredSnapshot(segment, state, now)
             : null;
     }
 
     /// <summary>An encoded producer snapshot, and the monotonic time at which it was stored or loaded.</summary>
-    private readonly record struct Kept(SegmentNumber Segment, ReadOnlyMemory<byte> State, TimeSpan At);
+    private readonly record struct StoredSnapshot(SegmentNumber Segment, ReadOnlyMemory<byte> State, TimeSpan At);
 }

@@ -11,7 +11,7 @@ internal sealed class ProducerTransactions
     /// one marker, because a transaction starts only after the previous markers are committed. The rest are for replicas that lose
     /// unflushed records.
     /// </summary>
-    private const int MarkersKept = 4;
+    private const int RetainedMarkers = 4;
 
     private readonly List<Ended> _ended = new(1);
 
@@ -63,7 +63,7 @@ internal sealed class ProducerTransactions
         }
 
         _ended.Insert(index < 0 ? _ended.Count : index, new Ended(first, offset, number));
-        if (_ended.Count > MarkersKept)
+        if (_ended.Count > RetainedMarkers)
         {
             _ended.RemoveAt(0);
         }

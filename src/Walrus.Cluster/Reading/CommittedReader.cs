@@ -29,15 +29,15 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        DecodeAsync(ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken), from, isLent: false);
+        DecodeAsync(ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken), from, isBorrowed: false);
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        DecodeAsync(ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken), from, isLent: true);
+        DecodeAsync(ReadBatchesAsync(partition, within: null, from, bytesMax, cancellationToken), from, isBorrowed: true);
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        DecodeAsync(ReadBatchesAsync(segment.Partition, segment.Number, from, bytesMax, cancellationToken), from, isLent: false);
+        DecodeAsync(ReadBatchesAsync(segment.Partition, segment.Number, from, bytesMax, cancellationToken), from, isBorrowed: false);
 
     /// <inheritdoc/>
     public IPartitionWatch Watch() => reader.Watch();
@@ -52,7 +52,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
         for (Offset next = from; ; await Task.Yield())
         {
             PartitionRead read = await ReadDecidedAsync(new Range(partition, next, bytesMax) { Within = within }, cancellationToken);
-            if (read.Fate != PartitionReadStatus.Entries)
+            if (read.Status != PartitionReadStatus.Entries)
             {
                 return read with { Next = next };
             }
@@ -64,10 +64,10 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
 
             ReadOnlyMemory<byte> visible = WithoutHidden(read.Batches.Span, read.Aborted);
             next = RecordBatches.NextOf(read.Batches.Span);
-            read.Lent?.LetGo();
+            read.Buffer?.Release();
             if (!visible.IsEmpty)
             {
-                return read with { Batches = visible, Lent = null };
+                return read with { Batches = visible, Buffer = null };
             }
 
             bytesMax = Math.Clamp(2 * bytesMax, 4_096, Limits.SegmentPieceBytesMax);
@@ -90,39 +90,39 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     {
         ClusterMetadata state = view.State;
         if (highWatermark - position is <= 0 or > HiddenLagMax || !state.HasTransactions()
-            || state.FindPartition(partition) is not { } chain)
+            || state.FindPartition(partition) is not { } metadata)
         {
             return position;
         }
 
-        if (_hidden.TryGetValue(chain.Last, out StrongBox<OffsetRange>? known)
+        if (_hidden.TryGetValue(metadata.Last, out StrongBox<OffsetRange>? known)
             && known.Value.From <= position && highWatermark <= known.Value.To)
         {
             return highWatermark;
         }
 
         PartitionRead read = await ReadAsync(partition, position, bytesMax: 1, CancellationToken.None);
-        Offset next = read.Entries is [var first, ..] ? first.Offset : read.Fate == PartitionReadStatus.AtEnd ? read.Next : position;
+        Offset next = read.Entries is [var first, ..] ? first.Offset : read.Status == PartitionReadStatus.AtEnd ? read.Next : position;
         if (next >= highWatermark)
         {
-            _hidden.AddOrUpdate(chain.Last, new StrongBox<OffsetRange>(new OffsetRange(position, next)));
+            _hidden.AddOrUpdate(metadata.Last, new StrongBox<OffsetRange>(new OffsetRange(position, next)));
         }
 
         return Offset.Min(next, highWatermark);
     }
 
-    private static async ValueTask<PartitionRead> DecodeAsync(ValueTask<PartitionRead> reading, Offset from, bool isLent)
+    private static async ValueTask<PartitionRead> DecodeAsync(ValueTask<PartitionRead> reading, Offset from, bool isBorrowed)
     {
         PartitionRead read = await reading;
         Offset end = new(long.MaxValue);
-        if (read.Fate != PartitionReadStatus.Entries || isLent)
+        if (read.Status != PartitionReadStatus.Entries || isBorrowed)
         {
             return read with { Entries = RecordBatches.LendChecked(read.Batches, from, end), Batches = default };
         }
 
         IReadOnlyList<Entry> entries = RecordBatches.ReadChecked(read.Batches.Span, from, end);
-        read.Lent?.LetGo();
-        return read with { Entries = entries, Batches = default, Lent = null };
+        read.Buffer?.Release();
+        return read with { Entries = entries, Batches = default, Buffer = null };
     }
 
     private static ReadOnlyMemory<byte> WithoutHidden(ReadOnlySpan<byte> batches, IReadOnlyList<AbortedTransaction> aborted)
@@ -206,7 +206,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
                 return Decide(read, aborted, open, isCommitted, result);
             }
 
-            read.Lent?.LetGo();
+            read.Buffer?.Release();
         }
 
         return new PartitionRead(PartitionReadStatus.Unavailable, [], default, "the partition kept changing during the read");
@@ -253,9 +253,9 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
             return read with { Batches = RecordBatches.Until(read.Batches, end) };
         }
 
-        read.Lent?.LetGo();
+        read.Buffer?.Release();
         PartitionReadStatus status = isOpen ? PartitionReadStatus.AtEnd : PartitionReadStatus.Unavailable;
-        return read with { Fate = status, Reason = lookAhead.Reason, Batches = default, Lent = null };
+        return read with { Status = status, Reason = lookAhead.Reason, Batches = default, Buffer = null };
     }
 
     private readonly record struct Range(PartitionId Partition, Offset From, int BytesMax)

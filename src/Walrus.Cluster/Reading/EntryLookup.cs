@@ -35,12 +35,12 @@ public sealed class EntryLookup(IPartitionReader reader)
                 return new EntryRead(PartitionReadStatus.Entries, brought);
             }
 
-            if (before.Fate == PartitionReadStatus.Unavailable)
+            if (before.Status == PartitionReadStatus.Unavailable)
             {
                 return before; // Return the earlier read's failure instead of waiting for a second timeout.
             }
 
-            if (before.Fate != PartitionReadStatus.Entries)
+            if (before.Status != PartitionReadStatus.Entries)
             {
                 // The earlier read reached the log end, but records may have been appended since, so read again.
                 return await ReadAloneAsync(own, cancellationToken);
@@ -86,9 +86,9 @@ public sealed class EntryLookup(IPartitionReader reader)
     private async ValueTask<EntryRead> ReadAloneAsync(PendingRead own, CancellationToken cancellationToken)
     {
         PartitionRead read = await reader.ReadSegmentAsync(own.Segment, own.At, Limits.EntryLookupReadBytes, cancellationToken);
-        if (read.Fate != PartitionReadStatus.Entries)
+        if (read.Status != PartitionReadStatus.Entries)
         {
-            return new EntryRead(read.Fate, null, read.Reason) { Next = read.Next, IsUndecided = read.Undecided is not null };
+            return new EntryRead(read.Status, null, read.Reason) { Next = read.Next, IsUndecided = read.Undecided is not null };
         }
 
         _recent.Keep(own.Segment, read.Entries);
@@ -104,7 +104,7 @@ public sealed class EntryLookup(IPartitionReader reader)
 }
 
 /// <summary>The result of reading one record: the record on success, or an error message if unavailable.</summary>
-public readonly record struct EntryRead(PartitionReadStatus Fate, Entry? Entry, string? Reason = null)
+public readonly record struct EntryRead(PartitionReadStatus Status, Entry? Entry, string? Reason = null)
 {
     /// <inheritdoc cref="PartitionRead.Next"/>
     internal Offset Next { get; init; }

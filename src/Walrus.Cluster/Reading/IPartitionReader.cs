@@ -11,7 +11,7 @@ public interface IPartitionReader
     /// </summary>
     ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
 
-    /// <summary>Like <see cref="ReadAsync"/>, but the values stay in a pooled buffer (<see cref="PartitionRead.Lent"/>).</summary>
+    /// <summary>Like <see cref="ReadAsync"/>, but the values stay in a pooled buffer (<see cref="PartitionRead.Buffer"/>).</summary>
     ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken);
 
     /// <summary>
@@ -46,17 +46,17 @@ public enum PartitionReadStatus
 internal readonly record struct AbortedTransaction(ProducerId Producer, Offset First);
 
 /// <summary>The result of a partition read.</summary>
-/// <param name="Fate">The status.</param>
-/// <param name="Entries">The records. Their values are pooled if <see cref="Lent"/> is set.</param>
+/// <param name="Status">The status.</param>
+/// <param name="Entries">The records. Their values are pooled if <see cref="Buffer"/> is set.</param>
 /// <param name="Start">The log start offset.</param>
 /// <param name="Reason">The error message, if unavailable.</param>
-public readonly record struct PartitionRead(PartitionReadStatus Fate, IReadOnlyList<Entry> Entries, Offset Start, string? Reason = null)
+public readonly record struct PartitionRead(PartitionReadStatus Status, IReadOnlyList<Entry> Entries, Offset Start, string? Reason = null)
 {
-    /// <summary>The raw record batches, for a batch read. They are stored in <see cref="Lent"/>.</summary>
+    /// <summary>The raw record batches, for a batch read. They are stored in <see cref="Buffer"/>.</summary>
     public ReadOnlyMemory<byte> Batches { get; init; }
 
     /// <summary>The pooled buffer of the data, which the caller must release. Null if the data is not pooled.</summary>
-    public PooledValues? Lent { get; init; }
+    public PooledValues? Buffer { get; init; }
 
     /// <summary>
     /// The partition's last segment at the time of the read. Pass it to <see cref="PartitionMetadata.FindTruncation"/> to detect a later

@@ -7,7 +7,7 @@ internal sealed class LeaderConfirmation(IClusterView view, ISegmentPeers peers,
 
     /// <summary>True if the segment is open and its leader has not restarted, according to local metadata.</summary>
     public bool IsLed(SegmentMetadata segment) =>
-        segment.Status == SegmentStatus.Open && view.State.FindNode(segment.Leader.Node)?.Life == segment.Leader;
+        segment.Status == SegmentStatus.Open && view.State.FindNode(segment.Leader.Node)?.CurrentIncarnation == segment.Leader;
 
     /// <summary>
     /// Returns true if the segment's leader is still the leader, so that its earlier responses can be trusted. For a topic with quorum

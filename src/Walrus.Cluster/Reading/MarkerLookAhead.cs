@@ -26,7 +26,7 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
     private const int TrimSize = 4_096;
 
     /// <summary>A scan is removed from the cache if its <see cref="MarkerScan.Size"/> still exceeds this value after trimming.</summary>
-    private const int KeptSizeMax = 100_000;
+    private const int CachedSizeMax = 100_000;
 
     private static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(1);
 
@@ -133,12 +133,12 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
             PartitionRead read = await reader.ReadBatchesAsync(partition, scan.To, bytes, areStored: true, cancellationToken);
             try
             {
-                if (read.Fate != PartitionReadStatus.Entries || read.IsCompacted)
+                if (read.Status != PartitionReadStatus.Entries || read.IsCompacted)
                 {
-                    return read.Fate switch
+                    return read.Status switch
                     {
                         PartitionReadStatus.AtEnd => new LookAheadResult(PartitionReadStatus.Entries),
-                        PartitionReadStatus.Unavailable => new LookAheadResult(read.Fate, read.Reason),
+                        PartitionReadStatus.Unavailable => new LookAheadResult(read.Status, read.Reason),
                         _ => new LookAheadResult(PartitionReadStatus.Gone),
                     };
                 }
@@ -153,7 +153,7 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
             }
             finally
             {
-                read.Lent?.LetGo();
+                read.Buffer?.Release();
             }
         }
 
@@ -161,7 +161,7 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
     }
 
     private bool IsTruncated(PartitionId partition, Offset end, SegmentNumber newest) =>
-        view.State.FindPartition(partition) is not { } chain || chain.FindTruncation(end, newest) is not null;
+        view.State.FindPartition(partition) is not { } metadata || metadata.FindTruncation(end, newest) is not null;
 
     /// <summary>Gives <paramref name="work"/> exclusive access to a scan.</summary>
     private Task<LookAheadResult> UseAsync(PartitionId partition, SharedScan shared, Func<MarkerScan, Task<LookAheadResult>> work) =>
@@ -171,7 +171,7 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
             lock (_gate)
             {
                 shared.Published = shared.Scan.Summary;
-                if (result.Status == PartitionReadStatus.Gone || shared.Scan.Size > KeptSizeMax)
+                if (result.Status == PartitionReadStatus.Gone || shared.Scan.Size > CachedSizeMax)
                 {
                     _ = _scans.GetValueOrDefault(partition)?.Remove(shared);
                 }

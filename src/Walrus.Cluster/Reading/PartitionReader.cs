@@ -35,7 +35,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
-        PersistAsync(partition, new Place(from, bytesMax, IsLent: true), cancellationToken);
+        PersistAsync(partition, new Place(from, bytesMax, IsBorrowed: true), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<PartitionRead> ReadSegmentAsync(SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken) =>
@@ -43,7 +43,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
     /// <summary>
     /// Reads about <paramref name="bytesMax"/> bytes of committed batches, at least one, starting with the batch that contains
-    /// <paramref name="from"/>. <paramref name="areStored"/> keeps them compressed. The caller releases <see cref="PartitionRead.Lent"/>.
+    /// <paramref name="from"/>. <paramref name="areStored"/> keeps them compressed. The caller releases <see cref="PartitionRead.Buffer"/>.
     /// </summary>
     public ValueTask<PartitionRead> ReadBatchesAsync(
         PartitionId partition, Offset from, int bytesMax, bool areStored, CancellationToken cancellationToken) =>
@@ -72,17 +72,17 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         while (true)
         {
             ClusterMetadata state = view.State;
-            if (state.FindPartition(partition) is not { } chain)
+            if (state.FindPartition(partition) is not { } metadata)
             {
                 return new TimeSearch(PartitionReadStatus.Gone);
             }
 
-            SegmentMetadata segment = chain.At(Offset.Max(from, chain.Start)) ?? chain.Last;
-            TimeSearch search = await SearchSegmentAsync(partition, segment, chain.Start, timestamp, cancellationToken);
-            switch (search.Fate)
+            SegmentMetadata segment = metadata.At(Offset.Max(from, metadata.Start)) ?? metadata.Last;
+            TimeSearch search = await SearchSegmentAsync(partition, segment, metadata.Start, timestamp, cancellationToken);
+            switch (search.Status)
             {
-                case PartitionReadStatus.Entries when search.Offset < chain.Start:
-                    return await ScanTimeAsync(partition, chain.Start, timestamp, cancellationToken);
+                case PartitionReadStatus.Entries when search.Offset < metadata.Start:
+                    return await ScanTimeAsync(partition, metadata.Start, timestamp, cancellationToken);
                 case PartitionReadStatus.AtEnd when segment.SealedEnd is { } end && end > from:
                     from = end;
                     break;
@@ -143,10 +143,10 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         while (true)
         {
             PartitionRead read = await ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
-            if (read.Fate != PartitionReadStatus.Entries)
+            if (read.Status != PartitionReadStatus.Entries)
             {
                 // OutOfRange means that retention deleted the records during the scan. A retry begins at the new log start offset.
-                return new TimeSearch(read.Fate == PartitionReadStatus.OutOfRange ? PartitionReadStatus.Unavailable : read.Fate);
+                return new TimeSearch(read.Status == PartitionReadStatus.OutOfRange ? PartitionReadStatus.Unavailable : read.Status);
             }
 
             if (read.Entries.FirstOrDefault(entry => entry.Timestamp >= timestamp) is { } match)
@@ -164,7 +164,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     /// <inheritdoc/>
     IPartitionWatch IPartitionReader.Watch() => Watch();
 
-    private static PartitionRead Ended(PartitionReadStatus fate, Offset start, string? reason = null) => new(fate, [], start, reason);
+    private static PartitionRead Ended(PartitionReadStatus status, Offset start, string? reason = null) => new(status, [], start, reason);
 
     /// <summary>
     /// Reads from a partition, retrying for a limited time while no leader can confirm the log end, as during a failover. Returning an
@@ -181,40 +181,40 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             }
 
             ClusterMetadata state = view.State;
-            if (state.FindPartition(partition) is not { } chain)
+            if (state.FindPartition(partition) is not { } metadata)
             {
                 return Ended(PartitionReadStatus.Gone, Offset.Zero);
             }
 
-            if ((place.Within is { } number ? chain.Find(number) : chain.At(place.From)) is not { } segment)
+            if ((place.Within is { } number ? metadata.Find(number) : metadata.At(place.From)) is not { } segment)
             {
                 return Ended(
-                    place.From < chain.Start || place.Within is null ? PartitionReadStatus.OutOfRange : PartitionReadStatus.Gone,
-                    chain.Start);
+                    place.From < metadata.Start || place.Within is null ? PartitionReadStatus.OutOfRange : PartitionReadStatus.Gone,
+                    metadata.Start);
             }
 
-            if (place.From < Offset.Max(segment.Base, chain.Start))
+            if (place.From < Offset.Max(segment.Base, metadata.Start))
             {
-                return Ended(PartitionReadStatus.OutOfRange, chain.Start);
+                return Ended(PartitionReadStatus.OutOfRange, metadata.Start);
             }
 
             if (place.Within is not null && segment.SealedEnd is { } end && place.From >= end)
             {
-                return Ended(PartitionReadStatus.AtEnd, chain.Start);
+                return Ended(PartitionReadStatus.AtEnd, metadata.Start);
             }
 
-            PartitionRead read = await ReadAsync(partition, chain, segment, place, cancellationToken);
-            if (read.Fate == PartitionReadStatus.Unavailable && segment.IsSealed && Lease is not null && state.Compacts(partition.Topic))
+            PartitionRead read = await ReadAsync(partition, metadata, segment, place, cancellationToken);
+            if (read.Status == PartitionReadStatus.Unavailable && segment.IsSealed && Lease is not null && state.Compacts(partition.Topic))
             {
                 await Lease.RenewAsync(); // Refresh the metadata: compaction may have deleted the segment without this node knowing yet.
             }
 
-            bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), chain);
-            if (read.Fate != PartitionReadStatus.Unavailable
+            bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), metadata);
+            if (read.Status != PartitionReadStatus.Unavailable
                 || (!hasMoved && segment.IsSealed)
                 || time.GetElapsedTime(began) >= Limits.ReadWaitMax)
             {
-                return read with { Newest = chain.Last.Number };
+                return read with { Newest = metadata.Last.Number };
             }
 
             if (!hasMoved)
@@ -225,7 +225,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     }
 
     private async ValueTask<PartitionRead> ReadAsync(
-        PartitionId partition, PartitionMetadata chain, SegmentMetadata segment, Place place, CancellationToken cancellationToken)
+        PartitionId partition, PartitionMetadata metadata, SegmentMetadata segment, Place place, CancellationToken cancellationToken)
     {
         ReadRequest request =
             new(new SegmentId(partition, segment.Number), place.From, segment.SealedEnd, place.BytesMax) { AreStored = place.AreStored };
@@ -235,17 +235,17 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         foreach (NodeId node in Sources(segment, view.Own.Node))
         {
             using SegmentChunk? piece = await peers.ReadAsync(node, request, cancellationToken);
-            if (piece is { Header.Fate: ReplicaReadStatus.Batches } && Unpack(node, request, piece, place) is { } read)
+            if (piece is { Header.Status: ReplicaReadStatus.Batches } && Unpack(node, request, piece, place) is { } read)
             {
-                return read with { Start = chain.Start, IsCompacted = chain.Compaction.Last?.Segment == segment.Number };
+                return read with { Start = metadata.Start, IsCompacted = metadata.Compaction.Last?.Segment == segment.Number };
             }
 
             // Only a confirmed leader with a readable replica can report the log end.
-            if (isLed && node == segment.Leader.Node && piece?.Header.Fate == ReplicaReadStatus.AtEnd)
+            if (isLed && node == segment.Leader.Node && piece?.Header.Status == ReplicaReadStatus.AtEnd)
             {
                 if (await _leadership.HoldsAsync(partition, segment, cancellationToken))
                 {
-                    return Ended(PartitionReadStatus.AtEnd, chain.Start);
+                    return Ended(PartitionReadStatus.AtEnd, metadata.Start);
                 }
 
                 problem = $"the segment's leader, node {node}, cannot confirm that it is still the leader";
@@ -259,9 +259,9 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         if (segment.Object is not null)
         {
             using SegmentChunk? piece = Remote is null ? null : await Remote.ReadAsync(request, cancellationToken);
-            if (piece is { Header.Fate: ReplicaReadStatus.Batches } && Unpack(view.Own.Node, request, piece, place) is { } read)
+            if (piece is { Header.Status: ReplicaReadStatus.Batches } && Unpack(view.Own.Node, request, piece, place) is { } read)
             {
-                return read with { Start = chain.Start, IsCompacted = chain.Compaction.Last?.Segment == segment.Number };
+                return read with { Start = metadata.Start, IsCompacted = metadata.Compaction.Last?.Segment == segment.Number };
             }
 
             problem = piece is null
@@ -269,7 +269,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
                 : piece.Problem ?? problem;
         }
 
-        return Ended(PartitionReadStatus.Unavailable, chain.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");
+        return Ended(PartitionReadStatus.Unavailable, metadata.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");
     }
 
     /// <summary>Returns the replicas to try, in order.</summary>
@@ -311,11 +311,11 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         ReadOnlyMemory<byte> batches = place.AreBatches ? RecordBatches.Until(piece.Batches, until) : default;
         if (RecordBatches.NextOf(batches.Span) > request.From)
         {
-            return Ended(PartitionReadStatus.Entries, default) with { Batches = batches, Lent = piece.Lend() };
+            return Ended(PartitionReadStatus.Entries, default) with { Batches = batches, Buffer = piece.Lend() };
         }
 
         IReadOnlyList<Entry> entries = place.AreBatches ? []
-            : place.IsLent ? RecordBatches.LendChecked(piece.Batches, request.From, until)
+            : place.IsBorrowed ? RecordBatches.LendChecked(piece.Batches, request.From, until)
             : RecordBatches.ReadChecked(piece.Batches.Span, request.From, until);
         if (entries.Count == 0)
         {
@@ -323,7 +323,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             return null;
         }
 
-        return new PartitionRead(PartitionReadStatus.Entries, entries, default) { Lent = place.IsLent ? piece.Lend() : null };
+        return new PartitionRead(PartitionReadStatus.Entries, entries, default) { Buffer = place.IsBorrowed ? piece.Lend() : null };
     }
 
     /// <summary>The parameters of a read.</summary>
@@ -332,7 +332,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     /// <param name="Within">Restricts the read to this segment.</param>
     /// <param name="AreBatches">Returns raw batches instead of records.</param>
     /// <param name="AreStored">Keeps batches compressed.</param>
-    /// <param name="IsLent">Leaves values in the pooled buffer.</param>
+    /// <param name="IsBorrowed">Leaves values in the pooled buffer.</param>
     private readonly record struct Place(
-        Offset From, int BytesMax, SegmentNumber? Within = null, bool AreBatches = false, bool AreStored = false, bool IsLent = false);
+        Offset From, int BytesMax, SegmentNumber? Within = null, bool AreBatches = false, bool AreStored = false, bool IsBorrowed = false);
 }

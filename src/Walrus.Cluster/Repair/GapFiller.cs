@@ -67,10 +67,11 @@ internal sealed class GapFiller(
         {
             // The replica may have grown since its missing range was computed, so start at its current end offset.
             Offset from = Offset.Max(gap.From, replicas.Find(gap.Segment)?.End ?? gap.From);
-            (CopyProgress fate, _) = await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
-            if (fate != CopyProgress.Whole)
+            (CopyProgress progress, _) =
+                await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
+            if (progress != CopyProgress.Whole)
             {
-                return fate == CopyProgress.NotNow
+                return progress == CopyProgress.NotNow
                     ? "the local replica cannot be written to at the moment"
                     : $"node {source} cannot serve the segment";
             }
@@ -104,20 +105,20 @@ internal sealed class GapFiller(
                 return null;
             }
 
-            (CopyProgress fate, _) = await fill.RunAsync(
+            (CopyProgress progress, _) = await fill.RunAsync(
                 segment,
                 source,
                 (replacement.End, replacement.SealedEnd),
                 copies.FillReplacementAsync,
                 Limits.PeerWaitMax,
                 cancellationToken);
-            if (fate == CopyProgress.Whole && await copies.ReplaceAsync(segment, cancellationToken))
+            if (progress == CopyProgress.Whole && await copies.ReplaceAsync(segment, cancellationToken))
             {
                 _log.Healed(segment, source, time.GetElapsedTime(start));
                 return null;
             }
 
-            return fate is CopyProgress.NotNow or CopyProgress.Whole
+            return progress is CopyProgress.NotNow or CopyProgress.Whole
                 ? "the replacement replica cannot be written to at the moment"
                 : $"node {source} cannot serve the segment";
         });

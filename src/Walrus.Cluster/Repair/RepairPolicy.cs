@@ -82,7 +82,7 @@ public static class RepairPolicy
 
     private sealed class Nodes(PlacementFacts facts, ClusterMetadata state, Func<NodeId, TimeSpan> silence, TimeSpan awayMax)
     {
-        private readonly HashSet<NodeId> _candidates = [.. facts.Candidates.Select(candidate => candidate.Life.Node)];
+        private readonly HashSet<NodeId> _candidates = [.. facts.Candidates.Select(candidate => candidate.Incarnation.Node)];
 
         public PlacementFacts Facts { get; set; } = facts;
 
@@ -111,7 +111,7 @@ public static class RepairPolicy
         public IEnumerable<NodeId> Further(ReplicaSet present) =>
             Facts.Candidates.OrderBy(candidate => candidate.IsFull)
                 .ThenBy(candidate => candidate.Replicas)
-                .Select(candidate => candidate.Life.Node)
+                .Select(candidate => candidate.Incarnation.Node)
                 .Where(node => !present.Contains(node));
     }
 }

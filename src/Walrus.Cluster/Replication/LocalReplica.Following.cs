@@ -42,7 +42,7 @@ internal sealed partial class LocalReplica
 
         if (owes)
         {
-            parts.Senders.Call(Follower.Leader.Node, this); // Follower is never reset, so no lock is needed.
+            context.Senders.Call(Follower.Leader.Node, this); // Follower is never reset, so no lock is needed.
         }
 
         return true;
@@ -62,9 +62,9 @@ internal sealed partial class LocalReplica
             message = new FollowerResponseMessage(Id, follower.Epoch, follower.TakeAnswer());
         }
 
-        if (message.Answer.Fate != FollowerResponseStatus.Taken)
+        if (message.Answer.Status != FollowerResponseStatus.Taken)
         {
-            parts.Meter.Refused(message.Answer.Fate);
+            context.Meter.Rejected(message.Answer.Status);
         }
 
         ReplicationCodec.Write(message, _response);
@@ -93,7 +93,7 @@ internal sealed partial class LocalReplica
         {
             stored = default;
             Follower!.Failed();
-            parts.Log.NotStored(Id, fault.Message);
+            context.Log.NotStored(Id, fault.Message);
             return 0;
         }
     }
@@ -108,7 +108,7 @@ internal sealed partial class LocalReplica
         }
         catch (StorageException fault)
         {
-            parts.Log.NotStored(Id, fault.Message);
+            context.Log.NotStored(Id, fault.Message);
         }
 
         FollowerReplica follower = Follower!;
@@ -129,13 +129,13 @@ internal sealed partial class LocalReplica
 
         if (isStored)
         {
-            parts.Meter.Stored(entries);
+            context.Meter.Stored(entries);
             RaiseMoved();
         }
 
         if (owes)
         {
-            parts.Senders.Call(follower.Leader.Node, this);
+            context.Senders.Call(follower.Leader.Node, this);
         }
     }
 }

@@ -6,7 +6,7 @@ namespace Walrus.Cluster.Replication;
 /// <summary>
 /// This node's replica of one segment: its log, its seal state, and its leader or follower role. Thread-safe unless noted.
 /// </summary>
-internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasLoaded, HostContext parts) : Sendable
+internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasLoaded, HostContext context) : Sendable
 {
     private const long Unsealed = -1;
 
@@ -149,13 +149,13 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     public void RaiseMoved()
     {
         Moved.Raise();
-        parts.OnMoved(id);
+        context.OnMoved(id);
     }
 
     /// <summary>Records the arrival time of an append.</summary>
     public void Arrived()
     {
-        long now = parts.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        long now = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
         Volatile.Write(ref _lastAt, now);
         if (!wasLoaded && Volatile.Read(ref _firstAt) == 0)
         {
@@ -165,7 +165,7 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
 
     /// <summary>Gets or creates the in-memory index of the idempotent producers' sequence numbers in this replica.</summary>
     public ReplicaProducers MakeProducers() =>
-        Producers ?? Interlocked.CompareExchange(ref _producers, new ReplicaProducers(parts.Time), null) ?? _producers;
+        Producers ?? Interlocked.CompareExchange(ref _producers, new ReplicaProducers(context.Time), null) ?? _producers;
 
     /// <summary>
     /// Frees this replica's index of producer sequence numbers. Called once a later segment's producer snapshot supersedes it.

@@ -315,7 +315,7 @@ internal sealed class ReplicaReconciler(
                     running.Copies.Delete(copy, "its topic was deleted");
                 }
             }
-            else if (topic.Find(partition.Number) is { } chain && copy.Id.Number.Value < chain.First.Number.Value)
+            else if (topic.Find(partition.Number) is { } metadata && copy.Id.Number.Value < metadata.First.Number.Value)
             {
                 running.Copies.Delete(copy, "its segment was trimmed");
             }

@@ -41,7 +41,7 @@ internal sealed class ReplicationHandler(
         LeaderMessage read = new(from, append.Epoch, append.Attempt, append.Base, append.Next, append.Committed);
         if (copy is null || !copy.Take(read, message.Payload.Span[ReplicationCodec.AppendBytes..]))
         {
-            Refuse(running, from.Node, append, copy?.SealedEnd is null ? FollowerResponseStatus.Unknown : FollowerResponseStatus.Sealed);
+            Reject(running, from.Node, append, copy?.SealedEnd is null ? FollowerResponseStatus.Unknown : FollowerResponseStatus.Sealed);
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class ReplicationHandler(
         else if (catalog.Metadata.FindNode(message.From.Node) is { } node && message.From.Incarnation < node.Incarnation)
         {
             // Ignore an acknowledgement that the follower sent before it restarted, because the restart may have lost that data.
-            meter.Refused(FollowerResponseStatus.Unknown);
+            meter.Rejected(FollowerResponseStatus.Unknown);
         }
         else if (reconciler.FindLeader(read.Segment) is { } leader && leader.Lease.Epoch == read.Epoch)
         {
@@ -87,11 +87,11 @@ internal sealed class ReplicationHandler(
     }
 
     /// <summary>Rejects an append for a segment that this node does not follow. Best effort, because the leader retries.</summary>
-    private void Refuse(RunningHost running, NodeId leader, in AppendMessage message, FollowerResponseStatus fate)
+    private void Reject(RunningHost running, NodeId leader, in AppendMessage message, FollowerResponseStatus status)
     {
-        meter.Refused(fate);
+        meter.Rejected(status);
         byte[] bytes = new byte[ReplicationCodec.AnswerBytes];
-        FollowerResponse response = new(fate, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0));
+        FollowerResponse response = new(status, message.Attempt, Offset.Zero, Offset.Zero, new SegmentEpoch(0));
         ReplicationCodec.Write(new FollowerResponseMessage(message.Segment, message.Epoch, response), bytes);
         running.Context.Senders.TrySend(leader, ReplicationCodec.AnswerKind, new PeerPayload(bytes));
     }

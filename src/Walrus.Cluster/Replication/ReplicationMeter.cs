@@ -10,7 +10,7 @@ internal sealed class ReplicationMeter : IDisposable
     private readonly Meter _meter;
     private readonly Counter<long> _sent;
     private readonly Counter<long> _stored;
-    private readonly Counter<long> _refused;
+    private readonly Counter<long> _rejected;
 
     public ReplicationMeter(NodeMeters meters, Func<IEnumerable<Measurement<long>>> lags, Func<int> led, Func<int> copies)
     {
@@ -18,7 +18,7 @@ internal sealed class ReplicationMeter : IDisposable
         _sent = _meter.CreateCounter<long>("walrus.replication.sent", "By", "Bytes of batches sent to followers.");
         _stored = _meter.CreateCounter<long>(
             "walrus.replication.stored", "{entry}", "Entries that this node received from leaders and stored as a follower.");
-        _refused = _meter.CreateCounter<long>(
+        _rejected = _meter.CreateCounter<long>(
             "walrus.replication.refused", "{message}", "Messages from leaders that were rejected, by reason.");
         _ = _meter.CreateObservableGauge(
             "walrus.replication.lag.max", lags, "{entry}", "Largest lag in entries over all segments, by follower.");
@@ -30,12 +30,12 @@ internal sealed class ReplicationMeter : IDisposable
 
     public void Stored(long entries) => _stored.Add(entries);
 
-    public void Refused(FollowerResponseStatus fate) =>
-        _refused.Add(1, new KeyValuePair<string, object?>("walrus.replication.reason", Reason(fate)));
+    public void Rejected(FollowerResponseStatus status) =>
+        _rejected.Add(1, new KeyValuePair<string, object?>("walrus.replication.reason", Reason(status)));
 
     public void Dispose() => _meter.Dispose();
 
-    private static string Reason(FollowerResponseStatus fate) => fate switch
+    private static string Reason(FollowerResponseStatus status) => status switch
     {
         FollowerResponseStatus.OffsetMismatch => "elsewhere",
         FollowerResponseStatus.Sealed => "sealed",

@@ -107,7 +107,7 @@ public sealed partial class SegmentHost
         : null;
 
     /// <inheritdoc/>
-    public ReplicaAges? AgesOf(SegmentId segment, long bytesKept)
+    public ReplicaAges? AgesOf(SegmentId segment, long bytesRetained)
     {
         if (_catalog.FindReplica(segment) is not { Log: { } log, IsOutOfService: false } copy || copy.End < copy.SealedEnd)
         {
@@ -115,6 +115,6 @@ public sealed partial class SegmentHost
         }
 
         Offset end = copy.Committed;
-        return new ReplicaAges(end, log.Statistics.Bytes, Offset.Min(log.FindWithin(bytesKept), end), [.. log.AgesOf(log.Start, end)]);
+        return new ReplicaAges(end, log.Statistics.Bytes, Offset.Min(log.FindWithin(bytesRetained), end), [.. log.AgesOf(log.Start, end)]);
     }
 }

@@ -99,10 +99,10 @@ public sealed partial class SegmentHost
 
         // A segment's only replica determines the end offset even if a crash lost unflushed records, because the fsync policy accepts that
         // loss. After a disk replacement, even an only replica is reported as possibly truncated.
-        SealStatus fate = !copy.IsDoubted ? SealStatus.Sealed
+        SealStatus status = !copy.IsDoubted ? SealStatus.Sealed
             : _options.ReplacesStore || _catalog.FindSegment(copy.Id)?.Replicas.Count != 1 ? SealStatus.MaybeTruncated
             : _catalog.Metadata.Level == FormatLevel.First ? SealStatus.Sealed : SealStatus.SealedAsLeft;
-        return new SealResponse(fate, log.End, epoch);
+        return new SealResponse(status, log.End, epoch);
     }
 
     private async Task<SealResponse> CompleteAsync(

@@ -102,7 +102,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         }
 
         CancellationToken stop = _stop.Token;
-        HostContext parts = new(_engine, _options, _meter, _log, new PeerSenders(network, _log, stop), _ticks, Preparer)
+        HostContext context = new(_engine, _options, _meter, _log, new PeerSenders(network, _log, stop), _ticks, Preparer)
         {
             OnMoved = segment => _observers?.Invoke(segment),
 
@@ -112,7 +112,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
                 _catalog.Metadata.Level >= FormatLevel.Two && _isWatched?.Invoke(follower, segment) == false,
         };
         SegmentWork work = new(_options.Time, _log, stop);
-        ReplicaTable copies = new(parts, work, stop);
+        ReplicaTable copies = new(context, work, stop);
         await copies.LoadAsync(BootMark.Of(_options.Fsync, _options.BootId), cancellationToken);
         if (_diskReplacement.IsPending)
         {
@@ -121,7 +121,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         }
 
         _unassigned.Start();
-        _catalog.Start(new RunningHost(parts, copies, work));
+        _catalog.Start(new RunningHost(context, copies, work));
         _ticking = BackgroundWork.Start(() => TickAsync(stop), CancellationToken.None);
     }
 
@@ -221,8 +221,8 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
 
     private ValueTask Tick()
     {
-        HostContext parts = _catalog.Running!.Context;
-        if (parts.Active.TakeReconnected(parts.Senders.IsConnected))
+        HostContext context = _catalog.Running!.Context;
+        if (context.Active.TakeReconnected(context.Senders.IsConnected))
         {
             foreach ((_, SegmentLeader leader) in _reconciler.Leaders)
             {
@@ -230,8 +230,8 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             }
         }
 
-        parts.Senders.SendDeferred();
-        bool isSoon = parts.Active.Tick();
+        context.Senders.SendDeferred();
+        bool isSoon = context.Active.Tick();
         _unassigned.DeleteExpired(_catalog.Running);
         _ticks.Interval = isSoon ? Limits.ReplicationTick : Limits.ReplicationRestInterval;
         return ValueTask.CompletedTask;

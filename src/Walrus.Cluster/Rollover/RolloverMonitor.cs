@@ -244,24 +244,24 @@ internal sealed partial class RolloverMonitor(
             }
 
             // A proposal with an unknown outcome may still commit. Retrying it is safe, because it is idempotent.
-            mayBeInFlight |= outcome.Fate == ProposalStatus.Unknown;
-            if (outcome.Fate == ProposalStatus.Rejected)
+            mayBeInFlight |= outcome.Status == ProposalStatus.Unknown;
+            if (outcome.Status == ProposalStatus.Rejected)
             {
                 return null; // This node is stopping.
             }
 
-            if (outcome.Result is { } refused)
+            if (outcome.Result is { } rejected)
             {
-                if (IsGone(refused.Refusal))
+                if (IsGone(rejected.Rejection))
                 {
                     return null;
                 }
 
                 PlacementFacts placement = PlacementFacts.From(view.State, mayLead, view.IsFull);
                 SegmentAssignment? other = Next(view.State, decision.Partition, decision.Segment, ref placement);
-                if (!mayBeInFlight && (other is null || !IsAboutPlacement(refused.Refusal)))
+                if (!mayBeInFlight && (other is null || !IsAboutPlacement(rejected.Rejection)))
                 {
-                    LogRefused(segment, MetadataErrorTexts.Describe(refused));
+                    LogRefused(segment, MetadataErrorTexts.Describe(rejected));
                     led.Reopen(segment);
                     return null;
                 }
@@ -276,12 +276,14 @@ internal sealed partial class RolloverMonitor(
     /// <summary>
     /// True if the rollover is permanently obsolete: the topic was deleted, the segment was trimmed, or a failover took over.
     /// </summary>
-    private static bool IsGone(MetadataError refusal) =>
-        refusal is MetadataError.SegmentTrimmed or MetadataError.UnknownTopic or MetadataError.UnknownPartition or MetadataError.WrongEpoch;
+    private static bool IsGone(MetadataError rejection) =>
+        rejection is MetadataError.SegmentTrimmed or MetadataError.UnknownTopic or MetadataError.UnknownPartition
+            or MetadataError.WrongEpoch;
 
     /// <summary>True if only the next segment's placement was rejected, so that another placement may succeed.</summary>
-    private static bool IsAboutPlacement(MetadataError refusal) =>
-        refusal is MetadataError.UnknownNode or MetadataError.NodeRemoved or MetadataError.NodeNotActive or MetadataError.StaleIncarnation;
+    private static bool IsAboutPlacement(MetadataError rejection) =>
+        rejection is MetadataError.UnknownNode or MetadataError.NodeRemoved or MetadataError.NodeNotActive
+            or MetadataError.StaleIncarnation;
 
     [LoggerMessage(2503, LogLevel.Information, "Node {Node} {Why}; {What} ({Reason})")]
     private partial void LogMoved(NodeId node, string why, string what, RolloverReason reason);

@@ -112,7 +112,7 @@ public static class RolloverPolicy
         // Replace a follower as soon as its disk is full. If a second follower's disk filled up too, commits could stall, and a rollover
         // would no longer be possible.
         ImmutableArray<PlacementCandidate> candidates = placement.Candidates;
-        int full = candidates.Count(candidate => candidate.IsFull && segment.Replicas.Contains(candidate.Life.Node));
+        int full = candidates.Count(candidate => candidate.IsFull && segment.Replicas.Contains(candidate.Incarnation.Node));
         int fullNext =
             Math.Max(0, Math.Min(settings.ReplicationFactor, candidates.Length) - candidates.Count(candidate => !candidate.IsFull));
         return full > fullNext ? RolloverReason.FollowerFull : null;
@@ -132,11 +132,11 @@ public static class RolloverPolicy
             return null; // All reachable nodes are draining, so a rollover would only pass leadership among them.
         }
 
-        bool canLead = candidates.Any(candidate => candidate.Life.Node == own);
+        bool canLead = candidates.Any(candidate => candidate.Incarnation.Node == own);
         if (!canLead || state.FindNode(own) is not { Status: NodeStatus.Alive })
         {
             // Roll over only if another node can lead.
-            return candidates.Any(candidate => candidate.Life.Node != own) ? RolloverReason.LeaderDrains : null;
+            return candidates.Any(candidate => candidate.Incarnation.Node != own) ? RolloverReason.LeaderDrains : null;
         }
 
         int wanted = Math.Min(settings.ReplicationFactor, candidates.Length);
@@ -146,7 +146,7 @@ public static class RolloverPolicy
             return RolloverReason.Replicas;
         }
 
-        PlacementCandidate self = candidates.First(candidate => candidate.Life.Node == own);
+        PlacementCandidate self = candidates.First(candidate => candidate.Incarnation.Node == own);
         if (self.IsFull)
         {
             // This node's disk is full, but no other node can take over. Keep leading, so that appends fail with a disk-full error.

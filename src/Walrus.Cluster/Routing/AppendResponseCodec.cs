@@ -1,13 +1,13 @@
 namespace Walrus.Cluster;
 
 /// <summary>A leader's response to a forwarded append.</summary>
-/// <param name="Fate">The status.</param>
+/// <param name="Status">The status.</param>
 /// <param name="Offset">The base offset on success. For a producer error, the expected sequence or current epoch.</param>
 /// <param name="Segment">The responder's latest known segment, or 0.</param>
 /// <param name="Epoch">That segment's epoch.</param>
 /// <param name="Reason">The storage error message, if any.</param>
 internal readonly record struct ForwardedAppendResponse(
-    AppendStatus Fate, Offset Offset, SegmentNumber Segment, SegmentEpoch Epoch, string Reason);
+    AppendStatus Status, Offset Offset, SegmentNumber Segment, SegmentEpoch Epoch, string Reason);
 
 /// <summary>Encodes responses to forwarded appends (docs/internals/formats/cursors.md).</summary>
 internal static class AppendResponseCodec
@@ -23,7 +23,7 @@ internal static class AppendResponseCodec
         byte[] bytes = new byte[HeadBytes + reason.Length];
         SpanWriter writer = new(bytes);
         writer.Byte(Version);
-        writer.Byte((byte)response.Fate);
+        writer.Byte((byte)response.Status);
         writer.Int64(response.Offset.Value);
         writer.Int32(response.Segment.Value);
         writer.Int64(response.Epoch.Value);
@@ -36,12 +36,12 @@ internal static class AppendResponseCodec
     {
         SpanReader reader = new(bytes);
         reader.Require(Version);
-        AppendStatus fate = (AppendStatus)reader.Byte((byte)AppendStatus.TransactionEnded);
-        Offset offset = new(reader.Natural(fate is AppendStatus.OutOfOrder or AppendStatus.Fenced ? int.MaxValue : long.MaxValue));
+        AppendStatus status = (AppendStatus)reader.Byte((byte)AppendStatus.TransactionEnded);
+        Offset offset = new(reader.Natural(status is AppendStatus.OutOfOrder or AppendStatus.Fenced ? int.MaxValue : long.MaxValue));
         SegmentNumber segment = new(reader.Int32(int.MaxValue));
         SegmentEpoch epoch = new(reader.Natural());
         string? reason = ClusterFields.ReasonOf(reader.Bytes(reader.Remaining));
-        response = new ForwardedAppendResponse(fate, offset, segment, epoch, reason ?? "");
+        response = new ForwardedAppendResponse(status, offset, segment, epoch, reason ?? "");
         return !reader.IsFailed && reason is not null;
     }
 }

@@ -95,9 +95,9 @@ internal sealed class AppendService(
     /// </summary>
     private PeerReply ReplyInRun(in PeerMessage request, in AppendRequestHeader header, in AppendOutcome outcome, SegmentMetadata? last)
     {
-        if (outcome.Fate.IsRefusal())
+        if (outcome.Status.IsRejection())
         {
-            _broken.Add(Sender(request), header.Partition, header.Run, outcome.Fate);
+            _broken.Add(Sender(request), header.Partition, header.Run, outcome.Status);
         }
 
         return Reply(outcome, last);
@@ -115,12 +115,12 @@ internal sealed class AppendService(
     private PeerReply Unreadable(PeerMessage request)
     {
         log.Malformed(request.From.Node, "an append request");
-        return PeerReply.Refuse(Malformed, "The append request is malformed.");
+        return PeerReply.Reject(Malformed, "The append request is malformed.");
     }
 
     private PeerReply Reply(in AppendOutcome outcome, SegmentMetadata? last) =>
         PeerReply.Answer(AppendResponseCodec.Encode(new ForwardedAppendResponse(
-            outcome.Fate == AppendStatus.UnknownProducer && view.State.Level == FormatLevel.First ? AppendStatus.Unknown : outcome.Fate,
+            outcome.Status == AppendStatus.UnknownProducer && view.State.Level == FormatLevel.First ? AppendStatus.Unknown : outcome.Status,
             outcome.Number > 0 ? new Offset(outcome.Number) : outcome.Offset,
             last?.Number ?? default,
             last?.Epoch ?? default,

@@ -14,7 +14,7 @@ internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, Cance
         bool mayOvertake = append.MayOvertake;
         using NodeResponse answer = await calls.AskAsync(
             leader, ClusterChannels.Appends, append.Kind, append.RequestFor(open.Number, run), timeout, stopping);
-        switch (answer.Fate)
+        switch (answer.Status)
         {
             case NodeResponseStatus.Unlinked:
                 return new RetryReason(
@@ -35,18 +35,18 @@ internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, Cance
             return null;
         }
 
-        if (FindRefusal(leader, open.Number, read) is { } reason)
+        if (FindRejection(leader, open.Number, read) is { } reason)
         {
             return new RetryReason(state, reason);
         }
 
         RoutedAppend end =
-            RoutedAppend.Of(new AppendOutcome(read.Fate, read.Offset) { Number = (int)Math.Min(read.Offset.Value, int.MaxValue) });
+            RoutedAppend.Of(new AppendOutcome(read.Status, read.Offset) { Number = (int)Math.Min(read.Offset.Value, int.MaxValue) });
         return append.TryComplete(state, mayOvertake, read.Reason.Length > 0 ? end with { Reason = $"node {leader}: {read.Reason}" } : end);
     }
 
     /// <summary>Returns the error message for a retriable rejection, or null for a final result.</summary>
-    private static string? FindRefusal(NodeId leader, SegmentNumber segment, in ForwardedAppendResponse answer) => answer.Fate switch
+    private static string? FindRejection(NodeId leader, SegmentNumber segment, in ForwardedAppendResponse answer) => answer.Status switch
     {
         AppendStatus.NotLeader =>
             $"node {leader} does not lead segment {segment}; its metadata shows segment {answer.Segment} in epoch {answer.Epoch}",

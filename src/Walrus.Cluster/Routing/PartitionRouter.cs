@@ -74,19 +74,19 @@ internal sealed class PartitionRouter : IAsyncDisposable
             return Submit(_gates, new PendingAppend(this, partition, value));
         }
 
-        if (_appender.AppendAsync(partition, value).IsTaken(out ValueTask<AppendOutcome> local, out AppendStatus fate))
+        if (_appender.AppendAsync(partition, value).IsTaken(out ValueTask<AppendOutcome> local, out AppendStatus status))
         {
             return _ends.Apply(local, default);
         }
 
-        PendingAppend refused = new(this, partition, value);
-        if (fate == AppendStatus.NotLeader)
+        PendingAppend rejected = new(this, partition, value);
+        if (status == AppendStatus.NotLeader)
         {
-            return Submit(_gates, refused);
+            return Submit(_gates, rejected);
         }
 
-        _gates.SubmitRefused(partition, refused, Here(_view.State, fate));
-        return new ValueTask<RoutedAppend>(refused.End);
+        _gates.SubmitRejected(partition, rejected, Here(_view.State, status));
+        return new ValueTask<RoutedAppend>(rejected.End);
     }
 
     /// <summary>
@@ -131,13 +131,13 @@ internal sealed class PartitionRouter : IAsyncDisposable
     public async Task<RetryReason?> TryAsync(PendingCall append, TimeSpan timeout)
     {
         ClusterMetadata state = _view.State;
-        if (state.FindPartition(append.Partition) is not { Last: { } open } chain)
+        if (state.FindPartition(append.Partition) is not { Last: { } open } metadata)
         {
             append.Complete(new RoutedAppend(RoutingOutcome.TopicGone, default, "the topic was deleted"));
             return null;
         }
 
-        if (append is PendingBatch { IsFromKafka: true } && _view.IsCutOffFrom(chain))
+        if (append is PendingBatch { IsFromKafka: true } && _view.IsCutOffFrom(metadata))
         {
             // Fail without retrying, because the Kafka client's next Metadata request would wait behind this append.
             append.GiveUp(Reachability.CutOffReason);
@@ -169,7 +169,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         return null;
     }
 
-    private static RetryReason Here(ClusterMetadata state, AppendStatus fate) => new(state, fate switch
+    private static RetryReason Here(ClusterMetadata state, AppendStatus status) => new(state, status switch
     {
         AppendStatus.RollingOver => "this node is rolling the segment over",
         AppendStatus.Busy =>
@@ -198,12 +198,14 @@ internal sealed class PartitionRouter : IAsyncDisposable
         Task initialized = _appender.WhenInitialized(append.Partition);
         bool isInitializing = !initialized.IsCompleted;
         AppendOutcome outcome = await append.AppendHere(_appender);
-        if (outcome.Fate == AppendStatus.Unprepared && isInitializing)
+        if (outcome.Status == AppendStatus.Unprepared && isInitializing)
         {
-            return Here(state, outcome.Fate) with { Before = initialized, IsSignalled = true };
+            return Here(state, outcome.Status) with { Before = initialized, IsSignalled = true };
         }
 
-        return outcome.Fate.IsRefusal() ? Here(state, outcome.Fate) : append.TryComplete(state, mayOvertake, RoutedAppend.Of(outcome));
+        return outcome.Status.IsRejection()
+            ? Here(state, outcome.Status)
+            : append.TryComplete(state, mayOvertake, RoutedAppend.Of(outcome));
     }
 
     private static RetryReason Behind(ClusterMetadata state, AppendRun? run) =>

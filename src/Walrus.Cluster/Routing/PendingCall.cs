@@ -75,7 +75,7 @@ internal abstract class PendingCall : RoutedCall
     /// </summary>
     public RetryReason? TryComplete(ClusterMetadata state, bool mayOvertake, RoutedAppend end)
     {
-        if (mayOvertake && end.Fate is RoutingOutcome.OutOfOrder or RoutingOutcome.UnknownProducer)
+        if (mayOvertake && end.Outcome is RoutingOutcome.OutOfOrder or RoutingOutcome.UnknownProducer)
         {
             return new RetryReason(state, "earlier batches of the producer have not reached a leader yet") { Before = Before };
         }

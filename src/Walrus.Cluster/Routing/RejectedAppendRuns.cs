@@ -10,20 +10,20 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
 {
     private static readonly TimeSpan Age = 2 * (Limits.RouteWaitMax + Limits.RouteAnswerMin);
 
-    private readonly ConcurrentDictionary<(NodeIncarnation Sender, PartitionId Partition), Refusal> _last = new();
+    private readonly ConcurrentDictionary<(NodeIncarnation Sender, PartitionId Partition), Rejection> _last = new();
     private int _tidyAt = Limits.BrokenRunsKept;
 
     /// <summary>
     /// Returns the status with which an earlier append in the sender's pipeline <paramref name="run"/> was rejected, or null.
     /// </summary>
     public AppendStatus? Find(NodeIncarnation sender, PartitionId partition, long run) =>
-        _last.TryGetValue((sender, partition), out Refusal refusal) && refusal.Run == run ? refusal.Fate : null;
+        _last.TryGetValue((sender, partition), out Rejection rejection) && rejection.Run == run ? rejection.Status : null;
 
     /// <summary>
     /// Records that a forwarded append was rejected, so that later appends in the sender's pipeline <paramref name="run"/> are rejected
     /// too.
     /// </summary>
-    public void Add(NodeIncarnation sender, PartitionId partition, long run, AppendStatus fate)
+    public void Add(NodeIncarnation sender, PartitionId partition, long run, AppendStatus status)
     {
         if (run == 0)
         {
@@ -32,17 +32,17 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
 
         // Keep the entry with the higher pipeline ID, because a rejection in an older pipeline can arrive late. A sender's IDs increase
         // until it restarts.
-        Refusal refused = new(run, fate, time.GetTimestamp());
+        Rejection rejected = new(run, status, time.GetTimestamp());
         _ = _last.AddOrUpdate(
             (sender, partition),
-            static (_, refused) => refused,
-            static (_, known, refused) => known.Run > refused.Run ? known : refused,
-            refused);
+            static (_, rejected) => rejected,
+            static (_, known, rejected) => known.Run > rejected.Run ? known : rejected,
+            rejected);
         if (_last.Count >= Volatile.Read(ref _tidyAt))
         {
-            foreach ((var key, Refusal refusal) in _last)
+            foreach ((var key, Rejection rejection) in _last)
             {
-                if (time.GetElapsedTime(refusal.At) > Age)
+                if (time.GetElapsedTime(rejection.At) > Age)
                 {
                     _last.TryRemove(key, out _);
                 }
@@ -52,5 +52,5 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
         }
     }
 
-    private readonly record struct Refusal(long Run, AppendStatus Fate, long At);
+    private readonly record struct Rejection(long Run, AppendStatus Status, long At);
 }

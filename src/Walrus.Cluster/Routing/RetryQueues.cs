@@ -68,7 +68,7 @@ internal sealed partial class RetryQueues<TKey>(
     }
 
     /// <summary>Queues a new request whose first attempt was already rejected.</summary>
-    public void SubmitRefused(TKey key, RoutedCall call, RetryReason retryReason)
+    public void SubmitRejected(TKey key, RoutedCall call, RetryReason retryReason)
     {
         Admit(call);
         TryWait(key, call, retryReason);

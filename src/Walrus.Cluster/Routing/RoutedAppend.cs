@@ -43,13 +43,13 @@ public enum RoutingOutcome
 }
 
 /// <summary>The result of a routed append: the base offset on success, or an error message.</summary>
-public readonly record struct RoutedAppend(RoutingOutcome Fate, Offset Offset = default, string? Reason = null)
+public readonly record struct RoutedAppend(RoutingOutcome Outcome, Offset Offset = default, string? Reason = null)
 {
     /// <summary>The expected sequence number for OutOfOrder, or the current epoch for Fenced; otherwise 0.</summary>
     public int Number { get; init; }
 
     /// <summary>Converts a leader's final result.</summary>
-    internal static RoutedAppend Of(in AppendOutcome outcome) => outcome.Fate switch
+    internal static RoutedAppend Of(in AppendOutcome outcome) => outcome.Status switch
     {
         AppendStatus.Acknowledged => new RoutedAppend(RoutingOutcome.Acknowledged, outcome.Offset),
         AppendStatus.Unknown => new RoutedAppend(

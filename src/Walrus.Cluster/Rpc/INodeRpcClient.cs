@@ -35,7 +35,8 @@ internal enum NodeResponseStatus
 }
 
 /// <summary>The result of a request to another node: a response payload, valid until disposal, or an error message.</summary>
-internal readonly record struct NodeResponse(NodeResponseStatus Fate, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null)
+internal readonly record struct NodeResponse(
+    NodeResponseStatus Status, ReadOnlyMemory<byte> Payload, string Text, IDisposable? Owner = null)
     : IDisposable
 {
     /// <inheritdoc/>

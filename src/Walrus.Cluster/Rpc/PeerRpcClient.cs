@@ -20,7 +20,7 @@ internal sealed class PeerRpcClient : INodeRpcClient
         }
 
         PeerResponse response = await link.RequestAsync(channel, kind, request, timeout, cancellationToken);
-        NodeResponseStatus fate = response switch
+        NodeResponseStatus status = response switch
         {
             { IsAnswered: true } => NodeResponseStatus.Answered,
             { IsOutcomeUnknown: true } => NodeResponseStatus.Lost,
@@ -28,7 +28,7 @@ internal sealed class PeerRpcClient : INodeRpcClient
             { Outcome: PeerOutcome.Refused } when response.Code == PeerErrorCode.ResponseTooLarge => NodeResponseStatus.Lost,
             _ => NodeResponseStatus.NotTaken,
         };
-        return new NodeResponse(fate, response.Payload, response.Text, response);
+        return new NodeResponse(status, response.Payload, response.Text, response);
     }
 
     /// <inheritdoc/>

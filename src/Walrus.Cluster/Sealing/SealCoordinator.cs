@@ -137,18 +137,18 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         SealReplica replica = Of(node);
         switch (response)
         {
-            case { Fate: SealStatus.Fenced } outbid when outbid.Promised > epoch:
+            case { Status: SealStatus.Fenced } outbid when outbid.Promised > epoch:
                 Finish(new GiveUp($"node {replica.Node} has already accepted a newer failover, with epoch {outbid.Promised}"));
                 break;
-            case { Fate: SealStatus.MaybeTruncated } doubted:
+            case { Status: SealStatus.MaybeTruncated } doubted:
                 replica.Lose(doubted.Promised == epoch ? doubted.End : null);
                 break;
-            case { Fate: SealStatus.Sealed } spare when spare.Promised == epoch && replica == _spare && !isCompletion:
+            case { Status: SealStatus.Sealed } spare when spare.Promised == epoch && replica == _spare && !isCompletion:
                 // A spare node never replicated from the leader, so its end offset must not determine the segment's.
                 replica.Lose(spare.End);
                 break;
-            case { Fate: SealStatus.Sealed or SealStatus.SealedAsLeft } promised when promised.Promised == epoch:
-                replica.MayHaveLostUnflushed |= promised.Fate == SealStatus.SealedAsLeft;
+            case { Status: SealStatus.Sealed or SealStatus.SealedAsLeft } promised when promised.Promised == epoch:
+                replica.MayHaveLostUnflushed |= promised.Status == SealStatus.SealedAsLeft;
 
                 // For a replica that may have lost records, only the response to a copy updates its end offset. A delayed response to the
                 // fence request could report an end offset from before the loss.
@@ -161,7 +161,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
                 break;
             default:
                 // NotSealing usually means that the replica's metadata is stale, so retry and keep waiting for that replica's end offset.
-                replica.Rest(now, isHeard: response?.Fate != SealStatus.NotSealing);
+                replica.Rest(now, isHeard: response?.Status != SealStatus.NotSealing);
                 break;
         }
 

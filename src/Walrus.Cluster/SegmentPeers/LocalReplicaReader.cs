@@ -55,7 +55,7 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
     public async ValueTask<ReplicaReadHeader> WaitAsync(WaitRequest request, CancellationToken cancellationToken)
     {
         ReplicaReadHeader now = Extent(request);
-        if (now.Fate != ReplicaReadStatus.AtEnd || now.Committed > request.Seen)
+        if (now.Status != ReplicaReadStatus.AtEnd || now.Committed > request.Seen)
         {
             return now;
         }

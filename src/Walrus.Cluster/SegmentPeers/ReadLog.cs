@@ -44,7 +44,7 @@ internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDi
         }
     }
 
-    public void Remote(ReplicaReadStatus? fate) => _remote.Add(1, new KeyValuePair<string, object?>("answer", fate switch
+    public void Remote(ReplicaReadStatus? status) => _remote.Add(1, new KeyValuePair<string, object?>("answer", status switch
     {
         ReplicaReadStatus.Batches => "entries",
         ReplicaReadStatus.AtEnd => "at_end",

@@ -28,8 +28,8 @@ internal sealed class ReadService(LocalReplicaReader copies, WatchService watche
             SegmentMessages.Size when SizeRequest.TryDecode(payload.Span) is { } size =>
                 PeerReply.Answer(SegmentSize.Encode(copies.Measure(size))),
             SegmentMessages.Report when payload.IsEmpty => PeerReply.Answer(copies.Report().Encode()),
-            SegmentMessages.Report => PeerReply.Refuse(SegmentMessages.Malformed, "the repair status request is malformed"),
-            _ => PeerReply.Refuse(SegmentMessages.Malformed, "the segment request is malformed"),
+            SegmentMessages.Report => PeerReply.Reject(SegmentMessages.Malformed, "the repair status request is malformed"),
+            _ => PeerReply.Reject(SegmentMessages.Malformed, "the segment request is malformed"),
         };
     }
 

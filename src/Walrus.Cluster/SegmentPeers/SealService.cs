@@ -33,12 +33,12 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
                 _ => null,
             };
             return response is null
-                ? PeerReply.Refuse(SegmentMessages.Malformed, "the segment request is malformed")
+                ? PeerReply.Reject(SegmentMessages.Malformed, "the segment request is malformed")
                 : PeerReply.Answer(response);
         }
         catch (StorageException failure)
         {
-            return PeerReply.Refuse(SegmentMessages.StoreFailed, $"the store failed: {failure.GetType().Name}");
+            return PeerReply.Reject(SegmentMessages.StoreFailed, $"the store failed: {failure.GetType().Name}");
         }
     }
 
@@ -48,7 +48,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         try
         {
             SealResponse response = await replicas.SealAsync(request.Segment, request.Epoch, cancellationToken);
-            if (response.Fate == SealStatus.MaybeTruncated)
+            if (response.Status == SealStatus.MaybeTruncated)
             {
                 LogMaybeTruncated(_log, request.Segment, request.Epoch);
             }

@@ -42,7 +42,7 @@ internal sealed class SegmentFill(
                 source,
                 new ReadRequest(segment, end, sealedEnd, Limits.SegmentPieceBytesMax) { AreStored = view.State.Level > FormatLevel.First },
                 cancellationToken);
-            if (piece is not { Header.Fate: ReplicaReadStatus.Batches } || !IsSound(source, segment, end, piece))
+            if (piece is not { Header.Status: ReplicaReadStatus.Batches } || !IsSound(source, segment, end, piece))
             {
                 return new CopyResponse(CopyProgress.SourceFailed, end);
             }

@@ -100,9 +100,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             request.Encode(),
             Limits.SegmentReadPatience,
             cancellationToken);
-        if (response.Fate == NodeResponseStatus.Answered && ReplicaReadHeader.TryDecode(response.Payload.Span) is { } header)
+        if (response.Status == NodeResponseStatus.Answered && ReplicaReadHeader.TryDecode(response.Payload.Span) is { } header)
         {
-            Log.Remote(header.Fate);
+            Log.Remote(header.Status);
             return new SegmentChunk(header, response.Payload[ReplicaReadHeader.Bytes..], response.Owner);
         }
 
@@ -136,7 +136,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         // has no transactions, so the last stable offset equals the high watermark.
         ReadRequest beyond = new(segment, new Offset(Limits.MetadataNumberMax), null, 1);
         using SegmentChunk? chunk = await ((ISegmentPeers)this).ReadAsync(node, beyond, cancellationToken);
-        return chunk?.Header is { Fate: ReplicaReadStatus.AtEnd } header
+        return chunk?.Header is { Status: ReplicaReadStatus.AtEnd } header
             ? new ReplicaEnds(header.Committed, header.End, header.Committed) : null;
     }
 
@@ -289,6 +289,6 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         CancellationToken cancellationToken)
     {
         using NodeResponse response = await _calls.AskAsync(node, channel, new MessageKind(kind), question, timeout, cancellationToken);
-        return response.Fate == NodeResponseStatus.Answered ? read(response.Payload.Span) : default;
+        return response.Status == NodeResponseStatus.Answered ? read(response.Payload.Span) : default;
     }
 }

@@ -106,7 +106,7 @@ public interface ISegmentReplicas
 
     /// <summary>Returns the replica's retention data, or null if it is missing or incomplete.</summary>
     /// <exception cref="StorageException">The replica is unreadable or was deleted.</exception>
-    ReplicaAges? AgesOf(SegmentId segment, long bytesKept);
+    ReplicaAges? AgesOf(SegmentId segment, long bytesRetained);
 }
 
 /// <summary>Record batches from another replica, with their ages for retention. Without ages, the records count as new.</summary>
@@ -143,4 +143,4 @@ public enum SealStatus
 /// <summary>
 /// A replica's response to a seal request: the status, its durable end offset and the highest epoch at which it is fenced.
 /// </summary>
-public readonly record struct SealResponse(SealStatus Fate, Offset End, SegmentEpoch Promised);
+public readonly record struct SealResponse(SealStatus Status, Offset End, SegmentEpoch Promised);

@@ -20,7 +20,7 @@ internal enum ReplicaReadStatus : byte
 /// The response header for a <see cref="ReadRequest"/> or <see cref="WaitRequest"/>: the status, high watermark and log end. The offsets
 /// are zero without a replica.
 /// </summary>
-internal readonly record struct ReplicaReadHeader(ReplicaReadStatus Fate, Offset Committed, Offset End)
+internal readonly record struct ReplicaReadHeader(ReplicaReadStatus Status, Offset Committed, Offset End)
 {
     /// <summary>The header size. The batches follow.</summary>
     public const int Bytes =
@@ -28,13 +28,13 @@ internal readonly record struct ReplicaReadHeader(ReplicaReadStatus Fate, Offset
         sizeof(long) + // committed
         sizeof(long); // end
 
-    public byte[] Encode() => SegmentWire.Answer((byte)Fate, Committed.Value, End.Value);
+    public byte[] Encode() => SegmentWire.Answer((byte)Status, Committed.Value, End.Value);
 
     /// <summary>Returns null if the header is malformed, or if the presence of batches contradicts the status.</summary>
     public static ReplicaReadHeader? TryDecode(ReadOnlySpan<byte> bytes)
     {
         SpanReader reader = SegmentWire.Open(bytes, (byte)ReplicaReadStatus.Unreadable, out byte code);
         ReplicaReadHeader header = new((ReplicaReadStatus)code, reader.Offset(), reader.Offset());
-        return !reader.IsFailed && (header.Fate == ReplicaReadStatus.Batches) == (reader.Remaining > 0) ? header : null;
+        return !reader.IsFailed && (header.Status == ReplicaReadStatus.Batches) == (reader.Remaining > 0) ? header : null;
     }
 }

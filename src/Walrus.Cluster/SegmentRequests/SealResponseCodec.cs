@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 internal static class SealResponseCodec
 {
     public static byte[] Encode(SealResponse response) =>
-        SegmentWire.Answer((byte)response.Fate, response.End.Value, response.Promised.Value);
+        SegmentWire.Answer((byte)response.Status, response.End.Value, response.Promised.Value);
 
     public static SealResponse? TryDecode(ReadOnlySpan<byte> bytes) => SegmentWire.Read(
         bytes,

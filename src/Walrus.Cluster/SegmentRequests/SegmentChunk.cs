@@ -36,9 +36,9 @@ internal sealed class SegmentChunk(ReplicaReadHeader header, ReadOnlyMemory<byte
     public string? Problem { get; private init; }
 
     /// <summary>Creates a result without batches.</summary>
-    internal static SegmentChunk Without(ReplicaReadStatus fate, ReplicaExtent? extent = null, string? problem = null) =>
+    internal static SegmentChunk Without(ReplicaReadStatus status, ReplicaExtent? extent = null, string? problem = null) =>
         new(
-            new ReplicaReadHeader(fate, extent?.Committed ?? Offset.Zero, extent?.End ?? Offset.Zero),
+            new ReplicaReadHeader(status, extent?.Committed ?? Offset.Zero, extent?.End ?? Offset.Zero),
             ReadOnlyMemory<byte>.Empty,
             null) { Problem = problem };
 }

@@ -36,9 +36,9 @@ internal readonly record struct TimeResponse((Offset Offset, EntryTimestamp Time
     /// <summary>Returns null if the response is malformed or the node has no complete replica.</summary>
     public static TimeResponse? TryDecode(ReadOnlySpan<byte> bytes)
     {
-        SpanReader reader = SegmentWire.Open(bytes, Found, out byte fate);
+        SpanReader reader = SegmentWire.Open(bytes, Found, out byte status);
         Offset offset = reader.Offset();
         EntryTimestamp time = new(reader.Int64());
-        return reader.IsComplete && fate != NoCopy ? new TimeResponse(fate == Found ? (offset, time) : null) : null;
+        return reader.IsComplete && status != NoCopy ? new TimeResponse(status == Found ? (offset, time) : null) : null;
     }
 }

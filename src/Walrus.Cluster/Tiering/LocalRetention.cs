@@ -4,7 +4,7 @@ using Walrus.ObjectStorage;
 namespace Walrus.Cluster;
 
 /// <summary>Drops the replicas of uploaded segments that are beyond their topic's local retention. Runs on the metadata leader.</summary>
-internal sealed class LocalRetention(TierDependencies parts, TierOwnership ownership)
+internal sealed class LocalRetention(TierDependencies context, TierOwnership ownership)
 {
     public const string Operation = "check before dropping replicas";
 
@@ -19,7 +19,7 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
         {
             foreach ((SegmentId id, SegmentObject stored) in _lost)
             {
-                if (parts.View.State.FindPartition(id.Partition)?.Find(id.Number)?.Object != stored)
+                if (context.View.State.FindPartition(id.Partition)?.Find(id.Number)?.Object != stored)
                 {
                     _ = _lost.TryRemove(id, out _);
                 }
@@ -31,7 +31,7 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
 
     public async Task<bool> DropAsync(CancellationToken cancellationToken)
     {
-        (ClusterMetadata state, EntryTimestamp now) = (parts.View.State, parts.Now);
+        (ClusterMetadata state, EntryTimestamp now) = (context.View.State, context.Now);
         (SegmentId Id, SegmentObject Object)[] expired =
         [
             .. (from item in TierPolicy.PartitionsOf(state)
@@ -44,31 +44,31 @@ internal sealed class LocalRetention(TierDependencies parts, TierOwnership owner
         ];
         if (expired.Length == 0)
         {
-            parts.Log.Forget(Operation);
+            context.Log.Forget(Operation);
             return true;
         }
 
-        return await ownership.CheckAsync(mayClaim: false, cancellationToken) is not null && await parts.TryAsync(Operation, async () =>
+        return await ownership.CheckAsync(mayClaim: false, cancellationToken) is not null && await context.TryAsync(Operation, async () =>
         {
             List<StoredSegment> present = [];
             foreach ((SegmentId id, SegmentObject stored) in expired)
             {
                 string key = $"{stored.KeyOf(state.FindTopic(id.Partition.Topic)!.Uuid, id.Partition.Number, id.Number)}";
-                if (await parts.Store.GetLengthAsync(key, cancellationToken) == stored.Length)
+                if (await context.Store.GetLengthAsync(key, cancellationToken) == stored.Length)
                 {
                     present.Add(new StoredSegment(id.Partition, id.Number, stored.Generation));
                 }
-                else if (parts.View.State.FindPartition(id.Partition)?.Find(id.Number)?.Object == stored)
+                else if (context.View.State.FindPartition(id.Partition)?.Find(id.Number)?.Object == stored)
                 {
                     _lost[id] = stored;
-                    parts.Log.Damaged($"{parts.Store.NameOf(key)} is missing or truncated, and its segment will be uploaded again");
+                    context.Log.Damaged($"{context.Store.NameOf(key)} is missing or truncated, and its segment will be uploaded again");
                 }
             }
 
             // If the proposal fails, the next check decides again which replicas to drop.
             if (present.Count > 0)
             {
-                _ = await parts.Proposer.ProposeAsync(new DropReplicas([.. present]), cancellationToken);
+                _ = await context.Proposer.ProposeAsync(new DropReplicas([.. present]), cancellationToken);
             }
 
             return WorkResult.Success;

@@ -8,7 +8,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// One attempt to upload a sealed segment: writes an object, verifies it by reading it back, and only then records it in the metadata.
 /// </summary>
-internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throttle, TopicMetadata topic, SegmentId id)
+internal sealed class SegmentUpload(TierDependencies context, RepairThrottle throttle, TopicMetadata topic, SegmentId id)
 {
     private readonly PartitionMetadata _partition = topic.Find(id.Partition.Number)!;
     private readonly List<ObjectChunk> _chunks = [];
@@ -20,12 +20,12 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         id.Partition.Number,
         id.Number,
         (topic.Find(id.Partition.Number)!.Find(id.Number)!.Object?.Generation ?? 0) + 1,
-        BitConverter.ToInt64(parts.Options.NewId().ToByteArray()) & (Limits.MetadataNumberMax - 1));
+        BitConverter.ToInt64(context.Options.NewId().ToByteArray()) & (Limits.MetadataNumberMax - 1));
 
     /// <summary>
     /// True if this upload is no longer needed: the segment was deleted, or the metadata already records another upload of it.
     /// </summary>
-    private bool IsObsolete => parts.View.State.FindPartition(id.Partition)?.Find(id.Number) is not { } current
+    private bool IsObsolete => context.View.State.FindPartition(id.Partition)?.Find(id.Number) is not { } current
         || current.Object?.Generation >= Key.Generation;
 
     private SegmentMetadata Segment => _partition.Find(id.Number)!;
@@ -52,14 +52,14 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
     private async Task<WorkResult> UploadAsync(CancellationToken cancellationToken)
     {
         // A segment sealed at format level 0 has no recorded arrival times, so its retention period starts now.
-        SegmentTimes? known = Segment.Facts.Times ?? (await parts.Clock.ReadAsync(cancellationToken) is { } now ? new(now, now) : null);
+        SegmentTimes? known = Segment.Facts.Times ?? (await context.Clock.ReadAsync(cancellationToken) is { } now ? new(now, now) : null);
         if (known is not { } times)
         {
             return WorkResult.Failure(
                 "cannot determine the current time for the segment's retention: too few reachable nodes have a reliable clock");
         }
 
-        await parts.Store.PutAsync($"{Key}", WriteAsync(times, cancellationToken), cancellationToken);
+        await context.Store.PutAsync($"{Key}", WriteAsync(times, cancellationToken), cancellationToken);
         bool isIntact = false;
         try
         {
@@ -68,28 +68,28 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         finally
         {
             // Delete an object that failed verification. This is safe, because it was never proposed to the metadata.
-            await (isIntact ? Task.CompletedTask : parts.Store.DeleteAsync($"{Key}", cancellationToken)).Quietly();
+            await (isIntact ? Task.CompletedTask : context.Store.DeleteAsync($"{Key}", cancellationToken)).Quietly();
         }
 
         if (!isIntact)
         {
-            return WorkResult.Failure($"{parts.Store.NameOf($"{Key}")} differs from what was uploaded: check the object store");
+            return WorkResult.Failure($"{context.Store.NameOf($"{Key}")} differs from what was uploaded: check the object store");
         }
 
         SegmentObject stored = new(Key.Generation, Key.Id, BatchBytes + _tail.Length, _chunks.Count, Latest);
         StoreSegment command = new(id.Partition, id.Number, stored, new SealedSegmentStats(BatchBytes, times));
         ProposalOutcome outcome;
-        while ((outcome = await parts.Proposer.ProposeAsync(command, cancellationToken)).Fate == ProposalStatus.Unknown)
+        while ((outcome = await context.Proposer.ProposeAsync(command, cancellationToken)).Status == ProposalStatus.Unknown)
         {
-            await Task.Delay(Limits.RolloverRetryPause, parts.Time, cancellationToken);
+            await Task.Delay(Limits.RolloverRetryPause, context.Time, cancellationToken);
         }
 
         if (!outcome.IsSuccess)
         {
-            return WorkResult.Failure($"cannot record the upload of segment {parts.View.State.NameOf(id)}: {outcome.Describe()}");
+            return WorkResult.Failure($"cannot record the upload of segment {context.View.State.NameOf(id)}: {outcome.Describe()}");
         }
 
-        parts.Log.Uploaded(stored.Length);
+        context.Log.Uploaded(stored.Length);
         return WorkResult.Success;
     }
 
@@ -101,16 +101,16 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         {
             PartitionRead read = IsObsolete
                 ? new PartitionRead(PartitionReadStatus.Gone, [], default)
-                : await parts.Reader.ReadStoredAsync(id, next, Limits.SegmentPieceBytesMax, cancellationToken);
-            if (read.Fate != PartitionReadStatus.Entries)
+                : await context.Reader.ReadStoredAsync(id, next, Limits.SegmentPieceBytesMax, cancellationToken);
+            if (read.Status != PartitionReadStatus.Entries)
             {
-                throw new ObjectStoreException(
-                    $"cannot upload segment {parts.View.State.NameOf(id)}: {read.Reason ?? "it was changed or deleted during the upload"}");
+                string reason = read.Reason ?? "it was changed or deleted during the upload";
+                throw new ObjectStoreException($"cannot upload segment {context.View.State.NameOf(id)}: {reason}");
             }
 
             Index(read.Batches.Span);
             yield return read.Batches;
-            read.Lent?.LetGo();
+            read.Buffer?.Release();
             await throttle.WaitAsync(read.Batches.Length, cancellationToken);
             await Task.Yield(); // Local reads complete synchronously and would otherwise hold a pool thread.
         }
@@ -128,7 +128,7 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         for (ReadOnlySpan<byte> rest = batches; RecordBatches.TryTake(ref rest, out BatchSummary batch); batches = rest)
         {
             ReadOnlySpan<byte> bytes = batches[..^rest.Length];
-            if (_chunks is not [.., var open] || open.Bytes + bytes.Length > parts.Options.ChunkBytes)
+            if (_chunks is not [.., var open] || open.Bytes + bytes.Length > context.Options.ChunkBytes)
             {
                 _chunks.Add(new ObjectChunk(batch.Next, BatchBytes, 0, batch.Time, 0));
             }
@@ -149,7 +149,7 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
     {
         // The extra byte detects an object that is too long.
         byte[] tail = new byte[_tail.Length + 1];
-        if (await parts.Store.ReadAsync($"{Key}", BatchBytes, tail, cancellationToken) != _tail.Length
+        if (await context.Store.ReadAsync($"{Key}", BatchBytes, tail, cancellationToken) != _tail.Length
             || !tail.AsSpan().StartsWith(_tail) || SegmentIndex.TryReadChunks(Key, _tail, BatchBytes + _tail.Length) is null)
         {
             return false;
@@ -159,7 +159,8 @@ internal sealed class SegmentUpload(TierDependencies parts, RepairThrottle throt
         {
             int bytes = chunks.Sum(static chunk => chunk.Bytes);
             byte[] buffer = ArrayPool<byte>.Shared.Rent(bytes);
-            bool isIntact = await parts.Store.ReadAsync($"{Key}", chunks[0].Position, buffer.AsMemory(0, bytes), cancellationToken) == bytes
+            bool isIntact =
+                await context.Store.ReadAsync($"{Key}", chunks[0].Position, buffer.AsMemory(0, bytes), cancellationToken) == bytes
                 && chunks.All(
                     chunk => Crc32C.Compute(buffer.AsSpan((int)(chunk.Position - chunks[0].Position), chunk.Bytes)) == chunk.Checksum);
             ArrayPool<byte>.Shared.Return(buffer);

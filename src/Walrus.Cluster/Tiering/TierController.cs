@@ -14,7 +14,7 @@ internal sealed class TierController
 
     private static readonly TimeSpan SaveDeletionsTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly TierDependencies _parts;
+    private readonly TierDependencies _context;
     private readonly ILedSegments _led;
     private readonly RolloverMonitor _rollover;
     private readonly Func<bool> _leads;
@@ -28,19 +28,19 @@ internal sealed class TierController
     private volatile TierOwner? _owner;
     private long? _checkedAt;
 
-    public TierController(TierDependencies parts, ILedSegments led, RolloverMonitor rollover, Func<bool> leads)
+    public TierController(TierDependencies context, ILedSegments led, RolloverMonitor rollover, Func<bool> leads)
     {
-        (_parts, _led, _rollover, _leads) = (parts, led, rollover, leads);
-        _loop = new TriggeredLoop(parts.Options.Interval, parts.Time);
-        _throttle = new RepairThrottle(parts.Options.UploadBytesPerSecond, parts.Time);
-        Ownership = new TierOwnership(parts);
-        Manifests = new TierManifests(parts);
-        _sweeper = new TierSweeper(parts, Ownership, Manifests);
-        _retention = new LocalRetention(parts, Ownership);
-        parts.Log.Meter.CreateObservableGauge(
+        (_context, _led, _rollover, _leads) = (context, led, rollover, leads);
+        _loop = new TriggeredLoop(context.Options.Interval, context.Time);
+        _throttle = new RepairThrottle(context.Options.UploadBytesPerSecond, context.Time);
+        Ownership = new TierOwnership(context);
+        Manifests = new TierManifests(context);
+        _sweeper = new TierSweeper(context, Ownership, Manifests);
+        _retention = new LocalRetention(context, Ownership);
+        context.Log.Meter.CreateObservableGauge(
             "walrus.tier.pending", () => Totals.PendingBytes, "By",
             "Bytes of the cluster's sealed segments that are not yet uploaded to the object store.");
-        parts.Log.Meter.CreateObservableGauge(
+        context.Log.Meter.CreateObservableGauge(
             "walrus.tier.pending.age", () => (long)Totals.PendingAge.TotalSeconds, "s",
             "Age of the oldest segment that is not yet uploaded to the object store.");
     }
@@ -49,22 +49,22 @@ internal sealed class TierController
 
     public TierManifests Manifests { get; }
 
-    private TierTotals Totals => TierTotals.Of(_parts.View.State, _parts.Time.GetUtcNow());
+    private TierTotals Totals => TierTotals.Of(_context.View.State, _context.Time.GetUtcNow());
 
     /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using SegmentJobs uploads = new(UploadsMax, _parts.Options.RetryDelay, _parts.Time)
+        using SegmentJobs uploads = new(UploadsMax, _context.Options.RetryDelay, _context.Time)
         {
             Ended = _loop.Trigger,
-            Failed = (_, defect) => _parts.Log.Report(Upload, WorkResult.Failure(defect.ToString())),
+            Failed = (_, defect) => _context.Log.Report(Upload, WorkResult.Failure(defect.ToString())),
         };
 
         // The loops are separate, so that a long cleanup of the object store delays neither uploads nor the freeing of local disk space.
         Task[] loops =
         [
-            uploads.RunAsync(_loop, token => CheckAsync(uploads, token), _parts.Log.Died, stop.Token),
+            uploads.RunAsync(_loop, token => CheckAsync(uploads, token), _context.Log.Died, stop.Token),
             RepeatAsync(DropAsync, stop.Token),
             RepeatAsync(MaintainAsync, stop.Token),
         ];
@@ -80,9 +80,9 @@ internal sealed class TierController
     /// </summary>
     public async Task SaveDeletionsAsync(ClusterMetadata before)
     {
-        if (before.TierId != Guid.Empty && ManifestPolicy.LacksDeletions(before, _parts.View.State))
+        if (before.TierId != Guid.Empty && ManifestPolicy.LacksDeletions(before, _context.View.State))
         {
-            _ = await _parts.Time.WithinAsync(SaveDeletionsTimeout, token => SaveAsync(token).WaitAsync(token), CancellationToken.None);
+            _ = await _context.Time.WithinAsync(SaveDeletionsTimeout, token => SaveAsync(token).WaitAsync(token), CancellationToken.None);
         }
 
         async Task<bool> SaveAsync(CancellationToken token) =>
@@ -91,14 +91,14 @@ internal sealed class TierController
 
     private Task RepeatAsync(Func<CancellationToken, Task<bool>> work, CancellationToken cancellationToken)
     {
-        return LoopAsync().ReportingDefectsAsync(_parts.Log.Died, cancellationToken);
+        return LoopAsync().ReportingDefectsAsync(_context.Log.Died, cancellationToken);
 
         async Task LoopAsync()
         {
             while (true)
             {
                 bool isDone = _owner is null || await work(cancellationToken);
-                await Task.Delay(isDone ? _parts.Options.Interval : _parts.Options.RetryDelay, _parts.Time, cancellationToken);
+                await Task.Delay(isDone ? _context.Options.Interval : _context.Options.RetryDelay, _context.Time, cancellationToken);
             }
         }
     }
@@ -106,25 +106,26 @@ internal sealed class TierController
     private async ValueTask CheckAsync(SegmentJobs uploads, CancellationToken cancellationToken)
     {
         _ = await uploads.SweepAsync();
-        ClusterMetadata state = _parts.View.State;
+        ClusterMetadata state = _context.View.State;
         if (state.Level < FormatLevel.Two || (state.TierId == Guid.Empty && !TierPolicy.PartitionsOf(state).Any()))
         {
-            _parts.Log.Forget(TierOwnership.Operation);
+            _context.Log.Forget(TierOwnership.Operation);
             return;
         }
 
         // Having neither an owner nor an error means that no cluster has claimed the object store yet. Check again without the usual delay.
-        bool isSettled = _owner is not null || _parts.Log.Problems.Count > 0;
-        if (_checkedAt is not { } at || _parts.Time.GetElapsedTime(at) >= (isSettled ? _parts.Options.RetryDelay : TimeSpan.Zero))
+        bool isSettled = _owner is not null || _context.Log.Problems.Count > 0;
+        if (_checkedAt is not { } at || _context.Time.GetElapsedTime(at) >= (isSettled ? _context.Options.RetryDelay : TimeSpan.Zero))
         {
-            (_owner, _checkedAt) = (await Ownership.CheckAsync(_leads(), cancellationToken), _parts.Time.GetTimestamp());
+            (_owner, _checkedAt) = (await Ownership.CheckAsync(_leads(), cancellationToken), _context.Time.GetTimestamp());
         }
 
         if (_owner is not null)
         {
-            state = _parts.View.State;
+            state = _context.View.State;
             StartUploads(state, uploads);
-            OpenSegmentFacts[] old = [.. _led.Open.Where(open => TierPolicy.ShouldRoll(state, open, _parts.Now, _parts.Options.Interval))];
+            OpenSegmentFacts[] old =
+                [.. _led.Open.Where(open => TierPolicy.ShouldRoll(state, open, _context.Now, _context.Options.Interval))];
             await _rollover.RollInPlaceAsync(old, RolloverReason.Age, cancellationToken);
         }
     }
@@ -134,17 +135,17 @@ internal sealed class TierController
     /// </summary>
     private void StartUploads(ClusterMetadata state, SegmentJobs uploads)
     {
-        (Dictionary<SegmentId, long> due, long now) = ([], _parts.Time.GetTimestamp());
+        (Dictionary<SegmentId, long> due, long now) = ([], _context.Time.GetTimestamp());
         List<(SegmentId Id, SegmentSerial Serial)> own = [];
-        foreach ((PartitionId partition, _, PartitionMetadata chain) in TierPolicy.PartitionsOf(state))
+        foreach ((PartitionId partition, _, PartitionMetadata metadata) in TierPolicy.PartitionsOf(state))
         {
-            if (PartitionTiers.Of(chain).Pending is [var segment, ..]
-                && TierPolicy.UploadRank(segment, _parts.View.Own.Node, _parts.View.IsLive) is { } rank)
+            if (PartitionTiers.Of(metadata).Pending is [var segment, ..]
+                && TierPolicy.UploadRank(segment, _context.View.Own.Node, _context.View.IsLive) is { } rank)
             {
                 // Each replica waits in proportion to its rank, so the next one takes over if an earlier one cannot upload. Uploading a
                 // segment twice is harmless.
                 SegmentId id = new(partition, segment.Number);
-                if (_parts.Time.GetElapsedTime(due[id] = _due.GetValueOrDefault(id, now)) >= rank * _parts.Options.SlowInterval)
+                if (_context.Time.GetElapsedTime(due[id] = _due.GetValueOrDefault(id, now)) >= rank * _context.Options.SlowInterval)
                 {
                     own.Add((id, segment.Serial));
                 }
@@ -160,12 +161,12 @@ internal sealed class TierController
 
         if (wanted.Length == 0)
         {
-            _parts.Log.Forget(Upload);
+            _context.Log.Forget(Upload);
         }
 
         if (wanted.Length == 0 && !_leads())
         {
-            _parts.Log.Forget(TierManifests.Operation);
+            _context.Log.Forget(TierManifests.Operation);
         }
     }
 
@@ -177,8 +178,8 @@ internal sealed class TierController
             return false;
         }
 
-        SegmentUpload upload = new(_parts, _throttle, topic, id);
-        bool isDone = await _parts.TryAsync(Upload, () => upload.RunAsync(cancellationToken));
+        SegmentUpload upload = new(_context, _throttle, topic, id);
+        bool isDone = await _context.TryAsync(Upload, () => upload.RunAsync(cancellationToken));
 
         // Request a cleanup of the segment's earlier upload attempts. It also deletes this upload if the metadata recorded another one or
         // the segment was deleted.
@@ -193,7 +194,7 @@ internal sealed class TierController
             return await _retention.DropAsync(cancellationToken);
         }
 
-        _parts.Log.Forget(LocalRetention.Operation);
+        _context.Log.Forget(LocalRetention.Operation);
         return true;
     }
 

@@ -6,11 +6,11 @@ namespace Walrus.Cluster;
 /// Writes manifests to the object store. A manifest is a backup of the topics, users, schemas and consumer offsets, from which a lost
 /// cluster can be rebuilt. Thread-safe.
 /// </summary>
-internal sealed class TierManifests(TierDependencies parts)
+internal sealed class TierManifests(TierDependencies context)
 {
     public const string Operation = "manifest upload";
 
-    private const int Kept = 3;
+    private const int RetainedCount = 3;
 
     private readonly AsyncFifoLock _turn = new();
     private volatile Written? _written;
@@ -33,9 +33,9 @@ internal sealed class TierManifests(TierDependencies parts)
                 return true;
             }
 
-            (TimeSpan age, ClusterMetadata current) = (parts.Time.GetElapsedTime(at), parts.View.State);
-            return age >= parts.Options.RetryDelay
-                && (age >= parts.Options.SlowInterval
+            (TimeSpan age, ClusterMetadata current) = (context.Time.GetElapsedTime(at), context.View.State);
+            return age >= context.Options.RetryDelay
+                && (age >= context.Options.SlowInterval
                     || ManifestPolicy.LacksChanges(saved, current)
                     || ManifestPolicy.LacksUploads(saved, current));
         }
@@ -47,7 +47,7 @@ internal sealed class TierManifests(TierDependencies parts)
     /// </summary>
     public Task<bool> EnsureAsync(TierOwner owner, CancellationToken cancellationToken)
     {
-        ClusterMetadata needed = parts.View.State;
+        ClusterMetadata needed = context.View.State;
         return _turn.RunAsync(async () => IsSaved() || await PutAsync(owner, cancellationToken));
 
         bool IsSaved() => _written?.State is { } saved && (saved.Version >= needed.Version || !ManifestPolicy.LacksChanges(saved, needed));
@@ -59,30 +59,31 @@ internal sealed class TierManifests(TierDependencies parts)
     private static bool IsManifest(string key) => TierOwner.EpochOfManifest(key) is not null;
 
     private async Task<bool> PutAsync(TierOwner owner, CancellationToken cancellationToken) =>
-        Describe is { } describe && await parts.TryAsync(Operation, async () =>
+        Describe is { } describe && await context.TryAsync(Operation, async () =>
         {
-            ClusterMetadata state = parts.View.State;
+            ClusterMetadata state = context.View.State;
             (byte[] manifest, WorkResult result) = await describe().WaitAsync(cancellationToken);
             if (!result.IsSuccess)
             {
                 return WorkResult.Failure($"cannot collect the cluster's metadata for the manifest in the object store: {result.Reason}");
             }
 
-            await parts.Store.PutAsync(owner.ManifestKey(state.Version.Value, parts.Time.GetUtcNow()), manifest, cancellationToken);
-            _written = new Written(state, parts.Time.GetTimestamp());
-            string[] keys = await parts.Store.ListAsync(TierOwner.Manifests, cancellationToken)
+            await context.Store.PutAsync(owner.ManifestKey(state.Version.Value, context.Time.GetUtcNow()), manifest, cancellationToken);
+            _written = new Written(state, context.Time.GetTimestamp());
+            string[] keys = await context.Store.ListAsync(TierOwner.Manifests, cancellationToken)
                 .Select(static item => item.Key).Where(IsManifest).Order(StringComparer.Ordinal).ToArrayAsync(cancellationToken);
-            foreach (string key in keys.SkipLast(Kept))
+            foreach (string key in keys.SkipLast(RetainedCount))
             {
-                await parts.Store.DeleteAsync(key, cancellationToken);
+                await context.Store.DeleteAsync(key, cancellationToken);
             }
 
             // Abort the incomplete manifest uploads that are older than all retained manifests.
-            foreach (IncompleteUpload upload in await parts.Store.ListUploadsAsync(TierOwner.Manifests, cancellationToken)
-                .Where(upload => IsManifest(upload.Key) && keys.Length >= Kept && string.CompareOrdinal(upload.Key, keys[^Kept]) < 0)
+            foreach (IncompleteUpload upload in await context.Store.ListUploadsAsync(TierOwner.Manifests, cancellationToken)
+                .Where(upload => IsManifest(upload.Key) && keys.Length >= RetainedCount
+                    && string.CompareOrdinal(upload.Key, keys[^RetainedCount]) < 0)
                 .ToArrayAsync(cancellationToken))
             {
-                await parts.Store.AbortAsync(upload, cancellationToken);
+                await context.Store.AbortAsync(upload, cancellationToken);
             }
 
             return WorkResult.Success;

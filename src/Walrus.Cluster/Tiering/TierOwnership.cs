@@ -5,13 +5,13 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Checks that the object store belongs to this cluster, and claims an empty one. A node that fails the check neither uploads nor deletes.
 /// </summary>
-internal sealed class TierOwnership(TierDependencies parts)
+internal sealed class TierOwnership(TierDependencies context)
 {
     public const string Operation = "ownership check";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    private string Location => parts.Store.Location;
+    private string Location => context.Store.Location;
 
     /// <summary>
     /// Returns the object store's ownership record if this node may modify the store now. Otherwise records the reason and returns null.
@@ -24,10 +24,10 @@ internal sealed class TierOwnership(TierDependencies parts)
     public async Task<TierOwner?> CheckAsync(bool mayClaim, CancellationToken cancellationToken)
     {
         TierOwner? owner = null;
-        bool isOwn = await parts.TryAsync(Operation, async () =>
+        bool isOwn = await context.TryAsync(Operation, async () =>
         {
             WorkResult result = WorkResult.Success;
-            return await parts.Time.WithinAsync(
+            return await context.Time.WithinAsync(
                 Timeout, async token => (owner, result) = await ReadAsync(mayClaim, token).WaitAsync(token), cancellationToken)
                 ? result
                 : WorkResult.Failure($"{Location} did not respond within {Timeout.TotalSeconds} s");
@@ -41,18 +41,18 @@ internal sealed class TierOwnership(TierDependencies parts)
     /// <exception cref="ObjectStoreException">The store cannot be read.</exception>
     public async Task<WorkResult> BeginAdoptionAsync(CancellationToken cancellationToken)
     {
-        if (await TierOwner.ReadAsync(parts.Store, cancellationToken) is not { IsAdopting: true } owner
-            || owner.Cluster != parts.View.State.Cluster.ToString())
+        if (await TierOwner.ReadAsync(context.Store, cancellationToken) is not { IsAdopting: true } owner
+            || owner.Cluster != context.View.State.Cluster.ToString())
         {
             return WorkResult.Failure($"this node's --tier is {Location}, which is not the object store given to `restore --adopt`");
         }
 
-        if (parts.View.State.TierId == owner.Tier)
+        if (context.View.State.TierId == owner.Tier)
         {
             return WorkResult.Success;
         }
 
-        ProposalOutcome outcome = await parts.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken);
+        ProposalOutcome outcome = await context.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken);
         return outcome.IsSuccess ? WorkResult.Success : WorkResult.Failure(outcome.Describe());
     }
 
@@ -62,37 +62,37 @@ internal sealed class TierOwnership(TierDependencies parts)
     /// </summary>
     private async Task<(TierOwner? Owner, WorkResult Result)> ReadAsync(bool mayClaim, CancellationToken cancellationToken)
     {
-        ClusterMetadata state = parts.View.State;
-        if (parts.Options.IsPrivate && state.Nodes.Values.Count(static node => node.Status != NodeStatus.Removed) > 1)
+        ClusterMetadata state = context.View.State;
+        if (context.Options.IsPrivate && state.Nodes.Values.Count(static node => node.Status != NodeStatus.Removed) > 1)
         {
             return Failure($"only this node can read {Location}: give all nodes one shared object store");
         }
 
-        TierOwner? owner = await TierOwner.ReadAsync(parts.Store, cancellationToken);
+        TierOwner? owner = await TierOwner.ReadAsync(context.Store, cancellationToken);
         if (owner is null && state.TierId == Guid.Empty)
         {
             // Claim only an empty store. A non-empty store may hold a cluster's segments and have lost its ownership record. After a claim,
             // this cluster would delete those segments as obsolete.
-            if (await parts.Store.ListAsync("", cancellationToken).AnyAsync(static item => item.Key != TierOwner.Key, cancellationToken))
+            if (await context.Store.ListAsync("", cancellationToken).AnyAsync(static item => item.Key != TierOwner.Key, cancellationToken))
             {
                 return Failure($"{Location} contains other objects: set --tier to an empty prefix or directory");
             }
 
-            byte[] claim = new TierOwner(state.Cluster.ToString(), parts.Options.NewId(), Epoch: 0, IsAdopting: false).Encode();
+            byte[] claim = new TierOwner(state.Cluster.ToString(), context.Options.NewId(), Epoch: 0, IsAdopting: false).Encode();
             if (mayClaim)
             {
-                _ = await parts.Store.TryCreateAsync(TierOwner.Key, claim, cancellationToken);
+                _ = await context.Store.TryCreateAsync(TierOwner.Key, claim, cancellationToken);
             }
 
-            owner = await TierOwner.ReadAsync(parts.Store, cancellationToken);
+            owner = await TierOwner.ReadAsync(context.Store, cancellationToken);
         }
 
         if (mayClaim && state.TierId == Guid.Empty && owner?.Cluster == state.Cluster.ToString())
         {
-            _ = await parts.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken);
+            _ = await context.Proposer.ProposeAsync(new BindTier(owner.Tier), cancellationToken);
         }
 
-        state = parts.View.State;
+        state = context.View.State;
         return owner is not null && owner.Cluster != state.Cluster.ToString()
             ? Failure($"{Location} belongs to cluster {owner.Cluster}: change --tier, or rebuild that cluster with `restore --adopt`")
             : owner is { IsAdopting: true }

@@ -41,7 +41,7 @@ internal static class TierPolicy
 
     /// <summary>Returns the topic's tiered storage settings, or null if its segments are not to be uploaded.</summary>
     public static TierSettings? SettingsOf(TopicMetadata? topic) =>
-        topic is { IsInternal: false } ? TierSettings.Of(topic.Configuration.Kept) : null;
+        topic is { IsInternal: false } ? TierSettings.Of(topic.Configuration.Extra) : null;
 
     /// <summary>The partitions whose segments are to be uploaded.</summary>
     public static IEnumerable<(PartitionId Id, TierSettings Settings, PartitionMetadata Partition)> PartitionsOf(ClusterMetadata state) =>

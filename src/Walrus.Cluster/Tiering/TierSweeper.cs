@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// <summary>
 /// Deletes obsolete objects and abandoned uploads from the object store (a "sweep"). Objects with unrecognized keys are kept.
 /// </summary>
-internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownership, TierManifests manifests)
+internal sealed class TierSweeper(TierDependencies context, TierOwnership ownership, TierManifests manifests)
 {
     private readonly ConcurrentDictionary<string, long> _requests = new(StringComparer.Ordinal);
     private ClusterMetadata? _swept;
@@ -22,14 +22,15 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
     /// </summary>
     public async Task<bool> SweepAsync(bool isLeader, CancellationToken cancellationToken)
     {
-        ClusterMetadata state = parts.View.State;
-        bool isAll = !ReferenceEquals(_swept?.Nodes, state.Nodes) || parts.Time.GetElapsedTime(_sweptAllAt) >= parts.Options.SweepInterval;
+        ClusterMetadata state = context.View.State;
+        bool isAll =
+            !ReferenceEquals(_swept?.Nodes, state.Nodes) || context.Time.GetElapsedTime(_sweptAllAt) >= context.Options.SweepInterval;
         foreach (string prefix in !isLeader ? [] : isAll ? [SegmentKey.Root] : TierPolicy.PrefixesToSweep(_swept!, state))
         {
             Request(prefix);
         }
 
-        (_swept, _sweptAllAt) = (isLeader ? state : null, isAll ? parts.Time.GetTimestamp() : _sweptAllAt);
+        (_swept, _sweptAllAt) = (isLeader ? state : null, isAll ? context.Time.GetTimestamp() : _sweptAllAt);
         foreach (KeyValuePair<string, long> request in _requests.ToArray().OrderBy(static request => request.Key, StringComparer.Ordinal))
         {
             if (!await SweepAsync(request.Key, cancellationToken))
@@ -44,12 +45,12 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
         return true;
     }
 
-    private Task<bool> SweepAsync(string prefix, CancellationToken cancellationToken) => parts.TryAsync("sweep", async () =>
+    private Task<bool> SweepAsync(string prefix, CancellationToken cancellationToken) => context.TryAsync("sweep", async () =>
     {
-        Func<string, bool> isObsolete = TestOf(parts.View.State);
-        IncompleteUpload[] uploads = await parts.Store.ListUploadsAsync(prefix, cancellationToken)
+        Func<string, bool> isObsolete = TestOf(context.View.State);
+        IncompleteUpload[] uploads = await context.Store.ListUploadsAsync(prefix, cancellationToken)
             .Where(upload => isObsolete(upload.Key)).ToArrayAsync(cancellationToken);
-        string[] keys = await parts.Store.ListAsync(prefix, cancellationToken)
+        string[] keys = await context.Store.ListAsync(prefix, cancellationToken)
             .Select(static item => item.Key).Where(isObsolete).ToArrayAsync(cancellationToken);
         if (keys.Length + uploads.Length == 0)
         {
@@ -58,12 +59,12 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
 
         // Catch up with the metadata only now, after listing the objects and checking that no "restore --adopt" is in progress. Older
         // metadata could lack a listed topic, whose objects would then appear obsolete.
-        if (await ownership.CheckAsync(mayClaim: false, cancellationToken) is not { } owner || !await parts.CatchUp(cancellationToken))
+        if (await ownership.CheckAsync(mayClaim: false, cancellationToken) is not { } owner || !await context.CatchUp(cancellationToken))
         {
             return WorkResult.Failure("obsolete objects cannot be deleted while the object store or the metadata leader is unavailable");
         }
 
-        isObsolete = TestOf(parts.View.State);
+        isObsolete = TestOf(context.View.State);
         if (!await manifests.EnsureAsync(owner, cancellationToken))
         {
             return WorkResult.Failure("obsolete objects cannot be deleted until a new manifest is written");
@@ -71,14 +72,14 @@ internal sealed class TierSweeper(TierDependencies parts, TierOwnership ownershi
 
         foreach (IncompleteUpload upload in uploads.Where(upload => isObsolete(upload.Key)))
         {
-            await parts.Store.AbortAsync(upload, cancellationToken);
-            parts.Log.Swept();
+            await context.Store.AbortAsync(upload, cancellationToken);
+            context.Log.Swept();
         }
 
         foreach (string key in keys.Where(isObsolete))
         {
-            await parts.Store.DeleteAsync(key, cancellationToken);
-            parts.Log.Swept();
+            await context.Store.DeleteAsync(key, cancellationToken);
+            context.Log.Swept();
         }
 
         return WorkResult.Success;

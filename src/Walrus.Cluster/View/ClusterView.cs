@@ -30,10 +30,11 @@ public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLive
     public bool IsLive(NodeId node) => node == own.Node || liveness.IsLive(node);
 
     /// <inheritdoc/>
-    public bool CanLead(NodeId node) => node == own.Node || (State.FindNode(node) is { } known && liveness.IsLive(known.Life));
+    public bool CanLead(NodeId node) =>
+        node == own.Node || (State.FindNode(node) is { } known && liveness.IsLive(known.CurrentIncarnation));
 
     /// <inheritdoc/>
-    public bool IsFull(NodeId node) => isFull is not null && State.FindNode(node) is { } known && isFull(known.Life);
+    public bool IsFull(NodeId node) => isFull is not null && State.FindNode(node) is { } known && isFull(known.CurrentIncarnation);
 
     /// <inheritdoc/>
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) => feed.ChangedAsync(seen, cancellationToken);

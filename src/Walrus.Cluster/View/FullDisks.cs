@@ -39,10 +39,10 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     public event EventHandler? Changed;
 
     /// <summary>True if the node's disk is known to be full. Reports from older incarnations are ignored.</summary>
-    public bool IsFull(NodeIncarnation life) =>
-        life.Node == _own
+    public bool IsFull(NodeIncarnation incarnation) =>
+        incarnation.Node == _own
             ? _engine.IsDiskFull
-            : Volatile.Read(ref _others).TryGetValue(life.Node, out Incarnation reported) && reported >= life.Incarnation;
+            : Volatile.Read(ref _others).TryGetValue(incarnation.Node, out Incarnation reported) && reported >= incarnation.Incarnation;
 
     /// <summary>Registers the notification handler. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services.OnMessage(ClusterChannels.Notices, Kind, this).Observe(this);

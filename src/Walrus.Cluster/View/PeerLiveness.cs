@@ -15,8 +15,8 @@ public sealed class PeerLiveness : IPeerObserver
     public bool IsLive(NodeId node) => Volatile.Read(ref _live).ContainsKey(node);
 
     /// <summary>True if the peer is connected and has not restarted since this incarnation.</summary>
-    public bool IsLive(NodeIncarnation life) =>
-        Volatile.Read(ref _live).TryGetValue(life.Node, out Incarnation incarnation) && incarnation <= life.Incarnation;
+    public bool IsLive(NodeIncarnation peer) =>
+        Volatile.Read(ref _live).TryGetValue(peer.Node, out Incarnation incarnation) && incarnation <= peer.Incarnation;
 
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)

@@ -96,8 +96,8 @@ internal sealed class HighWatermarks : IWatermarkSink
     {
         lock (_gate)
         {
-            return _entries.GetValueOrDefault(partition) is { Chain: { } chain } entry
-                ? new PartitionTail(chain, entry.HighWatermark, entry.LeaderFailures)
+            return _entries.GetValueOrDefault(partition) is { Metadata: { } metadata } entry
+                ? new PartitionTail(metadata, entry.HighWatermark, entry.LeaderFailures)
                 : null;
         }
     }
@@ -150,7 +150,7 @@ internal sealed class HighWatermarks : IWatermarkSink
                 foreach (PartitionId id in isUnchanged ? [] : partitions)
                 {
                     Entry entry = _entries[id];
-                    if ((!isSameLevel || !ReferenceEquals(entry.Chain, state.FindPartition(id))) && Track(entry, state) is { } segment)
+                    if ((!isSameLevel || !ReferenceEquals(entry.Metadata, state.FindPartition(id))) && Track(entry, state) is { } segment)
                     {
                         opened.Add(segment);
                     }
@@ -169,10 +169,10 @@ internal sealed class HighWatermarks : IWatermarkSink
     /// </summary>
     private SegmentId? Track(Entry entry, ClusterMetadata state)
     {
-        SegmentMetadata? before = entry.Chain?.Last;
-        entry.Chain = state.FindPartition(entry.Id);
+        SegmentMetadata? before = entry.Metadata?.Last;
+        entry.Metadata = state.FindPartition(entry.Id);
         entry.Notify();
-        if (entry.Chain is not { Last: var last } chain)
+        if (entry.Metadata is not { Last: var last } metadata)
         {
             entry.Poll?.Dispose();
             entry.Poll = null;
@@ -181,7 +181,7 @@ internal sealed class HighWatermarks : IWatermarkSink
 
         SegmentId segment = new(entry.Id, last.Number);
         bool isNew = before?.Number != last.Number;
-        entry.HighWatermark = Offset.Max(isNew ? last.Base : entry.HighWatermark, chain.Start);
+        entry.HighWatermark = Offset.Max(isNew ? last.Base : entry.HighWatermark, metadata.Start);
         if (isNew || before!.Leader != last.Leader || state.Level != _state.Level)
         {
             entry.Poll?.Dispose();
@@ -207,7 +207,7 @@ internal sealed class HighWatermarks : IWatermarkSink
     }
 
     private Entry? FindEntry(SegmentId segment) =>
-        _entries.GetValueOrDefault(segment.Partition) is { } entry && entry.Chain?.Last.Number == segment.Number ? entry : null;
+        _entries.GetValueOrDefault(segment.Partition) is { } entry && entry.Metadata?.Last.Number == segment.Number ? entry : null;
 
     private async Task FollowMetadataAsync()
     {
@@ -237,7 +237,7 @@ internal sealed class HighWatermarks : IWatermarkSink
         public List<IPartitionListener> Listeners { get; } = new(1);
 
         /// <summary>Null if the partition does not exist.</summary>
-        public PartitionMetadata? Chain { get; set; }
+        public PartitionMetadata? Metadata { get; set; }
 
         public Offset HighWatermark { get; set; }
 

@@ -1,10 +1,10 @@
 namespace Walrus.Cluster;
 
 /// <summary>What this node knows about a watched partition, without a request to another node.</summary>
-/// <param name="Chain">The partition's metadata, which lists its segments.</param>
+/// <param name="Metadata">The partition's metadata, which lists its segments.</param>
 /// <param name="HighWatermark">Every record below it is committed. The leader's value may be higher. Never decreases in a segment.</param>
 /// <param name="LeaderFailures">Increases whenever a poll of the partition's leader fails.</param>
-internal readonly record struct PartitionTail(PartitionMetadata Chain, Offset HighWatermark, int LeaderFailures);
+internal readonly record struct PartitionTail(PartitionMetadata Metadata, Offset HighWatermark, int LeaderFailures);
 
 /// <inheritdoc cref="IPartitionWatch"/>
 internal sealed class PartitionWatch(HighWatermarks watermarks, TimeProvider time) : IPartitionWatch, IPartitionListener

@@ -12,7 +12,7 @@ public sealed record SnapshotPolicy
     /// <summary>
     /// The number of entries retained before the snapshot, so that a slightly lagging follower needs no snapshot transfer.
     /// </summary>
-    public int EntriesKept { get; init; } = Limits.EntriesKeptDefault;
+    public int RetainedEntries { get; init; } = Limits.EntriesKeptDefault;
 
     /// <summary>True if a snapshot is due. <paramref name="last"/> is the index of the previous snapshot attempt.</summary>
     public bool IsDue(LogIndex applied, LogIndex last, long bytesSince)
@@ -23,12 +23,12 @@ public sealed record SnapshotPolicy
 
     /// <summary>Returns the last index to discard after a snapshot, or <paramref name="logBase"/> if there is nothing to discard.</summary>
     public LogIndex CompactThrough(LogIndex snapshot, LogIndex logBase) =>
-        LogIndex.Max(logBase, new LogIndex(snapshot.Value - EntriesKept));
+        LogIndex.Max(logBase, new LogIndex(snapshot.Value - RetainedEntries));
 
     internal void Check()
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Entries, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(Bytes, 1);
-        ArgumentOutOfRangeException.ThrowIfNegative(EntriesKept);
+        ArgumentOutOfRangeException.ThrowIfNegative(RetainedEntries);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class ForwardService(IResultCodec codec) : IPeerRequestHandler
         if (!ForwardFormat.TryReadRequest(request.Payload, out ReadOnlyMemory<byte> command) || (isRead && !command.IsEmpty))
         {
             Volatile.Read(ref _host)?.ReportUnreadable(request.From.Node, "an invalid forwarded request");
-            return PeerReply.Refuse(Unreadable, "the forwarded Raft request is malformed or has an unsupported version");
+            return PeerReply.Reject(Unreadable, "the forwarded Raft request is malformed or has an unsupported version");
         }
 
         if (Volatile.Read(ref _host) is not { } host)

@@ -6,10 +6,10 @@ namespace Walrus.Consensus.Runtime;
 /// The Raft event loop. Feeds inputs to the Raft core and processes one batch of its output (<see cref="Ready"/>) at a time. Inputs that
 /// arrive meanwhile go into the next batch. Stops when the inbox closes or on the first failure.
 /// </summary>
-internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChanged)
+internal sealed class HostLoop(HostContext context, RaftNode core, Action roleChanged)
 {
-    private readonly PendingRequests _requests = new(parts, core);
-    private readonly Snapshotter _snapshots = new(parts, core);
+    private readonly PendingRequests _requests = new(context, core);
+    private readonly Snapshotter _snapshots = new(context, core);
 
     /// <summary>Runs until the inbox closes. Returns the exception that stopped the loop, or null. Never throws.</summary>
     public async Task<Exception?> RunAsync()
@@ -17,7 +17,7 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         Exception? cause = null;
         try
         {
-            while (!parts.Inbox.IsClosed)
+            while (!context.Inbox.IsClosed)
             {
                 bool hasInputs = TakeInputs();
                 bool hasWork = core.TryTakeReady(out Ready? ready);
@@ -29,14 +29,14 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
                 await _snapshots.TendAsync();
                 if (!hasInputs && !hasWork)
                 {
-                    await parts.Inbox.WaitAsync();
+                    await context.Inbox.WaitAsync();
                 }
             }
         }
         catch (Exception fault)
         {
             cause = fault;
-            parts.Log.Failed(fault, core.Id, fault.Message);
+            context.Log.Failed(fault, core.Id, fault.Message);
         }
 
         await CloseAsync();
@@ -49,10 +49,10 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
     public void PublishStatus()
     {
         ImmutableArray<FollowerStatus> followers = [.. core.Members.All.Select(FollowerOf).OfType<FollowerStatus>()];
-        LogIndex applied = parts.Machine.Applied.Index;
-        parts.Status = new RaftStatus(
-            core.Id, core.Role, core.Leader, core.Term, core.Last, core.Committed, applied, core.Members, followers, parts.Store.Loss);
-        parts.Applied.Reached(applied); // After the status is set, so that a woken waiter finds this index in the status.
+        LogIndex applied = context.Machine.Applied.Index;
+        context.Status = new RaftStatus(
+            core.Id, core.Role, core.Leader, core.Term, core.Last, core.Committed, applied, core.Members, followers, context.Store.Loss);
+        context.Applied.Reached(applied); // After the status is set, so that a woken waiter finds this index in the status.
     }
 
     private FollowerStatus? FollowerOf(NodeId member) =>
@@ -60,7 +60,7 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
 
     private bool TakeInputs()
     {
-        Inbox inbox = parts.Inbox;
+        Inbox inbox = context.Inbox;
         int taken = 0;
         while (taken < Limits.RaftInputsAtOnceMax && inbox.TryTake(out Message? message))
         {
@@ -94,10 +94,10 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
     private void Step(Message message)
     {
         StepOutcome outcome = core.Step(message);
-        parts.Meter.Stepped(outcome);
+        context.Meter.Stepped(outcome);
         if (outcome is StepOutcome.Malformed or StepOutcome.Contradiction)
         {
-            parts.Log.Rejected(core.Id, message, outcome);
+            context.Log.Rejected(core.Id, message, outcome);
         }
     }
 
@@ -106,15 +106,15 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         Send(ready.EarlyMessages);
         if (ready.HardState is not null || ready.Entries.Count > 0 || ready.SnapshotWrites.Count > 0)
         {
-            long began = parts.Options.Time.GetTimestamp();
-            await parts.Store.PersistAsync(ready);
-            parts.Meter.Persisted(parts.Options.Time.GetElapsedTime(began));
+            long began = context.Options.Time.GetTimestamp();
+            await context.Store.PersistAsync(ready);
+            context.Meter.Persisted(context.Options.Time.GetElapsedTime(began));
         }
 
         Send(ready.Messages);
         foreach (LogEntry entry in ready.Committed)
         {
-            _requests.Applied(entry.Position, parts.Machine.Apply(entry));
+            _requests.Applied(entry.Position, context.Machine.Apply(entry));
         }
 
         _requests.Concluded(ready.Reads);
@@ -124,10 +124,10 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
         if (install is not null)
         {
             await _snapshots.InstallAsync(install);
-            _requests.Skipped(parts.Machine.Applied.Index);
+            _requests.Skipped(context.Machine.Applied.Index);
         }
 
-        _requests.Reached(parts.Machine.Applied.Index);
+        _requests.Reached(context.Machine.Applied.Index);
         _requests.Watch(core.Role == Role.Leader);
         PublishStatus();
         if (isRoleNews)
@@ -140,34 +140,34 @@ internal sealed class HostLoop(HostContext parts, RaftNode core, Action roleChan
     {
         for (int i = 0; i < messages.Count; i++)
         {
-            parts.Transport.Send(messages[i]);
+            context.Transport.Send(messages[i]);
         }
     }
 
     private void TellRole()
     {
-        parts.Log.RoleChanged(core.Id, core.Role, core.Leader, core.Term);
+        context.Log.RoleChanged(core.Id, core.Role, core.Leader, core.Term);
         try
         {
             roleChanged();
         }
         catch (Exception fault)
         {
-            parts.Log.WatcherFailed(fault, core.Id); // A failing observer must not stop Raft.
+            context.Log.WatcherFailed(fault, core.Id); // A failing observer must not stop Raft.
         }
     }
 
     private async ValueTask CloseAsync()
     {
-        parts.Inbox.Close();
+        context.Inbox.Close();
         await _snapshots.CloseAsync();
-        while (parts.Inbox.TryTake(out HostRequest? request))
+        while (context.Inbox.TryTake(out HostRequest? request))
         {
             request.Stopped();
         }
 
         _requests.Close();
-        parts.Applied.Close();
-        parts.Status = parts.Status with { Role = Role.Follower, Leader = NodeId.None, Followers = [] };
+        context.Applied.Close();
+        context.Status = context.Status with { Role = Role.Follower, Leader = NodeId.None, Followers = [] };
     }
 }

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>Submits local requests to the Raft core and completes them when their outcome is known. Used only by the event loop.</summary>
-internal sealed class PendingRequests(HostContext parts, RaftNode core)
+internal sealed class PendingRequests(HostContext context, RaftNode core)
 {
     private readonly PendingProposals<HostRequest> _proposals = new();
     private readonly PendingReads<HostRequest> _reads = new();
@@ -18,7 +18,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
             case TransferRequest transfer:
                 request.Answer(new RaftResult(EndOf(core.TransferLeadership(transfer.To))));
                 break;
-            case ProposeRequest propose when propose.Command.Length > parts.Store.EntryBytesMax:
+            case ProposeRequest propose when propose.Command.Length > context.Store.EntryBytesMax:
                 End(request, RaftOutcome.TooLarge);
                 break;
             case ProposeRequest or MembershipRequest when _proposals.Count >= Limits.ProposalsPendingMax:
@@ -80,7 +80,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
     {
         if (_wasLeader && !isLeader)
         {
-            _proposals.LeadershipLost(_ticks + ((long)parts.Options.Raft.ElectionTicks * Limits.OutcomeElectionTimes));
+            _proposals.LeadershipLost(_ticks + ((long)context.Options.Raft.ElectionTicks * Limits.OutcomeElectionTimes));
         }
 
         _wasLeader = isLeader;
@@ -125,7 +125,7 @@ internal sealed class PendingRequests(HostContext parts, RaftNode core)
 
     private void End(HostRequest proposal, RaftOutcome end, LogPosition position = default, object? response = null)
     {
-        parts.Meter.Proposed(end);
+        context.Meter.Proposed(end);
         proposal.Answer(new RaftResult(end, position, core.Leader, response));
     }
 

@@ -10,17 +10,17 @@ internal static class RaftNodeLoader
 {
     /// <summary>Restores the state machine from the latest snapshot and creates the node.</summary>
     /// <exception cref="StorageException">A read failed. The error may be transient, so the Raft state is not marked as lost.</exception>
-    public static async ValueTask<RaftNode> OpenAsync(HostContext parts)
+    public static async ValueTask<RaftNode> OpenAsync(HostContext context)
     {
         RaftNode core;
         try
         {
-            core = Open(parts);
+            core = Open(context);
         }
         catch (Exception broken) when (broken is RestoredStateException or StoreCorruptException)
         {
-            await parts.Store.LoseAsync(broken.Message);
-            core = Open(parts);
+            await context.Store.LoseAsync(broken.Message);
+            core = Open(context);
         }
 
         // A lone voter need not wait for an election timeout.
@@ -32,15 +32,15 @@ internal static class RaftNodeLoader
         return core;
     }
 
-    private static RaftNode Open(HostContext parts)
+    private static RaftNode Open(HostContext context)
     {
-        IRaftStore store = parts.Store;
+        IRaftStore store = context.Store;
         ReadOnlyMemory<byte> snapshot = store.Snapshot is null ? default : store.ReadWholeSnapshot();
-        RaftOptions options = parts.Options.Raft with { MayVote = parts.Options.Raft.MayVote && store.Loss is null };
-        RaftNode core = new(options, new RestoredState(store.Restored, store.Founders), store, parts.Options.Jitter);
+        RaftOptions options = context.Options.Raft with { MayVote = context.Options.Raft.MayVote && store.Loss is null };
+        RaftNode core = new(options, new RestoredState(store.Restored, store.Founders), store, context.Options.Jitter);
         if (store.Snapshot is { } newest)
         {
-            parts.Machine.Restore(newest.Position, snapshot);
+            context.Machine.Restore(newest.Position, snapshot);
         }
 
         return core;

@@ -6,9 +6,9 @@ namespace Walrus.Consensus.Runtime;
 /// Takes snapshots, compacts the log and installs snapshots from the leader. Only serialization blocks the event loop; the disk write runs
 /// in the background.
 /// </summary>
-internal sealed class Snapshotter(HostContext parts, RaftNode core)
+internal sealed class Snapshotter(HostContext context, RaftNode core)
 {
-    private LogIndex _lastTried = parts.Store.Snapshot?.Position.Index ?? LogIndex.Zero;
+    private LogIndex _lastTried = context.Store.Snapshot?.Position.Index ?? LogIndex.Zero;
     private Task<IWrittenSnapshot>? _writing;
 
     /// <summary>Makes a snapshot the current one once its background write has finished, and starts a new snapshot if one is due.</summary>
@@ -20,8 +20,8 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
             await EndAsync(written);
         }
 
-        LogPosition applied = parts.Machine.Applied;
-        if (_writing is null && parts.Options.Snapshots.IsDue(applied.Index, _lastTried, parts.Machine.BytesSinceSnapshot))
+        LogPosition applied = context.Machine.Applied;
+        if (_writing is null && context.Options.Snapshots.IsDue(applied.Index, _lastTried, context.Machine.BytesSinceSnapshot))
         {
             _lastTried = applied.Index;
             Begin(applied);
@@ -31,18 +31,18 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
     /// <summary>Installs a received snapshot if its checksum matches, and reports the result to the core.</summary>
     public async ValueTask InstallAsync(Snapshot snapshot)
     {
-        ReadOnlyMemory<byte>? bytes = await parts.Store.InstallAsync(snapshot);
+        ReadOnlyMemory<byte>? bytes = await context.Store.InstallAsync(snapshot);
         if (bytes is { } right)
         {
-            parts.Machine.Restore(snapshot.Position, right);
+            context.Machine.Restore(snapshot.Position, right);
             _lastTried = snapshot.Position.Index;
-            parts.Meter.Snapshotted("installed");
-            parts.Log.SnapshotInstalled(core.Id, snapshot.Position, snapshot.Bytes);
+            context.Meter.Snapshotted("installed");
+            context.Log.SnapshotInstalled(core.Id, snapshot.Position, snapshot.Bytes);
         }
         else
         {
-            parts.Meter.Snapshotted("damaged");
-            parts.Log.SnapshotDamaged(core.Id, snapshot.Position);
+            context.Meter.Snapshotted("damaged");
+            context.Log.SnapshotDamaged(core.Id, snapshot.Position);
         }
 
         core.ReportSnapshot(snapshot, bytes is not null);
@@ -65,7 +65,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
             return; // The membership is not known yet, and a snapshot without voters could not be sent to a follower.
         }
 
-        ReadOnlyMemory<byte> bytes = parts.Machine.TakeSnapshot();
+        ReadOnlyMemory<byte> bytes = context.Machine.TakeSnapshot();
         if (bytes.Length > Limits.SnapshotBytesMax)
         {
             Failed($"the snapshot's {bytes.Length} bytes exceed the limit of {Limits.SnapshotBytesMax}");
@@ -79,11 +79,11 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
     {
         try
         {
-            return await BackgroundWork.Start(() => parts.Store.WriteSnapshotAsync(snapshot, bytes));
+            return await BackgroundWork.Start(() => context.Store.WriteSnapshotAsync(snapshot, bytes));
         }
         finally
         {
-            parts.Inbox.Wake();
+            context.Inbox.Wake();
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
         try
         {
             written = await writing;
-            if (!await parts.Store.KeepAsync(written))
+            if (!await context.Store.KeepAsync(written))
             {
                 return;
             }
@@ -104,18 +104,18 @@ internal sealed class Snapshotter(HostContext parts, RaftNode core)
             return;
         }
 
-        parts.Meter.Snapshotted("taken");
-        parts.Log.SnapshotKept(core.Id, written.Snapshot.Position, written.Snapshot.Bytes);
-        LogIndex through = parts.Options.Snapshots.CompactThrough(written.Snapshot.Position.Index, parts.Store.Base.Index);
-        if (through > parts.Store.Base.Index && core.Compact(through))
+        context.Meter.Snapshotted("taken");
+        context.Log.SnapshotKept(core.Id, written.Snapshot.Position, written.Snapshot.Bytes);
+        LogIndex through = context.Options.Snapshots.CompactThrough(written.Snapshot.Position.Index, context.Store.Base.Index);
+        if (through > context.Store.Base.Index && core.Compact(through))
         {
-            await parts.Store.CompactAsync(through);
+            await context.Store.CompactAsync(through);
         }
     }
 
     private void Failed(string reason)
     {
-        parts.Meter.Snapshotted("failed");
-        parts.Log.SnapshotFailed(core.Id, reason);
+        context.Meter.Snapshotted("failed");
+        context.Log.SnapshotFailed(core.Id, reason);
     }
 }

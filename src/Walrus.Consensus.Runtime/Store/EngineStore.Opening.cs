@@ -39,7 +39,7 @@ internal sealed partial class EngineStore
             facts.Topics.Select(topic => topic.Number).Append(facts.State?.Log ?? 0).Append(facts.State?.Snapshot?.Number ?? 0).Max();
         switch (diagnosis.Verdict)
         {
-            case StoreVerdict.Refuse:
+            case StoreVerdict.Reject:
                 throw new RaftIdentityException(facts.State!.Node, node);
             case StoreVerdict.Resume:
                 EngineStore resumed = new(engine, facts.State!, lastNumber, options.Raft.SnapshotChunkBytes);

@@ -147,7 +147,7 @@ internal sealed partial class EngineStore : IRaftStore
     public async Task<IWrittenSnapshot> WriteSnapshotAsync(Snapshot snapshot, ReadOnlyMemory<byte> bytes)
     {
         SnapshotTopic topic = await NewSnapshotAsync(snapshot);
-        await DropIfRefusedAsync(topic, topic.AppendAsync(bytes));
+        await DropIfRejectedAsync(topic, topic.AppendAsync(bytes));
         return topic;
     }
 
@@ -162,7 +162,7 @@ internal sealed partial class EngineStore : IRaftStore
         }
 
         SnapshotTopic? old = _snapshot;
-        await DropIfRefusedAsync(topic, SetAsync(_state with { HardState = _hardState, Snapshot = (topic.Number, topic.Snapshot) }));
+        await DropIfRejectedAsync(topic, SetAsync(_state with { HardState = _hardState, Snapshot = (topic.Number, topic.Snapshot) }));
         _snapshot = topic;
         await DropAsync(old);
         if (_receiving is { } overtaken && overtaken.Snapshot.Position.Index <= topic.Snapshot.Position.Index)
@@ -281,7 +281,7 @@ internal sealed partial class EngineStore : IRaftStore
     }
 
     /// <summary>Awaits a snapshot write. If storage is full, deletes the partial snapshot and rethrows.</summary>
-    private async ValueTask DropIfRefusedAsync(SnapshotTopic topic, ValueTask step)
+    private async ValueTask DropIfRejectedAsync(SnapshotTopic topic, ValueTask step)
     {
         try
         {

@@ -19,7 +19,7 @@ internal enum StoreVerdict
     /// <summary>
     /// The data directory belongs to another node, and the options do not allow taking it over. Startup fails without changing it.
     /// </summary>
-    Refuse = 4,
+    Reject = 4,
 }
 
 /// <summary>
@@ -51,7 +51,7 @@ internal readonly record struct StoreDiagnosis(StoreVerdict Verdict, string? Los
     {
         if (state.Node != node)
         {
-            return new StoreDiagnosis(start == RaftStart.Join ? StoreVerdict.TakeOver : StoreVerdict.Refuse);
+            return new StoreDiagnosis(start == RaftStart.Join ? StoreVerdict.TakeOver : StoreVerdict.Reject);
         }
 
         if (state.Store != facts.Store)

@@ -54,7 +54,7 @@ internal sealed class RuntimeMeter : IDisposable
 
     public void Proposed(RaftOutcome end) => _proposals.Add(1, new KeyValuePair<string, object?>("walrus.raft.end", EndName(end)));
 
-    public void Snapshotted(string fate) => _snapshots.Add(1, new KeyValuePair<string, object?>("walrus.raft.fate", fate));
+    public void Snapshotted(string outcome) => _snapshots.Add(1, new KeyValuePair<string, object?>("walrus.raft.fate", outcome));
 
     public void Persisted(TimeSpan duration) => _persists.Record(duration.TotalSeconds);
 

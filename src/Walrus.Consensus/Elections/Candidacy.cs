@@ -13,7 +13,7 @@ internal enum ElectionState
 }
 
 /// <summary>The candidate's side of an election: pre-vote (Raft thesis 9.6), then the vote (Raft paper, section 5.2).</summary>
-internal sealed class Candidacy(NodeContext parts)
+internal sealed class Candidacy(NodeContext context)
 {
     private readonly Dictionary<NodeId, bool> _votes = []; // Only the first response of each node counts.
     private bool _isTransfer;
@@ -21,8 +21,8 @@ internal sealed class Candidacy(NodeContext parts)
     /// <summary>Starts the pre-vote phase.</summary>
     public ElectionState StartPreVote()
     {
-        parts.TermAndRole.StartPreVote();
-        return Ask(parts.TermAndRole.Term.Next, isPreVote: true);
+        context.TermAndRole.StartPreVote();
+        return Ask(context.TermAndRole.Term.Next, isPreVote: true);
     }
 
     /// <summary>
@@ -31,15 +31,15 @@ internal sealed class Candidacy(NodeContext parts)
     public ElectionState BecomeCandidate(bool isTransfer)
     {
         _isTransfer = isTransfer;
-        parts.TermAndRole.BecomeCandidate();
-        return Ask(parts.TermAndRole.Term, isPreVote: false);
+        context.TermAndRole.BecomeCandidate();
+        return Ask(context.TermAndRole.Term, isPreVote: false);
     }
 
     /// <summary>Counts a response for the current election phase and ignores stale responses.</summary>
     public ElectionState OnReply(VoteReply reply)
     {
-        bool isPreVote = parts.TermAndRole.Role == Role.PreCandidate;
-        Term asked = isPreVote ? parts.TermAndRole.Term.Next : parts.TermAndRole.Term;
+        bool isPreVote = context.TermAndRole.Role == Role.PreCandidate;
+        Term asked = isPreVote ? context.TermAndRole.Term.Next : context.TermAndRole.Term;
         bool isAnswer = reply.IsPreVote == isPreVote && (reply.Term == asked || !reply.IsGranted);
         if (!isAnswer)
         {
@@ -53,12 +53,12 @@ internal sealed class Candidacy(NodeContext parts)
     private ElectionState Ask(Term term, bool isPreVote)
     {
         _votes.Clear();
-        _votes.Add(parts.Id, true);
-        foreach (NodeId voter in parts.Rules.Electorate(parts.Members))
+        _votes.Add(context.Id, true);
+        foreach (NodeId voter in context.Rules.Electorate(context.Members))
         {
-            if (voter != parts.Id)
+            if (voter != context.Id)
             {
-                parts.Outbox.Add(new VoteRequest(parts.Id, voter, term, parts.Log.Last, isPreVote, _isTransfer && !isPreVote));
+                context.Outbox.Add(new VoteRequest(context.Id, voter, term, context.Log.Last, isPreVote, _isTransfer && !isPreVote));
             }
         }
 
@@ -68,8 +68,8 @@ internal sealed class Candidacy(NodeContext parts)
     /// <summary>Tallies the votes against the current membership, which can change during the election.</summary>
     private ElectionState Count()
     {
-        ImmutableArray<NodeId> electorate = parts.Rules.Electorate(parts.Members);
-        int majority = parts.Rules.Majority(electorate.Length);
+        ImmutableArray<NodeId> electorate = context.Rules.Electorate(context.Members);
+        int majority = context.Rules.Majority(electorate.Length);
         if (electorate.Count(_votes.GetValueOrDefault) >= majority)
         {
             return ElectionState.Won;

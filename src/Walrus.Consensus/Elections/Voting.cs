@@ -4,21 +4,21 @@ namespace Walrus.Consensus;
 /// The voter's side of an election. A node responds regardless of its membership, because it may not know yet that it was promoted (Raft
 /// thesis 4.1). The candidate counts only voters.
 /// </summary>
-internal sealed class Voting(NodeContext parts)
+internal sealed class Voting(NodeContext context)
 {
     /// <summary>
     /// True if a vote request must be ignored. That is the case if this node may not vote, or if the current leader is alive and the
     /// request is not part of a leadership transfer.
     /// </summary>
-    public bool Ignores(VoteRequest request) => !parts.Options.MayVote || (parts.TermAndRole.HasLiveLeader && !request.IsTransfer);
+    public bool Ignores(VoteRequest request) => !context.Options.MayVote || (context.TermAndRole.HasLiveLeader && !request.IsTransfer);
 
     /// <summary>Responds to a vote request of the current term, or to a pre-vote for a later term.</summary>
     public void Answer(VoteRequest request)
     {
-        TermAndRole standing = parts.TermAndRole;
+        TermAndRole standing = context.TermAndRole;
         bool hasVote =
-            parts.Rules.HasVoteFor(request.From, standing.Vote, standing.Leader) || (request.IsPreVote && request.Term > standing.Term);
-        bool isGranted = hasVote && parts.Rules.IsUpToDate(request.Last, parts.Log.Last);
+            context.Rules.HasVoteFor(request.From, standing.Vote, standing.Leader) || (request.IsPreVote && request.Term > standing.Term);
+        bool isGranted = hasVote && context.Rules.IsUpToDate(request.Last, context.Log.Last);
         if (isGranted && !request.IsPreVote)
         {
             standing.GiveVote(request.From);
@@ -28,14 +28,14 @@ internal sealed class Voting(NodeContext parts)
     }
 
     /// <summary>Rejects a stale pre-vote, so that its sender learns the current term.</summary>
-    public void Refuse(VoteRequest request) => Reply(request, isGranted: false);
+    public void Reject(VoteRequest request) => Reply(request, isGranted: false);
 
     private void Reply(VoteRequest request, bool isGranted)
     {
-        Term term = isGranted ? request.Term : parts.TermAndRole.Term;
+        Term term = isGranted ? request.Term : context.TermAndRole.Term;
         if (term > Term.Zero)
         {
-            parts.Outbox.Add(new VoteReply(parts.Id, request.From, term, request.IsPreVote, isGranted));
+            context.Outbox.Add(new VoteReply(context.Id, request.From, term, request.IsPreVote, isGranted));
         }
     }
 }

@@ -65,7 +65,7 @@ internal sealed class ReadRounds(SafetyRules rules)
     }
 
     /// <summary>Fails all pending reads after a loss of leadership.</summary>
-    public void Refuse(List<ReadResult> into)
+    public void Reject(List<ReadResult> into)
     {
         IEnumerable<ReadRequest> all = _beforeFirstCommit.Concat(_asked.Select(static read => read.Request));
         into.AddRange(all.Select(static request => new ReadResult(request, IsConfirmed: false, LogIndex.Zero)));

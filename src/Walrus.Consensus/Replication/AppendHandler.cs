@@ -1,21 +1,21 @@
 namespace Walrus.Consensus;
 
 /// <summary>The follower's side of log replication (Raft paper, section 5.3). The caller has already checked the term.</summary>
-internal sealed class AppendHandler(NodeContext parts)
+internal sealed class AppendHandler(NodeContext context)
 {
     /// <summary>Appends the leader's entries and queues the response.</summary>
     public StepOutcome OnAppend(AppendRequest request)
     {
-        RaftLog log = parts.Log;
+        RaftLog log = context.Log;
         if (request.Previous.Index < log.Committed)
         {
             // The request starts below this node's commit index. Committed entries always match the leader's, so acknowledge the commit
             // index, and the leader continues from there.
-            parts.Acknowledge(request.From, log.Committed);
+            context.Acknowledge(request.From, log.Committed);
             return StepOutcome.Taken;
         }
 
-        bool holdsPrevious = parts.Rules.AcceptsEntriesAfter(log.Holds(request.Previous));
+        bool holdsPrevious = context.Rules.AcceptsEntriesAfter(log.Holds(request.Previous));
         if (!holdsPrevious || request.Previous.Index > log.Last.Index)
         {
             Reject(request);
@@ -25,7 +25,7 @@ internal sealed class AppendHandler(NodeContext parts)
         int firstNew = FirstNew(request);
         if (firstNew < request.Entries.Count && request.Entries[firstNew].Index <= log.Last.Index)
         {
-            log.Truncate(request.Entries[firstNew].Index, parts.Rules.RollsBackMembership);
+            log.Truncate(request.Entries[firstNew].Index, context.Rules.RollsBackMembership);
         }
 
         for (int i = firstNew; i < request.Entries.Count; i++)
@@ -37,21 +37,21 @@ internal sealed class AppendHandler(NodeContext parts)
         log.Commit(LogIndex.Min(request.Committed, matched));
 
         // Acknowledge only the entries that this request proved to match. Any later entries in the log may come from an earlier leader.
-        parts.Acknowledge(request.From, matched);
+        context.Acknowledge(request.From, matched);
         return StepOutcome.Taken;
     }
 
     /// <summary>Responds to a heartbeat and advances the commit index.</summary>
     public StepOutcome OnHeartbeat(Heartbeat heartbeat)
     {
-        long round = parts.Rules.MayAcknowledge(parts.Options.MayVote) ? heartbeat.Round : 0;
-        parts.Outbox.Add(new HeartbeatReply(parts.Id, heartbeat.From, parts.TermAndRole.Term, round));
-        if (heartbeat.Committed > parts.Log.Last.Index)
+        long round = context.Rules.MayAcknowledge(context.Options.MayVote) ? heartbeat.Round : 0;
+        context.Outbox.Add(new HeartbeatReply(context.Id, heartbeat.From, context.TermAndRole.Term, round));
+        if (heartbeat.Committed > context.Log.Last.Index)
         {
             return StepOutcome.Contradiction;
         }
 
-        parts.Log.Commit(heartbeat.Committed);
+        context.Log.Commit(heartbeat.Committed);
         return StepOutcome.Taken;
     }
 
@@ -64,7 +64,7 @@ internal sealed class AppendHandler(NodeContext parts)
         for (int i = 0; i < request.Entries.Count; i++)
         {
             LogEntry entry = request.Entries[i];
-            if (!parts.Log.TryGetTerm(entry.Index, out Term own) || parts.Rules.IsConflict(own, entry.Term))
+            if (!context.Log.TryGetTerm(entry.Index, out Term own) || context.Rules.IsConflict(own, entry.Term))
             {
                 return i;
             }
@@ -75,7 +75,8 @@ internal sealed class AppendHandler(NodeContext parts)
 
     private void Reject(AppendRequest request)
     {
-        LogPosition hint = parts.Log.LastAtMost(request.Previous.Index, request.Previous.Term);
-        parts.Outbox.Add(new AppendReply(parts.Id, request.From, parts.TermAndRole.Term, request.Previous.Index, IsRejected: true, hint));
+        LogPosition hint = context.Log.LastAtMost(request.Previous.Index, request.Previous.Term);
+        context.Outbox.Add(
+            new AppendReply(context.Id, request.From, context.TermAndRole.Term, request.Previous.Index, IsRejected: true, hint));
     }
 }

@@ -3,18 +3,18 @@ namespace Walrus.Consensus;
 /// <summary>
 /// Fills each follower's send window. Runs once per <see cref="Ready"/>, so that proposals and commit updates are batched.
 /// </summary>
-internal sealed class AppendSender(NodeContext parts)
+internal sealed class AppendSender(NodeContext context)
 {
     private readonly List<LogEntry> _piece = [];
 
     /// <summary>Sends a follower as much as its window allows.</summary>
     public void Send(Progress to)
     {
-        while (to.State != ProgressState.Snapshot && to.MaySendEntries && to.Next <= parts.Log.Last.Index && SendAppend(to))
+        while (to.State != ProgressState.Snapshot && to.MaySendEntries && to.Next <= context.Log.Last.Index && SendAppend(to))
         {
         }
 
-        bool isCommitNews = to.State == ProgressState.Replicate && to.CommittedSent < parts.Log.Committed;
+        bool isCommitNews = to.State == ProgressState.Replicate && to.CommittedSent < context.Log.Committed;
         if (to.MaySendEmpty && (to.IsProbeDue || isCommitNews))
         {
             SendAppend(to);
@@ -32,10 +32,10 @@ internal sealed class AppendSender(NodeContext parts)
     private bool SendAppend(Progress to)
     {
         LogIndex previous = to.Next.Previous;
-        if (!parts.Log.TryGetTerm(previous, out Term previousTerm))
+        if (!context.Log.TryGetTerm(previous, out Term previousTerm))
         {
-            Invariant.Holds(parts.Log.Snapshot is not null, "a compacted Raft log must have a snapshot");
-            to.SendSnapshot(parts.Log.Snapshot);
+            Invariant.Holds(context.Log.Snapshot is not null, "a compacted Raft log must have a snapshot");
+            to.SendSnapshot(context.Log.Snapshot);
             return false;
         }
 
@@ -46,18 +46,18 @@ internal sealed class AppendSender(NodeContext parts)
             bytes += entry.Bytes;
         }
 
-        LogIndex committed = parts.Log.Committed;
-        parts.Outbox.Add(
-            new AppendRequest(parts.Id, to.Id, parts.TermAndRole.Term, new LogPosition(previous, previousTerm), entries, committed));
+        LogIndex committed = context.Log.Committed;
+        context.Outbox.Add(
+            new AppendRequest(context.Id, to.Id, context.TermAndRole.Term, new LogPosition(previous, previousTerm), entries, committed));
         to.Sent(previous + entries.Length, entries.Length, bytes, committed);
         return true;
     }
 
     private LogEntry[] ReadEntries(LogIndex next)
     {
-        LogIndex through = LogIndex.Min(parts.Log.Last.Index, next + (Limits.AppendEntriesMax - 1));
+        LogIndex through = LogIndex.Min(context.Log.Last.Index, next + (Limits.AppendEntriesMax - 1));
         _piece.Clear();
-        parts.Log.Read(next, through, parts.Options.AppendBytes, _piece);
+        context.Log.Read(next, through, context.Options.AppendBytes, _piece);
         return [.. _piece];
     }
 
@@ -69,17 +69,17 @@ internal sealed class AppendSender(NodeContext parts)
         }
 
         bool isOutOfDate = transfer.Snapshot.Position.Index <= to.Matched;
-        byte[]? data = isOutOfDate ? null : parts.Log.ReadSnapshot(transfer.Snapshot, transfer.Next, parts.Options.SnapshotChunkBytes);
+        byte[]? data = isOutOfDate ? null : context.Log.ReadSnapshot(transfer.Snapshot, transfer.Next, context.Options.SnapshotChunkBytes);
         if (data is null)
         {
-            Invariant.Holds(parts.Log.Snapshot is not null, "a compacted Raft log must have a snapshot");
-            to.SendSnapshot(parts.Log.Snapshot);
+            Invariant.Holds(context.Log.Snapshot is not null, "a compacted Raft log must have a snapshot");
+            to.SendSnapshot(context.Log.Snapshot);
             transfer = to.Transfer!;
-            data = parts.Log.ReadSnapshot(transfer.Snapshot, 0, parts.Options.SnapshotChunkBytes);
+            data = context.Log.ReadSnapshot(transfer.Snapshot, 0, context.Options.SnapshotChunkBytes);
             Invariant.Holds(data is not null, "the latest Raft snapshot must be available");
         }
 
-        parts.Outbox.Add(new SnapshotChunk(parts.Id, to.Id, parts.TermAndRole.Term, transfer.Snapshot, transfer.Next, data));
+        context.Outbox.Add(new SnapshotChunk(context.Id, to.Id, context.TermAndRole.Term, transfer.Snapshot, transfer.Next, data));
         transfer.Sent();
     }
 }

@@ -3,7 +3,7 @@ namespace Walrus.Consensus;
 /// <summary>Leader state and logic. A new instance is created for each term that this node leads.</summary>
 internal sealed class Leadership
 {
-    private readonly NodeContext _parts;
+    private readonly NodeContext _context;
     private readonly AppendSender _sender;
     private readonly LogIndex _firstOfTerm;
     private int _heartbeatTicks;
@@ -13,15 +13,15 @@ internal sealed class Leadership
     /// Appends a no-op entry, so that entries of earlier terms can commit (Raft paper, sections 8 and 5.4.2). A cluster's first leader
     /// appends the initial membership instead, so that every log starts with one.
     /// </summary>
-    public Leadership(NodeContext parts)
+    public Leadership(NodeContext context)
     {
-        _parts = parts;
-        _sender = new AppendSender(parts);
-        Table = new ProgressTable(parts);
-        Reads = new ReadRounds(parts.Rules);
+        _context = context;
+        _sender = new AppendSender(context);
+        Table = new ProgressTable(context);
+        Reads = new ReadRounds(context.Rules);
         Table.FollowMembership();
-        _firstOfTerm = parts.Log.Memberships.CurrentIndex == LogIndex.Zero
-            ? Append(EntryKind.Membership, MembershipCodec.Encode(parts.Members))
+        _firstOfTerm = context.Log.Memberships.CurrentIndex == LogIndex.Zero
+            ? Append(EntryKind.Membership, MembershipCodec.Encode(context.Members))
             : Append(EntryKind.NoOp, ReadOnlyMemory<byte>.Empty);
     }
 
@@ -35,16 +35,16 @@ internal sealed class Leadership
     public long UncommittedBytes { get; private set; }
 
     /// <summary>True once an entry of this term is committed. Until then, the leader's commit index may be stale.</summary>
-    public bool HasCommittedInTerm => _parts.Log.Committed >= _firstOfTerm;
+    public bool HasCommittedInTerm => _context.Log.Committed >= _firstOfTerm;
 
     /// <summary>True while a change of membership is not committed.</summary>
-    public bool IsChangePending => _parts.Log.Memberships.CurrentIndex > _parts.Log.Committed;
+    public bool IsChangePending => _context.Log.Memberships.CurrentIndex > _context.Log.Committed;
 
     /// <summary>Appends an entry in this term. A membership entry takes effect immediately.</summary>
     public LogIndex Append(EntryKind kind, ReadOnlyMemory<byte> data)
     {
-        LogEntry entry = new(_parts.Log.Last.Index.Next, _parts.TermAndRole.Term, kind, data);
-        _parts.Log.Append(entry);
+        LogEntry entry = new(_context.Log.Last.Index.Next, _context.TermAndRole.Term, kind, data);
+        _context.Log.Append(entry);
         UncommittedBytes += entry.Bytes;
         if (kind == EntryKind.Membership)
         {
@@ -69,7 +69,7 @@ internal sealed class Leadership
                 OnAppendReply(progress, append);
                 break;
             case HeartbeatReply heartbeat:
-                progress.Answered(_parts.Log.Last.Index);
+                progress.Answered(_context.Log.Last.Index);
                 progress.ConfirmedRound = Math.Max(progress.ConfirmedRound, Math.Min(heartbeat.Round, Reads.Round));
                 break;
             case SnapshotReply snapshot:
@@ -83,19 +83,19 @@ internal sealed class Leadership
     /// <summary>Sends TimeoutNow if this follower is the transfer target and has caught up.</summary>
     public void TransferIfReady(Progress progress)
     {
-        if (Transfer.IsReady(progress.Id, progress.Matched, _parts.Log.Last.Index))
+        if (Transfer.IsReady(progress.Id, progress.Matched, _context.Log.Last.Index))
         {
-            _parts.Outbox.Add(new TimeoutNow(_parts.Id, progress.Id, _parts.TermAndRole.Term));
+            _context.Outbox.Add(new TimeoutNow(_context.Id, progress.Id, _context.TermAndRole.Term));
         }
     }
 
     /// <summary>Advances the commit index to the highest entry replicated on a majority (Raft paper, sections 5.3 and 5.4.2).</summary>
     public void AdvanceCommit()
     {
-        RaftLog log = _parts.Log;
-        LogIndex own = _parts.Rules.OwnCopy(log.Stable, log.Last.Index);
+        RaftLog log = _context.Log;
+        LogIndex own = _context.Rules.OwnCopy(log.Stable, log.Last.Index);
         LogIndex held = new(Table.ReachedByMajority(static progress => progress.Matched.Value, own.Value));
-        if (held <= log.Committed || !log.TryGetTerm(held, out Term term) || !_parts.Rules.MayCommit(term, _parts.TermAndRole.Term))
+        if (held <= log.Committed || !log.TryGetTerm(held, out Term term) || !_context.Rules.MayCommit(term, _context.TermAndRole.Term))
         {
             return;
         }
@@ -114,16 +114,16 @@ internal sealed class Leadership
     public void Tick()
     {
         _heartbeatTicks++;
-        if (_heartbeatTicks >= _parts.Options.HeartbeatTicks)
+        if (_heartbeatTicks >= _context.Options.HeartbeatTicks)
         {
             _heartbeatTicks = 0;
             _isHeartbeatDue = true;
         }
 
-        Transfer.Tick(_parts.Options.ElectionTicks);
+        Transfer.Tick(_context.Options.ElectionTicks);
         foreach (Progress progress in Table.Others)
         {
-            progress.Transfer?.Tick(_parts.Options.ElectionTicks);
+            progress.Transfer?.Tick(_context.Options.ElectionTicks);
         }
     }
 
@@ -151,8 +151,8 @@ internal sealed class Leadership
         {
             if (sendsHeartbeats)
             {
-                LogIndex committed = _parts.Rules.CommittedFor(_parts.Log.Committed, progress.Matched);
-                _parts.Outbox.Add(new Heartbeat(_parts.Id, progress.Id, _parts.TermAndRole.Term, committed, Reads.Round));
+                LogIndex committed = _context.Rules.CommittedFor(_context.Log.Committed, progress.Matched);
+                _context.Outbox.Add(new Heartbeat(_context.Id, progress.Id, _context.TermAndRole.Term, committed, Reads.Round));
             }
 
             _sender.Send(progress);
@@ -164,21 +164,21 @@ internal sealed class Leadership
 
     private void OnAppendReply(Progress progress, AppendReply reply)
     {
-        LogIndex last = _parts.Log.Last.Index;
+        LogIndex last = _context.Log.Last.Index;
         if (reply.IsRejected)
         {
             if (reply.Index > LogIndex.Zero)
             {
-                progress.Rejected(reply.Index, _parts.Log.LastAtMost(reply.Hint.Index, reply.Hint.Term).Index);
+                progress.Rejected(reply.Index, _context.Log.LastAtMost(reply.Hint.Index, reply.Hint.Term).Index);
             }
             else if (reply.Hint.Index > LogIndex.Zero && reply.Hint.Index <= last)
             {
-                progress.Received(reply.Hint.Index, _parts.Log.Base.Index);
+                progress.Received(reply.Hint.Index, _context.Log.Base.Index);
             }
         }
         else if (reply.Index <= last)
         {
-            progress.Acknowledged(reply.Index, _parts.Log.Base.Index);
+            progress.Acknowledged(reply.Index, _context.Log.Base.Index);
             AdvanceCommit();
             TransferIfReady(progress);
         }

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Consensus;
 
 /// <summary>The replication progress of all other current members.</summary>
-internal sealed class ProgressTable(NodeContext parts)
+internal sealed class ProgressTable(NodeContext context)
 {
     private SortedList<NodeId, Progress> _others = [];
 
@@ -15,9 +15,10 @@ internal sealed class ProgressTable(NodeContext parts)
     /// <summary>Adds new members and drops removed ones.</summary>
     public void FollowMembership()
     {
-        IEnumerable<NodeId> others = parts.Members.All.Where(node => node != parts.Id);
+        IEnumerable<NodeId> others = context.Members.All.Where(node => node != context.Id);
         _others = new(
-            others.ToDictionary(static node => node, node => Find(node) ?? new Progress(node, parts.Log.Last.Index.Next, parts.Options)));
+            others.ToDictionary(
+                static node => node, node => Find(node) ?? new Progress(node, context.Log.Last.Index.Next, context.Options)));
     }
 
     /// <summary>
@@ -26,15 +27,15 @@ internal sealed class ProgressTable(NodeContext parts)
     /// </summary>
     public long ReachedByMajority(Func<Progress, long> value, long own)
     {
-        ImmutableArray<NodeId> electorate = parts.Rules.Electorate(parts.Members);
+        ImmutableArray<NodeId> electorate = context.Rules.Electorate(context.Members);
         Span<long> values = stackalloc long[Limits.MembersMax];
         values = values[..electorate.Length];
         for (int i = 0; i < electorate.Length; i++)
         {
-            values[i] = electorate[i] == parts.Id ? own : Find(electorate[i]) is { } progress ? value(progress) : 0;
+            values[i] = electorate[i] == context.Id ? own : Find(electorate[i]) is { } progress ? value(progress) : 0;
         }
 
         values.Sort();
-        return electorate.IsEmpty ? 0 : values[electorate.Length - parts.Rules.Majority(electorate.Length)];
+        return electorate.IsEmpty ? 0 : values[electorate.Length - context.Rules.Majority(electorate.Length)];
     }
 }

@@ -4,7 +4,7 @@ namespace Walrus.Consensus;
 /// The follower's side of InstallSnapshot (Raft paper, section 7). Chunks are stored in order. After the last chunk, the log and the state
 /// machine are frozen until the host reports the install.
 /// </summary>
-internal sealed class SnapshotReceiver(NodeContext parts)
+internal sealed class SnapshotReceiver(NodeContext context)
 {
     private readonly List<SnapshotWrite> _writes = [];
     private Snapshot? _receiving;
@@ -23,10 +23,10 @@ internal sealed class SnapshotReceiver(NodeContext parts)
         }
 
         Snapshot snapshot = chunk.Snapshot;
-        if (!parts.Rules.IsNews(snapshot, parts.Log.Committed) || parts.Log.Holds(snapshot.Position))
+        if (!context.Rules.IsNews(snapshot, context.Log.Committed) || context.Log.Holds(snapshot.Position))
         {
             // The log already includes everything in this snapshot, so skip the install and only advance the commit index.
-            parts.Log.Commit(snapshot.Position.Index);
+            context.Log.Commit(snapshot.Position.Index);
             AnswerInstalled(chunk.From);
             return StepOutcome.Taken;
         }
@@ -73,23 +73,23 @@ internal sealed class SnapshotReceiver(NodeContext parts)
         _received = 0;
         if (isInstalled)
         {
-            parts.Log.Install(snapshot);
+            context.Log.Install(snapshot);
         }
 
-        bool hasLeader = parts.TermAndRole.Role == Role.Follower && !parts.TermAndRole.Leader.IsNone;
+        bool hasLeader = context.TermAndRole.Role == Role.Follower && !context.TermAndRole.Leader.IsNone;
         if (hasLeader && isInstalled)
         {
-            AnswerInstalled(parts.TermAndRole.Leader);
+            AnswerInstalled(context.TermAndRole.Leader);
         }
         else if (hasLeader)
         {
-            AnswerNext(parts.TermAndRole.Leader, snapshot);
+            AnswerNext(context.TermAndRole.Leader, snapshot);
         }
     }
 
-    private void AnswerInstalled(NodeId leader) => parts.Acknowledge(leader, parts.Log.Committed);
+    private void AnswerInstalled(NodeId leader) => context.Acknowledge(leader, context.Log.Committed);
 
     private void AnswerNext(NodeId leader, Snapshot snapshot) =>
-        parts.Outbox.Add(
-            new SnapshotReply(parts.Id, leader, parts.TermAndRole.Term, snapshot.Position, _receiving == snapshot ? _received : 0));
+        context.Outbox.Add(
+            new SnapshotReply(context.Id, leader, context.TermAndRole.Term, snapshot.Position, _receiving == snapshot ? _received : 0));
 }

@@ -16,7 +16,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly EntryStore _store;
     private readonly IDurableTarget _target;
-    private readonly ForwarderContext _parts;
+    private readonly ForwarderContext _context;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _abort = new();
@@ -39,7 +39,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         _first = _trimmed = store.Start;
         _arrived = new DeliveryTracker(_first);
         _log = logging.CreateLogger("Walrus.Durable");
-        _parts = new ForwarderContext(time, Arrived, Report, _stop.Token, _abort.Token);
+        _context = new ForwarderContext(time, Arrived, Report, _stop.Token, _abort.Token);
         _running = Task.Run(RunAsync);
     }
 
@@ -123,7 +123,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
                 await EnterAsync(entry).ConfigureAwait(false);
                 if (!_lanes.TryGetValue(place, out (Lane Lane, Task Running) there))
                 {
-                    Lane lane = new(place, _store, _target, _parts);
+                    Lane lane = new(place, _store, _target, _context);
                     there = (lane, lane.RunAsync());
                     _lanes.Add(place, there);
                 }
@@ -160,7 +160,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
             {
                 Say(failure.Message);
                 backoff ??= new Backoff(TimeSpan.FromMilliseconds(50), PauseMax, static () => 0);
-                await Task.Delay(backoff.Next(), _parts.Time, _stop.Token).ConfigureAwait(false);
+                await Task.Delay(backoff.Next(), _context.Time, _stop.Token).ConfigureAwait(false);
             }
         }
     }

@@ -5,7 +5,7 @@ using Walrus.Storage;
 namespace Walrus.Durable.Forwarding;
 
 /// <summary>Forwards one partition's entries, one batch at a time. An unconfirmed batch is retried before any later batch.</summary>
-internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarget target, ForwarderContext parts)
+internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarget target, ForwarderContext context)
 {
     private const int EntriesMax = 500;
     private const int BytesMax = 256 * 1024;
@@ -37,11 +37,11 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
             try
             {
                 LaneState reached = isReady
-                    ? await target.SendAsync(place, _state!.Value, _batch, parts.Abort).ConfigureAwait(false)
-                    : await target.BeginAsync(place, _state, _batch[0].Number, needsRescan, parts.Stop).ConfigureAwait(false);
+                    ? await target.SendAsync(place, _state!.Value, _batch, context.Abort).ConfigureAwait(false)
+                    : await target.BeginAsync(place, _state, _batch[0].Number, needsRescan, context.Stop).ConfigureAwait(false);
                 await NoteAsync(reached).ConfigureAwait(false);
                 (isReady, needsRescan) = (true, false);
-                parts.Report(place, null);
+                context.Report(place, null);
                 _backoff.Reset();
                 Arrived();
             }
@@ -49,10 +49,10 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
             {
                 isReady &= !failure.NeedsRescan;
                 needsRescan |= failure.NeedsRescan;
-                parts.Report(place, failure.Message);
+                context.Report(place, failure.Message);
                 await PauseAsync().ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (parts.Stop.IsCancellationRequested)
+            catch (OperationCanceledException) when (context.Stop.IsCancellationRequested)
             {
                 return;
             }
@@ -67,14 +67,14 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
     /// <summary>Builds the next batch, or keeps an undelivered batch unchanged. Returns false on shutdown.</summary>
     private async Task<bool> FillAsync()
     {
-        if (parts.Stop.IsCancellationRequested)
+        if (context.Stop.IsCancellationRequested)
         {
             return false;
         }
 
         try
         {
-            if (_batch.Count > 0 || !await _waiting.Reader.WaitToReadAsync(parts.Stop).ConfigureAwait(false))
+            if (_batch.Count > 0 || !await _waiting.Reader.WaitToReadAsync(context.Stop).ConfigureAwait(false))
             {
                 return _batch.Count > 0;
             }
@@ -117,10 +117,10 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
     private void Arrived()
     {
         int arrived = _batch.TakeWhile(entry => entry.Number < _state?.Next).Count();
-        parts.Arrived(_batch.Take(arrived));
+        context.Arrived(_batch.Take(arrived));
         _batch.RemoveRange(0, arrived);
     }
 
     private async Task PauseAsync() =>
-        await Task.Delay(_backoff.Next(), parts.Time, parts.Stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(_backoff.Next(), context.Time, context.Stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

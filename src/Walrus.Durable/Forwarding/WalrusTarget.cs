@@ -94,7 +94,7 @@ internal sealed class WalrusTarget : IDurableTarget
             ProducedEntry stored = await _client.AppendAsync(place.Topic, frame.WrittenMemory, cancellationToken).ConfigureAwait(false);
             return After(state, entries, entries.Count) with { From = stored.Offset + entries.Count };
         }
-        catch (ServerErrorException refusal) when (ProducerTexts.TryReadOutOfOrder(refusal.Message, out int expected))
+        catch (ServerErrorException rejection) when (ProducerTexts.TryReadOutOfOrder(rejection.Message, out int expected))
         {
             // The broker expects another sequence number. All batches below that number are stored, because no other process uses this
             // producer ID.
@@ -105,12 +105,12 @@ internal sealed class WalrusTarget : IDurableTarget
                     $"{place}: the broker expects an earlier sequence number, so it lost entries or producer state. "
                         + $"The partition will be rescanned.",
                     needsRescan: true,
-                    refusal);
+                    rejection);
         }
         catch (WalrusException failure)
         {
             throw new TargetException(
-                failure.Message, SendAttemptResult.Of(failure).Fate == SendAttemptOutcome.OutOfOrder || IsFenced(failure), failure);
+                failure.Message, SendAttemptResult.Of(failure).Outcome == SendAttemptOutcome.OutOfOrder || IsFenced(failure), failure);
         }
     }
 

@@ -10,7 +10,8 @@ namespace Walrus.Durable.Outbox;
 /// <summary>The local log: one topic for pending entries and one for checkpoints. Thread-safe.</summary>
 internal sealed class EntryStore : IAsyncDisposable
 {
-    private const int NotesKept = 10_000; // After this many obsolete checkpoints, the current ones are rewritten and the rest are deleted.
+    // After this many obsolete checkpoints, the current ones are rewritten and the rest are deleted.
+    private const int ObsoleteCheckpointsMax = 10_000;
 
     private readonly LogEngine _engine;
     private readonly PartitionLog _entries;
@@ -131,7 +132,7 @@ internal sealed class EntryStore : IAsyncDisposable
         await _noting.WaitAsync().ConfigureAwait(false);
         try
         {
-            bool isLong = _notes.End - _notes.Start >= NotesKept + _known.Count;
+            bool isLong = _notes.End - _notes.Start >= ObsoleteCheckpointsMax + _known.Count;
             NewEntry[] notes =
             [
                 .. (isLong ? _known.ToArray() : []).Append(KeyValuePair.Create(key, value))

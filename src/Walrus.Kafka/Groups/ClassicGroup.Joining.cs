@@ -8,10 +8,10 @@ internal sealed partial class ClassicGroup
     /// <inheritdoc/>
     public void Join(JoinGroupRequest request, bool mayAskTwice, GroupClient client, object asker, TimeSpan now, CoordinatorEffects effects)
     {
-        KafkaError refusal = Judge(request, out GroupMember? member);
-        if (refusal != KafkaError.None)
+        KafkaError rejection = Judge(request, out GroupMember? member);
+        if (rejection != KafkaError.None)
         {
-            effects.Answer(asker, new JoinGroupResponse(refusal) { MemberId = request.MemberId });
+            effects.Answer(asker, new JoinGroupResponse(rejection) { MemberId = request.MemberId });
             return;
         }
 

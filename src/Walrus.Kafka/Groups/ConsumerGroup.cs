@@ -9,7 +9,7 @@ namespace Walrus.Kafka.Groups;
 /// </summary>
 internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topics, Func<Guid> newId) : IGroupMembership
 {
-    private const int RemovedKept = 64;
+    private const int RemovedMembersMax = 64;
 
     private readonly Dictionary<string, Slot> _members = new(StringComparer.Ordinal);
     private readonly HashSet<PositionKey> _held = [];
@@ -202,7 +202,7 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
         Drop(slot.State.Id);
         effects.Records.Add(new ConsumerGroupChanged(name, Epoch, [slot.State.Id], []));
         _removed.Enqueue(slot.State.Id);
-        if (_removed.Count > RemovedKept)
+        if (_removed.Count > RemovedMembersMax)
         {
             _ = _removed.TryDequeue(out _);
         }

@@ -10,7 +10,7 @@ public sealed partial class GroupTable
     /// <summary>Handles JoinGroup. The response may be emitted by a later call.</summary>
     public void Join(JoinGroupRequest request, short version, GroupClient client, object asker, TimeSpan now, CoordinatorEffects effects)
     {
-        KafkaError refusal = request.Group.Length == 0 ? KafkaError.InvalidGroupId
+        KafkaError rejection = request.Group.Length == 0 ? KafkaError.InvalidGroupId
             : request.SessionTimeout < KafkaLimits.SessionTimeoutMin || request.SessionTimeout > KafkaLimits.SessionTimeoutMax
                 ? KafkaError.InvalidSessionTimeout
             : request.ProtocolType.Length == 0 || request.Protocols.Count == 0 ? KafkaError.InconsistentGroupProtocol
@@ -18,9 +18,9 @@ public sealed partial class GroupTable
             : request.MemberId.Length > 0 && !_groups.ContainsKey(request.Group) ? KafkaError.UnknownMemberId
             : !_groups.ContainsKey(request.Group) && _groups.Count >= KafkaLimits.GroupsPerCoordinatorMax ? KafkaError.GroupMaxSizeReached
             : KafkaError.None;
-        if (refusal != KafkaError.None)
+        if (rejection != KafkaError.None)
         {
-            effects.Answer(asker, new JoinGroupResponse(refusal) { MemberId = request.MemberId });
+            effects.Answer(asker, new JoinGroupResponse(rejection) { MemberId = request.MemberId });
             return;
         }
 
@@ -39,14 +39,14 @@ public sealed partial class GroupTable
     /// <summary>Handles SyncGroup. The response may be emitted by a later call.</summary>
     public void Sync(SyncGroupRequest request, object asker, TimeSpan now, CoordinatorEffects effects)
     {
-        KafkaError refusal = request.Group.Length == 0 ? KafkaError.InvalidGroupId
+        KafkaError rejection = request.Group.Length == 0 ? KafkaError.InvalidGroupId
             : request.ChecksProtocol && (request.ProtocolType is null || request.Protocol is null) ? KafkaError.InconsistentGroupProtocol
             : request.Assignments.Any(assignment => assignment.Assignment.Length > KafkaLimits.MemberBytesMax) ? KafkaError.InvalidRequest
             : _groups.ContainsKey(request.Group) ? KafkaError.None
             : KafkaError.UnknownMemberId;
-        if (refusal != KafkaError.None)
+        if (rejection != KafkaError.None)
         {
-            effects.Answer(asker, SyncGroupResponse.Failed(refusal));
+            effects.Answer(asker, SyncGroupResponse.Failed(rejection));
             return;
         }
 
@@ -106,7 +106,7 @@ public sealed partial class GroupTable
         if (error == KafkaError.None && positions.Count > 0)
         {
             PositionsStored record = new(group, positions);
-            entry.KeptUntil = now + KafkaLimits.PositionsKept;
+            entry.ExpiresAt = now + KafkaLimits.OffsetsRetention;
             Apply(record, now);
             effects.Records.AddRange(positions.Split().Select(part => record with { Positions = part }));
         }

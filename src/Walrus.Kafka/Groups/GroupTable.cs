@@ -69,7 +69,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
                 (entry.Transactions ??= new()).Stage(staged, now);
                 break;
             case TransactionEnded ended:
-                entry.KeptUntil = now + KafkaLimits.PositionsKept;
+                entry.ExpiresAt = now + KafkaLimits.OffsetsRetention;
                 foreach ((PositionKey key, GroupPosition position) in (entry.Transactions ??= new()).End(ended, now))
                 {
                     entry.Positions[key] = position;
@@ -201,8 +201,8 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
             entry.Due = TimeSpan.MaxValue;
             entry.Members.Advance(now, effects);
             DowngradeIfDue(entry, now, effects);
-            entry.KeptUntil = entry.Transactions?.HasPending == true ? now + KafkaLimits.PositionsKept : entry.KeptUntil;
-            if (!entry.Members.HasMembers && entry.KeptUntil <= now)
+            entry.ExpiresAt = entry.Transactions?.HasPending == true ? now + KafkaLimits.OffsetsRetention : entry.ExpiresAt;
+            if (!entry.Members.HasMembers && entry.ExpiresAt <= now)
             {
                 Forget(entry.Name);
                 effects.Records.Add(new GroupForgotten(entry.Name));
@@ -217,7 +217,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     {
         if (!_groups.TryGetValue(group, out Entry? entry))
         {
-            entry = new Entry(group, new ClassicGroup(group, firstDelay, newId)) { KeptUntil = now + KafkaLimits.PositionsKept };
+            entry = new Entry(group, new ClassicGroup(group, firstDelay, newId)) { ExpiresAt = now + KafkaLimits.OffsetsRetention };
             _groups.Add(group, entry);
         }
 
@@ -246,7 +246,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     {
         if (entry.Members.HasMembers || entry.HadMembers)
         {
-            entry.KeptUntil = now + KafkaLimits.PositionsKept;
+            entry.ExpiresAt = now + KafkaLimits.OffsetsRetention;
             entry.HadMembers = entry.Members.HasMembers;
         }
 
@@ -255,7 +255,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
 
     private void Schedule(Entry entry)
     {
-        TimeSpan next = entry.Members.HasMembers ? entry.Members.NextDeadline ?? TimeSpan.MaxValue : entry.KeptUntil;
+        TimeSpan next = entry.Members.HasMembers ? entry.Members.NextDeadline ?? TimeSpan.MaxValue : entry.ExpiresAt;
         if (entry.Members.NextDeadline is { } deadline && deadline < next)
         {
             next = deadline;
@@ -288,7 +288,7 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
         public GroupTransactions? Transactions { get; set; }
 
         /// <summary>The time at which an empty group expires.</summary>
-        public TimeSpan KeptUntil { get; set; }
+        public TimeSpan ExpiresAt { get; set; }
 
         public bool HadMembers { get; set; }
 

@@ -174,7 +174,7 @@ public sealed record FetchResponse(KafkaError Error, IReadOnlyList<FetchedTopic>
             to.Int32(-1);
         }
 
-        to.Lent(partition.Records);
+        to.Borrowed(partition.Records);
         if (partition.Diverging is { } diverging && to.Version >= 12)
         {
             to.Tags(1);

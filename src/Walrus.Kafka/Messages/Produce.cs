@@ -22,7 +22,7 @@ public sealed record ProduceRequest(
 }
 
 /// <summary>A record that caused its batch to be rejected, identified by its zero-based index in the batch.</summary>
-public readonly record struct RefusedRecord(int Index, string? Reason);
+public readonly record struct RejectedRecord(int Index, string? Reason);
 
 /// <summary>The Produce result for one partition.</summary>
 public sealed record ProducedPartition(int Partition, KafkaError Error)
@@ -37,7 +37,7 @@ public sealed record ProducedPartition(int Partition, KafkaError Error)
     public long LogStart { get; init; } = -1;
 
     /// <summary>The records that caused the batch to be rejected.</summary>
-    public IReadOnlyList<RefusedRecord> Refused { get; init; } = [];
+    public IReadOnlyList<RejectedRecord> Rejected { get; init; } = [];
 
     /// <summary>The error message, if any.</summary>
     public string? Reason { get; init; }
@@ -65,7 +65,7 @@ public sealed record ProduceResponse(IReadOnlyList<TopicItems<ProducedPartition>
 
             if (at.Version >= 8)
             {
-                at.Structs(partition.Refused, static (inner, record) =>
+                at.Structs(partition.Rejected, static (inner, record) =>
                 {
                     inner.Int32(record.Index);
                     inner.Text(record.Reason);

@@ -37,7 +37,7 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
 
     /// <inheritdoc/>
     public TimeSpan? NextDeadline =>
-        ((TimeSpan?[])[_timers.Min?.Due, _idle.First?.Value.ChangedAt + KafkaLimits.TransactionalIdKept]).Min();
+        ((TimeSpan?[])[_timers.Min?.Due, _idle.First?.Value.ChangedAt + KafkaLimits.TransactionalIdExpiration]).Min();
 
     /// <summary>Returns the state of a transactional ID, or null if it is unknown.</summary>
     public TransactionState? Find(string id) => _entries.GetValueOrDefault(id)?.State;
@@ -74,7 +74,7 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
             Store(state.Phase == TransactionPhase.Ongoing ? Fence(state, state.Producer) : state, now, effects);
         }
 
-        while (_idle.First?.Value is { } oldest && oldest.ChangedAt + KafkaLimits.TransactionalIdKept <= now)
+        while (_idle.First?.Value is { } oldest && oldest.ChangedAt + KafkaLimits.TransactionalIdExpiration <= now)
         {
             Store(new TransactionalIdExpired(oldest.State.Id), now, effects);
         }

@@ -98,7 +98,7 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
     /// Writes a length-prefixed byte field. A <see cref="ResponseBuffer"/> may reference the memory instead of copying it, so the memory
     /// must stay valid until the response has been sent.
     /// </summary>
-    public void Lent(ReadOnlyMemory<byte> value)
+    public void Borrowed(ReadOnlyMemory<byte> value)
     {
         BytesLength(value.Length);
         if (into is ResponseBuffer answer)

@@ -11,7 +11,7 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
     /// <summary>The smallest payload that is referenced instead of copied. Smaller payloads are cheaper to copy.</summary>
     private const int BorrowedBytesMin = 4 * 1024;
 
-    private const int KeptBytesMax = 64 * 1024;
+    private const int RetainedBytesMax = 64 * 1024;
     private const int FirstBytes = 256;
 
     private readonly List<(int At, ReadOnlyMemory<byte> Bytes)> _borrowed = [];
@@ -101,6 +101,6 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
         _borrowed.Clear();
         _borrowedBytes = 0;
         _length = 0;
-        _written = _written.Length > KeptBytesMax ? new byte[FirstBytes] : _written;
+        _written = _written.Length > RetainedBytesMax ? new byte[FirstBytes] : _written;
     }
 }

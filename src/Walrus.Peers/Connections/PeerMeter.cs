@@ -17,7 +17,7 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
         "Connections between nodes that passed the handshake, by direction and traffic class (the 'lane' label).");
     private readonly Counter<long> _ended =
         meter.CreateCounter<long>("walrus.peers.connections.ended", "{connection}", "Connections between nodes that ended, by reason.");
-    private readonly Counter<long> _refused = meter.CreateCounter<long>(
+    private readonly Counter<long> _rejected = meter.CreateCounter<long>(
         "walrus.peers.handshakes.refused", "{handshake}", "Handshakes that failed, by reason and by the rejecting side.");
     private readonly Counter<long> _framesSent =
         meter.CreateCounter<long>("walrus.peers.frames.sent", "{frame}", "Frames sent to peers, by lane.");
@@ -50,7 +50,7 @@ internal sealed class PeerMeter(Meter meter) : IDisposable
     }
 
     /// <summary>Counts a failed handshake. <paramref name="isOurs"/> is true if this node rejected the peer.</summary>
-    public void Refused(HandshakeError reason, bool isOurs) => _refused.Add(
+    public void Rejected(HandshakeError reason, bool isOurs) => _rejected.Add(
         1,
         new KeyValuePair<string, object?>("reason", Words(reason.ToString())),
         new KeyValuePair<string, object?>("by", isOurs ? "us" : "them"));

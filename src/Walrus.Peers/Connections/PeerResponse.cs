@@ -43,7 +43,7 @@ public sealed class PeerResponse : IDisposable
 
     internal static PeerResponse Answered(PooledPayload payload) => new(PeerOutcome.Answered) { _payload = payload };
 
-    internal static PeerResponse Refused(PeerErrorCode code, string text) => new(PeerOutcome.Refused) { Code = code, Text = text };
+    internal static PeerResponse Rejected(PeerErrorCode code, string text) => new(PeerOutcome.Refused) { Code = code, Text = text };
 
     internal static PeerResponse Without(PeerOutcome outcome) => new(outcome)
     {

@@ -12,7 +12,10 @@ internal static class HandshakeIo
 
     public static ValueTask<FlushResult> RejectAsync(PipeWriter output, Verdict verdict, CancellationToken cancellationToken) =>
         SendAsync(
-            output, new FrameHeader(FrameKind.Reject, Code: (ushort)verdict.Refusal), PeerErrorText.Write(verdict.Text), cancellationToken);
+            output,
+            new FrameHeader(FrameKind.Reject, Code: (ushort)verdict.Rejection),
+            PeerErrorText.Write(verdict.Text),
+            cancellationToken);
 
     /// <summary>Receives one frame. Bytes after it stay in the pipe.</summary>
     /// <exception cref="IOException">The connection broke.</exception>
@@ -33,7 +36,7 @@ internal static class HandshakeIo
             {
                 FrameStatus.Frame => null,
                 FrameStatus.NeedMore when buffer.IsEmpty => new Verdict(HandshakeError.Unreachable, "the other side closed the connection"),
-                _ => Verdict.Refuse(HandshakeError.NoPeer, $"the other side does not speak the peer protocol ({status})"),
+                _ => Verdict.Reject(HandshakeError.NoPeer, $"the other side does not speak the peer protocol ({status})"),
             };
             HandshakeFrame result = failure is null ? new(frame.Header, frame.Payload.ToArray(), null) : new(default, [], failure);
             input.AdvanceTo(buffer.Start);
@@ -73,11 +76,11 @@ internal readonly record struct HandshakeFrame(FrameHeader Header, byte[] Payloa
 
         if (Header.Kind != expected)
         {
-            return Verdict.Refuse(HandshakeError.NoPeer, $"expected a {expected} frame but received {Header.Kind}");
+            return Verdict.Reject(HandshakeError.NoPeer, $"expected a {expected} frame but received {Header.Kind}");
         }
 
         return IntroductionCodec.TryRead(payload, out Introduction? introduction)
             ? new Verdict(HandshakeError.None, "", Other: introduction)
-            : Verdict.Refuse(HandshakeError.Malformed, "the handshake frame is invalid");
+            : Verdict.Reject(HandshakeError.Malformed, "the handshake frame is invalid");
     }
 }

@@ -30,7 +30,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     {
         lock (_gate)
         {
-            return ValidateHello(hello, static _ => false) is { Refusal: HandshakeError.Level or HandshakeError.WrongCluster } cause
+            return ValidateHello(hello, static _ => false) is { Rejection: HandshakeError.Level or HandshakeError.WrongCluster } cause
                 ? cause
                 : Verdict.Unauthenticated(hello.Identity.Node);
         }
@@ -53,7 +53,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     {
         if (versions.Common(hello.Versions) is not { } version)
         {
-            return Verdict.Refuse(
+            return Verdict.Reject(
                 HandshakeError.Version,
                 $"node {own.Node} speaks protocol versions {versions}, node {hello.Identity.Node} speaks {hello.Versions}");
         }
@@ -67,7 +67,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         {
             return takesGuests
                 ? Verdict.Accept(version)
-                : Verdict.Refuse(HandshakeError.NoGuests, $"node {own.Node} does not accept nodes without an id");
+                : Verdict.Reject(HandshakeError.NoGuests, $"node {own.Node} does not accept nodes without an id");
         }
 
         // Skip the check of the expected node ID if the client belongs to another cluster or has this node's ID. ValidateIdentity returns a
@@ -75,7 +75,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         bool isFellow = hello.Identity.Cluster == own.Cluster && hello.Identity.Node != own.Node;
         if (isFellow && !hello.Expected.IsNone && hello.Expected != own.Node)
         {
-            return Verdict.Refuse(
+            return Verdict.Reject(
                 HandshakeError.WrongNode,
                 $"this is node {own.Node} at {own.Advertised}; node {hello.Identity.Node} expected node {hello.Expected}");
         }
@@ -88,7 +88,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     {
         if (welcome.Versions.Min != welcome.Versions.Max || versions.Common(welcome.Versions) is not { } version)
         {
-            return Verdict.Refuse(
+            return Verdict.Reject(
                 HandshakeError.Version,
                 $"node {welcome.Identity.Node} chose protocol version {welcome.Versions}, node {own.Node} speaks {versions}");
         }
@@ -106,8 +106,8 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
         if (welcome.Identity.Cluster == own.Cluster && welcome.Identity.Node != expected)
         {
             return welcome.Identity.Node == own.Node
-                ? Verdict.Refuse(HandshakeError.SameNode, $"the address of node {expected} points to this node itself, node {own.Node}")
-                : Verdict.Refuse(HandshakeError.WrongNode, $"the address of node {expected} leads to node {welcome.Identity.Node}");
+                ? Verdict.Reject(HandshakeError.SameNode, $"the address of node {expected} points to this node itself, node {own.Node}")
+                : Verdict.Reject(HandshakeError.WrongNode, $"the address of node {expected} leads to node {welcome.Identity.Node}");
         }
 
         return ValidateIdentity(welcome.Identity, version, isConnected);
@@ -174,7 +174,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     private Verdict Remember(Introduction other, Verdict verdict) =>
         verdict.IsAccepted ? verdict with { Other = other, IsNewer = !other.IsGuest && Accept(other.Identity) } : verdict;
 
-    private Verdict BelowLevel(PeerIdentity other) => Verdict.Refuse(
+    private Verdict BelowLevel(PeerIdentity other) => Verdict.Reject(
         HandshakeError.Level,
         $"the cluster is at level {_required}, and the build of {(other.Node.IsNone ? "the node" : $"node {other.Node}")} at "
             + $"{other.Advertised} supports only level {other.Level}: install a newer release there");
@@ -183,38 +183,38 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
     {
         if (other.Cluster != own.Cluster)
         {
-            return Verdict.Refuse(
+            return Verdict.Reject(
                 HandshakeError.WrongCluster,
                 $"node {own.Node} belongs to cluster {own.Cluster}, node {other.Node} to cluster {other.Cluster}");
         }
 
         if (other.Node == own.Node)
         {
-            return Verdict.Refuse(HandshakeError.SameNode, $"{own.Advertised} and {other.Advertised} both claim to be node {own.Node}");
+            return Verdict.Reject(HandshakeError.SameNode, $"{own.Advertised} and {other.Advertised} both claim to be node {own.Node}");
         }
 
         if (_removed.Contains(other.Node))
         {
-            return Verdict.Refuse(HandshakeError.Removed, $"node {other.Node} was removed from the cluster");
+            return Verdict.Reject(HandshakeError.Removed, $"node {other.Node} was removed from the cluster");
         }
 
         if (!_newest.TryGetValue(other.Node, out PeerIdentity? known))
         {
             return _newest.Count < Limits.PeersKnownMax
                 ? Verdict.Accept(version)
-                : Verdict.Refuse(HandshakeError.TooMany, $"node {own.Node} knows {Limits.PeersKnownMax} nodes already");
+                : Verdict.Reject(HandshakeError.TooMany, $"node {own.Node} knows {Limits.PeersKnownMax} nodes already");
         }
 
         if (other.Incarnation < known.Incarnation)
         {
-            return Verdict.Refuse(
+            return Verdict.Reject(
                 HandshakeError.StaleIncarnation,
                 $"node {other.Node} connected as stale incarnation {other.Incarnation} from {other.Advertised}; "
                     + $"incarnation {known.Incarnation} was seen at {known.Advertised}");
         }
 
         return other.Incarnation == known.Incarnation && other.Advertised != known.Advertised && isConnected(other.Node)
-            ? Verdict.Refuse(
+            ? Verdict.Reject(
                 HandshakeError.NodeTwice,
                 $"{known.Advertised} and {other.Advertised} both claim to be node {other.Node}, incarnation {other.Incarnation}")
             : Verdict.Accept(version);
@@ -222,25 +222,25 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 }
 
 /// <summary>The result of a handshake, as seen by this node.</summary>
-/// <param name="Refusal">The failure reason, or None.</param>
+/// <param name="Rejection">The failure reason, or None.</param>
 /// <param name="Text">The error message for the peer and the log.</param>
 /// <param name="IsOurs">True if this side rejected the handshake.</param>
 /// <param name="Version">The negotiated protocol version.</param>
 /// <param name="Other">The peer's handshake message, with its identity. Null on failure.</param>
 /// <param name="IsNewer">True if the peer has restarted, so that its older connections must be closed.</param>
 internal readonly record struct Verdict(
-    HandshakeError Refusal, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
+    HandshakeError Rejection, string Text, bool IsOurs = false, ushort Version = 0, Introduction? Other = null, bool IsNewer = false)
 {
-    public bool IsAccepted => Refusal == HandshakeError.None;
+    public bool IsAccepted => Rejection == HandshakeError.None;
 
     /// <summary>The cluster secret that both sides proved, or null.</summary>
     public ClusterSecret? Secret { get; init; }
 
-    public static Verdict Unauthenticated(NodeId node) => Refuse(
+    public static Verdict Unauthenticated(NodeId node) => Reject(
         HandshakeError.Unauthenticated,
         $"node {node} did not prove the cluster secret; to replace that node, start it with an empty data directory and --join");
 
     public static Verdict Accept(ushort version) => new(HandshakeError.None, "", Version: version);
 
-    public static Verdict Refuse(HandshakeError reason, string text) => new(reason, text, IsOurs: true);
+    public static Verdict Reject(HandshakeError reason, string text) => new(reason, text, IsOurs: true);
 }

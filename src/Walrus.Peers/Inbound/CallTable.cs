@@ -11,7 +11,7 @@ internal sealed class CallTable
     /// Tries to reserve capacity for a request. Returns null on success, or else the error code with which to reject the request.
     /// <see cref="Remove"/> releases the capacity.
     /// </summary>
-    public PeerErrorCode? Refuses(int bytes) =>
+    public PeerErrorCode? Rejects(int bytes) =>
         _places.TryEnter(bytes) ? null : _places.IsClosed ? PeerErrorCode.Stopping : PeerErrorCode.Busy;
 
     public void Add(RunningCall call)

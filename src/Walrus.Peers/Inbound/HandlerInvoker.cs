@@ -62,16 +62,16 @@ internal sealed partial class HandlerInvoker(PeerIdentity peer, X509Certificate2
             reply.Owner?.Dispose();
             string text = $"the response has {reply.Payload.Length} bytes; the limit is {context.Options.FrameBytesMax}";
             LogAnswerTooLong(context.Log, call.Header.Channel, call.Header.Code, text);
-            return PeerReply.RefuseForLink(PeerErrorCode.ResponseTooLarge, text);
+            return PeerReply.RejectForLink(PeerErrorCode.ResponseTooLarge, text);
         }
         catch (OperationCanceledException) when (call.Cancelled.IsCancellationRequested)
         {
-            return PeerReply.RefuseForLink(PeerErrorCode.Cancelled, "the handler was cancelled because the caller stopped waiting");
+            return PeerReply.RejectForLink(PeerErrorCode.Cancelled, "the handler was cancelled because the caller stopped waiting");
         }
         catch (Exception defect)
         {
             Failed(call.Header, defect);
-            return PeerReply.RefuseForLink(PeerErrorCode.HandlerFailed, $"the handler failed: {defect.GetType().Name}");
+            return PeerReply.RejectForLink(PeerErrorCode.HandlerFailed, $"the handler failed: {defect.GetType().Name}");
         }
     }
 

@@ -71,18 +71,18 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
         if (Context.Services.Find(header, Peer.Node.IsNone) is not { Request: not null } registration)
         {
             Context.Meter.Unhandled();
-            await RefuseAsync(
+            await RejectAsync(
                 header,
                 PeerErrorCode.UnknownKind,
                 $"this node has no handler for the peer request (channel {header.Channel}, type {header.Code})");
             return LinkEndReason.None;
         }
 
-        if (_calls.Refuses((int)frame.Payload.Length) is { } refusal)
+        if (_calls.Rejects((int)frame.Payload.Length) is { } rejection)
         {
             _handlers.TurnAway(frame, registration);
-            await RefuseAsync(
-                header, refusal, refusal == PeerErrorCode.Stopping ? "the node is stopping" : "too many requests are in flight");
+            await RejectAsync(
+                header, rejection, rejection == PeerErrorCode.Stopping ? "the node is stopping" : "too many requests are in flight");
             return LinkEndReason.None;
         }
 
@@ -94,7 +94,7 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
 
     private LinkEndReason TakeReject(Frame frame)
     {
-        Context.Meter.Refused((HandshakeError)frame.Header.Code, isOurs: false);
+        Context.Meter.Rejected((HandshakeError)frame.Header.Code, isOurs: false);
         Rejection = $"{(HandshakeError)frame.Header.Code}: {PeerErrorText.Read(frame.Payload)}";
         return LinkEndReason.Rejected;
     }
@@ -142,12 +142,12 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
     {
         PeerReply reply = await _handlers.AnswerAsync(call, registration);
         FrameHeader header = new(
-            reply.Refusal is null ? FrameKind.Answer : FrameKind.Refusal,
-            Code: reply.Refusal?.Value ?? 0,
+            reply.Rejection is null ? FrameKind.Answer : FrameKind.Refusal,
+            Code: reply.Rejection?.Value ?? 0,
             Correlation: call.Header.Correlation);
         try
         {
-            PeerPayload payload = reply.Refusal is null ? reply.Payload : PeerErrorText.Write(reply.Text);
+            PeerPayload payload = reply.Rejection is null ? reply.Payload : PeerErrorText.Write(reply.Text);
             if (await Queue.AddAsync(header, payload, Closed) == SendOutcome.QueueFull)
             {
                 // Exceed the queue's limit, because a response must not be dropped. The limit on requests in flight bounds the excess.
@@ -174,7 +174,7 @@ internal sealed class InboundConnection(SecuredTransport transport, Introduction
         }
     }
 
-    private async ValueTask RefuseAsync(FrameHeader header, PeerErrorCode code, string text)
+    private async ValueTask RejectAsync(FrameHeader header, PeerErrorCode code, string text)
     {
         try
         {

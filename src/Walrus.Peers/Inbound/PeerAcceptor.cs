@@ -41,7 +41,7 @@ internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdent
                 await (hasPlace ? handshake.ShakeHandsAsync(_open.Task, _closing.Token) : handshake.TurnAwayAsync(Places.IsClosed));
             isOrderly = verdict.Other is { } hello
                 ? ConnectionEnding.IsOrderly(await ServeAsync(handshake.Transport, hello, verdict))
-                : verdict.Refusal is not (HandshakeError.TimedOut or HandshakeError.Tls);
+                : verdict.Rejection is not (HandshakeError.TimedOut or HandshakeError.Tls);
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {

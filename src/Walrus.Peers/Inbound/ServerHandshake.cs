@@ -19,8 +19,8 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
         using CancellationTokenSource timeout = new(context.Options.HandshakeTimeout, context.Time);
         Transport = await PeerTls.AcceptAsync(context.Options.Tls, connection, timeout.Token);
         Verdict verdict = isStopping
-            ? Verdict.Refuse(HandshakeError.Stopping, "the node is stopping")
-            : Verdict.Refuse(HandshakeError.TooMany, $"{Limits.PeerConnectionsMax} connections are open");
+            ? Verdict.Reject(HandshakeError.Stopping, "the node is stopping")
+            : Verdict.Reject(HandshakeError.TooMany, $"{Limits.PeerConnectionsMax} connections are open");
         return await RejectAsync(verdict, timeout.Token);
     }
 
@@ -52,11 +52,11 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            return await RejectAsync(Verdict.Refuse(HandshakeError.TimedOut, "the handshake took too long"), either.Token);
+            return await RejectAsync(Verdict.Reject(HandshakeError.TimedOut, "the handshake took too long"), either.Token);
         }
         catch (AuthenticationException problem)
         {
-            return await RejectAsync(Verdict.Refuse(HandshakeError.Tls, problem.InnerException?.Message ?? problem.Message), either.Token);
+            return await RejectAsync(Verdict.Reject(HandshakeError.Tls, problem.InnerException?.Message ?? problem.Message), either.Token);
         }
     }
 
@@ -70,13 +70,13 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
     {
         if (context.Options.TakesOnlyGuests && !hello.IsGuest)
         {
-            return Verdict.Refuse(HandshakeError.Stopping, "the node is not in a cluster yet");
+            return Verdict.Reject(HandshakeError.Stopping, "the node is not in a cluster yet");
         }
 
         NodeId node = hello.Identity.Node;
         if (!PeerTls.Names(context.Options.Tls, Transport.Certificate, node))
         {
-            return Verdict.Refuse(
+            return Verdict.Reject(
                 HandshakeError.Certificate, $"the certificate '{Transport.Certificate?.Subject}' is not for {PeerTls.NameOf(node)}");
         }
 
@@ -100,15 +100,15 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
     /// <summary>Logs, counts and sends the rejection. A client that timed out or uses another protocol is only disconnected.</summary>
     private async ValueTask<Verdict> RejectAsync(Verdict verdict, CancellationToken cancellationToken)
     {
-        context.Meter.Refused(verdict.Refusal, isOurs: true);
+        context.Meter.Rejected(verdict.Rejection, isOurs: true);
         string remote = connection.RemoteEndPoint?.ToString() ?? connection.ConnectionId;
         LogRefused(
             context.Log,
-            verdict.Refusal == HandshakeError.Stopping ? LogLevel.Debug : LogLevel.Warning,
+            verdict.Rejection == HandshakeError.Stopping ? LogLevel.Debug : LogLevel.Warning,
             remote,
-            verdict.Refusal,
+            verdict.Rejection,
             verdict.Text);
-        if (verdict.Refusal < HandshakeError.TimedOut)
+        if (verdict.Rejection < HandshakeError.TimedOut)
         {
             await HandshakeIo.RejectAsync(Transport.Pipes.Output, verdict, cancellationToken);
         }

@@ -50,7 +50,7 @@ public sealed class BootstrapClient
             await new Dialler(_connections, context).ConnectAsync(member, NodeId.None, channel.Lane, cancellationToken);
         if (connection is null)
         {
-            unreached(verdict.Refusal, verdict.Text);
+            unreached(verdict.Rejection, verdict.Text);
             return (PeerResponse.Without(PeerOutcome.LinkDown), null);
         }
 

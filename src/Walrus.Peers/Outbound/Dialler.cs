@@ -75,7 +75,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         Verdict verdict = received.Other is { } welcome
             ? context.Roster.AdmitWelcome(welcome, expected, context.Live.IsConnected) with { Secret = received.Secret }
             : received;
-        if ((received.IsAccepted && !verdict.IsAccepted) || verdict is { IsOurs: true, Refusal: HandshakeError.Unauthenticated })
+        if ((received.IsAccepted && !verdict.IsAccepted) || verdict is { IsOurs: true, Rejection: HandshakeError.Unauthenticated })
         {
             await HandshakeIo.RejectAsync(pipes.Output, verdict, cancellationToken);
         }
@@ -102,7 +102,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             // StaleIncarnation and NodeTwice, because those would make this node shut down.
             Verdict received = frame.ReadIntroduction(FrameKind.Welcome);
             bool needsTrust = received.IsAccepted
-                || received.Refusal is HandshakeError.Removed or HandshakeError.StaleIncarnation or HandshakeError.NodeTwice;
+                || received.Rejection is HandshakeError.Removed or HandshakeError.StaleIncarnation or HandshakeError.NodeTwice;
             return needsTrust && authentication is { IsRequired: true } ? Verdict.Unauthenticated(expected) : received;
         }
 

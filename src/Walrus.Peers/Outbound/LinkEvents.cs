@@ -33,20 +33,20 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
     /// Counts a failed connection attempt. Also logs it and notifies observers if <paramref name="isNew"/> is true, which means that the
     /// previous attempt had a different result.
     /// </summary>
-    public void Refused(Verdict verdict, bool isNew)
+    public void Rejected(Verdict verdict, bool isNew)
     {
-        context.Meter.Refused(verdict.Refusal, verdict.IsOurs);
+        context.Meter.Rejected(verdict.Rejection, verdict.IsOurs);
         if (isNew)
         {
             LogRefused(
                 context.Log,
-                verdict.Refusal == HandshakeError.Stopping ? LogLevel.Information : LogLevel.Warning,
+                verdict.Rejection == HandshakeError.Stopping ? LogLevel.Information : LogLevel.Warning,
                 peer.Value,
                 lane,
-                verdict.Refusal,
+                verdict.Rejection,
                 verdict.IsOurs ? "this node" : "the other side",
                 verdict.Text);
-            Tell(observer => observer.Refused(peer, lane, verdict.Refusal, verdict.IsOurs, verdict.Text));
+            Tell(observer => observer.Rejected(peer, lane, verdict.Rejection, verdict.IsOurs, verdict.Text));
         }
     }
 

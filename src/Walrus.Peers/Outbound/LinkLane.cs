@@ -13,7 +13,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
     private volatile OutboundConnection? _current;
     private volatile TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private CancellationTokenSource? _attempt;
-    private (HandshakeError Refusal, bool IsOurs) _lastRefusal;
+    private (HandshakeError Rejection, bool IsOurs) _lastRejection;
 
     /// <summary>The current connection, or null while disconnected.</summary>
     public OutboundConnection? Current => _current;
@@ -133,11 +133,11 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
             }
         }
 
-        bool isNew = (verdict.Refusal, verdict.IsOurs) != _lastRefusal;
-        _lastRefusal = (verdict.Refusal, verdict.IsOurs);
+        bool isNew = (verdict.Rejection, verdict.IsOurs) != _lastRejection;
+        _lastRejection = (verdict.Rejection, verdict.IsOurs);
         if (connection is null)
         {
-            _events.Refused(verdict, isNew);
+            _events.Rejected(verdict, isNew);
             return TimeSpan.Zero;
         }
 

@@ -114,7 +114,7 @@ internal sealed class OutboundConnection(
 
         Take(frame.Header.Correlation, out bool wasIssued)?.SetResult(frame.Header.Kind == FrameKind.Answer
             ? PeerResponse.Answered(Context.Payloads.Copy(frame.Payload))
-            : PeerResponse.Refused(new PeerErrorCode(frame.Header.Code), PeerErrorText.Read(frame.Payload)));
+            : PeerResponse.Rejected(new PeerErrorCode(frame.Header.Code), PeerErrorText.Read(frame.Payload)));
         // A late response is harmless, but an ID that was never issued is a protocol violation.
         return new(wasIssued ? LinkEndReason.None : LinkEndReason.WrongState);
     }

@@ -24,7 +24,7 @@ public interface IPeerObserver
     /// this node rejected the peer. The reasons <see cref="HandshakeError.Removed"/>, <see cref="HandshakeError.StaleIncarnation"/> and
     /// <see cref="HandshakeError.NodeTwice"/> mean that the rejected node does not belong in the cluster.
     /// </summary>
-    void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text)
+    void Rejected(NodeId peer, PeerLane lane, HandshakeError rejection, bool isOurs, string text)
     {
     }
 }

@@ -7,7 +7,7 @@ public readonly struct PeerReply
     public PeerPayload Payload { get; private init; }
 
     /// <summary>The error code, or null on success.</summary>
-    public PeerErrorCode? Refusal { get; private init; }
+    public PeerErrorCode? Rejection { get; private init; }
 
     /// <summary>The error message. Empty on success.</summary>
     public string Text { get; private init; }
@@ -25,11 +25,11 @@ public readonly struct PeerReply
 
     /// <summary>Creates an error response. The text is truncated to <see cref="Limits.PeerRefusalTextBytesMax"/> bytes.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The code is below <see cref="PeerErrorCode.ServicesFrom"/>.</exception>
-    public static PeerReply Refuse(PeerErrorCode code, string text)
+    public static PeerReply Reject(PeerErrorCode code, string text)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(code.Value, PeerErrorCode.ServicesFrom, nameof(code));
-        return RefuseForLink(code, text);
+        return RejectForLink(code, text);
     }
 
-    internal static PeerReply RefuseForLink(PeerErrorCode code, string text) => new() { Refusal = code, Text = text };
+    internal static PeerReply RejectForLink(PeerErrorCode code, string text) => new() { Rejection = code, Text = text };
 }

@@ -37,8 +37,8 @@ public sealed class FreeList<T>(int keptMax)
         return isKept;
     }
 
-    private static ProcessorStack[] MakeStacks(int count, int keptMax) =>
-        [.. Enumerable.Range(0, count).Select(_ => new ProcessorStack(Math.Clamp(keptMax / count, 0, StackItemsMax)))];
+    private static ProcessorStack[] MakeStacks(int count, int retainedMax) =>
+        [.. Enumerable.Range(0, count).Select(_ => new ProcessorStack(Math.Clamp(retainedMax / count, 0, StackItemsMax)))];
 
     /// <summary>
     /// One processor's stack of pooled objects. Its array is allocated at full size up front, which separates the stacks in memory and

@@ -82,7 +82,7 @@ public sealed class FrameReader
         uint length = ReadLength(buffer);
         if (length == 0 || length > Math.Min(bytesMax, _frameBytesMax))
         {
-            return Refuse(ref buffer, length);
+            return Reject(ref buffer, length);
         }
 
         long missing = FrameWriter.HeaderBytes + length - buffer.Length;
@@ -104,7 +104,7 @@ public sealed class FrameReader
         return FrameReadStatus.NeedMore;
     }
 
-    private FrameReadStatus Refuse(ref ReadOnlySequence<byte> buffer, uint length)
+    private FrameReadStatus Reject(ref ReadOnlySequence<byte> buffer, uint length)
     {
         RefusedLength = length;
         buffer = buffer.Slice(FrameWriter.HeaderBytes);

@@ -98,5 +98,5 @@ public readonly struct Request
     /// <summary>The error message for an invalid request, without the <c>ERR </c> prefix. Otherwise null.</summary>
     public string? Error { get; init; }
 
-    internal static Request Refused(string error) => new() { Kind = RequestKind.Invalid, Error = error };
+    internal static Request Rejected(string error) => new() { Kind = RequestKind.Invalid, Error = error };
 }

@@ -13,13 +13,13 @@ public static partial class RequestParser
     {
         if (arguments.Length > Base64.GetMaxEncodedToUtf8Length(Limits.LoginBytesMax) + Limits.NameCharsMax)
         {
-            return Request.Refused(AccessErrors.LoginTooLong);
+            return Request.Rejected(AccessErrors.LoginTooLong);
         }
 
         string[] words = Encoding.UTF8.GetString(arguments).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         return words switch
         {
-            [] => Request.Refused(AccessErrors.AuthRequiresMechanism),
+            [] => Request.Rejected(AccessErrors.AuthRequiresMechanism),
             [var mechanism] when mechanism != LoginWords.Continue =>
                 new Request { Kind = RequestKind.Auth, Login = new LoginRequest(mechanism, ReadOnlyMemory<byte>.Empty) },
             [var mechanism, var text] when TryBase64(text, out byte[]? message) =>
@@ -28,7 +28,7 @@ public static partial class RequestParser
                     Kind = RequestKind.Auth,
                     Login = new LoginRequest(mechanism == LoginWords.Continue ? null : mechanism, message),
                 },
-            _ => Request.Refused(AccessErrors.AuthRequiresBase64),
+            _ => Request.Rejected(AccessErrors.AuthRequiresBase64),
         };
     }
 
@@ -45,11 +45,11 @@ public static partial class RequestParser
             Utf8JsonReader reader = new(argument);
             return JsonSerializer.Deserialize(ref reader, ProtocolJson.Default.AccessPatch) is { } patch
                 ? new Request { Kind = RequestKind.SetAccess, Access = patch }
-                : Request.Refused(AccessErrors.InvalidAccess("not a JSON object"));
+                : Request.Rejected(AccessErrors.InvalidAccess("not a JSON object"));
         }
         catch (JsonException fault)
         {
-            return Request.Refused(AccessErrors.InvalidAccess(fault.Message));
+            return Request.Rejected(AccessErrors.InvalidAccess(fault.Message));
         }
     }
 

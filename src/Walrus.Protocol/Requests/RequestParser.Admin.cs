@@ -30,7 +30,7 @@ public static partial class RequestParser
         TopicName topic = default;
         return request is null ? InvalidAdmin(kind, "the argument must be a JSON object")
             : TopicOf(request) is { } name && (!TopicName.TryParse(name, out topic) || topic.IsReserved)
-                ? Request.Refused(ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name)))
+                ? Request.Rejected(ErrorTexts.InvalidTopicName(Encoding.UTF8.GetBytes(name)))
             : new Request { Kind = kind, Topic = topic, Admin = request };
     }
 
@@ -48,5 +48,5 @@ public static partial class RequestParser
     };
 
     private static Request InvalidAdmin(RequestKind kind, string reason) =>
-        Request.Refused($"invalid request: {RequestKinds.WordOf(kind)}: {reason}");
+        Request.Rejected($"invalid request: {RequestKinds.WordOf(kind)}: {reason}");
 }

@@ -10,13 +10,13 @@ public static partial class RequestParser
         ReadOnlySequence<byte> batch = body.Slice(head.Length - rest.Length);
         if (partitionWord.IsEmpty || batch.IsEmpty)
         {
-            return Request.Refused(BatchTexts.AppendRequiresAll);
+            return Request.Rejected(BatchTexts.AppendRequiresAll);
         }
 
         long partition = Request.AnyPartition;
         return partitionWord.SequenceEqual(CommandWords.Any) || TryNumber(partitionWord, int.MaxValue, out partition)
             ? new Request { Kind = RequestKind.Append, Topic = topic, Partition = (int)partition, Payload = batch }
-            : Request.Refused(BatchTexts.AppendRequiresPartition);
+            : Request.Rejected(BatchTexts.AppendRequiresPartition);
     }
 
     private static Request ParseRead(TopicName topic, ReadOnlySpan<byte> rest)
@@ -27,7 +27,7 @@ public static partial class RequestParser
         ReadOnlySpan<byte> bytesWord = NextWord(ref rest);
         if (bytesWord.IsEmpty)
         {
-            return Request.Refused(BatchTexts.ReadRequiresAll);
+            return Request.Rejected(BatchTexts.ReadRequiresAll);
         }
 
         ReadOnlySpan<byte> idWord = NextWord(ref rest);
@@ -52,6 +52,6 @@ public static partial class RequestParser
                 SkipsHidden = skipsHidden,
                 ReadsUncommitted = readsUncommitted,
             }
-            : Request.Refused(BatchTexts.ReadRequiresNumbers);
+            : Request.Rejected(BatchTexts.ReadRequiresNumbers);
     }
 }

@@ -17,31 +17,31 @@ public static partial class RequestParser
         byte[] topicBytes = Encoding.UTF8.GetBytes(words[0]);
         if (topicBytes.Length == 0)
         {
-            return Request.Refused(ErrorTexts.RequiresTopic(kind));
+            return Request.Rejected(ErrorTexts.RequiresTopic(kind));
         }
 
         string group = words.ElementAtOrDefault(1) ?? "";
         if (kind != RequestKind.Groups && (group.Length == 0 || Missing(kind, words) is not null))
         {
-            return Request.Refused(group.Length == 0 ? GroupErrors.RequiresGroup(kind) : Missing(kind, words)!);
+            return Request.Rejected(group.Length == 0 ? GroupErrors.RequiresGroup(kind) : Missing(kind, words)!);
         }
 
         if (!TryName(topicBytes, names, out TopicName topic) || topic.IsReserved)
         {
-            return Request.Refused(ErrorTexts.InvalidTopicName(topicBytes));
+            return Request.Rejected(ErrorTexts.InvalidTopicName(topicBytes));
         }
 
         CursorName name = default;
         if (kind != RequestKind.Groups
             && (!CursorName.TryParse(group, out name) || group.StartsWith("__walrus_", StringComparison.Ordinal)))
         {
-            return Request.Refused(GroupErrors.InvalidGroupName(group));
+            return Request.Rejected(GroupErrors.InvalidGroupName(group));
         }
 
         (GroupRequest? request, string? error) =
             Read(kind, new GroupRequest { Group = name }, words.AsSpan(Math.Min(words.Length, kind == RequestKind.Groups ? 1 : 2)));
         error ??= arguments.Length > kept.Length ? GroupErrors.TooManyReceipts : null;
-        return error is null ? new Request { Kind = kind, Topic = topic, Group = request } : Request.Refused(error);
+        return error is null ? new Request { Kind = kind, Topic = topic, Group = request } : Request.Rejected(error);
     }
 
     private static string? Missing(RequestKind kind, string[] words)

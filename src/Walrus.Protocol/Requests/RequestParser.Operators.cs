@@ -15,19 +15,19 @@ public static partial class RequestParser
     private static Request ParseSettings(in Request request, in ReadOnlySequence<byte> json) =>
         SettingsPatchJson.TryRead(json, out SettingsPatch? patch, out string? error)
             ? new Request { Kind = request.Kind, Topic = request.Topic, Settings = patch }
-            : Request.Refused(ErrorTexts.InvalidSettings(error));
+            : Request.Rejected(ErrorTexts.InvalidSettings(error));
 
     private static Request ParseTrim(TopicName topic, ReadOnlySpan<byte> rest)
     {
         if (!TryNumber(NextWord(ref rest), int.MaxValue, out long segment))
         {
-            return Request.Refused(ErrorTexts.TrimRequiresNumericSegment);
+            return Request.Rejected(ErrorTexts.TrimRequiresNumericSegment);
         }
 
         long partition = 0;
         if (!IsBlank(rest) && !TryNumber(NextWord(ref rest), int.MaxValue, out partition))
         {
-            return Request.Refused(ErrorTexts.TrimRequiresNumericPartition);
+            return Request.Rejected(ErrorTexts.TrimRequiresNumericPartition);
         }
 
         long index = 0;
@@ -40,18 +40,18 @@ public static partial class RequestParser
                 Partition = (int)partition,
                 Index = index,
             }
-            : Request.Refused(ErrorTexts.TooManyArguments(RequestKind.Trim));
+            : Request.Rejected(ErrorTexts.TooManyArguments(RequestKind.Trim));
     }
 
     private static Request ParseLevel(ReadOnlySpan<byte> rest, bool isCut)
     {
         if (!TryNumber(NextWord(ref rest), ushort.MaxValue, out long level))
         {
-            return Request.Refused(ErrorTexts.LevelRequiresNumber);
+            return Request.Rejected(ErrorTexts.LevelRequiresNumber);
         }
 
         return isCut || !IsBlank(rest)
-            ? Request.Refused(ErrorTexts.TooManyArguments(RequestKind.Level))
+            ? Request.Rejected(ErrorTexts.TooManyArguments(RequestKind.Level))
             : new Request { Kind = RequestKind.Level, Level = new FormatLevel((int)level) };
     }
 
@@ -60,18 +60,18 @@ public static partial class RequestParser
         ReadOnlySpan<byte> word = NextWord(ref rest);
         if (word.IsEmpty)
         {
-            return Request.Refused(ErrorTexts.RequiresNode(kind));
+            return Request.Rejected(ErrorTexts.RequiresNode(kind));
         }
 
         if (!TryNumber(word, Limits.MetadataNumberMax, out long node) || node == 0)
         {
-            return Request.Refused(ErrorTexts.RequiresNumericNode(kind));
+            return Request.Rejected(ErrorTexts.RequiresNumericNode(kind));
         }
 
         ReadOnlySpan<byte> further = rest;
         bool isForced = kind == RequestKind.Remove && NextWord(ref further).SequenceEqual(CommandWords.Force);
         return isCut || !IsBlank(isForced ? further : rest)
-            ? Request.Refused(ErrorTexts.TooManyArguments(kind))
+            ? Request.Rejected(ErrorTexts.TooManyArguments(kind))
             : new Request { Kind = kind, Node = new NodeId(node), IsForced = isForced };
     }
 

@@ -15,7 +15,7 @@ public static partial class RequestParser
         ReadOnlySequence<byte> tail = body.Slice(head.Length - rest.Length);
         if (sequenceWord.IsEmpty || tail.PositionOf(Space) is not { } blank)
         {
-            return Request.Refused(ProducerTexts.ProduceRequiresAll);
+            return Request.Rejected(ProducerTexts.ProduceRequiresAll);
         }
 
         if (!TryNumber(partitionWord, int.MaxValue, out long partition)
@@ -23,12 +23,12 @@ public static partial class RequestParser
             || !TryNumber(epochWord, short.MaxValue, out long epoch)
             || !TryNumber(sequenceWord, int.MaxValue, out long sequence))
         {
-            return Request.Refused(ProducerTexts.ProduceRequiresNumbers);
+            return Request.Rejected(ProducerTexts.ProduceRequiresNumbers);
         }
 
         ReadOnlySequence<byte> payload = tail.Slice(tail.GetPosition(1, blank));
         return ParseLengths(tail.Slice(0, blank), payload) is not { } lengths
-            ? Request.Refused(ProducerTexts.ProduceInvalidLengths)
+            ? Request.Rejected(ProducerTexts.ProduceInvalidLengths)
             : new Request
             {
                 Kind = RequestKind.Produce,

@@ -13,7 +13,7 @@ public static partial class RequestParser
         long share = Request.AnyPartition;
         return IsBlank(argument) || TryNumber(argument, int.MaxValue, out share)
             ? new Request { Kind = RequestKind.Save, Partition = (int)share }
-            : Request.Refused(SavingErrors.SaveRequiresNumber);
+            : Request.Rejected(SavingErrors.SaveRequiresNumber);
     }
 
     private static Request ParseRestore(in ReadOnlySequence<byte> argument)
@@ -23,11 +23,11 @@ public static partial class RequestParser
             Utf8JsonReader reader = new(argument);
             return JsonSerializer.Deserialize(ref reader, ProtocolJson.Default.RestorePatch) is { } patch
                 ? new Request { Kind = RequestKind.Restore, Restore = patch }
-                : Request.Refused(SavingErrors.Invalid("not a JSON object"));
+                : Request.Rejected(SavingErrors.Invalid("not a JSON object"));
         }
         catch (JsonException fault)
         {
-            return Request.Refused(SavingErrors.Invalid(fault.Message));
+            return Request.Rejected(SavingErrors.Invalid(fault.Message));
         }
     }
 }

@@ -29,7 +29,7 @@ public static partial class RequestParser
         bool isBinary = BeginsWith(body, "APPEND "u8);
         if (!isBinary && !Utf8Validation.IsValid(body))
         {
-            return Request.Refused(ErrorTexts.InvalidUtf8);
+            return Request.Rejected(ErrorTexts.InvalidUtf8);
         }
 
         ReadOnlySequence<byte> command = isBinary || BeginsWith(body, "PUT "u8) || BeginsWith(body, "PRODUCE "u8)
@@ -52,7 +52,7 @@ public static partial class RequestParser
         RequestKind kind = CommandWords.Find(NextWord(ref rest));
         if (kind == RequestKind.Invalid)
         {
-            return Request.Refused(ErrorTexts.UnknownCommand);
+            return Request.Rejected(ErrorTexts.UnknownCommand);
         }
 
         // The body is longer than the tokenized prefix. That is valid only for a command with a payload or another long argument.
@@ -85,7 +85,7 @@ public static partial class RequestParser
 
         if (kind is RequestKind.Metrics or RequestKind.Topics or RequestKind.Cluster or RequestKind.Producer)
         {
-            return isCut || !IsBlank(rest) ? Request.Refused(ErrorTexts.TooManyArguments(kind)) : new Request { Kind = kind };
+            return isCut || !IsBlank(rest) ? Request.Rejected(ErrorTexts.TooManyArguments(kind)) : new Request { Kind = kind };
         }
 
         return GroupKinds.Contains(kind)
@@ -101,18 +101,18 @@ public static partial class RequestParser
         ReadOnlySpan<byte> nameBytes = NextWord(ref rest);
         if (nameBytes.IsEmpty)
         {
-            return Request.Refused(ErrorTexts.RequiresTopic(kind));
+            return Request.Rejected(ErrorTexts.RequiresTopic(kind));
         }
 
         bool nameEnds = afterWord.Length > nameBytes.Length;
         if (MissingArgument(kind, nameEnds || isCut, rest, isCut) is { } missing)
         {
-            return Request.Refused(missing);
+            return Request.Rejected(missing);
         }
 
         if (!TryName(nameBytes, names, out TopicName topic) || (topic.IsReserved && kind != RequestKind.Trim))
         {
-            return Request.Refused(ErrorTexts.InvalidTopicName(nameBytes));
+            return Request.Rejected(ErrorTexts.InvalidTopicName(nameBytes));
         }
 
         if (kind == RequestKind.Put)
@@ -135,7 +135,7 @@ public static partial class RequestParser
             return ParseSettings(new Request { Kind = kind, Topic = topic }, body.Slice(head.Length - rest.Length));
         }
 
-        return isCut ? Request.Refused(ErrorTexts.TooManyArguments(kind)) : ParseNumbers(kind, topic, rest);
+        return isCut ? Request.Rejected(ErrorTexts.TooManyArguments(kind)) : ParseNumbers(kind, topic, rest);
     }
 
     private static string? MissingArgument(RequestKind kind, bool nameEnds, ReadOnlySpan<byte> afterName, bool isCut) => kind switch
@@ -167,14 +167,14 @@ public static partial class RequestParser
         if (kind == RequestKind.Register && !IsBlank(rest))
         {
             bool isCount = TryNumber(NextWord(ref rest), Limits.TopicPartitionsMax, out long partitions) && partitions >= 1;
-            return !isCount ? Request.Refused(ErrorTexts.InvalidPartitionCount)
+            return !isCount ? Request.Rejected(ErrorTexts.InvalidPartitionCount)
                 : IsBlank(rest) ? new Request { Kind = kind, Topic = topic, Partitions = (int)partitions }
-                : Request.Refused(ErrorTexts.TooManyArguments(kind));
+                : Request.Rejected(ErrorTexts.TooManyArguments(kind));
         }
 
         return IsBlank(rest)
             ? new Request { Kind = kind, Topic = topic, Partitions = kind == RequestKind.Register ? 1 : 0 }
-            : Request.Refused(ErrorTexts.TooManyArguments(kind));
+            : Request.Rejected(ErrorTexts.TooManyArguments(kind));
     }
 
     private static Request ParseFetch(TopicName topic, ReadOnlySpan<byte> rest)
@@ -183,29 +183,29 @@ public static partial class RequestParser
         ReadOnlySpan<byte> indexWord = NextWord(ref rest);
         if (indexWord.IsEmpty)
         {
-            return Request.Refused(ErrorTexts.FetchRequiresIndex);
+            return Request.Rejected(ErrorTexts.FetchRequiresIndex);
         }
 
         if (!TryNumber(segmentWord, int.MaxValue, out long segment))
         {
-            return Request.Refused(ErrorTexts.FetchRequiresNumericSegment);
+            return Request.Rejected(ErrorTexts.FetchRequiresNumericSegment);
         }
 
         if (!TryNumber(indexWord, long.MaxValue, out long index))
         {
-            return Request.Refused(ErrorTexts.FetchRequiresNumericIndex);
+            return Request.Rejected(ErrorTexts.FetchRequiresNumericIndex);
         }
 
         long partition = 0;
         if (!IsBlank(rest) && !TryNumber(NextWord(ref rest), int.MaxValue, out partition))
         {
-            return Request.Refused(ErrorTexts.FetchRequiresNumericPartition);
+            return Request.Rejected(ErrorTexts.FetchRequiresNumericPartition);
         }
 
         long id = TopicId.None.Value;
         if (!IsBlank(rest) && (!TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out id) || id < TopicId.First.Value))
         {
-            return Request.Refused(ErrorTexts.FetchRequiresNumericTopicId);
+            return Request.Rejected(ErrorTexts.FetchRequiresNumericTopicId);
         }
 
         return IsBlank(rest)
@@ -218,7 +218,7 @@ public static partial class RequestParser
                 Partition = (int)partition,
                 TopicId = new TopicId(id),
             }
-            : Request.Refused(ErrorTexts.TooManyArguments(RequestKind.Fetch));
+            : Request.Rejected(ErrorTexts.TooManyArguments(RequestKind.Fetch));
     }
 
     private static bool TryName(ReadOnlySpan<byte> bytes, TopicNameCache? names, out TopicName topic) =>

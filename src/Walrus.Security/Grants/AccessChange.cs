@@ -32,7 +32,7 @@ public sealed record DropGrant(Grant Grant) : AccessChange;
 public sealed record SetMode(AccessMode Mode) : AccessChange;
 
 /// <summary>The reason why access changes were rejected.</summary>
-public enum AccessRefusal
+public enum AccessRejection
 {
     /// <summary>The changes were applied.</summary>
     None = 0,
@@ -57,24 +57,25 @@ public static class AccessChanges
     /// Applies the changes in order, if the table's version is <paramref name="expected"/>. Returns the new table, or the original table if
     /// the changes are rejected or have no effect.
     /// </summary>
-    public static (AccessTable Table, AccessRefusal Refusal) Apply(AccessTable table, long expected, ImmutableArray<AccessChange> changes)
+    public static (AccessTable Table, AccessRejection Rejection) Apply(
+        AccessTable table, long expected, ImmutableArray<AccessChange> changes)
     {
         if (changes.Length is 0 or > Limits.AccessChangesMax || !changes.All(IsValid))
         {
-            return (table, AccessRefusal.Invalid);
+            return (table, AccessRejection.Invalid);
         }
 
         AccessTable after = changes.Aggregate(table, Apply);
         if (after == table)
         {
-            return (table, AccessRefusal.None);
+            return (table, AccessRejection.None);
         }
 
-        AccessRefusal refusal = expected != table.Version ? AccessRefusal.Changed
-            : after.Users.Count > Limits.UsersMax || after.Grants.Count > Limits.GrantsMax ? AccessRefusal.TooMany
-            : after.Mode == AccessMode.Required && !after.HasAdministrator ? AccessRefusal.NoAdministrator
-            : AccessRefusal.None;
-        return (refusal == AccessRefusal.None ? after with { Version = table.Version + 1 } : table, refusal);
+        AccessRejection rejection = expected != table.Version ? AccessRejection.Changed
+            : after.Users.Count > Limits.UsersMax || after.Grants.Count > Limits.GrantsMax ? AccessRejection.TooMany
+            : after.Mode == AccessMode.Required && !after.HasAdministrator ? AccessRejection.NoAdministrator
+            : AccessRejection.None;
+        return (rejection == AccessRejection.None ? after with { Version = table.Version + 1 } : table, rejection);
     }
 
     /// <summary>Returns the changes that delete a user. They depend on the cluster's format level, <paramref name="level"/>.</summary>

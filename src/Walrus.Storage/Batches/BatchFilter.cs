@@ -15,7 +15,7 @@ public delegate bool EntryPredicate(in EntryView entry);
 public sealed class BatchFilter : IDisposable
 {
     private readonly BatchJoiner _joiner = new();
-    private byte[] _kept = [];
+    private byte[] _retained = [];
 
     /// <summary>
     /// Calls <paramref name="visit"/> for each record until it returns false. The caller must have verified the batches' CRCs.
@@ -71,7 +71,7 @@ public sealed class BatchFilter : IDisposable
     public void Dispose()
     {
         _joiner.Dispose();
-        PooledBytes.Return(ref _kept);
+        PooledBytes.Return(ref _retained);
     }
 
     private static int LengthOf(BatchReader finished) => finished.IsMalformed
@@ -86,8 +86,8 @@ public sealed class BatchFilter : IDisposable
     {
         BatchReader reader = new(batches);
         BatchHeader header = reader.Header;
-        PooledBytes.Grow(ref _kept, LengthOf(reader), keptBytes: 0);
-        SpanWriter writer = new(_kept.AsSpan(BatchHeader.Bytes));
+        PooledBytes.Grow(ref _retained, LengthOf(reader), retainedBytes: 0);
+        SpanWriter writer = new(_retained.AsSpan(BatchHeader.Bytes));
         ReadOnlySpan<byte> rest = batches[BatchHeader.Bytes..];
         (int count, Offset first, Offset last, EntryTimestamp latest) = (0, default, default, default);
         while (reader.MoveNext() && RawEntry.TryTake(ref rest, out RawEntry raw))
@@ -107,7 +107,7 @@ public sealed class BatchFilter : IDisposable
             return default;
         }
 
-        Span<byte> kept = _kept.AsSpan(0, BatchHeader.Bytes + writer.Written);
+        Span<byte> kept = _retained.AsSpan(0, BatchHeader.Bytes + writer.Written);
         (header with
         {
             BaseOffset = first,

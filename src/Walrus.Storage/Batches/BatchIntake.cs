@@ -134,7 +134,7 @@ public sealed class BatchIntake : IDisposable
         BatchReader reader = new(plain);
         EntryTimestamp latest = new(long.MinValue);
         IntakeFault fault = IntakeFault.None;
-        List<int>? refused = null;
+        List<int>? rejected = null;
         for (int index = 0; reader.MoveNext(); index++)
         {
             EntryTimestamp time = reader.Current.Timestamp;
@@ -143,13 +143,13 @@ public sealed class BatchIntake : IDisposable
             if (isTooNew || (rules.NeedsKeys && !reader.Current.HasKey))
             {
                 fault = isTooNew ? IntakeFault.Time : IntakeFault.Key;
-                (refused ??= []).Add(index);
+                (rejected ??= []).Add(index);
             }
         }
 
         if (reader.IsMalformed || fault != IntakeFault.None)
         {
-            return new IntakeResult(reader.IsMalformed ? IntakeFault.Entries : fault, default, refused ?? []);
+            return new IntakeResult(reader.IsMalformed ? IntakeFault.Entries : fault, default, rejected ?? []);
         }
 
         if (rules.AppendTime is { } now)

@@ -111,5 +111,5 @@ internal sealed class BatchJoiner : IDisposable
         return true;
     }
 
-    private void EnsureRoom(int bytes) => PooledBytes.Grow(ref _buffer, bytes, keptBytes: _bytes);
+    private void EnsureRoom(int bytes) => PooledBytes.Grow(ref _buffer, bytes, retainedBytes: _bytes);
 }

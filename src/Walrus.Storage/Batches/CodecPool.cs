@@ -10,14 +10,14 @@ namespace Walrus.Storage.Batches;
 internal sealed class CodecPool<T>(Func<T> make) : IDisposable
     where T : IDisposable
 {
-    private readonly ConcurrentQueue<T> _kept = new();
+    private readonly ConcurrentQueue<T> _pool = new();
     private volatile bool _isDisposed;
 
-    public T Take() => _kept.TryDequeue(out T? kept) ? kept : make();
+    public T Take() => _pool.TryDequeue(out T? kept) ? kept : make();
 
     public void Return(T used)
     {
-        _kept.Enqueue(used);
+        _pool.Enqueue(used);
         Trim();
     }
 
@@ -29,7 +29,7 @@ internal sealed class CodecPool<T>(Func<T> make) : IDisposable
 
     private void Trim()
     {
-        while (_kept.Count > (_isDisposed ? 0 : Limits.CodecContextsKept) && _kept.TryDequeue(out T? kept))
+        while (_pool.Count > (_isDisposed ? 0 : Limits.CodecContextsKept) && _pool.TryDequeue(out T? kept))
         {
             kept.Dispose();
         }

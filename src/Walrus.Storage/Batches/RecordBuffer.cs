@@ -21,7 +21,7 @@ internal sealed class RecordBuffer : IDisposable
     /// <summary>Returns space for a batch at the end of the buffer. The span is valid until the next call.</summary>
     public Span<byte> Reserve(int batchBytesMax)
     {
-        PooledBytes.Grow(ref _buffer, Bytes + RecordFrame.PaddedBytes(RecordFrame.Bytes + batchBytesMax), keptBytes: Bytes);
+        PooledBytes.Grow(ref _buffer, Bytes + RecordFrame.PaddedBytes(RecordFrame.Bytes + batchBytesMax), retainedBytes: Bytes);
         return _buffer.AsSpan(Bytes + RecordFrame.Bytes, batchBytesMax);
     }
 

@@ -47,8 +47,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         try
         {
             RecoveryOutcome outcome = new StoreRecovery(files, _folders, newIdentity).Run();
-            EngineParts parts = Assemble(outcome, directoryLock);
-            EngineContext context = parts.Context;
+            EngineComponents components = Assemble(outcome, directoryLock);
+            EngineContext context = components.Context;
             try
             {
                 new StoreRestore(outcome.Store, _folders, context).Run();
@@ -56,7 +56,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             }
             catch
             {
-                parts.Dispose();
+                components.Dispose();
                 throw;
             }
 
@@ -72,8 +72,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
                 context.Log.ClockDoubted(clock.Gap.TotalDays);
             }
 
-            parts.Start(options.Faults);
-            return new LogEngine(parts, report);
+            components.Start(options.Faults);
+            return new LogEngine(components, report);
         }
         catch (Exception fault)
         {
@@ -88,8 +88,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
     {
         long started = options.Time.GetTimestamp();
         RecoveryOutcome outcome = new StoreRecovery(files, _folders, newIdentity).Run();
-        using EngineParts parts = Assemble(outcome, outcome.Scan);
-        new StoreRestore(outcome.Store, _folders, parts.Context).Run();
+        using EngineComponents components = Assemble(outcome, outcome.Scan);
+        new StoreRestore(outcome.Store, _folders, components.Context).Run();
         return Report(outcome, options.Time.GetElapsedTime(started));
     }
 
@@ -125,7 +125,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             nameof(options.JournalFilesMax));
     }
 
-    private EngineParts Assemble(RecoveryOutcome outcome, IDisposable directoryLock)
+    private EngineComponents Assemble(RecoveryOutcome outcome, IDisposable directoryLock)
     {
         TimeProvider time = options.Time;
         var times = new AppendTimeRecorder(new StoreClock(time, outcome.Clock));
@@ -180,7 +180,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
                 : new DirectAppend(
                     committer, writer, flusher, new StageDrainer(writer, health), meter, times, new BatchBuilder(ArrayPool<byte>.Shared)),
         };
-        return new EngineParts(context, options, files, Encode(codecs, log, ring, writer))
+        return new EngineComponents(context, options, files, Encode(codecs, log, ring, writer))
         {
             Stage = stage,
             Codecs = codecs,

@@ -12,11 +12,11 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     private readonly Lazy<Task> _closing;
     private readonly EngineContext _context;
 
-    internal LogEngine(EngineParts parts, RecoveryReport recovery)
+    internal LogEngine(EngineComponents components, RecoveryReport recovery)
     {
         // Close on the thread pool, so that a blocking Dispose cannot deadlock on its synchronization context.
-        _closing = new Lazy<Task>(() => Task.Run(parts.CloseAsync));
-        _context = parts.Context;
+        _closing = new Lazy<Task>(() => Task.Run(components.CloseAsync));
+        _context = components.Context;
         Recovery = recovery;
     }
 
@@ -38,7 +38,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     public Task<StorageException> Failed => _context.Health.Failed;
 
     /// <summary>True while appends are rejected for lack of disk space. Clears automatically.</summary>
-    public bool IsDiskFull => _context.Reserve.Refusal is not null;
+    public bool IsDiskFull => _context.Reserve.Rejection is not null;
 
     /// <summary>Raised when <see cref="IsDiskFull"/> changes. Handlers run on an engine thread and must return quickly.</summary>
     public event EventHandler? DiskFullChanged

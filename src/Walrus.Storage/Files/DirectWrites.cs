@@ -5,7 +5,7 @@ namespace Walrus.Storage.Files;
 /// <summary>Writes whole blocks with O_DIRECT through a separate descriptor, to save CPU time. The data still needs a flush.</summary>
 internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
 {
-    private bool _isRefused;
+    private bool _isRejected;
 
     /// <summary>Reopens the file with O_DIRECT. Returns null if that fails.</summary>
     public static DirectWrites? TryOpen(string path) =>
@@ -26,7 +26,7 @@ internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
     {
         const int BlockMask = Limits.DirectIoBlockBytes - 1;
         int whole = count & ~BlockMask;
-        if (_isRefused || whole == 0 || (position & BlockMask) != 0)
+        if (_isRejected || whole == 0 || (position & BlockMask) != 0)
         {
             return 0;
         }
@@ -39,7 +39,7 @@ internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
         catch (IOException e) when (FileFaults.Classify(e) is { Code: FileFaults.InvalidArgument } or { Kind: FileFaultKind.NotSupported })
         {
             // The alignment or O_DIRECT itself is unsupported. The caller rewrites the range with buffered I/O.
-            _isRefused = true;
+            _isRejected = true;
             return 0;
         }
     }

@@ -9,14 +9,14 @@ internal static class PooledBytes
 {
     /// <summary>
     /// Replaces the buffer with a larger one if it is shorter than <paramref name="bytes"/>. Preserves the first
-    /// <paramref name="keptBytes"/> bytes.
+    /// <paramref name="retainedBytes"/> bytes.
     /// </summary>
-    public static void Grow(ref byte[] buffer, int bytes, int keptBytes = 0, ArrayPool<byte>? pool = null)
+    public static void Grow(ref byte[] buffer, int bytes, int retainedBytes = 0, ArrayPool<byte>? pool = null)
     {
         if (buffer.Length < bytes)
         {
             byte[] larger = (pool ?? ArrayPool<byte>.Shared).Rent(bytes);
-            buffer.AsSpan(0, keptBytes).CopyTo(larger);
+            buffer.AsSpan(0, retainedBytes).CopyTo(larger);
             Return(ref buffer, pool);
             buffer = larger;
         }

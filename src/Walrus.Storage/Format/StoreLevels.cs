@@ -10,7 +10,7 @@ internal static class StoreLevels
     public static FormatLevel Compression => new(1);
 
     /// <summary>The format level that allows keeping full journal files as long-term storage.</summary>
-    public static FormatLevel KeptFiles => new(1);
+    public static FormatLevel RetainedFiles => new(1);
 
     /// <summary>
     /// The format level that allows acknowledging entries whose batch is still being filled and exists only in the write buffer file.

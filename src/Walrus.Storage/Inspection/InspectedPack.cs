@@ -19,7 +19,7 @@ internal sealed class InspectedPack(string path, PackId id)
     public PackHeader Header { get; set; }
 
     /// <summary>If this data file holds only an index, the path of the journal file that holds its record batches.</summary>
-    public string? KeptPath { get; set; }
+    public string? RetainedPath { get; set; }
 
     /// <summary>True if this file belongs to a different store than the other files in the directory.</summary>
     public bool IsForeign { get; set; }

@@ -24,14 +24,14 @@ internal sealed class PackScanner(
         pack.Runs = reader?.Runs;
         if (deep || reader is null)
         {
-            if (file is not null && reader is not { IsKept: true })
+            if (file is not null && reader is not { IsIndexOnly: true })
             {
                 Scan(file, pack.Path, reader, pack.Check == HeaderCheck.Good ? pack.Header.Source : null);
             }
 
-            if (pack.KeptPath is { } kept && (reader is null || reader.IsKept))
+            if (pack.RetainedPath is { } retained && (reader is null || reader.IsIndexOnly))
             {
-                ScanKept(kept, reader);
+                ScanRetained(retained, reader);
             }
 
             return;
@@ -47,7 +47,7 @@ internal sealed class PackScanner(
 
             fold.PiecesOf(run.Partition).Add(new Piece(reader.BatchesPath, Rank, reader.Source, run.First, run.Position, Slots: null)
             {
-                Ranges = reader.IsKept ? RangesOf(reader, run) : null,
+                Ranges = reader.IsIndexOnly ? RangesOf(reader, run) : null,
                 Next = Offset.Min(run.Next, limit),
                 End = run.End,
                 Bytes = run.Bytes,
@@ -66,7 +66,7 @@ internal sealed class PackScanner(
                 ? (published.FileBytes, published.FooterCrc)
                 : (file.Length, StatedFooterCrc(file));
             return PackReader.Open(
-                file, identity, pack.Id, bytes, footerCrc, _ => files.Open(pack.KeptPath ?? pack.Path, FileOpening.ExistingReadOnly));
+                file, identity, pack.Id, bytes, footerCrc, _ => files.Open(pack.RetainedPath ?? pack.Path, FileOpening.ExistingReadOnly));
         }
         catch (StoreCorruptException damage)
         {
@@ -137,7 +137,7 @@ internal sealed class PackScanner(
     /// Scans the batches in a journal file that is kept as long-term storage. Such a file never contains entries that were truncated from
     /// the log before it was archived.
     /// </summary>
-    private void ScanKept(string path, PackReader? reader)
+    private void ScanRetained(string path, PackReader? reader)
     {
         using IFile? file = files.TryOpen(path, damages);
         if (file is not null && (reader?.Source ?? pack.Published?.Generation) is { } source)
@@ -209,8 +209,8 @@ internal sealed class PackScanner(
     private Offset? TakeRecord(string path, RecordScan scan, Offset? from)
     {
         FrameHeader frame = scan.Frame;
-        bool isKept = path != pack.Path;
-        if (isKept && frame.Kind != RecordKind.Batch)
+        bool isRetained = path != pack.Path;
+        if (isRetained && frame.Kind != RecordKind.Batch)
         {
             return from; // A journal file also holds metadata records. Skip them.
         }
@@ -224,7 +224,7 @@ internal sealed class PackScanner(
         pack.ValidBatches++;
         pack.ValidEntries += batch.Count;
         Offset limit = fold.LimitOf(frame.Partition, frame.Generation);
-        if (!fold.PiecesOf(frame.Partition).Add(path, Rank, batch, scan.Position, frame, limit, from, isKept))
+        if (!fold.PiecesOf(frame.Partition).Add(path, Rank, batch, scan.Position, frame, limit, from, isRetained))
         {
             damages.Add(
                 new FoundCorruption(path, scan.Position, "a batch is out of order in the pack file", frame.Partition, batch.BaseOffset));

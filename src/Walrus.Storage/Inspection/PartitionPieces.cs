@@ -23,7 +23,7 @@ internal sealed class PartitionPieces(PartitionId id)
         in FrameHeader frame,
         Offset limit,
         Offset? from = null,
-        bool isKept = false)
+        bool isRetained = false)
     {
         Offset first = from is { } known ? Offset.Min(known, batch.BaseOffset) : batch.BaseOffset;
         Piece? last = _pieces.Count > 0 && _pieces[^1].Path == path && _pieces[^1].Rank == rank ? _pieces[^1] : null;
@@ -41,7 +41,10 @@ internal sealed class PartitionPieces(PartitionId id)
         {
             _pieces.Add(
                 last = new Piece(
-                    path, rank, frame.Generation, first, position, rank == PieceRank.Journal ? [] : null) { Ranges = isKept ? [] : null });
+                    path, rank, frame.Generation, first, position, rank == PieceRank.Journal ? [] : null)
+                {
+                    Ranges = isRetained ? [] : null,
+                });
         }
 
         last.Add(batch, position, frame);

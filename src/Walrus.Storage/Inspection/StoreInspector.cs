@@ -38,13 +38,13 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     private StoreInspection Look(CancellationToken cancellation)
     {
         StoreScanner survey = StoreScanner.Run(files, _folders, options.Verify, keepsTorn: false, cancellation);
-        OpeningInspection opening = TryOpen(survey, out StoreDamage? refusal);
+        OpeningInspection opening = TryOpen(survey, out StoreDamage? rejection);
         var view = new InspectionBuilder(survey, options.Topic);
         List<StoreDamage> damages = [.. survey.Damages, .. view.MissingEntries(_folders.Root)];
-        if (refusal is not null
-            && !damages.Exists(damage => damage.Path == refusal.Path && (damage.Position == refusal.Position || damage.Topic is null)))
+        if (rejection is not null
+            && !damages.Exists(damage => damage.Path == rejection.Path && (damage.Position == rejection.Position || damage.Topic is null)))
         {
-            damages.Insert(0, refusal);
+            damages.Insert(0, rejection);
         }
 
         return new StoreInspection
@@ -63,9 +63,9 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     }
 
     /// <summary>Runs the engine's recovery as a dry run.</summary>
-    private OpeningInspection TryOpen(StoreScanner survey, out StoreDamage? refusal)
+    private OpeningInspection TryOpen(StoreScanner survey, out StoreDamage? rejection)
     {
-        refusal = null;
+        rejection = null;
         var open = new LogOptions { Directory = _folders.Root, JournalFileBytes = FileBytes(survey) };
         try
         {
@@ -74,12 +74,12 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
         }
         catch (StoreCorruptException corrupt)
         {
-            refusal = new StoreDamage(corrupt.Path, corrupt.Position, corrupt.Reason) { Topic = corrupt.Topic, Offset = corrupt.Offset };
+            rejection = new StoreDamage(corrupt.Path, corrupt.Position, corrupt.Reason) { Topic = corrupt.Topic, Offset = corrupt.Offset };
             return new OpeningInspection(Opens: false, corrupt.Message, null);
         }
         catch (StorageException other)
         {
-            refusal = new StoreDamage(_folders.Root, 0, other.Message);
+            rejection = new StoreDamage(_folders.Root, 0, other.Message);
             return new OpeningInspection(Opens: false, other.Message, null);
         }
     }

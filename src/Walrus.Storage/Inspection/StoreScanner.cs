@@ -90,7 +90,7 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
         var entries = new EntryCheck(codecs);
         new JournalScanner(Files, State, _damages, identity.Salt, deep ? entries : null, cancellation).Run(walked, keepsTorn);
         MatchPacks();
-        foreach (InspectedPack pack in _packs.Where(pack => (pack.Length is not null || pack.KeptPath is not null) && !pack.IsForeign))
+        foreach (InspectedPack pack in _packs.Where(pack => (pack.Length is not null || pack.RetainedPath is not null) && !pack.IsForeign))
         {
             new PackScanner(pack, Files, State, _damages, identity, entries, cancellation).Look(deep);
         }
@@ -242,7 +242,7 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             _journals.Where(file => file.Check == HeaderCheck.Good).ToLookup(file => file.Header.Generation);
         foreach (InspectedPack pack in _packs)
         {
-            FindKept(pack, byUse);
+            FindRetained(pack, byUse);
         }
 
         foreach (InspectedPack pack in _packs.Where(pack =>
@@ -258,17 +258,17 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
     /// Finds the journal file that holds the batches of an index-only pack file. If the pack's header is corrupt, matches by generation
     /// (journal file sequence number) alone.
     /// </summary>
-    private static void FindKept(InspectedPack pack, ILookup<Generation, InspectedJournalFile> byUse)
+    private static void FindRetained(InspectedPack pack, ILookup<Generation, InspectedJournalFile> byUse)
     {
         bool isGood = pack.Check == HeaderCheck.Good;
         Generation source = isGood ? pack.Header.Source : pack.Published?.Generation ?? default;
         if (byUse[source].FirstOrDefault() is not { } file
-            || (isGood && (pack.Header.KeptFile is not { } number || Path.GetFileName(file.Path) != JournalFileName.Of(number))))
+            || (isGood && (pack.Header.RetainedFile is not { } number || Path.GetFileName(file.Path) != JournalFileName.Of(number))))
         {
             return;
         }
 
-        pack.KeptPath = file.Path;
+        pack.RetainedPath = file.Path;
         if (isGood && pack.Published is not null)
         {
             file.State = JournalFileState.Kept;

@@ -119,13 +119,13 @@ internal sealed class TolerantReplay
             _ = Store.Apply(new TopicDeletedBody(old.Name, old.FirstPartition));
         }
 
-        string? refusal = Store.Apply(created);
-        for (int i = 0; refusal is null && i < created.Partitions; i++)
+        string? rejection = Store.Apply(created);
+        for (int i = 0; rejection is null && i < created.Partitions; i++)
         {
             _ = _known.Add(created.IdOf(i));
         }
 
-        return refusal;
+        return rejection;
     }
 
     private void Truncate(in FrameHeader frame, Offset end)
@@ -146,9 +146,9 @@ internal sealed class TolerantReplay
         }
 
         var restored = new RecoveredStore();
-        if (restored.Restore(_checkpoint.Items) is { } refusal)
+        if (restored.Restore(_checkpoint.Items) is { } rejection)
         {
-            return refusal;
+            return rejection;
         }
 
         _seen.Clear();

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class DiskReserve(IFileSystem files, string directory, long bytes, Func<long> toCome)
 {
-    private volatile DiskFullException? _refusal;
+    private volatile DiskFullException? _rejection;
 
     /// <summary>
     /// Returns the free disk space to reserve: the size of all journal files, plus one file for reopening the store and one for the
@@ -20,7 +20,7 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     public event EventHandler? Changed;
 
     /// <summary>The error with which appends are rejected, or null.</summary>
-    public DiskFullException? Refusal => _refusal;
+    public DiskFullException? Rejection => _rejection;
 
     /// <summary>Checks the free space. Returns true if the disk-full state changed.</summary>
     public bool Look() => Set(BytesLeft() < bytes ? new DiskFullException(directory, bytes) : null);
@@ -29,7 +29,7 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     public bool Met(DiskFullException full) => Set(full);
 
     /// <summary>The free disk space beyond the amount reserved for archiving and deleting data, or 0 while the disk is full.</summary>
-    public long SpareBytes => _refusal is null ? BytesLeft() - bytes : 0;
+    public long SpareBytes => _rejection is null ? BytesLeft() - bytes : 0;
 
     /// <summary>
     /// The disk space available to operations that free more than they write. They may use half of the reserved space; the other half stays
@@ -40,16 +40,16 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     /// <summary>Throws <see cref="DiskFullException"/> if appends must be rejected.</summary>
     public void ThrowIfShort()
     {
-        if (_refusal is { } refusal)
+        if (_rejection is { } rejection)
         {
-            throw refusal.Again();
+            throw rejection.Again();
         }
     }
 
-    private bool Set(DiskFullException? refusal)
+    private bool Set(DiskFullException? rejection)
     {
-        bool hasChanged = _refusal is null != refusal is null;
-        _refusal = refusal;
+        bool hasChanged = _rejection is null != rejection is null;
+        _rejection = rejection;
         if (hasChanged)
         {
             Changed?.Invoke(this, EventArgs.Empty);

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Journal;
 internal abstract class JournalCommand<T> : StagedWork
 {
     private readonly TaskCompletionSource<T> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private StorageException? _refusal;
+    private StorageException? _rejection;
 
     /// <summary>Completes with the command's result once its journal record is written and, if the command requires it, flushed.</summary>
     public Task<T> Done => _done.Task;
@@ -33,13 +33,13 @@ internal abstract class JournalCommand<T> : StagedWork
             AfterCommit();
         }
 
-        if (_refusal is null)
+        if (_rejection is null)
         {
             _ = _done.TrySetResult(Outcome);
         }
         else
         {
-            _ = _done.TrySetException(_refusal);
+            _ = _done.TrySetException(_rejection);
         }
     }
 
@@ -52,9 +52,9 @@ internal abstract class JournalCommand<T> : StagedWork
     }
 
     /// <summary>Rejects the command without writing a record. Returns true so that the committer dequeues it.</summary>
-    protected bool Refuse(StorageException reason)
+    protected bool Reject(StorageException reason)
     {
-        _refusal = reason;
+        _rejection = reason;
         return true;
     }
 

@@ -42,7 +42,7 @@ internal sealed unsafe class JournalStage : IDisposable
     public static long FileBytes => Limits.JournalStageBytes + Limits.JournalStagedRecordBytesMax;
 
     /// <summary>True if the buffer is file-backed and survives a process crash.</summary>
-    public bool IsKept => _file is not null;
+    public bool IsFileBacked => _file is not null;
 
     /// <summary>
     /// Returns the part of the circular write buffer for a record at a journal position. The caller must ensure that the data previously
@@ -112,7 +112,7 @@ internal sealed unsafe class JournalStage : IDisposable
     /// </summary>
     public void Restart(int position)
     {
-        if (!IsKept)
+        if (!IsFileBacked)
         {
             _origin = position;
         }

@@ -109,7 +109,7 @@ internal sealed class JournalWriter(
     /// The buffer that lets the acknowledged entries of an unfinished batch survive a process crash. Null if the write buffer is not
     /// file-backed, or the store's format version is too old.
     /// </summary>
-    public OpenBatchBuffer? Note => stage.IsKept && Level >= StoreLevels.OpenBatches ? _note : null;
+    public OpenBatchBuffer? Note => stage.IsFileBacked && Level >= StoreLevels.OpenBatches ? _note : null;
 
     /// <summary>The files with unflushed data.</summary>
     public DirtyFiles Dirty { get; } = new();
@@ -139,7 +139,7 @@ internal sealed class JournalWriter(
 
     /// <summary>True if the record fits in the active file.</summary>
     public bool Fits(int recordBytes, JournalReserve reserve = JournalReserve.None) =>
-        NextPosition + RecordFrame.PaddedBytes(recordBytes) + KeptFrom(reserve) <= Current.File.Length;
+        NextPosition + RecordFrame.PaddedBytes(recordBytes) + ReservedBytes(reserve) <= Current.File.Length;
 
     /// <summary>
     /// True if no next journal file is ready and <paramref name="queuedBytes"/> more would nearly fill the active file. Thread-safe.
@@ -195,7 +195,7 @@ internal sealed class JournalWriter(
     {
         JournalFile current = Current;
         current.Publish(_next);
-        if (!stage.IsKept)
+        if (!stage.IsFileBacked)
         {
             current.Drain();
             stage.Restart(_next);
@@ -212,7 +212,7 @@ internal sealed class JournalWriter(
             JournalFile current = Current;
             int staged = _next - current.Written;
             return staged > 0
-                && !stage.IsKept
+                && !stage.IsFileBacked
                 && current.File.LinksFlush
                 && stage.Piece(current.Written, staged).Length >= staged
                 && Dirty.Count == 1;
@@ -318,7 +318,7 @@ internal sealed class JournalWriter(
         (int)Math.Max(Limits.JournalFreeingReserveBytes, fileBytes / Limits.JournalFreeingShareOfFile);
 
     /// <summary>Bytes at the end of the file that a record must leave free.</summary>
-    private int KeptFrom(JournalReserve reserve) => reserve switch
+    private int ReservedBytes(JournalReserve reserve) => reserve switch
     {
         JournalReserve.Publishing => 0,
         JournalReserve.Freeing => _reserveBytes - _freeingReserveBytes,

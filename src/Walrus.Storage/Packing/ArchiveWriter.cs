@@ -15,7 +15,7 @@ internal sealed class ArchiveWriter(
     /// True if a full journal file may be kept as long-term storage instead of being rewritten. False if every append is flushed (recycled
     /// files flush three times faster), or if the disk is nearly full.
     /// </summary>
-    private bool MayKeep => !context.FlushesEach && context.Writer.Level >= StoreLevels.KeptFiles && context.Reserve.Refusal is null;
+    private bool MayKeep => !context.FlushesEach && context.Writer.Level >= StoreLevels.RetainedFiles && context.Reserve.Rejection is null;
 
     /// <summary>
     /// Archives a journal file by durably writing a pack (an immutable data file), which the caller must then record in the journal. For a
@@ -79,7 +79,7 @@ internal sealed class ArchiveWriter(
             Adopt(pack);
         }
 
-        if (pack is { IsKept: true })
+        if (pack is { IsIndexOnly: true })
         {
             context.Ring.Keep(full);
             return;

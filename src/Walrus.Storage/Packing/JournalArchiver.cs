@@ -18,7 +18,7 @@ internal sealed class JournalArchiver : IDisposable
     private volatile bool _stopping;
     private volatile bool _isPaused;
     private bool _hasTime;
-    private bool _keptLast;
+    private bool _retainedLast;
     private long _packedAt;
 
     public JournalArchiver(EngineContext context, ArchiveWriter history)
@@ -38,7 +38,7 @@ internal sealed class JournalArchiver : IDisposable
     /// the next file is prepared before archiving starts, because a fast writer would otherwise stall.
     /// </summary>
     private bool IsNextDue =>
-        _context.Writer.IsNextWanted || _context.Committer.IsStarved || (_keptLast && Ring.FullCount > 0 && !Ring.IsLateWithNext);
+        _context.Writer.IsNextWanted || _context.Committer.IsStarved || (_retainedLast && Ring.FullCount > 0 && !Ring.IsLateWithNext);
 
     public void Start()
     {
@@ -148,7 +148,7 @@ internal sealed class JournalArchiver : IDisposable
                 _context.Committer.SpaceChanged(noRoomBecause: null);
             }
 
-            if (_context.Reserve.Refusal is null)
+            if (_context.Reserve.Rejection is null)
             {
                 Ring.KeepSpare();
             }
@@ -161,14 +161,14 @@ internal sealed class JournalArchiver : IDisposable
     private void CheckFreeSpace()
     {
         bool hasChanged = _context.Reserve.Look();
-        if (_context.Reserve.Refusal is { } refusal)
+        if (_context.Reserve.Rejection is { } rejection)
         {
             if (hasChanged)
             {
-                _context.Log.RoomLacks(refusal.Message);
+                _context.Log.RoomLacks(rejection.Message);
             }
 
-            _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(refusal));
+            _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(rejection));
             _ = _retry.Change(Limits.RoomRetryDelay, Timeout.InfiniteTimeSpan);
         }
         else if (hasChanged)
@@ -236,7 +236,7 @@ internal sealed class JournalArchiver : IDisposable
     /// </summary>
     private void Publish(WrittenPack pack)
     {
-        PublishPackCommand publication = new(pack.Body, _context.Catalog, flushes: !pack.IsKept);
+        PublishPackCommand publication = new(pack.Body, _context.Catalog, flushes: !pack.IsIndexOnly);
         _context.Committer.EnqueueUrgent(publication);
         _ = SyncWait.For(publication.Done);
         if (!publication.NeedsFlush)
@@ -263,7 +263,7 @@ internal sealed class JournalArchiver : IDisposable
             _ = SyncWait.For(flush.Done);
         }
 
-        _keptLast = pack is { IsKept: true };
+        _retainedLast = pack is { IsIndexOnly: true };
         _history.Retire(full, pack);
         _context.AfterHistoryChanged?.Invoke();
     }

@@ -25,7 +25,7 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
         flusher.FlushFull(file);
         KeepCached(file);
         _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
-        var header = new PackHeader(packSet.Identity, catalog.TakePack(), file.Generation) { KeptFile = number };
+        var header = new PackHeader(packSet.Identity, catalog.TakePack(), file.Generation) { RetainedFile = number };
         (PackPublishedBody body, PackReader reader) = packSet.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
         return new WrittenPack(body, runs, reader);
     }

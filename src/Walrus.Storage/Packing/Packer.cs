@@ -93,5 +93,5 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 internal sealed record WrittenPack(PackPublishedBody Body, (PartitionLog Log, JournalRun Run)[] Runs, PackReader Reader)
 {
     /// <summary>True if the new file holds only an index, and the record batches stay in the journal file.</summary>
-    public bool IsKept => Reader.IsKept;
+    public bool IsIndexOnly => Reader.IsIndexOnly;
 }

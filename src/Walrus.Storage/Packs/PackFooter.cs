@@ -31,9 +31,9 @@ internal static class PackFooter
 
     /// <summary>
     /// Parses the footer. Returns null unless the partitions' batches, the indexes and the footer are contiguous and inside the file.
-    /// <paramref name="keptBytes"/> is the size of the journal file that holds the batches of an index-only pack.
+    /// <paramref name="retainedBytes"/> is the size of the journal file that holds the batches of an index-only pack.
     /// </summary>
-    public static PackRun[]? TryDecode(ReadOnlySpan<byte> footer, long footerPosition, long? keptBytes = null)
+    public static PackRun[]? TryDecode(ReadOnlySpan<byte> footer, long footerPosition, long? retainedBytes = null)
     {
         SpanReader reader = new(footer);
         uint count = reader.UInt32();
@@ -49,17 +49,17 @@ internal static class PackFooter
             runs[i] = PackRun.Read(ref reader);
         }
 
-        return reader.IsComplete && AreInPlace(runs, footerPosition, keptBytes) ? runs : null;
+        return reader.IsComplete && AreInPlace(runs, footerPosition, retainedBytes) ? runs : null;
     }
 
-    private static bool AreInPlace(PackRun[] runs, long footerPosition, long? keptBytes)
+    private static bool AreInPlace(PackRun[] runs, long footerPosition, long? retainedBytes)
     {
         long at = PackHeader.Bytes;
         PartitionId before = PartitionId.None;
         foreach (PackRun run in runs)
         {
-            bool isInPlace = keptBytes is { } kept
-                ? run.Position >= HeaderBlock.Bytes && run.Position <= kept && run.Bytes <= kept && run.End <= kept
+            bool isInPlace = retainedBytes is { } retained
+                ? run.Position >= HeaderBlock.Bytes && run.Position <= retained && run.Bytes <= retained && run.End <= retained
                 : run.Position == at
                     && run.Bytes <= footerPosition - at
                     && run.Between == 0
@@ -70,7 +70,7 @@ internal static class PackFooter
             }
 
             before = run.Partition;
-            at = keptBytes is null ? run.End : at;
+            at = retainedBytes is null ? run.End : at;
         }
 
         foreach (PackRun run in runs)

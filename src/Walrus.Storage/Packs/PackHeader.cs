@@ -14,12 +14,12 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
     public const int Bytes = HeaderBlock.Bytes;
 
     private const uint OwnBatches = 1;
-    private const uint KeptBatches = 2;
+    private const uint RetainedBatches = 2;
 
     /// <summary>
     /// If this data file holds only an index, the number in the name of the journal file that holds the record batches. Otherwise null.
     /// </summary>
-    public int? KeptFile { get; init; }
+    public int? RetainedFile { get; init; }
 
     private static ReadOnlySpan<byte> Magic => "WALRUSP1"u8;
 
@@ -27,7 +27,7 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
     public static HeaderCheck TryRead(ReadOnlySpan<byte> from, out PackHeader header)
     {
         header = default;
-        HeaderCheck check = HeaderBlock.TryBegin(from, Magic, KeptBatches, out uint version, out SpanReader fields);
+        HeaderCheck check = HeaderBlock.TryBegin(from, Magic, RetainedBatches, out uint version, out SpanReader fields);
         if (check != HeaderCheck.Good)
         {
             return check;
@@ -38,9 +38,9 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
             new PackId(fields.UInt64()),
             new Generation(fields.UInt64()))
         {
-            KeptFile = version == KeptBatches ? fields.Int32() : null,
+            RetainedFile = version == RetainedBatches ? fields.Int32() : null,
         };
-        bool isPossible = read.KeptFile is null or >= 0;
+        bool isPossible = read.RetainedFile is null or >= 0;
         header = isPossible ? read : default;
         return isPossible ? HeaderCheck.Good : HeaderCheck.BadValue;
     }
@@ -49,17 +49,17 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
     /// Returns the initial CRC value for the record at a file position. The value is constant, except in a journal file that is kept as
     /// long-term storage, where it depends on the position.
     /// </summary>
-    public ChecksumSeed SaltAt(long position) => KeptFile is null ? Store.Salt : Store.Salt.At((int)position);
+    public ChecksumSeed SaltAt(long position) => RetainedFile is null ? Store.Salt : Store.Salt.At((int)position);
 
     /// <summary>Writes the block to the first <see cref="Bytes"/> of <paramref name="into"/>.</summary>
     public void Write(Span<byte> into)
     {
-        SpanWriter fields = HeaderBlock.Begin(into, Magic, KeptFile is null ? OwnBatches : KeptBatches);
+        SpanWriter fields = HeaderBlock.Begin(into, Magic, RetainedFile is null ? OwnBatches : RetainedBatches);
         fields.Guid(Store.Id);
         fields.UInt32(Store.Salt.Value);
         fields.UInt64(Id.Value);
         fields.UInt64(Source.Value);
-        if (KeptFile is { } file)
+        if (RetainedFile is { } file)
         {
             fields.Int32(file);
         }

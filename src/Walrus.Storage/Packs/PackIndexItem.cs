@@ -24,12 +24,12 @@ internal readonly record struct PackIndexItem(Offset Base, long Position, EntryT
     /// Parses one item of a data file's sparse offset index. If its log offset is negative, marks <paramref name="reader"/> as failed
     /// instead of throwing.
     /// </summary>
-    internal static PackIndexItem Read(ref SpanReader reader, bool isKept)
+    internal static PackIndexItem Read(ref SpanReader reader, bool isRetained)
     {
         Offset first = reader.Offset();
         long place = reader.Int64();
         EntryTimestamp latest = new(reader.Int64());
-        return isKept
+        return isRetained
             ? new PackIndexItem(first, (uint)place, latest) { Bytes = (uint)(place >>> 32) }
             : new PackIndexItem(first, place, latest);
     }

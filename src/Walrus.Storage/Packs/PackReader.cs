@@ -13,14 +13,14 @@ internal sealed class PackReader : IDisposable
     private readonly IReadOnlyFile _file;
     private readonly PackHeader _header;
     private readonly PackRun[] _runs;
-    private readonly RetainedFileReader? _kept;
+    private readonly RetainedFileReader? _retained;
 
-    private PackReader(IReadOnlyFile file, IReadOnlyFile? kept, in PackHeader header, PackRun[] runs)
+    private PackReader(IReadOnlyFile file, IReadOnlyFile? retained, in PackHeader header, PackRun[] runs)
     {
         _file = file;
         _header = header;
         _runs = runs;
-        _kept = kept is null ? null : new RetainedFileReader(file, kept, runs.Length);
+        _retained = retained is null ? null : new RetainedFileReader(file, retained, runs.Length);
     }
 
     public string Path => _file.Path;
@@ -31,10 +31,10 @@ internal sealed class PackReader : IDisposable
     /// <summary>
     /// True if this file holds only an index, and the record batches are in a journal file that is kept as long-term storage.
     /// </summary>
-    public bool IsKept => _kept is not null;
+    public bool IsIndexOnly => _retained is not null;
 
     /// <summary>The size on disk, including any retained journal file.</summary>
-    public long FileBytes => _file.Length + (_kept?.File.Length ?? 0);
+    public long FileBytes => _file.Length + (_retained?.File.Length ?? 0);
 
     public PackId Id => _header.Id;
 
@@ -46,8 +46,8 @@ internal sealed class PackReader : IDisposable
 
     /// <summary>
     /// Opens a pack (an immutable data file) and checks its size and footer CRC against the values recorded in the journal. Takes ownership
-    /// of <paramref name="file"/> only on success. If the pack is only an index, <paramref name="openKept"/> opens the journal file with
-    /// its batches, by number.
+    /// of <paramref name="file"/> only on success. If the pack is only an index, <paramref name="openRetained"/> opens the journal file
+    /// with its batches, by number.
     /// </summary>
     /// <exception cref="StoreCorruptException">The file is corrupt or is a different pack.</exception>
     public static PackReader Open(
@@ -56,7 +56,7 @@ internal sealed class PackReader : IDisposable
         PackId id,
         long expectedBytes,
         uint expectedFooterCrc,
-        Func<int, IReadOnlyFile>? openKept = null)
+        Func<int, IReadOnlyFile>? openRetained = null)
     {
         if (file.Length != expectedBytes || expectedBytes < PackHeader.Bytes + PackFooter.HeadBytes + PackTrailer.Bytes)
         {
@@ -64,21 +64,21 @@ internal sealed class PackReader : IDisposable
         }
 
         PackHeader header = ReadHeader(file, identity, id);
-        IReadOnlyFile? kept = header.KeptFile is not { } number ? null
-            : openKept?.Invoke(number)
+        IReadOnlyFile? retained = header.RetainedFile is not { } number ? null
+            : openRetained?.Invoke(number)
                 ?? throw file.Corrupt(0, $"this pack file refers to records in journal file {number}, which is missing or unreadable");
         try
         {
-            if (kept is not null)
+            if (retained is not null)
             {
-                RetainedFileReader.CheckHeader(kept, header);
+                RetainedFileReader.CheckHeader(retained, header);
             }
 
-            return new PackReader(file, kept, header, ReadFooter(file, expectedBytes, expectedFooterCrc, kept?.Length));
+            return new PackReader(file, retained, header, ReadFooter(file, expectedBytes, expectedFooterCrc, retained?.Length));
         }
         catch
         {
-            kept?.Dispose();
+            retained?.Dispose();
             throw;
         }
     }
@@ -152,7 +152,7 @@ internal sealed class PackReader : IDisposable
         long before = 0;
         foreach (PackIndexItem item in IndexOf(run))
         {
-            if ((IsKept ? before : item.Position - run.Position) > bytes)
+            if ((IsIndexOnly ? before : item.Position - run.Position) > bytes)
             {
                 break;
             }
@@ -169,25 +169,25 @@ internal sealed class PackReader : IDisposable
     /// finds.
     /// </summary>
     public long BytesBefore(in PackRun run, Offset offset) =>
-        _kept?.BytesBefore(run, RowOf(run), offset) ?? Seek(run, offset) - run.Position;
+        _retained?.BytesBefore(run, RowOf(run), offset) ?? Seek(run, offset) - run.Position;
 
     /// <summary>
     /// Returns the size of a partition's batches in this file after an offset, measured from the index position that
     /// <see cref="SeekBehind"/> finds.
     /// </summary>
     public long BytesBehind(in PackRun run, Offset offset) =>
-        _kept?.BytesBehind(run, RowOf(run), offset) ?? run.End - SeekBehind(run, offset);
+        _retained?.BytesBehind(run, RowOf(run), offset) ?? run.End - SeekBehind(run, offset);
 
     /// <summary>Counts the bytes of one partition's batches between two file positions, excluding other records in between.</summary>
-    public long BytesBetween(in PackRun run, long from, long to) => _kept?.BytesBetween(run, RowOf(run), from, to) ?? to - from;
+    public long BytesBetween(in PackRun run, long from, long to) => _retained?.BytesBetween(run, RowOf(run), from, to) ?? to - from;
 
     /// <summary>Advances a file position past <paramref name="bytes"/> of one partition's batches, at most to their end.</summary>
     public long PositionAfter(in PackRun run, long position, long bytes) =>
-        _kept?.PositionAfter(run, RowOf(run), position, bytes) ?? Math.Min(position + bytes, run.End);
+        _retained?.PositionAfter(run, RowOf(run), position, bytes) ?? Math.Min(position + bytes, run.End);
 
     /// <summary>Returns the contiguous byte ranges that hold one partition's batches in the file <see cref="BatchesPath"/>.</summary>
     public IEnumerable<(long Position, long Bytes)> RangesOf(PackRun run) =>
-        _kept?.RangesOf(run, RowOf(run)) ?? [(run.Position, run.Bytes)];
+        _retained?.RangesOf(run, RowOf(run)) ?? [(run.Position, run.Bytes)];
 
     /// <summary>
     /// Reads and verifies as many of one partition's records as fit in <paramref name="into"/>, and may overwrite all of that buffer. Stops
@@ -212,9 +212,9 @@ internal sealed class PackReader : IDisposable
             return new PackBatches(default, 0, position, walk.PeekPaddedBytes(peek));
         }
 
-        if (_kept is not null)
+        if (_retained is not null)
         {
-            return _kept.ReadBatches(run, RowOf(run), walk, position, into);
+            return _retained.ReadBatches(run, RowOf(run), walk, position, into);
         }
 
         Span<byte> read = into[..(int)Math.Min(into.Length, run.End - position)];
@@ -248,9 +248,9 @@ internal sealed class PackReader : IDisposable
         {
             long first = PositionAfter(run, position, from);
             long end = PositionAfter(run, first, to - from);
-            if (first < end && _kept is not null)
+            if (first < end && _retained is not null)
             {
-                _kept.WillNeed(run, RowOf(run), first, end);
+                _retained.WillNeed(run, RowOf(run), first, end);
             }
             else if (first < end && !_file.IsCached(end - 1))
             {
@@ -266,10 +266,10 @@ internal sealed class PackReader : IDisposable
     public void Dispose()
     {
         _file.Dispose();
-        _kept?.File.Dispose();
+        _retained?.File.Dispose();
     }
 
-    private IReadOnlyFile Batches => _kept?.File ?? _file;
+    private IReadOnlyFile Batches => _retained?.File ?? _file;
 
     private static PackHeader ReadHeader(IReadOnlyFile file, StoreIdentity identity, PackId id)
     {
@@ -286,7 +286,7 @@ internal sealed class PackReader : IDisposable
         return reason is null ? header : throw file.Corrupt(0, reason);
     }
 
-    private static PackRun[] ReadFooter(IReadOnlyFile file, long fileBytes, uint expectedFooterCrc, long? keptBytes)
+    private static PackRun[] ReadFooter(IReadOnlyFile file, long fileBytes, uint expectedFooterCrc, long? retainedBytes)
     {
         long trailerPosition = fileBytes - PackTrailer.Bytes;
         Span<byte> end = stackalloc byte[PackTrailer.Bytes];
@@ -308,7 +308,7 @@ internal sealed class PackReader : IDisposable
             throw file.Corrupt(trailer.FooterPosition, "the checksum of the pack file's footer does not match");
         }
 
-        return PackFooter.TryDecode(footer, trailer.FooterPosition, keptBytes)
+        return PackFooter.TryDecode(footer, trailer.FooterPosition, retainedBytes)
             ?? throw file.Corrupt(trailer.FooterPosition, "the pack's footer is inconsistent");
     }
 
@@ -329,7 +329,7 @@ internal sealed class PackReader : IDisposable
         return run.End;
     }
 
-    private PackRunIndex IndexOf(in PackRun run) => PackRunIndex.Read(_file, run, IsKept);
+    private PackRunIndex IndexOf(in PackRun run) => PackRunIndex.Read(_file, run, IsIndexOnly);
 
     private int RowOf(in PackRun run) =>
         FindRow(run.Partition)

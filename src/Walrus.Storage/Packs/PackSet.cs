@@ -5,7 +5,7 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>Creates, tracks and deletes a store's packs. Thread-safe.</summary>
-internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity identity, Func<int, string> keptPath) : IDisposable
+internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity identity, Func<int, string> retainedPath) : IDisposable
 {
     private readonly PackHandleCache _handles = new(files);
     private ImmutableList<PackReader> _packs = [];
@@ -49,7 +49,7 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         IReadOnlyFile file = _handles.Of(Path.Combine(directory, PackFile.Name(pack.Pack)));
         try
         {
-            return PackReader.Open(file, identity, pack.Pack, pack.FileBytes, pack.FooterCrc, number => _handles.Of(keptPath(number)));
+            return PackReader.Open(file, identity, pack.Pack, pack.FileBytes, pack.FooterCrc, number => _handles.Of(retainedPath(number)));
         }
         catch
         {
@@ -87,7 +87,7 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     {
         try
         {
-            if (pack.IsKept)
+            if (pack.IsIndexOnly)
             {
                 files.Delete(pack.BatchesPath);
                 files.FlushDirectory(Path.GetDirectoryName(pack.BatchesPath)!);

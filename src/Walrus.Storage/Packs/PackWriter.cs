@@ -66,7 +66,7 @@ internal sealed class PackWriter : IDisposable
             fault = reader.Header.IsCompressed ? BatchFault.Compressed : BatchFault.BadEntries;
         }
 
-        BatchHeader header = fault == BatchFault.None ? reader.Header : throw Refused(partition, fault, reader.Header);
+        BatchHeader header = fault == BatchFault.None ? reader.Header : throw Rejected(partition, fault, reader.Header);
         Write(partition, header, stored, batch.Length, min, max);
     }
 
@@ -77,7 +77,7 @@ internal sealed class PackWriter : IDisposable
         _ = BatchHeader.TryRead(batch, out BatchHeader header);
         if (fault != BatchFault.None)
         {
-            throw Refused(partition, fault, header);
+            throw Rejected(partition, fault, header);
         }
 
         AddChecked(partition, batch, header, plainBytes);
@@ -106,7 +106,7 @@ internal sealed class PackWriter : IDisposable
     /// <summary>Returns the buffer. Does not dispose the file.</summary>
     public void Dispose() => _output.Dispose();
 
-    private StoreCorruptException Refused(PartitionId partition, BatchFault fault, in BatchHeader header) => new(
+    private StoreCorruptException Rejected(PartitionId partition, BatchFault fault, in BatchHeader header) => new(
         _output.Path,
         _output.Position,
         $"a corrupt batch of partition {partition} in journal generation {_header.Source} cannot be copied to a pack file ({fault})",

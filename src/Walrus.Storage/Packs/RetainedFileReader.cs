@@ -7,23 +7,24 @@ namespace Walrus.Storage.Packs;
 /// Reads one partition's batches from a journal file that is kept as long-term storage, where they are mixed with other partitions'
 /// batches. A separate index file (the pack) locates them. Thread-safe. Does not own the files.
 /// </summary>
-internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept, int rows)
+internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile retained, int rows)
 {
     private const int PageBytes = 4096;
 
     private readonly WeakReference<PackIndexItem[]>?[] _stretches = new WeakReference<PackIndexItem[]>?[rows];
 
-    public IReadOnlyFile File => kept;
+    public IReadOnlyFile File => retained;
 
     /// <summary>Verifies that the journal file has the store ID and sequence number that its index file (the pack) expects.</summary>
-    public static void CheckHeader(IReadOnlyFile kept, in PackHeader pack)
+    public static void CheckHeader(IReadOnlyFile retained, in PackHeader pack)
     {
         Span<byte> block = stackalloc byte[JournalFileHeader.Bytes];
-        kept.ReadExactly(0, block);
+        retained.ReadExactly(0, block);
         HeaderCheck check = JournalFileHeader.TryRead(block, out JournalFileHeader header);
-        if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source || header.FileBytes > kept.Length)
+        if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source
+            || header.FileBytes > retained.Length)
         {
-            throw kept.Corrupt(0, check == HeaderCheck.Good
+            throw retained.Corrupt(0, check == HeaderCheck.Good
                 ? $"this journal file does not match the pack file that indexes it: its header has sequence number {header.Generation} and "
                     + $"size {header.FileBytes} bytes; expected sequence number {pack.Source}"
                 : $"the journal file that this pack file refers to has a corrupt header ({check})");
@@ -95,7 +96,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
     public void WillNeed(in PackRun run, int row, long from, long to)
     {
         ReadOnlySpan<PackIndexItem> stretches = StretchesBetween(run, row, from, to);
-        if (kept.IsCached(MiddleOfLongest(stretches, from, to)))
+        if (retained.IsCached(MiddleOfLongest(stretches, from, to)))
         {
             return;
         }
@@ -108,7 +109,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
                 at++;
             }
 
-            kept.WillNeed(begin, Math.Min(to, stretches[at].End) - begin);
+            retained.WillNeed(begin, Math.Min(to, stretches[at].End) - begin);
         }
     }
 
@@ -137,7 +138,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
 
                 long end = stretches[last].End;
                 Span<byte> read = into.Slice(used, (int)Math.Min(into.Length - used, end - position));
-                kept.ReadExactly(position, read);
+                retained.ReadExactly(position, read);
                 int stepped = 0;
                 while (stepped < read.Length && walk.TryStep(read[stepped..], out int recordBytes))
                 {
@@ -150,7 +151,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
                 isFull = position < end;
                 if (isFull && stepped < read.Length && position + (read.Length - stepped) == end)
                 {
-                    throw kept.Corrupt(
+                    throw retained.Corrupt(
                         position,
                         $"a batch of partition {run.Partition} is corrupt: it extends past the byte range in the pack file's index");
                 }
@@ -222,7 +223,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile kept,
         stretches = new PackIndexItem[run.IndexItems];
         int count = 0;
         long end = run.Position;
-        foreach (PackIndexItem item in PackRunIndex.Read(pack, run, isKept: true))
+        foreach (PackIndexItem item in PackRunIndex.Read(pack, run, isRetained: true))
         {
             if (item.Position < end || item.Bytes == 0 || item.End > run.End || (count == 0 && item.Position != run.Position))
             {

@@ -47,7 +47,7 @@ internal sealed class RecoveredStore
     {
         foreach (CheckpointItem item in items)
         {
-            string? refusal = item switch
+            string? rejection = item switch
             {
                 CheckpointItem.Counters counters => SetCounters(counters),
                 CheckpointItem.Topic topic => Apply(topic.Body),
@@ -61,9 +61,9 @@ internal sealed class RecoveredStore
                 CheckpointItem.Stored stored => Find(stored.Owner) is { } partition ? partition.Apply(stored.Body) : Missing(stored.Owner),
                 _ => "the checkpoint has an item of an unknown kind",
             };
-            if (refusal is not null)
+            if (rejection is not null)
             {
-                return refusal;
+                return rejection;
             }
         }
 

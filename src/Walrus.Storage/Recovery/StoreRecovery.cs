@@ -43,7 +43,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         CheckPublished(scan, replay.Store);
         var published = replay.Store.Packs.Select(pack => pack.Pack).ToHashSet();
         PackId[] unpublished = [.. scan.PackFiles.Where(id => !published.Contains(id))];
-        IReadOnlyList<string> givenUp = SetKeptApart(scan, ref replay, unpublished);
+        IReadOnlyList<string> givenUp = SetRetainedApart(scan, ref replay, unpublished);
         return new RecoveryOutcome(identity, replay, next, scan)
         {
             Unpublished = unpublished,
@@ -105,15 +105,15 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     /// Prevents the reuse of journal files that were kept as long-term storage, because they hold data or have deallocated blocks. Returns
     /// the paths of those that the store no longer references, for deletion.
     /// </summary>
-    private string[] SetKeptApart(DirectoryScan scan, ref ReplayResult replay, PackId[] unpublished)
+    private string[] SetRetainedApart(DirectoryScan scan, ref ReplayResult replay, PackId[] unpublished)
     {
-        var kept = new KeptFiles(files, folders, scan.JournalFiles);
-        ScannedFile[] history = [.. replay.Store.Packs.Select(pack => kept.Find(pack.Pack, pack.Generation)).OfType<ScannedFile>()];
+        var retained = new RetainedFiles(files, folders, scan.JournalFiles);
+        ScannedFile[] history = [.. replay.Store.Packs.Select(pack => retained.Find(pack.Pack, pack.Generation)).OfType<ScannedFile>()];
 
         // If the journal never recorded a file as archived, that file is still needed and must not be deleted.
         var walked = replay.Files.Select(file => file.File).ToHashSet();
         ScannedFile[] givenUp =
-            [.. unpublished.Select(id => kept.Find(id)).OfType<ScannedFile>().Where(file => !walked.Contains(file.File))];
+            [.. unpublished.Select(id => retained.Find(id)).OfType<ScannedFile>().Where(file => !walked.Contains(file.File))];
         var apart = history.Select(file => file.File).ToHashSet();
         replay = replay with { Files = [.. replay.Files.Where(file => !apart.Contains(file.File))] };
         scan.TakeOut([.. history, .. givenUp]);

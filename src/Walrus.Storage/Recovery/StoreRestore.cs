@@ -59,14 +59,14 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
                     : recovered.Times.With(recovered.End, context.Times.Clock.Now),
                 TimedAt = context.Times.BeganAt,
             };
-            var chain = new SegmentChain(recovered.FirstSegment, recovered.FirstBase);
+            var segments = new SegmentList(recovered.FirstSegment, recovered.FirstBase);
             foreach (Offset end in recovered.SealedEnds)
             {
                 context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfSegment);
-                chain.Seal(end);
+                segments.Seal(end);
             }
 
-            partitions[number] = new PartitionLog(created.Name, number, index, chain, context);
+            partitions[number] = new PartitionLog(created.Name, number, index, segments, context);
             foreach ((CursorName name, Offset position) in recovered.Cursors)
             {
                 context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfCursor(name));

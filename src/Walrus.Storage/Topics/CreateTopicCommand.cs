@@ -44,7 +44,7 @@ internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset 
 
         if (!context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfTopic(name, partitions), isEssential))
         {
-            return Refuse(new TooManyTopicsException(name));
+            return Reject(new TooManyTopicsException(name));
         }
 
         _ = TryAppend(writer, RecordKind.TopicCreated, default, body);
@@ -58,6 +58,6 @@ internal sealed class CreateTopicCommand(TopicName name, int partitions, Offset 
     {
         var index =
             new PartitionIndex(id, start, start, PartitionLayout.Empty) { Times = context.Times.Began, TimedAt = context.Times.BeganAt };
-        return new PartitionLog(name, number, index, new SegmentChain(SegmentNumber.First, start), context);
+        return new PartitionLog(name, number, index, new SegmentList(SegmentNumber.First, start), context);
     }
 }

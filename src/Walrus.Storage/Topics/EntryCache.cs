@@ -13,13 +13,13 @@ internal sealed class EntryCache
     private readonly Batch?[] _batches = new Batch?[Limits.EntryCacheBatches];
 
     /// <summary>The number of insertions into each cache set, which determines the slot to replace next (FIFO).</summary>
-    private readonly int[] _kept = new int[Limits.EntryCacheBatches / Ways];
+    private readonly int[] _insertions = new int[Limits.EntryCacheBatches / Ways];
 
     /// <summary>Returns the cached entry at or after the offset, unless the partition was truncated since it was cached.</summary>
     public Entry? Find(PartitionId partition, TruncationHistory cuts, Offset at)
     {
         int set = SetOf(partition);
-        int newest = Volatile.Read(ref _kept[set]);
+        int newest = Volatile.Read(ref _insertions[set]);
         for (int age = 0; age < Ways; age++)
         {
             Batch? batch = Volatile.Read(ref _batches[PlaceOf(set, newest - age)]);
@@ -40,7 +40,7 @@ internal sealed class EntryCache
     public void Keep(PartitionId partition, TruncationHistory cuts, Entry[] entries)
     {
         int set = SetOf(partition);
-        Volatile.Write(ref _batches[PlaceOf(set, Interlocked.Increment(ref _kept[set]))], new Batch(partition, cuts, entries));
+        Volatile.Write(ref _batches[PlaceOf(set, Interlocked.Increment(ref _insertions[set]))], new Batch(partition, cuts, entries));
     }
 
     private static int SetOf(PartitionId partition) => (int)(partition.Value % (Limits.EntryCacheBatches / Ways));

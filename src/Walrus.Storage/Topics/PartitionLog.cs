@@ -15,12 +15,12 @@ public sealed partial class PartitionLog
     private readonly PartitionReader _reader;
     private readonly EngineContext _context;
 
-    internal PartitionLog(TopicName topic, int number, PartitionIndex index, SegmentChain chain, EngineContext context)
+    internal PartitionLog(TopicName topic, int number, PartitionIndex index, SegmentList segments, EngineContext context)
     {
         Topic = topic;
         Number = number;
         Index = index;
-        Chain = chain;
+        SegmentList = segments;
         _context = context;
         Staging = new Staging(this, context);
         _reader = new PartitionReader(
@@ -50,13 +50,13 @@ public sealed partial class PartitionLog
     public bool UsesDiskReserve { get; set; }
 
     /// <summary>A snapshot of the partition's segments in offset order. The last segment is the open one.</summary>
-    public IReadOnlyList<SegmentSpan> Segments => Chain.Segments;
+    public IReadOnlyList<SegmentSpan> Segments => SegmentList.Segments;
 
     internal PartitionId Id => Index.Partition;
 
     internal PartitionIndex Index { get; }
 
-    internal SegmentChain Chain { get; }
+    internal SegmentList SegmentList { get; }
 
     internal Staging Staging { get; }
 

@@ -15,17 +15,17 @@ internal sealed class SealSegmentCommand(PartitionLog log, SegmentNumber expecte
     public override bool NeedsFlush => context.FlushesEach;
 
     /// <inheritdoc/>
-    protected override SegmentSpan Outcome => log.Chain.Open;
+    protected override SegmentSpan Outcome => log.SegmentList.Open;
 
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
         if (log.Index.IsDeleted)
         {
-            return Refuse(new TopicDeletedException(log.Topic));
+            return Reject(new TopicDeletedException(log.Topic));
         }
 
-        SegmentSpan open = log.Chain.Open;
+        SegmentSpan open = log.SegmentList.Open;
         _end = log.Index.Next;
         if (open.Number != expected || _end == open.Base)
         {
@@ -40,11 +40,11 @@ internal sealed class SealSegmentCommand(PartitionLog log, SegmentNumber expecte
 
         if (!context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfSegment))
         {
-            return Refuse(new TooManyTopicsException(log.Topic));
+            return Reject(new TooManyTopicsException(log.Topic));
         }
 
         _ = TryAppend(writer, RecordKind.SegmentSealed, log.Id, body);
-        log.Chain.Seal(_end);
+        log.SegmentList.Seal(_end);
         return true;
     }
 

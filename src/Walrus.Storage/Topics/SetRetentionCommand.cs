@@ -17,7 +17,7 @@ internal sealed class SetRetentionCommand(Topic topic, RetentionPolicy retention
     {
         if (!ReferenceEquals(context.Catalog.Find(topic.Name), topic))
         {
-            return Refuse(new TopicDeletedException(topic.Name));
+            return Reject(new TopicDeletedException(topic.Name));
         }
 
         if (TryAppend(writer, RecordKind.TopicConfigured, default, new TopicConfiguredBody(topic.Partitions[0].Id, retention)))

@@ -22,7 +22,7 @@ internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext 
         PartitionIndex index = log.Index;
         if (index.IsDeleted)
         {
-            return Refuse(new TopicDeletedException(log.Topic));
+            return Reject(new TopicDeletedException(log.Topic));
         }
 
         if (start <= index.RecordedStart || (of is not null && !ReferenceEquals(of, index.Layout.Cuts)))
@@ -33,13 +33,13 @@ internal sealed class TrimCommand(PartitionLog log, Offset start, EngineContext 
         if (start > index.Next)
         {
             // The log was truncated after this trim was requested.
-            return Refuse(new OffsetOutOfRangeException(log.Topic, start, index.RecordedStart, index.Next));
+            return Reject(new OffsetOutOfRangeException(log.Topic, start, index.RecordedStart, index.Next));
         }
 
         if (TryAppend(writer, RecordKind.Trimmed, log.Id, new TrimmedBody(start)))
         {
             index.RecordedStart = start;
-            context.Catalog.ReleaseCheckpointSpace(log.Chain.TrimTo(start) * CheckpointSize.OfSegment);
+            context.Catalog.ReleaseCheckpointSpace(log.SegmentList.TrimTo(start) * CheckpointSize.OfSegment);
         }
 
         return IsWritten;

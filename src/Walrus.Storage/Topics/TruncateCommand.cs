@@ -23,7 +23,7 @@ internal sealed class TruncateCommand(PartitionLog log, Offset end, EngineContex
     {
         if (_index.IsDeleted)
         {
-            return Refuse(new TopicDeletedException(log.Topic));
+            return Reject(new TopicDeletedException(log.Topic));
         }
 
         _result = new CutResult(_index.Next, 0);
@@ -32,17 +32,17 @@ internal sealed class TruncateCommand(PartitionLog log, Offset end, EngineContex
             return true;
         }
 
-        Offset open = log.Chain.Open.Base;
+        Offset open = log.SegmentList.Open.Base;
         if (end < _index.RecordedStart || end < open)
         {
-            return Refuse(end < _index.RecordedStart
+            return Reject(end < _index.RecordedStart
                 ? new CutRefusedException(log.Topic, end, CutRefusal.BelowStart, _index.RecordedStart)
                 : new CutRefusedException(log.Topic, end, CutRefusal.SealedSegment, open));
         }
 
         if (end > _index.RecordedStart && IsBehindHole(out StorageException? fault))
         {
-            return Refuse(fault ?? new CutRefusedException(log.Topic, end, CutRefusal.Hole, Offset.Max(_index.RecordedStart, open)));
+            return Reject(fault ?? new CutRefusedException(log.Topic, end, CutRefusal.Hole, Offset.Max(_index.RecordedStart, open)));
         }
 
         if (!TryAppend(writer, RecordKind.Cut, _index.Partition, new TruncatedBody(end)))

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Topics;
 /// </summary>
 internal sealed class TruncationHistory(ImmutableArray<(long Number, Offset End)> kept)
 {
-    private const int CutsKept = 16;
+    private const int TruncationsMax = 16;
 
     public static TruncationHistory None { get; } = new([]);
 
@@ -17,7 +17,7 @@ internal sealed class TruncationHistory(ImmutableArray<(long Number, Offset End)
     {
         long number = Count + 1;
         ImmutableArray<(long Number, Offset End)> cuts = kept.RemoveAll(cut => cut.End >= end).Add((number, end));
-        if (cuts.Length > CutsKept)
+        if (cuts.Length > TruncationsMax)
         {
             // Limit the history by merging the two oldest truncations into one with the lower offset. This is safe: at worst, a tailing
             // reader fails unnecessarily.

@@ -150,7 +150,7 @@ public sealed class BenchReportTests
             50_000,
             5_000_000,
             LatencySummary.Of(histogram),
-            [.. LoadResult.Shares.Select(histogram.AtShare)],
+            [.. LoadResult.Shares.Select(histogram.AtQuantile)],
             series.Intervals(),
             3,
             "out of luck");

@@ -25,25 +25,25 @@ public sealed class LatencyHistogramTests
             long[] sorted = [.. ticks.Order()];
             double share = promille / 1000.0;
             long right = sorted[Math.Max(1, (int)Math.Ceiling(ticks.Length * share)) - 1];
-            long said = histogram.AtShare(share).Ticks;
+            long said = histogram.AtQuantile(share).Ticks;
             said.ShouldBeGreaterThanOrEqualTo(right);
             (said - right).ShouldBeLessThanOrEqualTo(right >> bits);
             histogram.Count.ShouldBe(ticks.Length);
             histogram.Max.Ticks.ShouldBe(sorted[^1]);
-            histogram.AtShare(1).ShouldBe(histogram.Max);
+            histogram.AtQuantile(1).ShouldBe(histogram.Max);
         }).ShouldHold();
 
     [Fact]
     public void Record_BelowZeroAndBeyondTheLongest_CountsAtTheEnds()
     {
         LatencyHistogram histogram = new(LatencyHistogram.PreciseBits);
-        histogram.AtShare(0.5).ShouldBe(TimeSpan.Zero);
+        histogram.AtQuantile(0.5).ShouldBe(TimeSpan.Zero);
         histogram.Record(TimeSpan.FromTicks(-5));
-        histogram.AtShare(1).ShouldBe(TimeSpan.Zero);
+        histogram.AtQuantile(1).ShouldBe(TimeSpan.Zero);
         histogram.Record(Limits.BenchLatencyMax * 3);
         histogram.Count.ShouldBe(2);
         histogram.Max.ShouldBe(Limits.BenchLatencyMax * 3);
-        histogram.AtShare(1).ShouldBeInRange(Limits.BenchLatencyMax, Limits.BenchLatencyMax * 1.01);
+        histogram.AtQuantile(1).ShouldBeInRange(Limits.BenchLatencyMax, Limits.BenchLatencyMax * 1.01);
     }
 
     [Fact]

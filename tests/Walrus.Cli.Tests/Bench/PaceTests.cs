@@ -44,8 +44,8 @@ public sealed class PaceTests
 
         recorder.Latencies.Count.ShouldBe(6);
         recorder.Latencies.Max.ShouldBe(TimeSpan.FromMilliseconds(550));
-        recorder.Latencies.AtShare(0.5).ShouldBe(TimeSpan.FromMilliseconds(250), TimeSpan.FromMilliseconds(3));
-        recorder.Latencies.AtShare(0).ShouldBe(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(1));
+        recorder.Latencies.AtQuantile(0.5).ShouldBe(TimeSpan.FromMilliseconds(250), TimeSpan.FromMilliseconds(3));
+        recorder.Latencies.AtQuantile(0).ShouldBe(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(1));
 
         ValueTask<long?> inTime = pace.NextAsync(CancellationToken.None);
         inTime.IsCompleted.ShouldBeFalse();

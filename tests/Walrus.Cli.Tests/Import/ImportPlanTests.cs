@@ -75,7 +75,7 @@ public sealed class ImportPlanTests
         static string Reason(SourceContent source, string address, string topic, ImportState? state = null)
         {
             var plan = ImportPlan.Decide(resume: true, state ?? State, source, address, topic);
-            plan.Start.ShouldBe(ImportStart.Refuse);
+            plan.Start.ShouldBe(ImportStart.Reject);
             return plan.Reason;
         }
     }

@@ -20,7 +20,7 @@ public sealed class MetadataBoundTests
         MetadataTransition third = MetadataRules.Apply(two, Register(3), Small);
         third.Result.IsSuccess.ShouldBeTrue();
         MetadataResult fourth = MetadataRules.Apply(third.State, Register(4), Small).Result;
-        fourth.Refusal.ShouldBe(MetadataError.TooManyNodes);
+        fourth.Rejection.ShouldBe(MetadataError.TooManyNodes);
         MetadataErrorTexts.Describe(fourth).ShouldContain($"{Limits.ClusterNodesMax}");
         MetadataRules.Apply(third.State, Register(3, incarnation: 2), Small).Result.IsSuccess.ShouldBeTrue();
     }
@@ -29,11 +29,11 @@ public sealed class MetadataBoundTests
     public void CreateTopic_AtTheBounds_IsTakenAndOneMoreIsNot()
     {
         ClusterMetadata state = Scene.Of(1).State;
-        MetadataRules.Apply(state, Create("a", On(1), On(1), On(1), On(1)), Small).Result.Refusal.ShouldBe(MetadataError.TooManySegments);
+        MetadataRules.Apply(state, Create("a", On(1), On(1), On(1), On(1)), Small).Result.Rejection.ShouldBe(MetadataError.TooManySegments);
         state = MetadataRules.Apply(state, Create("a", On(1)), Small).State;
         state = MetadataRules.Apply(state, Create("b", On(1)), Small).State;
         MetadataResult third = MetadataRules.Apply(state, Create("c", On(1)), Small).Result;
-        third.Refusal.ShouldBe(MetadataError.TooManyTopics);
+        third.Rejection.ShouldBe(MetadataError.TooManyTopics);
         MetadataErrorTexts.Describe(third).ShouldContain($"{Limits.ClusterTopicsMax}");
     }
 
@@ -45,13 +45,13 @@ public sealed class MetadataBoundTests
         state = MetadataRules.Apply(state, Create("a", On(1), On(1)), Small).State;
         state = MetadataRules.Apply(state, Complete(Partition(1), 1, 1, Life(1), 1, On(1)), Small).State;
         state.SegmentCount.ShouldBe(3);
-        MetadataRules.Apply(state, Complete(Partition(1), 2, 2, Life(1), 2, On(1)), Small).Result.Refusal
+        MetadataRules.Apply(state, Complete(Partition(1), 2, 2, Life(1), 2, On(1)), Small).Result.Rejection
             .ShouldBe(MetadataError.TooManySegments);
         state = MetadataRules.Apply(state, new BeginSeal(Partition(1), Segment(2), Epoch(2), Life(2)), Small).State;
         state = MetadataRules.Apply(state, Complete(Partition(1), 2, 3, Life(2), 2, On(1)), Small).State;
         state.SegmentCount.ShouldBe(4);
         state = MetadataRules.Apply(state, new BeginSeal(Partition(1), Segment(3), Epoch(4), Life(2)), Small).State;
-        MetadataRules.Apply(state, Complete(Partition(1), 3, 5, Life(2), 2, On(1)), Small).Result.Refusal
+        MetadataRules.Apply(state, Complete(Partition(1), 3, 5, Life(2), 2, On(1)), Small).Result.Rejection
             .ShouldBe(MetadataError.TooManySegments);
     }
 
@@ -67,7 +67,7 @@ public sealed class MetadataBoundTests
         };
         state = state.With(Partition(1), new PartitionMetadata([last]));
         MetadataInvariants.Check(state).ShouldBeEmpty();
-        MetadataRules.Apply(state, Complete(Partition(1), Limits.SegmentNumberMax, 1, Life(1), 1, On(1))).Result.Refusal
+        MetadataRules.Apply(state, Complete(Partition(1), Limits.SegmentNumberMax, 1, Life(1), 1, On(1))).Result.Rejection
             .ShouldBe(MetadataError.TooManySegments);
         RoundTrip(state).ShouldNotBeNull();
     }

@@ -15,7 +15,7 @@ internal static class CompactedScene
     }
 
     public static TopicConfiguration WithPolicy(string policy) =>
-        TopicConfiguration.Default with { Kept = ExtraTopicSettings.None.With(ExtraTopicSettings.CleanupPolicy, policy)! };
+        TopicConfiguration.Default with { Extra = ExtraTopicSettings.None.With(ExtraTopicSettings.CleanupPolicy, policy)! };
 
     /// <summary>Seals the open segment, whose records all arrived at <paramref name="atMs"/>.</summary>
     public static void Roll(this Scene scene, long end, long bytes = 100, long atMs = 0)
@@ -30,7 +30,7 @@ internal static class CompactedScene
     public static BeginCompaction Begin(int slot, int worker = 1) => new(Id, Segment(slot), Life(worker), Nodes(1, 2, 3));
 
     public static CompleteCompaction Finish(int slot, long cleanEnd, long bytes = 100, long tombstonesEnd = 0) => new(
-        Id, new CompactionResult(Segment(slot), new Offset(cleanEnd), default, default, Kept: 2, Removed: 1), bytes, new(tombstonesEnd),
+        Id, new CompactionResult(Segment(slot), new Offset(cleanEnd), default, default, Retained: 2, Removed: 1), bytes, new(tombstonesEnd),
         false);
 
     public static void Compact(this Scene scene, CompleteCompaction finish)

@@ -59,8 +59,8 @@ public sealed class CursorBoundTests
             new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         using CursorCoordinator ownership =
             new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), table, parts);
-        (await Ask(ownership, "one-too-many")).Fate.ShouldBe(CursorStatus.Refused);
-        (await Ask(ownership, "cursor-0")).Fate.ShouldBe(CursorStatus.Done);
+        (await Ask(ownership, "one-too-many")).Status.ShouldBe(CursorStatus.Refused);
+        (await Ask(ownership, "cursor-0")).Status.ShouldBe(CursorStatus.Done);
         parts.Budget.Bytes.ShouldBeGreaterThan(0, "what the refused cursor had read is still there");
     });
 
@@ -77,7 +77,7 @@ public sealed class CursorBoundTests
             new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         CursorCoordinator ownership =
             new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
-        (await Ask(ownership, "idle")).Fate.ShouldBe(CursorStatus.Done);
+        (await Ask(ownership, "idle")).Status.ShouldBe(CursorStatus.Done);
         parts.Budget.Bytes.ShouldBeGreaterThan(0, "two entries are left");
         TaskCompletionSource reading = new();
         node.Reader.Before = () => reading.Task;
@@ -87,7 +87,7 @@ public sealed class CursorBoundTests
 
         parts.Budget.Bytes.ShouldBe(0);
         reading.SetResult();
-        (await busy).Fate.ShouldBe(CursorStatus.Unavailable);
+        (await busy).Status.ShouldBe(CursorStatus.Unavailable);
         parts.Budget.Bytes.ShouldBe(0);
     });
 
@@ -102,9 +102,9 @@ public sealed class CursorBoundTests
             .Select(_ => new QueuedCursorRequest(new CursorRpcRequest(CursorVerb.Next, new CursorKey(Logs, CursorName.Shared)), default)),
         ];
         turns.ToList().ForEach(turn => cluster[1].Host.Take(turn));
-        (await turns[^1].End).Fate.ShouldBe(CursorStatus.Unavailable);
+        (await turns[^1].End).Status.ShouldBe(CursorStatus.Unavailable);
         reading.SetResult();
-        (await Task.WhenAll(turns[..^1].Select(turn => turn.End))).ShouldAllBe(answer => answer.Fate == CursorStatus.Empty);
+        (await Task.WhenAll(turns[..^1].Select(turn => turn.End))).ShouldAllBe(answer => answer.Status == CursorStatus.Empty);
     });
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class CursorBoundTests
         proposer.Hangs = true;
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
         cluster.TellAll();
         await Task.Delay(Limits.CursorTrimMax, cluster.Time);
         cluster.TellAll();

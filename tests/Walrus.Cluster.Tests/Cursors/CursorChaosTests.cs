@@ -51,14 +51,14 @@ public sealed class CursorChaosTests
                     trouble.TellAll();
                     last = await cluster[1].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None);
                     reads.Add(last);
-                    last.Fate.ShouldBeOneOf(CursorStatus.Done, CursorStatus.Empty);
+                    last.Status.ShouldBeOneOf(CursorStatus.Done, CursorStatus.Empty);
                 }
-                while (last.Fate == CursorStatus.Done);
+                while (last.Status == CursorStatus.Done);
 
-                long[] handedOut = [.. reads.Where(read => read.Fate == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
+                long[] handedOut = [.. reads.Where(read => read.Status == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
                 handedOut.ShouldNotBeEmpty();
                 handedOut.ShouldBeUnique();
-                int unknown = reads.Count(read => read.Fate == CursorStatus.Unknown);
+                int unknown = reads.Count(read => read.Status == CursorStatus.Unknown);
                 (written - handedOut.Length).ShouldBeInRange(0, unknown, "an entry is missing only where a call ended unknown");
                 (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Position
                     .ShouldBe(new Offset(written));
@@ -78,7 +78,7 @@ public sealed class CursorChaosTests
             ];
             CursorRpcResponse[] some = await Task.WhenAll(calls);
             reads.AddRange(some);
-            long[] offsets = [.. some.Where(read => read.Fate == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
+            long[] offsets = [.. some.Where(read => read.Status == CursorStatus.Done).Select(read => read.Entry!.Offset.Value)];
             offsets.ShouldAllBe(offset => offset > last, "the cursor never goes back");
             last = offsets.Append(last).Max();
             await Task.Delay(TimeSpan.FromMilliseconds(trouble.Next(20)), cluster.Time);

@@ -73,7 +73,7 @@ public sealed class CursorTakeoverTests
         cluster.Roll(Moves, 2);
         cluster.TellAll();
         CursorRpcResponse read = await Next(cluster[3]);
-        read.Fate.ShouldBe(CursorStatus.Unavailable);
+        read.Status.ShouldBe(CursorStatus.Unavailable);
         read.Reason.ShouldMention("not loaded");
         cluster[2].Reader.Fails = _ => false;
         cluster[2].Learn(cluster.Scene.State);
@@ -90,10 +90,10 @@ public sealed class CursorTakeoverTests
         byte[] last = sealedMoves[^1];
         sealedMoves.RemoveAt(sealedMoves.Count - 1);
         cluster.TellAll();
-        (await Next(cluster[3])).Fate.ShouldBe(CursorStatus.Unavailable, "a sealed segment that reads shorter than it is");
+        (await Next(cluster[3])).Status.ShouldBe(CursorStatus.Unavailable, "a sealed segment that reads shorter than it is");
         sealedMoves.Add([99, 99]);
         cluster.TellAll();
-        (await Next(cluster[3])).Fate.ShouldBe(CursorStatus.Unavailable, "a record that nobody understands");
+        (await Next(cluster[3])).Status.ShouldBe(CursorStatus.Unavailable, "a record that nobody understands");
         sealedMoves[^1] = last;
         cluster.TellAll();
         await Expect(cluster, 2);
@@ -107,7 +107,7 @@ public sealed class CursorTakeoverTests
         cluster.Roll(Moves, 2);
         cluster.Entries(new SegmentId(Moves, Segment(1))).Clear();
         cluster.TellAll();
-        (await Next(cluster[3])).Fate.ShouldBe(CursorStatus.Unavailable, "all of its copies are lost, or will come back");
+        (await Next(cluster[3])).Status.ShouldBe(CursorStatus.Unavailable, "all of its copies are lost, or will come back");
         cluster.Scene.Does(new TrimSegments(Moves, Segment(1)));
         cluster.TellAll();
         await Pause(cluster, Limits.CursorLoadPause);
@@ -163,7 +163,7 @@ public sealed class CursorTakeoverTests
         cluster.Put(Logs, 1, 2, 3);
         await Expect(cluster, 1);
         cluster[1].Appender.LosesAnswer = _ => true;
-        (await Next(cluster[2])).Fate.ShouldBe(CursorStatus.Unknown);
+        (await Next(cluster[2])).Status.ShouldBe(CursorStatus.Unknown);
         cluster[1].Appender.LosesAnswer = _ => false;
         if (isCommitted)
         {
@@ -187,7 +187,7 @@ public sealed class CursorTakeoverTests
         cluster[2].Learn(cluster.Scene.State);
         cluster[3].Learn(cluster.Scene.State);
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
-        (await Next(cluster[1])).Fate.ShouldBe(CursorStatus.Unknown, "its replicas are sealed");
+        (await Next(cluster[1])).Status.ShouldBe(CursorStatus.Unknown, "its replicas are sealed");
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([3]);
     });
 
@@ -206,7 +206,7 @@ public sealed class CursorTakeoverTests
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
         cluster.Roll(Moves, 1);
         cluster[1].View.Learn(cluster.Scene.State);
-        (await Next(cluster[1])).Fate.ShouldBe(CursorStatus.Unknown);
+        (await Next(cluster[1])).Status.ShouldBe(CursorStatus.Unknown);
         cluster.TellAll();
         await Pause(cluster, Limits.CursorLoadPause);
         cluster.TellAll();
@@ -238,7 +238,7 @@ public sealed class CursorTakeoverTests
         cluster.Put(Logs, 1);
         for (int i = 0; i < Count; i++)
         {
-            (await cluster[1].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate
+            (await cluster[1].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Status
                 .ShouldBe(CursorStatus.Done);
         }
 
@@ -247,7 +247,7 @@ public sealed class CursorTakeoverTests
         Records(cluster, 2).OfType<CursorsPiece>().Count().ShouldBeGreaterThan(1);
         for (int i = 0; i < Count; i += 100)
         {
-            (await cluster[3].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Fate
+            (await cluster[3].Cursors.NextAsync(Logs, new CursorName($"cursor-{i}"), CancellationToken.None)).Status
                 .ShouldBe(CursorStatus.Empty);
         }
     });
@@ -260,7 +260,7 @@ public sealed class CursorTakeoverTests
         Task<CursorRpcResponse> waiting = Next(cluster[1]);
         await cluster[1].Host.DisposeAsync();
         await cluster[1].Cursors.DisposeAsync();
-        (await waiting).Fate.ShouldBe(CursorStatus.Unavailable);
+        (await waiting).Status.ShouldBe(CursorStatus.Unavailable);
     });
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);
@@ -273,7 +273,7 @@ public sealed class CursorTakeoverTests
         foreach (byte value in values)
         {
             CursorRpcResponse read = await Next(cluster[(value % 3) + 1]);
-            read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
+            read.Status.ShouldBe(CursorStatus.Done, read.Reason);
             read.Entry!.Value.ToArray().ShouldBe([value]);
         }
     }

@@ -20,7 +20,7 @@ public sealed class HoleTests
             read.Entry.ShouldNotBeNull(read.Reason).Value.ToArray().ShouldBe([expected]);
         }
 
-        (await cluster[2].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
+        (await cluster[2].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Status.ShouldBe(CursorStatus.Empty);
     });
 
     [Fact]

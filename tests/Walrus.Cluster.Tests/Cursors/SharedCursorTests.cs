@@ -16,14 +16,14 @@ public sealed class SharedCursorTests
         foreach (byte expected in (byte[])[1, 2, 3, 4, 5])
         {
             CursorRpcResponse read = await Next(cluster[(expected % 3) + 1]);
-            read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
+            read.Status.ShouldBe(CursorStatus.Done, read.Reason);
             read.Entry!.Value.ToArray().ShouldBe([expected]);
             read.Entry.Offset.ShouldBe(new Offset(expected - 1));
         }
 
         foreach (FakeNode node in cluster.Nodes)
         {
-            (await Next(node)).Fate.ShouldBe(CursorStatus.Empty);
+            (await Next(node)).Status.ShouldBe(CursorStatus.Empty);
         }
 
         cluster.Put(Logs, 6);
@@ -109,7 +109,7 @@ public sealed class SharedCursorTests
         (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([5]);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await Next(cluster[3])).Fate.ShouldBe(CursorStatus.Empty);
+        (await Next(cluster[3])).Status.ShouldBe(CursorStatus.Empty);
         cluster.Put(Logs, 6);
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([6]);
     });
@@ -141,7 +141,7 @@ public sealed class SharedCursorTests
             (await Next(cluster[2])).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([expected]);
         }
 
-        (await Next(cluster[2])).Fate.ShouldBe(CursorStatus.Empty);
+        (await Next(cluster[2])).Status.ShouldBe(CursorStatus.Empty);
     });
 
     [Fact]
@@ -181,8 +181,8 @@ public sealed class SharedCursorTests
         Task<CursorRpcResponse> late = Next(cluster[1]);
         cluster[1].Reader.EmptyOnce = true;
         reading.SetResult(true);
-        (await early).Fate.ShouldBe(CursorStatus.Empty);
-        (await late).Fate.ShouldBe(CursorStatus.Done);
+        (await early).Status.ShouldBe(CursorStatus.Empty);
+        (await late).Status.ShouldBe(CursorStatus.Done);
     });
 
     [Fact]
@@ -191,7 +191,7 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1);
         cluster[1].Reader.Fails = partition => partition == Logs;
         CursorRpcResponse read = await Next(cluster[2]);
-        read.Fate.ShouldBe(CursorStatus.Unavailable);
+        read.Status.ShouldBe(CursorStatus.Unavailable);
         read.Reason.ShouldNotBeNull().ShouldContain("the fake does not read now");
         cluster[1].Reader.Fails = _ => false;
         (await Next(cluster[2])).Entry!.Value.ToArray().ShouldBe([1]);
@@ -216,7 +216,7 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1, 2);
         cluster[2].Calls.Fault = _ => LinkFault.LostAfter;
         CursorRpcResponse read = await Next(cluster[2]);
-        read.Fate.ShouldBe(CursorStatus.Unknown);
+        read.Status.ShouldBe(CursorStatus.Unknown);
         read.Reason.ShouldMention("no response", "node 1");
         (await Next(cluster[3])).Entry!.Value.ToArray().ShouldBe([2]);
     });
@@ -227,7 +227,7 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1);
         cluster[1].Appender.Delay = _ => new TaskCompletionSource().Task;
         CursorRpcResponse read = await Next(cluster[1]);
-        read.Fate.ShouldBe(CursorStatus.Unknown);
+        read.Status.ShouldBe(CursorStatus.Unknown);
         read.Reason.ShouldMention("not finish");
     });
 
@@ -251,8 +251,8 @@ public sealed class SharedCursorTests
     {
         cluster.Scene.Does(new DeleteTopic(new TopicId(1)));
         cluster[1].Learn(cluster.Scene.State);
-        (await Next(cluster[1])).Fate.ShouldBe(CursorStatus.TopicGone);
-        (await Next(cluster[2])).Fate.ShouldBe(CursorStatus.TopicGone, "the owner knows");
+        (await Next(cluster[1])).Status.ShouldBe(CursorStatus.TopicGone);
+        (await Next(cluster[2])).Status.ShouldBe(CursorStatus.TopicGone, "the owner knows");
     });
 
     [Fact]
@@ -269,7 +269,7 @@ public sealed class SharedCursorTests
             Task<CursorRpcResponse> waiting = Next(cluster[1]);
             await Pause(cluster, TimeSpan.FromSeconds(1));
             cluster.Create(CursorTopic.Name.Value, 1);
-            (await waiting).Fate.ShouldBe(CursorStatus.Done);
+            (await waiting).Status.ShouldBe(CursorStatus.Done);
         });
 
     [Fact]
@@ -281,10 +281,10 @@ public sealed class SharedCursorTests
         (await cluster[2].Cursors.CommitAsync(Logs, group, new Offset(3), CancellationToken.None))
             .ShouldBe(new CursorRpcResponse(CursorStatus.Done, new Offset(3)));
         (await cluster[3].Cursors.NextAsync(Logs, group, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([4]);
-        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(1), CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
         (await cluster[3].Cursors.NextAsync(Logs, group, CancellationToken.None)).Entry!.Value.ToArray().ShouldBe([2]);
         (await cluster[3].Cursors.PositionAsync(Logs, group, CancellationToken.None)).Position.ShouldBe(new Offset(2));
-        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(4), CancellationToken.None)).Fate
+        (await cluster[1].Cursors.CommitAsync(Logs, group, new Offset(4), CancellationToken.None)).Status
             .ShouldBe(CursorStatus.Done, "the end itself");
     });
 
@@ -296,7 +296,7 @@ public sealed class SharedCursorTests
         cluster.Put(Logs, 1, 2, 3, 4);
         CursorRpcResponse place =
             await cluster[2].Cursors.CommitAsync(Logs, CursorName.Shared, new Offset(position), CancellationToken.None);
-        place.Fate.ShouldBe(CursorStatus.Refused);
+        place.Status.ShouldBe(CursorStatus.Refused);
         place.Reason.ShouldMention($"offset {position}", "committed end");
         (await Next(cluster[1])).Entry!.Value.ToArray().ShouldBe([1]);
     });
@@ -347,7 +347,7 @@ public sealed class SharedCursorTests
 
         began = cluster.Time.GetTimestamp();
         CursorRpcResponse none = await Any();
-        none.Fate.ShouldBe(CursorStatus.Unavailable, "there may be entries");
+        none.Status.ShouldBe(CursorStatus.Unavailable, "there may be entries");
         none.Reason.ShouldNotBeNull();
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.RouteWaitMax, Limits.RouteWaitMax + TimeSpan.FromSeconds(1));
 
@@ -355,7 +355,7 @@ public sealed class SharedCursorTests
         await Pause(cluster, TimeSpan.FromSeconds(1));
         reader.Fails = _ => false;
         (await waiting).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
-        (await Any()).Fate.ShouldBe(CursorStatus.Empty);
+        (await Any()).Status.ShouldBe(CursorStatus.Empty);
 
         Task<CursorRpcResponse> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
     });
@@ -373,7 +373,7 @@ public sealed class SharedCursorTests
         cluster.Put(wide.PartitionId(0), 1);
 
         (await cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared)).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
-        (await cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared)).Fate.ShouldBe(CursorStatus.Empty);
+        (await cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared)).Status.ShouldBe(CursorStatus.Empty);
     });
 
     /// <summary>It was waited for until its read gave up, seconds later, because it had answered late before.</summary>
@@ -386,7 +386,7 @@ public sealed class SharedCursorTests
         reader.BeforeOf = partition => partition == wide.PartitionId(0)
             ? Task.Delay(Limits.PartitionReadPatience + TimeSpan.FromMilliseconds(50), cluster.Time)
             : Task.CompletedTask;
-        (await Any()).Fate.ShouldBe(CursorStatus.Empty);
+        (await Any()).Status.ShouldBe(CursorStatus.Empty);
         reader.BeforeOf = partition => partition == wide.PartitionId(0) ? Task.Delay(Limits.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         cluster.Put(wide.PartitionId(1), 1);
         long began = cluster.Time.GetTimestamp();

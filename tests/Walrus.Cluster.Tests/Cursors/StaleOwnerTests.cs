@@ -23,7 +23,7 @@ public sealed class StaleOwnerTests
         GroupRpcRequest request = new(Enum.Parse<GroupVerb>(verb), new GroupKey(Logs.Topic, new CursorName("billing"))) { EntriesMax = 1 };
         QueuedGroupRequest turn = new(request, new NodeId(1), CancellationToken.None);
         owner.Groups.Take(turn);
-        return (await turn.End).Fate;
+        return (await turn.End).Status;
     });
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class StaleOwnerTests
         CursorRpcRequest request = new(CursorVerb.Position, new CursorKey(Logs, CursorName.Shared), default);
         QueuedCursorRequest turn = new(request, CancellationToken.None);
         owner.Take(turn);
-        return (await turn.End).Fate;
+        return (await turn.End).Status;
     });
 
     private static FakeCluster ThreeNodes() => FakeCluster.WithCursors(3);

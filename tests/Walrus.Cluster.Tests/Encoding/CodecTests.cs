@@ -91,12 +91,12 @@ public sealed class CodecTests
     {
         Scene scene = Scene.Of(1);
         byte[] sound = CommandCodec.Encode(new DeleteTopic(new TopicId(1)));
-        scene.Do([99, 1, 1]).Refusal.ShouldBe(MetadataError.UnknownCommand);
-        scene.Do([sound[0], 2, sound[2]]).Refusal.ShouldBe(MetadataError.UnknownCommandVersion);
-        scene.Do([.. sound, 0]).Refusal.ShouldBe(MetadataError.Malformed);
-        scene.Do([]).Refusal.ShouldBe(MetadataError.Malformed);
-        scene.Do([sound[0], 1, 0x81, 0x00]).Refusal.ShouldBe(MetadataError.Malformed, "a number longer than it needs to be");
-        scene.Do(new byte[Limits.ProposalBytesMax + 1]).Refusal.ShouldBe(MetadataError.Malformed);
+        scene.Do([99, 1, 1]).Rejection.ShouldBe(MetadataError.UnknownCommand);
+        scene.Do([sound[0], 2, sound[2]]).Rejection.ShouldBe(MetadataError.UnknownCommandVersion);
+        scene.Do([.. sound, 0]).Rejection.ShouldBe(MetadataError.Malformed);
+        scene.Do([]).Rejection.ShouldBe(MetadataError.Malformed);
+        scene.Do([sound[0], 1, 0x81, 0x00]).Rejection.ShouldBe(MetadataError.Malformed, "a number longer than it needs to be");
+        scene.Do(new byte[Limits.ProposalBytesMax + 1]).Rejection.ShouldBe(MetadataError.Malformed);
     }
 
     [Fact]

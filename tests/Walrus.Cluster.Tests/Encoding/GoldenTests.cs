@@ -47,7 +47,7 @@ public sealed class GoldenTests
         new ConfigureTopic(
             new TopicId(7),
             new ConfigurationVersion(3),
-            TopicConfiguration.Default with { Kept = ExtraTopicSettings.TryParse("a.b=c\n")! }),
+            TopicConfiguration.Default with { Extra = ExtraTopicSettings.TryParse("a.b=c\n")! }),
         new ChangeAccess(2,
         [
             new SetUser(

@@ -151,7 +151,7 @@ public sealed class FailoverControllerTests
         int refused = 0;
         cluster.Intercept = command => command is CompleteSeal && Interlocked.Increment(ref refused) == 1
             ? new ProposalOutcome(
-                ProposalStatus.Applied, new MetadataResult(MetadataOutcome.Refused) { Refusal = MetadataError.StaleIncarnation })
+                ProposalStatus.Applied, new MetadataResult(MetadataOutcome.Refused) { Rejection = MetadataError.StaleIncarnation })
             : null;
         await RunUntilAsync(Instant(cluster), () => Chain(cluster).First.IsSealed);
         cluster.Proposed.Count(command => command is CompleteSeal).ShouldBe(2);
@@ -188,10 +188,10 @@ public sealed class FailoverControllerTests
         int told = 0;
         FailureDetector silence = new(cluster.ViewOf(1), new ManualTime()) { Changed = () => told++ };
         NodeId other = new(2);
-        silence.Refused(other, Walrus.Peers.PeerLane.Bulk, Walrus.Peers.HandshakeError.Unreachable, isOurs: false, "");
-        silence.Refused(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeError.TimedOut, isOurs: false, "");
+        silence.Rejected(other, Walrus.Peers.PeerLane.Bulk, Walrus.Peers.HandshakeError.Unreachable, isOurs: false, "");
+        silence.Rejected(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeError.TimedOut, isOurs: false, "");
         silence.Of(other).ShouldBe(TimeSpan.Zero);
-        silence.Refused(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeError.Unreachable, isOurs: false, "");
+        silence.Rejected(other, Walrus.Peers.PeerLane.Urgent, Walrus.Peers.HandshakeError.Unreachable, isOurs: false, "");
         silence.Of(other).ShouldBe(TimeSpan.MaxValue);
         silence.Connected(
             new Walrus.Peers.PeerIdentity(Home, other, new Incarnation(1), new Walrus.Peers.PeerAddress("127.0.0.1", 1)),

@@ -36,7 +36,7 @@ public sealed class KafkaTopicTests
         _scene.Does(
             Create("logs", On(1)) with
             {
-                Configuration = new TopicConfiguration { Retention = new RetentionBounds(TimeSpan.FromHours(1), null), Kept = compact },
+                Configuration = new TopicConfiguration { Retention = new RetentionBounds(TimeSpan.FromHours(1), null), Extra = compact },
             });
         _scene.State.SettingsOf(_scene.State.FindTopic(new TopicId(1))!).Retention
             .ShouldBe(keepsAll ? RetentionBounds.Keep : new RetentionBounds(TimeSpan.FromHours(1), null));

@@ -92,7 +92,7 @@ public sealed class NodeCommandTests
         MetadataTransition last = MetadataRules.Apply(scene.State.With(node), replaced);
         last.State.FindNode(highest.Node)!.StoreNumber.ShouldBe(Limits.NodeStoresMax);
         Reread(last.State).FindNode(highest.Node)!.StoreNumber.ShouldBe(Limits.NodeStoresMax);
-        MetadataRules.Apply(last.State, replaced with { Incarnation = new Incarnation(3), Store = Store(61) }).Result.Refusal
+        MetadataRules.Apply(last.State, replaced with { Incarnation = new Incarnation(3), Store = Store(61) }).Result.Rejection
             .ShouldBe(MetadataError.InvalidValue);
     }
 
@@ -116,8 +116,8 @@ public sealed class NodeCommandTests
         scene.Refuses(Register(2) with { Node = new NodeId(Limits.NodeIdMax + 1) }, MetadataError.InvalidValue);
         scene.Does(Register(2) with { Node = new NodeId(Limits.NodeIdMax) });
         scene.Refuses(Register(0, store: 9), MetadataError.TooManyNodes);
-        MetadataRules.Apply(scene.State, Register(2) with { Name = "two words" }).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
-        MetadataRules.Apply(scene.State, Register(-2)).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
+        MetadataRules.Apply(scene.State, Register(2) with { Name = "two words" }).Result.Rejection.ShouldBe(MetadataError.InvalidValue);
+        MetadataRules.Apply(scene.State, Register(-2)).Result.Rejection.ShouldBe(MetadataError.InvalidValue);
     }
 
     [Fact]

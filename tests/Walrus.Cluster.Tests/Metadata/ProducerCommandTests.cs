@@ -21,11 +21,11 @@ public sealed class ProducerCommandTests
     [InlineData(0)]
     [InlineData(Limits.ProducerIdBlock + 1)]
     public void ReserveProducers_OfAnotherCountThanThereIs_IsRefused(int count) =>
-        MetadataRules.Apply(_scene.State, new ReserveProducers(count)).Result.Refusal.ShouldBe(MetadataError.InvalidValue);
+        MetadataRules.Apply(_scene.State, new ReserveProducers(count)).Result.Rejection.ShouldBe(MetadataError.InvalidValue);
 
     [Fact]
     public void ReserveProducers_AtTheEndOfAllNumbers_IsRefused() => MetadataRules
-        .Apply(_scene.State with { NextProducer = new ProducerId(Limits.MetadataNumberMax) }, new ReserveProducers(1)).Result.Refusal
+        .Apply(_scene.State with { NextProducer = new ProducerId(Limits.MetadataNumberMax) }, new ReserveProducers(1)).Result.Rejection
         .ShouldBe(MetadataError.InvalidValue);
 
     [Fact]

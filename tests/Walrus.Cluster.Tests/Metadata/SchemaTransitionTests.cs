@@ -25,7 +25,7 @@ public sealed class SchemaTransitionTests
             .Aggregate(
                 Scene.Of(1, level: 2).State, (state, revision) => MetadataRules.Apply(state, Add(revision, revision + 1, text)).State);
 
-        MetadataRules.Apply(full, Add(Count, Count + 1, "{}")).Result.Refusal.ShouldBe(MetadataError.TooManySchemas);
+        MetadataRules.Apply(full, Add(Count, Count + 1, "{}")).Result.Rejection.ShouldBe(MetadataError.TooManySchemas);
         ClusterMetadata freed = MetadataRules.Apply(full, new ChangeSchemas(Count, [new DeleteSchemaVersions("a", 1, 1, true)])).State;
         MetadataRules.Apply(freed, Add(Count + 1, Count + 1, text)).Result.IsSuccess.ShouldBeTrue();
     }

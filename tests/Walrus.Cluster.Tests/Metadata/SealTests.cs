@@ -71,7 +71,7 @@ public sealed class SealTests
     {
         _scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, On(1, 2)));
         _scene.Refuses(Complete(Partition(1), 2, 2, Life(1), 9, On(2)), MetadataError.EndBeforeBase);
-        MetadataRules.Apply(_scene.State, Complete(Partition(1), 2, 2, Life(1), long.MaxValue, On(2))).Result.Refusal
+        MetadataRules.Apply(_scene.State, Complete(Partition(1), 2, 2, Life(1), long.MaxValue, On(2))).Result.Rejection
             .ShouldBe(MetadataError.InvalidValue);
         _scene.Does(Complete(Partition(1), 2, 2, Life(1), 10, On(2)));
         _scene.Chain(1).Find(Segment(2))!.SealedLength.ShouldBe(0);

@@ -52,11 +52,11 @@ public sealed class StartTests
     public void AdvanceStarts_ByHowMany_AreTakenUpToTheBound(int count, MetadataError refusal) =>
         _scene.Do(
             new AdvanceStarts([.. Enumerable.Range(0, count).Select(number => new PartitionStart(Partition(1, number), new Offset(1)))]))
-                .Refusal.ShouldBe(refusal);
+                .Rejection.ShouldBe(refusal);
 
     [Fact]
     public void AdvanceStarts_ThatAreNotInOrder_AreNoCommand() => _scene.Do(new AdvanceStarts(
-        [new PartitionStart(Partition(1, 1), new Offset(7)), new PartitionStart(Partition(1), new Offset(7))])).Refusal
+        [new PartitionStart(Partition(1, 1), new Offset(7)), new PartitionStart(Partition(1), new Offset(7))])).Rejection
             .ShouldBe(MetadataError.Malformed);
 
     /// <summary>With one acknowledgement, say, the only copy of the end may be lost after it was given up.</summary>
@@ -105,7 +105,7 @@ public sealed class StartTests
         Scene old = Scene.Of(1);
         old.Does(Create("logs", On(1)));
         CommandLevels.Fit(To(1), old.State.Level).ShouldBeNull();
-        old.Do(CommandCodec.Encode(To(1))).Refusal.ShouldBe(MetadataError.UnknownCommand, "as the nodes answer that know nothing newer");
+        old.Do(CommandCodec.Encode(To(1))).Rejection.ShouldBe(MetadataError.UnknownCommand, "as the nodes answer that know nothing newer");
     }
 
     private static AdvanceStarts To(long start) => new([new PartitionStart(Partition(1), new Offset(start))]);

@@ -89,7 +89,7 @@ public sealed class TopicCommandTests
         SegmentAssignment[] most = [.. Enumerable.Repeat(On(1), Limits.TopicPartitionsMax)];
         scene.Does(Create("many", most));
         scene.Refuses(Create("none"), MetadataError.InvalidPartitionCount);
-        MetadataRules.Apply(scene.State, Create("more", [.. most, On(1)])).Result.Refusal.ShouldBe(MetadataError.InvalidPartitionCount);
+        MetadataRules.Apply(scene.State, Create("more", [.. most, On(1)])).Result.Rejection.ShouldBe(MetadataError.InvalidPartitionCount);
     }
 
     [Fact]

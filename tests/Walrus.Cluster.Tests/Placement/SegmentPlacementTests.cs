@@ -71,7 +71,7 @@ public sealed class SegmentPlacementTests
         scene.Does(new RemoveNode(new NodeId(2), true));
         scene.Does(Register(5));
         PlacementFacts facts = PlacementFacts.From(scene.State, node => node.Value != 4);
-        facts.Candidates.Select(candidate => candidate.Life).ShouldBe([Life(3)]);
+        facts.Candidates.Select(candidate => candidate.Incarnation).ShouldBe([Life(3)]);
         facts.Away.ShouldBe([new NodeId(4)]);
         facts.AreDraining.ShouldBeFalse();
     }

@@ -294,7 +294,7 @@ internal sealed class CommandDraw(System.Random random)
             ? new RetentionBounds(
                 Chance(50) ? TimeSpan.FromMilliseconds(random.Next(1, 100_000)) : null, Chance(50) ? random.Next(1, 100) : null)
             : null,
-        Kept = Chance(20)
+        Extra = Chance(20)
             ? ExtraTopicSettings.TryCreate([KeyValuePair.Create(ExtraTopicSettings.CleanupPolicy, "compact")])!
             : ExtraTopicSettings.None,
     };

@@ -58,7 +58,7 @@ public sealed class CommandSequenceTests
             MetadataResult result = random.Next(10) == 0 && scene.Log.Count > 0
                 ? scene.Do(scene.Log[random.Next(scene.Log.Count)])
                 : scene.Do(random.Next(50) == 0 ? draw.Wild() : draw.Next(scene.State));
-            string outcome = result.Refusal.ToString();
+            string outcome = result.Rejection.ToString();
             outcomes[outcome] = outcomes.GetValueOrDefault(outcome) + 1;
         }
 

@@ -45,7 +45,7 @@ public sealed class EntryLookupTests
         EntryLookup lookup = new(reader);
         Task<EntryRead> first = FindAsync(lookup, 0).AsTask();
         reader.Arrival = Task.CompletedTask;
-        (await FindAsync(lookup, Limits.ClientReadAheadEntriesMax)).Fate.ShouldBe(PartitionReadStatus.Entries);
+        (await FindAsync(lookup, Limits.ClientReadAheadEntriesMax)).Status.ShouldBe(PartitionReadStatus.Entries);
         first.IsCompleted.ShouldBeFalse();
         arrival.SetResult();
         (await first).Entry!.Offset.ShouldBe(Offset.Zero);
@@ -60,11 +60,11 @@ public sealed class EntryLookupTests
         Task<EntryRead>[] asked = [.. Enumerable.Range(10, 5).Select(at => FindAsync(lookup, at).AsTask())];
         reader.Reads.ShouldBe(1);
         arrival.SetResult();
-        (await Task.WhenAll(asked)).ShouldAllBe(read => read.Fate == PartitionReadStatus.AtEnd);
+        (await Task.WhenAll(asked)).ShouldAllBe(read => read.Status == PartitionReadStatus.AtEnd);
         reader.Reads.ShouldBe(5, "entries may have been acknowledged since the first read began");
 
         reader.End = 11;
-        (await FindAsync(lookup, 10)).Fate.ShouldBe(PartitionReadStatus.Entries);
+        (await FindAsync(lookup, 10)).Status.ShouldBe(PartitionReadStatus.Entries);
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class EntryLookupTests
         EntryLookup lookup = new(reader);
         Task<EntryRead>[] asked = [.. Enumerable.Range(5, 5).Select(at => FindAsync(lookup, at).AsTask())];
         arrival.SetResult();
-        (await Task.WhenAll(asked)).ShouldAllBe(read => read.Fate == PartitionReadStatus.Unavailable && read.Reason == "away");
+        (await Task.WhenAll(asked)).ShouldAllBe(read => read.Status == PartitionReadStatus.Unavailable && read.Reason == "away");
         reader.Reads.ShouldBe(1);
     }
 
@@ -84,11 +84,11 @@ public sealed class EntryLookupTests
     {
         BatchReader reader = new(batchEntries: 10, end: 10);
         EntryLookup lookup = new(reader);
-        (await FindAsync(lookup, 0)).Fate.ShouldBe(PartitionReadStatus.Entries);
+        (await FindAsync(lookup, 0)).Status.ShouldBe(PartitionReadStatus.Entries);
         SegmentMetadata shorter = Open with { Status = SegmentStatus.Sealed, SealedLength = 4 };
         reader.End = 4;
-        (await lookup.FindAsync(Logs, shorter, new Offset(3), CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Entries);
-        (await lookup.FindAsync(Logs, shorter, new Offset(4), CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
+        (await lookup.FindAsync(Logs, shorter, new Offset(3), CancellationToken.None)).Status.ShouldBe(PartitionReadStatus.Entries);
+        (await lookup.FindAsync(Logs, shorter, new Offset(4), CancellationToken.None)).Status.ShouldBe(PartitionReadStatus.AtEnd);
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class PartitionReaderTests
         await using TestNodes nodes = await ThreeAsync();
         for (int i = 0; i < 6; i++)
         {
-            (await nodes[4].Reader.ReadAsync(Logs, new Offset(3), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Entries);
+            (await nodes[4].Reader.ReadAsync(Logs, new Offset(3), 1, CancellationToken.None)).Status.ShouldBe(PartitionReadStatus.Entries);
         }
 
         nodes[1].Replicas.Reads.ShouldBe(3);
@@ -43,7 +43,7 @@ public sealed class PartitionReaderTests
         {
             PartitionRead read = await nodes[node].Reader.ReadAsync(Logs, new Offset(14), 1 << 20, CancellationToken.None);
             read.Entries.Select(entry => entry.Offset.Value).ShouldBe([14, 15]);
-            (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1 << 20, CancellationToken.None)).Fate
+            (await nodes[node].Reader.ReadAsync(Logs, new Offset(16), 1 << 20, CancellationToken.None)).Status
                 .ShouldBe(PartitionReadStatus.AtEnd);
         }
     }
@@ -79,7 +79,7 @@ public sealed class PartitionReaderTests
         nodes.Cluster.SetAway(1, isAway: false);
         time.Advance(Limits.ReadPause);
 
-        (await read.Soon()).Fate.ShouldBe(PartitionReadStatus.AtEnd);
+        (await read.Soon()).Status.ShouldBe(PartitionReadStatus.AtEnd);
     }
 
     /// <summary>
@@ -117,7 +117,7 @@ public sealed class PartitionReaderTests
         read.IsCompleted.ShouldBeFalse("the proposal may have been accepted, and its successor may have acknowledged more");
         nodes[1].Replicas[Id(4)].IsClosed = false;
         time.Advance(Limits.ReadPause);
-        (await read.Soon()).Fate.ShouldBe(PartitionReadStatus.AtEnd);
+        (await read.Soon()).Status.ShouldBe(PartitionReadStatus.AtEnd);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class PartitionReaderTests
         nodes[1].Replicas[Id(1)].Committed = new Offset(15);
         PartitionRead read = await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(7), 1 << 20, CancellationToken.None);
         read.Entries.Select(entry => entry.Offset.Value).ShouldBe([7, 8, 9]);
-        (await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(10), 1 << 20, CancellationToken.None)).Fate
+        (await nodes[1].Reader.ReadSegmentAsync(Id(1), new Offset(10), 1 << 20, CancellationToken.None)).Status
             .ShouldBe(PartitionReadStatus.AtEnd);
     }
 
@@ -142,7 +142,7 @@ public sealed class PartitionReaderTests
         nodes[1].Peers.Log.Damages.ShouldBe(1);
         nodes[2].Replicas[Id(1)].IsDamaged = true;
         read = await nodes[1].Reader.ReadAsync(Logs, new Offset(2), 1 << 20, CancellationToken.None);
-        read.Fate.ShouldBe(PartitionReadStatus.Unavailable);
+        read.Status.ShouldBe(PartitionReadStatus.Unavailable);
         read.Reason.ShouldNotBeNullOrEmpty();
     }
 
@@ -162,16 +162,16 @@ public sealed class PartitionReaderTests
     {
         await using TestNodes nodes = await ThreeAsync();
         PartitionReader reader = nodes[1].Reader;
-        (await reader.ReadAsync(Partition(9), Offset.Zero, 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Gone);
-        (await reader.ReadSegmentAsync(new SegmentId(Logs, Segment(9)), new Offset(20), 1, CancellationToken.None)).Fate
+        (await reader.ReadAsync(Partition(9), Offset.Zero, 1, CancellationToken.None)).Status.ShouldBe(PartitionReadStatus.Gone);
+        (await reader.ReadSegmentAsync(new SegmentId(Logs, Segment(9)), new Offset(20), 1, CancellationToken.None)).Status
             .ShouldBe(PartitionReadStatus.Gone);
         nodes.Cluster.Do(new TrimSegments(Logs, Segment(1)));
         PartitionRead read = await reader.ReadAsync(Logs, new Offset(9), 1, CancellationToken.None);
-        (read.Fate, read.Start).ShouldBe((PartitionReadStatus.OutOfRange, new Offset(10)));
-        (await reader.ReadSegmentAsync(Id(1), new Offset(9), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.OutOfRange);
+        (read.Status, read.Start).ShouldBe((PartitionReadStatus.OutOfRange, new Offset(10)));
+        (await reader.ReadSegmentAsync(Id(1), new Offset(9), 1, CancellationToken.None)).Status.ShouldBe(PartitionReadStatus.OutOfRange);
         nodes.Cluster.SetAway(2);
         nodes.Cluster.SetAway(3);
-        (await nodes[4].Reader.ReadAsync(Logs, new Offset(12), 1, CancellationToken.None)).Fate.ShouldBe(PartitionReadStatus.Unavailable);
+        (await nodes[4].Reader.ReadAsync(Logs, new Offset(12), 1, CancellationToken.None)).Status.ShouldBe(PartitionReadStatus.Unavailable);
     }
 
     [Fact]
@@ -190,7 +190,7 @@ public sealed class PartitionReaderTests
     {
         List<long> offsets = [];
         while (await reader.ReadAsync(Logs, new Offset(offsets.Count), 200, CancellationToken.None)
-            is { Fate: PartitionReadStatus.Entries } read)
+            is { Status: PartitionReadStatus.Entries } read)
         {
             foreach (Entry entry in read.Entries)
             {

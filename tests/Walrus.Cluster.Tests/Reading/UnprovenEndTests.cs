@@ -42,7 +42,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
 
         PartitionRead read = await ReadAsync(reader: 1, acks);
 
-        read.Fate.ShouldBe(PartitionReadStatus.Unavailable);
+        read.Status.ShouldBe(PartitionReadStatus.Unavailable);
         read.Reason.ShouldNotBeNullOrEmpty();
         asked.Count.ShouldBe(3, "the others may have it");
     }
@@ -54,10 +54,10 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     {
         _peers.Read = (_, _) => SegmentChunk.Without(ReplicaReadStatus.AtEnd);
         _peers.Stand = node => Task.FromResult<bool?>(node.Value == 1);
-        (await ReadAsync(reader, AckPolicy.Leader)).Fate.ShouldBe(PartitionReadStatus.AtEnd);
+        (await ReadAsync(reader, AckPolicy.Leader)).Status.ShouldBe(PartitionReadStatus.AtEnd);
 
         _peers.Stand = node => Task.FromResult<bool?>(node.Value != 1);
-        (await ReadAsync(reader, AckPolicy.Leader)).Fate
+        (await ReadAsync(reader, AckPolicy.Leader)).Status
             .ShouldBe(PartitionReadStatus.Unavailable, "it started again, and does not know what readers have seen");
     }
 
@@ -140,7 +140,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         Task<TimeSearch> search = reader.FindTimeAsync(Logs, timestamp, CancellationToken.None).AsTask();
         await Wait.UntilAsync(() => search.IsCompleted, _time, Limits.ReadPause);
 
-        (await search).Fate.ShouldBe(fate);
+        (await search).Status.ShouldBe(fate);
     }
 
     private async Task<Offset?> FindAsync(CommittedEnds ends)

@@ -117,7 +117,7 @@ public sealed class RolloverMonitorTests
     {
         Setting setting = new();
         setting.Proposer.Unknown = 1;
-        setting.Proposer.Answer = MetadataResult.Refuse(refusal);
+        setting.Proposer.Answer = MetadataResult.Reject(refusal);
 
         Task look = setting.Monitor.LookAsync(CancellationToken.None);
         while (!look.IsCompleted)
@@ -135,7 +135,7 @@ public sealed class RolloverMonitorTests
     public async Task Look_ARefusalThatHasNothingToDoWithThePlace_OpensTheSegmentAgain()
     {
         Setting setting = new();
-        setting.Proposer.Answer = MetadataResult.Refuse(MetadataError.TooManySegments);
+        setting.Proposer.Answer = MetadataResult.Reject(MetadataError.TooManySegments);
 
         await setting.Monitor.LookAsync(CancellationToken.None);
 

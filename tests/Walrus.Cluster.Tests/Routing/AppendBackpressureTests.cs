@@ -46,8 +46,8 @@ public sealed class AppendBackpressureTests
         RoutedAppend[] ends = await Task.WhenAll(waiting);
 
         (cluster.Time.GetUtcNow() - began).ShouldBeLessThanOrEqualTo(Limits.RouteWaitMax + Limits.RouteProbeMax);
-        ends.Select(end => end.Fate).Distinct().ShouldBe([RoutingOutcome.Acknowledged, RoutingOutcome.Unavailable]);
-        ends.Count(end => end.Fate == RoutingOutcome.Acknowledged).ShouldBe(cluster.All(Logs).Length);
+        ends.Select(end => end.Outcome).Distinct().ShouldBe([RoutingOutcome.Acknowledged, RoutingOutcome.Unavailable]);
+        ends.Count(end => end.Outcome == RoutingOutcome.Acknowledged).ShouldBe(cluster.All(Logs).Length);
     });
 
     /// <summary>

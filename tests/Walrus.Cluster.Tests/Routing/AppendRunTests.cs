@@ -22,7 +22,7 @@ public sealed class AppendRunTests
 
         Task<RoutedAppend>[] puts = [.. Enumerable.Range(0, 5).Select(value => Put(cluster[2], value))];
 
-        (await Task.WhenAll(puts)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
+        (await Task.WhenAll(puts)).ShouldAllBe(end => end.Outcome == RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([0, 1, 2, 3, 4]);
     });
 
@@ -35,7 +35,7 @@ public sealed class AppendRunTests
 
         Task<RoutedAppend>[] puts = [.. Enumerable.Range(0, 5).Select(value => Put(cluster[2], value))];
 
-        (await Task.WhenAll(puts)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
+        (await Task.WhenAll(puts)).ShouldAllBe(end => end.Outcome == RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([0, 1, 2, 3, 4]);
     });
 
@@ -50,7 +50,7 @@ public sealed class AppendRunTests
         cluster.TellAll(); // The refusal is still on its way.
         Task<RoutedAppend> second = Put(cluster[2], 1);
 
-        (await Task.WhenAll(first, second)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
+        (await Task.WhenAll(first, second)).ShouldAllBe(end => end.Outcome == RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([0, 1]);
     });
 
@@ -72,11 +72,11 @@ public sealed class AppendRunTests
         cluster.TellAll();
         DateTimeOffset began = cluster.Time.GetUtcNow();
 
-        (await Put(cluster[2], 1)).Fate.ShouldBe(RoutingOutcome.Acknowledged);
+        (await Put(cluster[2], 1)).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
 
         (cluster.Time.GetUtcNow() - began).ShouldBeLessThan(Limits.RouteWaitMax / 4);
         silence.SetResult();
-        (await first).Fate.ShouldBe(RoutingOutcome.Unavailable);
+        (await first).Outcome.ShouldBe(RoutingOutcome.Unavailable);
         Values(cluster).ShouldBe([1]);
     });
 
@@ -100,12 +100,12 @@ public sealed class AppendRunTests
         cluster.TellAll();
         DateTimeOffset began = cluster.Time.GetUtcNow();
 
-        (await Put(cluster[2], 2)).Fate.ShouldBe(RoutingOutcome.Acknowledged);
+        (await Put(cluster[2], 2)).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
 
         (cluster.Time.GetUtcNow() - began).ShouldBeLessThan(Limits.RouteWaitMax / 4);
-        (await refused).Fate.ShouldBe(RoutingOutcome.Acknowledged);
+        (await refused).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
         silence.SetResult();
-        (await unanswered).Fate.ShouldBe(RoutingOutcome.Unavailable);
+        (await unanswered).Outcome.ShouldBe(RoutingOutcome.Unavailable);
         Values(cluster).ShouldBe([1, 2]);
     });
 
@@ -163,7 +163,7 @@ public sealed class AppendRunTests
             AtOnce(late.TrySetResult).ShouldBeTrue();
         };
 
-        (await Task.WhenAll(first, second)).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
+        (await Task.WhenAll(first, second)).ShouldAllBe(end => end.Outcome == RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([0, 1]);
     });
 

@@ -64,14 +64,14 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         Task<RoutedAppend>[] appends =
             [.. Enumerable.Range(0, 20).Select(i => _routers[1].AppendAsync(Logs, new ReadOnlySequence<byte>([(byte)i])).AsTask())];
         Connect();
-        (await Task.WhenAll(appends).Soon()).Select(end => (end.Fate, end.Offset.Value))
+        (await Task.WhenAll(appends).Soon()).Select(end => (end.Outcome, end.Offset.Value))
             .ShouldBe(Enumerable.Range(0, 20).Select(i => (RoutingOutcome.Acknowledged, (long)i)));
         _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
 
         Task<CursorRpcResponse>[] reads =
             [.. Enumerable.Range(0, 20).Select(_ => _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).AsTask())];
         (await Task.WhenAll(reads).Soon()).Select(read => (int)read.Entry!.Value.Span[0]).ShouldBe(Enumerable.Range(0, 20));
-        (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).Soon()).Fate.ShouldBe(CursorStatus.Empty);
+        (await _cursors[1].NextAsync(Logs, CursorName.Shared, CancellationToken.None).Soon()).Status.ShouldBe(CursorStatus.Empty);
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         _cluster.All(Logs).ShouldBeEmpty();
         room.SetResult();
 
-        (await Task.WhenAll(appends).Soon()).ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
+        (await Task.WhenAll(appends).Soon()).ShouldAllBe(end => end.Outcome == RoutingOutcome.Acknowledged);
         _cluster.All(Logs).Select(value => (int)value[0]).ShouldBe(Enumerable.Range(0, 20));
     }
 
@@ -111,7 +111,7 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
         await appended.Task.Soon();
 
         _memory.CutAll();
-        (await append.Soon()).Fate.ShouldBe(RoutingOutcome.Unknown);
+        (await append.Soon()).Outcome.ShouldBe(RoutingOutcome.Unknown);
         acknowledged.SetResult();
         _cluster.All(Logs).Length.ShouldBe(1);
     }

@@ -46,7 +46,7 @@ public sealed class PartitionRouterTests
     public void AppendAsync_AtAnotherNode_GoesToTheLeader() => Run(async cluster =>
     {
         RoutedAppend[] ends = await Task.WhenAll(Enumerable.Range(0, 20).Select(i => Put(cluster[2], (byte)i)));
-        ends.Select(end => end.Fate).Distinct().ShouldBe([RoutingOutcome.Acknowledged]);
+        ends.Select(end => end.Outcome).Distinct().ShouldBe([RoutingOutcome.Acknowledged]);
         ends.Select(end => end.Offset.Value).ShouldBe(Enumerable.Range(0, 20).Select(i => (long)i));
         Values(cluster).ShouldBe(Enumerable.Range(0, 20).Select(i => (byte)i));
     });
@@ -64,7 +64,7 @@ public sealed class PartitionRouterTests
         isRolling = false;
         cluster.TellAll();
         RoutedAppend[] ends = await Task.WhenAll(here.Concat(there));
-        ends.ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
+        ends.ShouldAllBe(end => end.Outcome == RoutingOutcome.Acknowledged);
         Values(cluster).Where(value => value < 100).ShouldBe(Enumerable.Range(0, 10).Select(i => (byte)i));
         Values(cluster).Where(value => value >= 100).ShouldBe(Enumerable.Range(100, 10).Select(i => (byte)i));
         cluster.Entries(new SegmentId(Logs, Segment(2))).Count.ShouldBe(20);
@@ -82,7 +82,7 @@ public sealed class PartitionRouterTests
         waiting.IsCompleted.ShouldBeFalse();
         Values(cluster).ShouldBeEmpty();
         cluster.TellAll();
-        (await waiting).Fate.ShouldBe(RoutingOutcome.Acknowledged);
+        (await waiting).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
         Values(cluster).ShouldBe([1]);
     });
 
@@ -95,7 +95,7 @@ public sealed class PartitionRouterTests
         await Pause(cluster, TimeSpan.FromSeconds(7));
         isDown = false;
         cluster[2].Calls.Reconnect();
-        (await waiting).Fate.ShouldBe(RoutingOutcome.Acknowledged);
+        (await waiting).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
     });
 
     [Theory]
@@ -107,7 +107,7 @@ public sealed class PartitionRouterTests
         DateTimeOffset began = cluster.Time.GetUtcNow();
         RoutedAppend end = await Put(cluster[2], 1);
         TimeSpan took = cluster.Time.GetUtcNow() - began;
-        end.Fate.ShouldBe(RoutingOutcome.Unavailable);
+        end.Outcome.ShouldBe(RoutingOutcome.Unavailable);
         end.Reason.ShouldNotBeNull().ShouldContain(reason);
         took.ShouldBeGreaterThanOrEqualTo(Limits.RouteWaitMax);
         took.ShouldBeLessThan(Limits.RouteWaitMax + Limits.RouteAnswerMin);
@@ -121,7 +121,7 @@ public sealed class PartitionRouterTests
     {
         cluster[2].Calls.Fault = _ => (LinkFault)fault;
         RoutedAppend end = await Put(cluster[2], 1);
-        end.Fate.ShouldBe(RoutingOutcome.Unknown);
+        end.Outcome.ShouldBe(RoutingOutcome.Unknown);
         end.Reason.ShouldMention("no response", "node 1");
         cluster[2].Calls.Questions.ShouldBe(1);
         Values(cluster).Length.ShouldBe(stored);
@@ -131,8 +131,8 @@ public sealed class PartitionRouterTests
     public void AppendAsync_SealedWhileItWaits_IsUnknownAndNotRepeated() => Run(async cluster =>
     {
         cluster[1].Appender.LosesAnswer = _ => true;
-        (await Put(cluster[1], 1)).Fate.ShouldBe(RoutingOutcome.Unknown);
-        (await Put(cluster[2], 2)).Fate.ShouldBe(RoutingOutcome.Unknown);
+        (await Put(cluster[1], 1)).Outcome.ShouldBe(RoutingOutcome.Unknown);
+        (await Put(cluster[2], 2)).Outcome.ShouldBe(RoutingOutcome.Unknown);
         Values(cluster).ShouldBe([1, 2]);
     });
 
@@ -145,7 +145,7 @@ public sealed class PartitionRouterTests
         foreach (FakeNode node in cluster.Nodes)
         {
             RoutedAppend end = await Put(node, 1);
-            end.Fate.ShouldBe(here);
+            end.Outcome.ShouldBe(here);
             end.Reason.ShouldNotBeNull().ShouldContain("/somewhere");
         }
     });
@@ -155,8 +155,8 @@ public sealed class PartitionRouterTests
     {
         cluster.Scene.Does(new DeleteTopic(new TopicId(1)));
         cluster.TellAll();
-        (await Put(cluster[1], 1)).Fate.ShouldBe(RoutingOutcome.TopicGone);
-        (await Put(cluster[2], 1)).Fate.ShouldBe(RoutingOutcome.TopicGone);
+        (await Put(cluster[1], 1)).Outcome.ShouldBe(RoutingOutcome.TopicGone);
+        (await Put(cluster[2], 1)).Outcome.ShouldBe(RoutingOutcome.TopicGone);
     });
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class PartitionRouterTests
         ];
         await Pause(cluster, TimeSpan.FromSeconds(1));
         RoutedAppend refused = await waiting.Single(append => append.IsCompleted);
-        refused.Fate.ShouldBe(RoutingOutcome.Unavailable);
+        refused.Outcome.ShouldBe(RoutingOutcome.Unavailable);
         refused.Reason.ShouldMention("too many", "waiting");
         waiting.Length.ShouldBeLessThan(Limits.RouteWaitersMax);
     });
@@ -185,9 +185,9 @@ public sealed class PartitionRouterTests
         await Pause(cluster, Limits.RoutePauseMax);
         await cluster[2].Router.DisposeAsync();
         RoutedAppend end = await waiting;
-        end.Fate.ShouldBe(RoutingOutcome.Unavailable);
+        end.Outcome.ShouldBe(RoutingOutcome.Unavailable);
         end.Reason.ShouldMention("stopping");
-        (await Put(cluster[2], 1)).Fate.ShouldBe(RoutingOutcome.Unavailable);
+        (await Put(cluster[2], 1)).Outcome.ShouldBe(RoutingOutcome.Unavailable);
     });
 
     /// <summary>
@@ -250,9 +250,9 @@ public sealed class PartitionRouterTests
                 {
                     int times = stored.Count(value => value == clients[client][i].Value);
                     times.ShouldBeLessThanOrEqualTo(1);
-                    ends[i].Fate.ShouldBeOneOf(RoutingOutcome.Acknowledged, RoutingOutcome.Unknown);
-                    times.ShouldBeGreaterThanOrEqualTo(ends[i].Fate == RoutingOutcome.Acknowledged ? 1 : 0);
-                    if (ends[i].Fate == RoutingOutcome.Acknowledged)
+                    ends[i].Outcome.ShouldBeOneOf(RoutingOutcome.Acknowledged, RoutingOutcome.Unknown);
+                    times.ShouldBeGreaterThanOrEqualTo(ends[i].Outcome == RoutingOutcome.Acknowledged ? 1 : 0);
+                    if (ends[i].Outcome == RoutingOutcome.Acknowledged)
                     {
                         stored[ends[i].Offset.Value].ShouldBe(clients[client][i].Value);
                     }
@@ -272,7 +272,7 @@ public sealed class PartitionRouterTests
         cluster[1].Appender.RefuseBatch = LeaderThatIsNotReady();
         cluster[2].Calls.AnswerTakes = () => TimeSpan.FromMilliseconds(10);
         RoutedAppend[] ends = await Task.WhenAll(Enumerable.Range(0, 4).Select(number => Produce(cluster[2], number, areReady)));
-        ends.ShouldAllBe(end => end.Fate == RoutingOutcome.Acknowledged);
+        ends.ShouldAllBe(end => end.Outcome == RoutingOutcome.Acknowledged);
         ends.Select(end => end.Offset.Value).ShouldBe([0, 1, 2, 3]);
         cluster.All(Logs).Select(value => value[^1]).ShouldBe([0, 1, 2, 3]);
     }, level: 1);
@@ -281,12 +281,12 @@ public sealed class PartitionRouterTests
     public void AppendAsync_OfABatchBehindOneThatWasLost_IsRefused() => Run(async cluster =>
     {
         cluster[1].Appender.RefuseBatch = LeaderThatIsNotReady();
-        (await Produce(cluster[2], 0, isReady: false)).Fate.ShouldBe(RoutingOutcome.Acknowledged);
+        (await Produce(cluster[2], 0, isReady: false)).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
         int questions = 0;
         cluster[2].Calls.Fault = _ => questions++ == 0 ? LinkFault.LostBefore : LinkFault.None;
         Task<RoutedAppend> lost = Produce(cluster[2], 1, isReady: false);
         Task<RoutedAppend> next = Produce(cluster[2], 2, isReady: false);
-        (await lost).Fate.ShouldBe(RoutingOutcome.Unknown);
+        (await lost).Outcome.ShouldBe(RoutingOutcome.Unknown);
         (await next).ShouldBe(new RoutedAppend(RoutingOutcome.OutOfOrder) { Number = 1 });
         cluster.All(Logs).Length.ShouldBe(1);
     });

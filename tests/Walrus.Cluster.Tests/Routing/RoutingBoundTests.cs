@@ -13,7 +13,7 @@ public sealed class RoutingBoundTests
     public void AppendAsync_WhileItIsRefused_IsTriedLessAndLessOften() => Run(async cluster =>
     {
         cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
-        (await Put(cluster[1])).Fate.ShouldBe(RoutingOutcome.Unavailable);
+        (await Put(cluster[1])).Outcome.ShouldBe(RoutingOutcome.Unavailable);
         int doublings = (int)Math.Ceiling(Math.Log2(Limits.RoutePauseMax / Limits.RoutePauseMin));
         int most = (int)(Limits.RouteWaitMax / Limits.RoutePauseMax) + doublings + 2;
         cluster[1].Appender.Calls.ShouldBeInRange(most / 2, most);

@@ -237,7 +237,8 @@ public sealed class TierRuleTests
         Scene scene = Of(3, level);
         TopicConfiguration configuration = WithPolicy(policy);
         scene.Does(Create(
-            "t", On(1, 2, 3)) with { Configuration = configuration with { Kept = configuration.Kept.With(TierSettings.Enable, "true")! } });
+            "t",
+            On(1, 2, 3)) with { Configuration = configuration with { Extra = configuration.Extra.With(TierSettings.Enable, "true")! } });
         Array.ForEach(ends, end => scene.Roll(end));
         return scene;
     }

@@ -35,7 +35,7 @@ public sealed class ClusterViewTests
     }
 
     private static IEnumerable<NodeIncarnation> Eligible(ClusterView view) =>
-        PlacementFacts.From(view.State, view.CanLead).Candidates.Select(candidate => candidate.Life);
+        PlacementFacts.From(view.State, view.CanLead).Candidates.Select(candidate => candidate.Incarnation);
 
     private static PeerIdentity Identity(NodeIncarnation life) =>
         new(Home, life.Node, life.Incarnation, new PeerAddress("127.0.0.1", 6000));

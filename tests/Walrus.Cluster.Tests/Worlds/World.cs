@@ -166,7 +166,7 @@ internal sealed class World : IAsyncDisposable
         Ledger.Sending(value);
         RoutedAppend end =
             await this[node].Router.AppendAsync(partition, new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(value)));
-        if (end.Fate == RoutingOutcome.Acknowledged)
+        if (end.Outcome == RoutingOutcome.Acknowledged)
         {
             Ledger.Acknowledge(partition, end.Offset, value);
         }
@@ -288,19 +288,19 @@ internal sealed class World : IAsyncDisposable
             RoutedAppend end =
                 await node.Router.AppendAsync(partition, new ReadOnlySequence<byte>(System.Text.Encoding.UTF8.GetBytes(value)));
             bool isHeard = !node.IsDead;
-            if (isHeard && end.Fate == RoutingOutcome.Acknowledged)
+            if (isHeard && end.Outcome == RoutingOutcome.Acknowledged)
             {
                 Ledger.Acknowledge(partition, end.Offset, value);
             }
 
             // What certainly had no effect is sent again under the same number: were it there, it would be there twice.
-            if (isHeard && end.Fate == RoutingOutcome.Unavailable)
+            if (isHeard && end.Outcome == RoutingOutcome.Unavailable)
             {
                 continue;
             }
 
             number++;
-            if (!isHeard || end.Fate != RoutingOutcome.Acknowledged)
+            if (!isHeard || end.Outcome != RoutingOutcome.Acknowledged)
             {
                 Ledger.Unheard(value);
             }
@@ -324,7 +324,7 @@ internal sealed class World : IAsyncDisposable
             {
                 Offset from = new(random.Next(Ledger.Acknowledged + 1));
                 PartitionRead read = await node.Reader.ReadAsync(partition, from, random.Next(1, 500), _stop.Token);
-                if (read.Fate == PartitionReadStatus.Entries && !node.IsDead)
+                if (read.Status == PartitionReadStatus.Entries && !node.IsDead)
                 {
                     foreach (Entry entry in read.Entries)
                     {
@@ -344,7 +344,7 @@ internal sealed class World : IAsyncDisposable
     {
         long began = TimeProvider.System.GetTimestamp();
         RoutedAppend end;
-        while ((end = await AppendAsync(node, partition, $"{1_000 + node}:{_tries++}")).Fate != RoutingOutcome.Acknowledged)
+        while ((end = await AppendAsync(node, partition, $"{1_000 + node}:{_tries++}")).Outcome != RoutingOutcome.Acknowledged)
         {
             FailIfOverdue(began, () => $"{partition} takes nothing through node {node}: {end}. {Describe(partition)}");
         }
@@ -363,14 +363,15 @@ internal sealed class World : IAsyncDisposable
                 log.Add(System.Text.Encoding.UTF8.GetString(entry.Value.Span));
             }
 
-            if (read.Fate == PartitionReadStatus.AtEnd)
+            if (read.Status == PartitionReadStatus.AtEnd)
             {
                 return log;
             }
 
             FailIfOverdue(
                 began,
-                () => $"{partition} cannot be read through node {node} at {log.Count}: {read.Fate}, {read.Reason}. {Describe(partition)}");
+                () =>
+                    $"{partition} cannot be read through node {node} at {log.Count}: {read.Status}, {read.Reason}. {Describe(partition)}");
         }
     }
 

@@ -97,7 +97,7 @@ public sealed class WorldTests
         int leader = world.LeaderOf(partition);
         await world.SomeMoreAsync(1);
         await world.IsolateAsync(leader);
-        (await world.AppendAsync(leader, partition, "0:0")).Fate.ShouldBe(RoutingOutcome.Acknowledged);
+        (await world.AppendAsync(leader, partition, "0:0")).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
         await world.TakenFromAsync(leader, partition);
         Exception? found = await Record.ExceptionAsync(world.EndAsync);
         found.ShouldBeOfType<ShouldAssertException>().Message.ShouldContain("0:0");

@@ -22,7 +22,8 @@ internal sealed class WorldView(NodeIncarnation own, WorldMetadata metadata, Pee
 
     public bool IsLive(NodeId node) => node == own.Node || liveness.IsLive(node);
 
-    public bool CanLead(NodeId node) => node == own.Node || (State.FindNode(node) is { } known && liveness.IsLive(known.Life));
+    public bool CanLead(NodeId node) =>
+        node == own.Node || (State.FindNode(node) is { } known && liveness.IsLive(known.CurrentIncarnation));
 
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken)
     {

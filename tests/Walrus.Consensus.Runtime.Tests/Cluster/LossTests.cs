@@ -70,7 +70,8 @@ public sealed class LossTests
     public async Task Node_WhoseSnapshotIsDamaged_SaysSo()
     {
         await using TestCluster cluster =
-            await TestCluster.StartAsync(3, options => options with { Snapshots = new SnapshotPolicy { Entries = 5, EntriesKept = 0 } });
+            await TestCluster.StartAsync(
+                3, options => options with { Snapshots = new SnapshotPolicy { Entries = 5, RetainedEntries = 0 } });
         await PutAsync(cluster, 20);
         await cluster.UntilAsync(() => cluster.Nodes.TrueForAll(node => LogOf(node.Engine).Partitions[0].Start.Value > 1), "snapshots");
         ClusterNode lost = await StopAFollowerAsync(cluster);

@@ -7,7 +7,7 @@ namespace Walrus.Consensus.Runtime.Tests.Cluster;
 public sealed class SnapshotTests
 {
     private static readonly ValueName Filler = new("filler");
-    private static readonly SnapshotPolicy Often = new() { Entries = 20, EntriesKept = 5 };
+    private static readonly SnapshotPolicy Often = new() { Entries = 20, RetainedEntries = 5 };
 
     [Fact]
     public async Task Log_ThatIsLong_IsCompactedAndANodeRestartsFromItsSnapshot()

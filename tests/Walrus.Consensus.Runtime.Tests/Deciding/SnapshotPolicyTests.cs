@@ -2,7 +2,7 @@ namespace Walrus.Consensus.Runtime.Tests.Deciding;
 
 public sealed class SnapshotPolicyTests
 {
-    private readonly SnapshotPolicy _policy = new() { Entries = 10, Bytes = 1_000, EntriesKept = 4 };
+    private readonly SnapshotPolicy _policy = new() { Entries = 10, Bytes = 1_000, RetainedEntries = 4 };
 
     [Theory]
     [InlineData(9, 0, 0, false)]
@@ -24,7 +24,7 @@ public sealed class SnapshotPolicyTests
     public void Defaults_AreTheLimits()
     {
         SnapshotPolicy policy = new();
-        (policy.Entries, policy.Bytes, policy.EntriesKept)
+        (policy.Entries, policy.Bytes, policy.RetainedEntries)
             .ShouldBe((Limits.SnapshotEntriesDefault, Limits.SnapshotAfterBytesDefault, Limits.EntriesKeptDefault));
     }
 }

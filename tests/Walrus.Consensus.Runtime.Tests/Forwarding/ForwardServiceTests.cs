@@ -19,7 +19,7 @@ public sealed class ForwardServiceTests
     {
         await using SoloHost solo = await StartLeaderAsync();
         _service.Join(solo.Host);
-        (await AskAsync(kind, bytes)).Refusal.ShouldBe(ForwardService.Unreadable);
+        (await AskAsync(kind, bytes)).Rejection.ShouldBe(ForwardService.Unreadable);
         solo.Machine.History.ShouldBeEmpty();
     }
 
@@ -90,7 +90,7 @@ public sealed class ForwardServiceTests
 
     private static RaftResult Read(PeerReply reply)
     {
-        reply.Refusal.ShouldBeNull();
+        reply.Rejection.ShouldBeNull();
         ForwardFormat.TryReadAnswer(reply.Payload.Head.Span, out RaftResult answer, out _).ShouldBeTrue();
         return answer;
     }

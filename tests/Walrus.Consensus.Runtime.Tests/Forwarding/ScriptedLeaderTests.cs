@@ -85,7 +85,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     [InlineData(257, true)]
     public async Task Leader_ThatRefuses_IsAskedAgainOnlyWhenNothingWasDone(int code, bool isUnknown)
     {
-        RaftClient client = await StartAsync((_, _) => PeerReply.Refuse(new PeerErrorCode((ushort)code), "no"));
+        RaftClient client = await StartAsync((_, _) => PeerReply.Reject(new PeerErrorCode((ushort)code), "no"));
         using CancellationTokenSource bound = new();
         Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
         await UntilAsync(() => _asked.Count >= (isUnknown ? 1 : 2), advances: true);

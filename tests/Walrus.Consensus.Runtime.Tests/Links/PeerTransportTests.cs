@@ -27,7 +27,7 @@ public sealed class PeerTransportTests
                 {
                     Start = RaftStart.Found,
                     InitialMembers = founders,
-                    Snapshots = new SnapshotPolicy { Entries = 20, EntriesKept = 2 },
+                    Snapshots = new SnapshotPolicy { Entries = 20, RetainedEntries = 2 },
                 });
         }
 

@@ -10,7 +10,7 @@ public sealed class SnapshotTests
     public async Task Snapshot_WhenDue_IsTakenAndTheLogCompacted()
     {
         await using SoloHost solo =
-            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, EntriesKept = 3 } });
+            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, RetainedEntries = 3 } });
         for (int value = 1; value <= 25; value++)
         {
             await solo.Host.ProposeAsync(MapMachine.Put("x", value)).Soon();
@@ -24,7 +24,7 @@ public sealed class SnapshotTests
     public async Task Snapshot_ThatADiskHasNoRoomFor_IsTakenLaterAndTheHostGoesOn()
     {
         await using SoloHost solo =
-            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, EntriesKept = 3 } });
+            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 10, RetainedEntries = 3 } });
         solo.Store.SnapshotFailure = new DiskFullException("/store");
         await PutAsync(solo, 25);
         solo.Store.Snapshot.ShouldBeNull();
@@ -38,7 +38,7 @@ public sealed class SnapshotTests
     public async Task Snapshot_ThatCannotBeWrittenForGood_StopsTheHost()
     {
         await using SoloHost solo =
-            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 2, EntriesKept = 0 } });
+            await StartLeaderAsync((_, options) => options with { Snapshots = new SnapshotPolicy { Entries = 2, RetainedEntries = 0 } });
         solo.Store.SnapshotFailure = new EngineFailedException(new DiskFullException("/store"));
         _ = solo.Host.ProposeAsync(MapMachine.Put("x", 1)).AsTask();
         _ = solo.Host.ProposeAsync(MapMachine.Put("x", 2)).AsTask();

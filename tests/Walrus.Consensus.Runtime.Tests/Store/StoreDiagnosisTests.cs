@@ -42,8 +42,8 @@ public sealed class StoreDiagnosisTests
     }
 
     [Theory]
-    [InlineData(RaftStart.Found, StoreVerdict.Refuse)]
-    [InlineData(RaftStart.Resume, StoreVerdict.Refuse)]
+    [InlineData(RaftStart.Found, StoreVerdict.Reject)]
+    [InlineData(RaftStart.Resume, StoreVerdict.Reject)]
     [InlineData(RaftStart.Join, StoreVerdict.TakeOver)]
     internal void AnotherNodes_IsTakenOverOnlyByOneThatJoins(RaftStart start, StoreVerdict expected) =>
         StoreDiagnosis.Of(Facts(State(), Log(1, 1, 5)), new NodeId(4), start).Verdict.ShouldBe(expected);

@@ -16,7 +16,7 @@ internal static class AnswerSamples
         [
             new(
                 "orders",
-                [new ProducedPartition(0, KafkaError.InvalidRecord) { Refused = [new RefusedRecord(3, "no key")], Reason = "no" }]),
+                [new ProducedPartition(0, KafkaError.InvalidRecord) { Rejected = [new RejectedRecord(3, "no key")], Reason = "no" }]),
         ]),
         ApiKey.Fetch => new FetchResponse(
             KafkaError.None,

@@ -96,7 +96,7 @@ public sealed class TransactionTableTests
     {
         ProducerIdentity producer = Initialize().Producer;
 
-        _table.Advance(KafkaLimits.TransactionalIdKept, _effects);
+        _table.Advance(KafkaLimits.TransactionalIdExpiration, _effects);
 
         _table.Add(Id, producer, [Orders], Call()).Error.ShouldBe(KafkaError.InvalidProducerIdMapping);
     }

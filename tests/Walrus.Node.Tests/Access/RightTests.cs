@@ -138,7 +138,7 @@ public sealed class RightTests
         CheckAll([.. needs.Select(need => To(need.Item1, need.Item2))], table =>
         {
             KafkaRights may = new(Client(), table);
-            return KafkaAuthorizer.RefusedWhole(request, 2, may) is null && KafkaRequestFilter.Split(request, may, default).Add is null;
+            return KafkaAuthorizer.RejectedWhole(request, 2, may) is null && KafkaRequestFilter.Split(request, may, default).Add is null;
         });
     }
 
@@ -151,7 +151,8 @@ public sealed class RightTests
         if (request is AddPartitionsToTxnRequest add)
         {
             // As in Kafka, no partition is added if one is forbidden.
-            ((PartitionErrorsResponse)KafkaAuthorizer.RefusedWhole(add with { Topics = [new(Secret, [0]), .. add.Topics] }, 3, may)!).Topics
+            ((PartitionErrorsResponse)KafkaAuthorizer.RejectedWhole(add with { Topics = [new(Secret, [0]), .. add.Topics] }, 3, may)!)
+                .Topics
                 .Select(topic => topic.Partitions[0].Error)
                     .ShouldBe([KafkaError.TopicAuthorizationFailed, KafkaError.OperationNotAttempted]);
             return;
@@ -159,7 +160,7 @@ public sealed class RightTests
 
         if (request is ConsumerGroupHeartbeatRequest heartbeat)
         {
-            KafkaAuthorizer.RefusedWhole(heartbeat with { Topics = [Topic, Secret] }, 1, may)
+            KafkaAuthorizer.RejectedWhole(heartbeat with { Topics = [Topic, Secret] }, 1, may)
                 .ShouldBe(new ConsumerGroupHeartbeatResponse(KafkaError.TopicAuthorizationFailed));
             return;
         }
@@ -170,7 +171,7 @@ public sealed class RightTests
             return;
         }
 
-        KafkaAuthorizer.RefusedWhole(mixed, 8, may).ShouldBeNull();
+        KafkaAuthorizer.RejectedWhole(mixed, 8, may).ShouldBeNull();
         FilteredRequest filtered = KafkaRequestFilter.Split(mixed, may, default);
         ItemsOf(filtered.Request).ShouldHaveSingleItem().ShouldBe(ItemsOf(request).Single());
         filtered.Add.ShouldNotBeNull();
@@ -184,7 +185,7 @@ public sealed class RightTests
         {
             CheckAll(
                 [To(Operation.Write, ResourceKind.TransactionalId)],
-                table => KafkaAuthorizer.RefusedWhole(request, 4, new KafkaRights(Client(), table)) is null);
+                table => KafkaAuthorizer.RejectedWhole(request, 4, new KafkaRights(Client(), table)) is null);
         }
     }
 

@@ -20,10 +20,10 @@ public sealed class EvictionMonitorTests
     {
         EvictionMonitor dismissal = new(new NodeIncarnation(new NodeId(1), new Incarnation(5)));
 
-        dismissal.Refused(new NodeId(3), PeerLane.Urgent, refusal, isOurs: true, "it is old");
+        dismissal.Rejected(new NodeId(3), PeerLane.Urgent, refusal, isOurs: true, "it is old");
         dismissal.Evicted.IsCompleted.ShouldBeFalse();
 
-        dismissal.Refused(new NodeId(3), PeerLane.Urgent, refusal, isOurs: false, "you are old");
+        dismissal.Rejected(new NodeId(3), PeerLane.Urgent, refusal, isOurs: false, "you are old");
         dismissal.Evicted.IsCompleted.ShouldBeTrue();
     }
 
@@ -33,7 +33,7 @@ public sealed class EvictionMonitorTests
     {
         NodeMetadata removed = SomeNode.Of(1, NodeStatus.Removed);
         ClusterMetadata state = ClusterMetadata.Empty with { Nodes = ClusterMetadata.Empty.Nodes.Add(removed.Id, removed) };
-        EvictionMonitor dismissal = new(removed.Life);
+        EvictionMonitor dismissal = new(removed.CurrentIncarnation);
 
         dismissal.Reconcile(state, Standing(MemberSet.OfVoters(new NodeId(1), new NodeId(2)), committed: 8));
         dismissal.Reconcile(state, Standing(MemberSet.TryCreate([new NodeId(2)], [new NodeId(1)])!, committed: 7));

@@ -103,7 +103,7 @@ public sealed class JoinClientTests : IAsyncLifetime
             Node(
                 2,
                 new ClusterId(Guid.NewGuid()),
-                new Handler(() => Task.FromResult(PeerReply.Refuse(new PeerErrorCode(PeerErrorCode.ServicesFrom), "gone")))));
+                new Handler(() => Task.FromResult(PeerReply.Reject(new PeerErrorCode(PeerErrorCode.ServicesFrom), "gone")))));
 
         (await client.FindAsync(Cluster, "/data", CancellationToken.None).WaitAsync(Patience)).Asked.ShouldBeEmpty();
     }

@@ -18,7 +18,7 @@ public sealed class JoinServiceTests
     {
         PeerReply reply = await AskAsync(Encoding.UTF8.GetBytes("{}".PadRight(Limits.JoinQuestionBytesMax + beyond)));
 
-        (reply.Refusal is null).ShouldBe(isAnswered);
+        (reply.Rejection is null).ShouldBe(isAnswered);
     }
 
     [Theory]
@@ -27,7 +27,7 @@ public sealed class JoinServiceTests
     [InlineData("""{"register":{"node":"x"}}""")]
     [InlineData("null")]
     public async Task Question_ThatCannotBeRead_IsRefused(string question) =>
-        (await AskAsync(Encoding.UTF8.GetBytes(question))).Refusal.ShouldNotBeNull();
+        (await AskAsync(Encoding.UTF8.GetBytes(question))).Rejection.ShouldNotBeNull();
 
     [Fact]
     public async Task Registration_AtANodeThatHasNoClusterYet_IsToldToComeBack()

@@ -14,27 +14,27 @@ public sealed class EpochRequestGuardTests
     [InlineData(5)]
     public void Refuse_OfTheSecondQuestion_IsFalse_AndTheThirdIsAFirstOne(int epoch)
     {
-        _questions.Refuse(Partition, epoch: 3, newest: 5).ShouldBeTrue();
+        _questions.Reject(Partition, epoch: 3, newest: 5).ShouldBeTrue();
 
-        _questions.Refuse(Partition, epoch, newest: 6).ShouldBeFalse();
-        _questions.Refuse(Partition, epoch, newest: 6).ShouldBeTrue();
+        _questions.Reject(Partition, epoch, newest: 6).ShouldBeFalse();
+        _questions.Reject(Partition, epoch, newest: 6).ShouldBeTrue();
     }
 
     /// <summary>The consumer asked its second question at another node, and has read on since.</summary>
     [Fact]
     public void Refuse_ForAnEpochThatBeganSinceTheRefusal_IsAFirstOne()
     {
-        _questions.Refuse(Partition, epoch: 3, newest: 5);
+        _questions.Reject(Partition, epoch: 3, newest: 5);
 
-        _questions.Refuse(Partition, epoch: 6, newest: 7).ShouldBeTrue();
-        _questions.Refuse(Partition, epoch: 6, newest: 7).ShouldBeFalse();
+        _questions.Reject(Partition, epoch: 6, newest: 7).ShouldBeTrue();
+        _questions.Reject(Partition, epoch: 6, newest: 7).ShouldBeFalse();
     }
 
     [Fact]
     public void Refuse_OfAnotherPartition_IsAFirstOne()
     {
-        _questions.Refuse(Partition, epoch: 3, newest: 5);
+        _questions.Reject(Partition, epoch: 3, newest: 5);
 
-        _questions.Refuse(new PartitionId(Partition.Topic, new PartitionNumber(1)), epoch: 3, newest: 5).ShouldBeTrue();
+        _questions.Reject(new PartitionId(Partition.Topic, new PartitionNumber(1)), epoch: 3, newest: 5).ShouldBeTrue();
     }
 }

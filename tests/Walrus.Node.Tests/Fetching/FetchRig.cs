@@ -122,7 +122,7 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
                 Responses = Budget,
                 FetchSession = Connection,
             }).Soon();
-        reply.Lent?.Dispose();
+        reply.Buffers?.Dispose();
         return (FetchResponse)reply.Answer!;
     }
 

@@ -386,7 +386,7 @@ public sealed class LifecycleTests
         await using (NodeHost host = await NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None))
         {
             host.Services.GetRequiredService<Lazy<SecurityContext>>().Value.Audit
-                .Refused(new ClientSession("client", isSecure: false), "describe group eve\e[2J\u009B\u202E\r\nforged");
+                .Rejected(new ClientSession("client", isSecure: false), "describe group eve\e[2J\u009B\u202E\r\nforged");
         }
 
         (await File.ReadAllLinesAsync(options.LogFile)).Single(static line => line.Contains("forged", StringComparison.Ordinal))

@@ -26,11 +26,11 @@ public sealed class ConsoleRulesTests
 
     [Fact]
     public void Refuse_OtherMachines_WhenTheConsoleWasAskedFor_LetsThemIn() =>
-        ConsoleRules.Refuse(new ConsoleRequest { IsFree = true, Host = "10.0.0.1", FetchSite = "" }, Names, servesAll: true).ShouldBeNull();
+        ConsoleRules.Reject(new ConsoleRequest { IsFree = true, Host = "10.0.0.1", FetchSite = "" }, Names, servesAll: true).ShouldBeNull();
 
     [Fact]
     public void Refuse_OtherMachinesAtAnOpenRegistry_NamesItsFlag() =>
-        (ConsoleRules.Refuse(new ConsoleRequest { IsFree = true, IsRegistry = true }, Names, servesAll: false)?.Reason)
+        (ConsoleRules.Reject(new ConsoleRequest { IsFree = true, IsRegistry = true }, Names, servesAll: false)?.Reason)
             .ShouldNotBeNull().ShouldContain("--schema-registry on");
 
     [Theory]
@@ -74,5 +74,5 @@ public sealed class ConsoleRulesTests
         rest.ShouldBe(query);
     }
 
-    private static int Status(ConsoleRequest visit) => ConsoleRules.Refuse(visit, Names, servesAll: false)?.Status ?? 0;
+    private static int Status(ConsoleRequest visit) => ConsoleRules.Reject(visit, Names, servesAll: false)?.Status ?? 0;
 }

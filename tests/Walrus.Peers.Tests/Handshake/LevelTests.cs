@@ -29,9 +29,9 @@ public sealed class LevelTests
         _roster.Require(FormatLevel.Newest).ShouldBe([new NodeId(2)]);
 
         Verdict verdict = _roster.ValidateHello(old, static _ => false);
-        verdict.Refusal.ShouldBe(HandshakeError.Level);
+        verdict.Rejection.ShouldBe(HandshakeError.Level);
         verdict.Text.ShouldMention($"level {FormatLevel.Newest}", "node 2", "node2:6000", "level 0", "newer release");
-        _roster.ValidateWelcome(old, new NodeId(2), static _ => false).Refusal.ShouldBe(HandshakeError.Level);
+        _roster.ValidateWelcome(old, new NodeId(2), static _ => false).Rejection.ShouldBe(HandshakeError.Level);
         _roster.ValidateHello(Hello(Identity(3, FormatLevel.Newest)), static _ => false).IsAccepted.ShouldBeTrue();
     }
 
@@ -40,7 +40,7 @@ public sealed class LevelTests
     {
         _roster.Require(FormatLevel.Newest);
         PeerIdentity guest = new(ClusterId.None, NodeId.None, default, new PeerAddress("new", 6000)) { Level = FormatLevel.First };
-        _roster.ValidateHello(Hello(guest), static _ => false).Refusal.ShouldBe(HandshakeError.Level);
+        _roster.ValidateHello(Hello(guest), static _ => false).Rejection.ShouldBe(HandshakeError.Level);
     }
 
     private static PeerIdentity Identity(long node, FormatLevel level) =>

@@ -17,7 +17,7 @@ public sealed class PeerRosterTests
     public void JudgeHello_Versions_TheHighestCommonOneIsTaken(ushort min, ushort max, HandshakeError refusal, int version)
     {
         Verdict verdict = _roster.ValidateHello(Hello(Identity(2)) with { Versions = new VersionRange(min, max) }, NotConnected);
-        verdict.Refusal.ShouldBe(refusal);
+        verdict.Rejection.ShouldBe(refusal);
         verdict.Version.ShouldBe((ushort)version);
     }
 
@@ -26,23 +26,23 @@ public sealed class PeerRosterTests
     {
         Verdict verdict = _roster.ValidateHello(
             Hello(Identity(2) with { Cluster = new ClusterId(new Guid("12345678-0000-0000-0000-000000000000")) }), NotConnected);
-        verdict.Refusal.ShouldBe(WrongCluster);
+        verdict.Rejection.ShouldBe(WrongCluster);
         verdict.Text.ShouldContain("12345678");
         verdict.Text.ShouldContain(Own.Cluster.ToString());
     }
 
     [Fact]
     public void JudgeHello_ForAnotherNode_IsRefused() =>
-        _roster.ValidateHello(Hello(Identity(2)) with { Expected = new NodeId(3) }, NotConnected).Refusal.ShouldBe(WrongNode);
+        _roster.ValidateHello(Hello(Identity(2)) with { Expected = new NodeId(3) }, NotConnected).Rejection.ShouldBe(WrongNode);
 
     [Fact]
-    public void JudgeHello_OfTheOwnId_IsRefused() => _roster.ValidateHello(Hello(Identity(1)), NotConnected).Refusal.ShouldBe(SameNode);
+    public void JudgeHello_OfTheOwnId_IsRefused() => _roster.ValidateHello(Hello(Identity(1)), NotConnected).Rejection.ShouldBe(SameNode);
 
     [Fact]
     public void JudgeHello_OfAGuest_DependsOnTheNode()
     {
         Introduction guest = Hello(new PeerIdentity(ClusterId.None, NodeId.None, new Incarnation(0), Own.Advertised));
-        _roster.ValidateHello(guest, NotConnected).Refusal.ShouldBe(NoGuests);
+        _roster.ValidateHello(guest, NotConnected).Rejection.ShouldBe(NoGuests);
         new PeerRoster(Own, new VersionRange(2, 4), takesGuests: true).ValidateHello(guest, NotConnected).IsAccepted.ShouldBeTrue();
     }
 
@@ -63,7 +63,7 @@ public sealed class PeerRosterTests
     {
         _roster.Accept(Identity(2, 5)).ShouldBeFalse();
 
-        _roster.ValidateHello(Hello(Identity(2, 4)), Connected).Refusal.ShouldBe(StaleIncarnation);
+        _roster.ValidateHello(Hello(Identity(2, 4)), Connected).Rejection.ShouldBe(StaleIncarnation);
         _roster.ValidateHello(Hello(Identity(2, 5)), Connected).IsAccepted.ShouldBeTrue();
         _roster.ValidateHello(Hello(Identity(2, 6)), Connected).IsAccepted.ShouldBeTrue();
         _roster.Accept(Identity(2, 6)).ShouldBeTrue();
@@ -76,7 +76,7 @@ public sealed class PeerRosterTests
         _roster.Accept(Identity(2, 5));
         PeerIdentity elsewhere = Identity(2, 5) with { Advertised = new PeerAddress("elsewhere", 1) };
 
-        _roster.ValidateHello(Hello(elsewhere), Connected).Refusal.ShouldBe(NodeTwice);
+        _roster.ValidateHello(Hello(elsewhere), Connected).Rejection.ShouldBe(NodeTwice);
         _roster.ValidateHello(Hello(elsewhere), NotConnected).IsAccepted.ShouldBeTrue();
     }
 
@@ -84,7 +84,7 @@ public sealed class PeerRosterTests
     public void JudgeHello_OfARemovedNode_IsRefusedUntilItIsRestored()
     {
         _roster.Remove(new NodeId(2));
-        _roster.ValidateHello(Hello(Identity(2)), NotConnected).Refusal.ShouldBe(Removed);
+        _roster.ValidateHello(Hello(Identity(2)), NotConnected).Rejection.ShouldBe(Removed);
         _roster.Restore(new NodeId(2));
         _roster.ValidateHello(Hello(Identity(2)), NotConnected).IsAccepted.ShouldBeTrue();
     }
@@ -98,7 +98,7 @@ public sealed class PeerRosterTests
         }
 
         _roster.ValidateHello(Hello(Identity(2)), NotConnected).IsAccepted.ShouldBeTrue();
-        _roster.ValidateHello(Hello(Identity(3)), NotConnected).Refusal.ShouldBe(Removed);
+        _roster.ValidateHello(Hello(Identity(3)), NotConnected).Rejection.ShouldBe(Removed);
     }
 
     [Fact]
@@ -110,24 +110,24 @@ public sealed class PeerRosterTests
         }
 
         _roster.Known.ShouldBe(Limits.PeersKnownMax);
-        _roster.ValidateHello(Hello(Identity(100_000)), NotConnected).Refusal.ShouldBe(TooMany);
+        _roster.ValidateHello(Hello(Identity(100_000)), NotConnected).Rejection.ShouldBe(TooMany);
         _roster.ValidateHello(Hello(Identity(2)), NotConnected).IsAccepted.ShouldBeTrue();
     }
 
     [Fact]
     public void JudgeWelcome_OfAnotherNode_IsRefused()
     {
-        _roster.ValidateWelcome(Welcome(Identity(3)), new NodeId(2), NotConnected).Refusal.ShouldBe(WrongNode);
-        _roster.ValidateWelcome(Welcome(Identity(1)), new NodeId(2), NotConnected).Refusal.ShouldBe(SameNode);
+        _roster.ValidateWelcome(Welcome(Identity(3)), new NodeId(2), NotConnected).Rejection.ShouldBe(WrongNode);
+        _roster.ValidateWelcome(Welcome(Identity(1)), new NodeId(2), NotConnected).Rejection.ShouldBe(SameNode);
         _roster.ValidateWelcome(Welcome(Identity(2)), new NodeId(2), NotConnected).IsAccepted.ShouldBeTrue();
     }
 
     [Fact]
     public void JudgeWelcome_AVersionThatIsNotOurs_IsRefused()
     {
-        _roster.ValidateWelcome(Welcome(Identity(2)) with { Versions = new VersionRange(5, 5) }, new NodeId(2), NotConnected).Refusal
+        _roster.ValidateWelcome(Welcome(Identity(2)) with { Versions = new VersionRange(5, 5) }, new NodeId(2), NotConnected).Rejection
             .ShouldBe(HandshakeError.Version);
-        _roster.ValidateWelcome(Welcome(Identity(2)) with { Versions = new VersionRange(3, 4) }, new NodeId(2), NotConnected).Refusal
+        _roster.ValidateWelcome(Welcome(Identity(2)) with { Versions = new VersionRange(3, 4) }, new NodeId(2), NotConnected).Rejection
             .ShouldBe(HandshakeError.Version);
     }
 

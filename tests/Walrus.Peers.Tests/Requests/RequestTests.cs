@@ -35,11 +35,11 @@ public sealed class RequestTests : IAsyncLifetime
     public async Task Request_TheHandlerRefuses_CodeAndTextArrive()
     {
         _b.Services.OnRequest(
-            Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Refuse(new PeerErrorCode(300), "not the leader"))));
+            Normal, Kind, Request((_, _) => ValueTask.FromResult(PeerReply.Reject(new PeerErrorCode(300), "not the leader"))));
         using PeerResponse answer = await AskAsync();
         (answer.Outcome, answer.Code.Value, answer.Text, answer.IsOutcomeUnknown)
             .ShouldBe((PeerOutcome.Refused, (ushort)300, "not the leader", false));
-        Should.Throw<ArgumentOutOfRangeException>(() => PeerReply.Refuse(new PeerErrorCode(255), ""));
+        Should.Throw<ArgumentOutOfRangeException>(() => PeerReply.Reject(new PeerErrorCode(255), ""));
     }
 
     [Fact]

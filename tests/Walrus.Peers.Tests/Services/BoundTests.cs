@@ -103,19 +103,19 @@ public sealed class BoundTests : IAsyncLifetime
         CallTable calls = new();
         for (int i = 0; i < Limits.PeerRequestsInFlightMax; i++)
         {
-            calls.Refuses(1).ShouldBeNull();
+            calls.Rejects(1).ShouldBeNull();
         }
 
-        calls.Refuses(1).ShouldBe(PeerErrorCode.Busy);
+        calls.Rejects(1).ShouldBe(PeerErrorCode.Busy);
 
         calls = new CallTable();
-        calls.Refuses(Limits.PeerRequestBytesHandledMax).ShouldBeNull();
-        calls.Refuses(1).ShouldBe(PeerErrorCode.Busy);
+        calls.Rejects(Limits.PeerRequestBytesHandledMax).ShouldBeNull();
+        calls.Rejects(1).ShouldBe(PeerErrorCode.Busy);
 
         calls = new CallTable();
-        calls.Refuses(1).ShouldBeNull();
+        calls.Rejects(1).ShouldBeNull();
         calls.CloseAsync().IsCompleted.ShouldBeFalse();
-        calls.Refuses(1).ShouldBe(PeerErrorCode.Stopping);
+        calls.Rejects(1).ShouldBe(PeerErrorCode.Stopping);
     }
 
     [Fact]

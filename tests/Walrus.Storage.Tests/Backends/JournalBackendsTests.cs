@@ -55,7 +55,7 @@ public class JournalBackendsTests
     [InlineData(FileFaultKind.NoMemory, 12, false)]
     [InlineData(FileFaultKind.PermissionDenied, 13, false)]
     public void IsMappingRefused_OnlyWhatNoRetryChanges(object kind, int code, bool refused) =>
-        JournalBackends.IsMappingRefused(new FileFault((FileFaultKind)kind, code)).ShouldBe(refused);
+        JournalBackends.IsMappingRejected(new FileFault((FileFaultKind)kind, code)).ShouldBe(refused);
 
     [Fact]
     public void IsNetwork_TemporaryFolder_IsNot() => Volumes.IsNetwork(Path.GetTempPath()).ShouldBeFalse();

@@ -62,7 +62,7 @@ internal static unsafe class FlushesWhenDue
             }
         }
 
-        return (latencies.AtShare(0.5), latencies.AtShare(0.99));
+        return (latencies.AtQuantile(0.5), latencies.AtQuantile(0.99));
     }
 
     private static TimeSpan Due(long entry, double rate) => TimeSpan.FromSeconds(entry / rate);

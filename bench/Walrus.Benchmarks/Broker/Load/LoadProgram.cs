@@ -67,8 +67,8 @@ internal sealed unsafe class LoadProgram : IDisposable
             after.Entries - before.Entries,
             after.Bytes - before.Bytes,
             taken,
-            _latencies.AtShare(0.5),
-            _latencies.AtShare(0.99),
+            _latencies.AtQuantile(0.5),
+            _latencies.AtQuantile(0.99),
             processor / taken);
     }
 

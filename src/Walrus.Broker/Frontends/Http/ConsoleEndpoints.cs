@@ -43,7 +43,7 @@ internal sealed class ConsoleEndpoints(
             return false;
         }
 
-        if (guard.Refuse(context, isApi, isRegistry: false) is var (status, reason))
+        if (guard.Reject(context, isApi, isRegistry: false) is var (status, reason))
         {
             await HttpBodies.WriteAsync(context, ApiResponse.Error(status, reason));
             return true;

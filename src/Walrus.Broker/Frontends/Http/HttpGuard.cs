@@ -24,7 +24,7 @@ internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, 
     public static bool IsChange(HttpRequest request) => !HttpMethods.IsGet(request.Method) && !HttpMethods.IsHead(request.Method);
 
     /// <summary>Returns the status and reason for rejecting a request, or null to accept it.</summary>
-    public (int Status, string Reason)? Refuse(HttpContext context, bool isApi, bool isRegistry)
+    public (int Status, string Reason)? Reject(HttpContext context, bool isApi, bool isRegistry)
     {
         IHeaderDictionary headers = context.Response.Headers;
         headers.ContentSecurityPolicy = Policy;
@@ -50,7 +50,7 @@ internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, 
             FetchSite = context.Request.Headers["Sec-Fetch-Site"].ToString(),
             ContentType = context.Request.ContentType,
         };
-        return ConsoleRules.Refuse(request, _names, isRegistry ? options.IsSchemaRegistrySet : options.IsConsoleSet);
+        return ConsoleRules.Reject(request, _names, isRegistry ? options.IsSchemaRegistrySet : options.IsConsoleSet);
     }
 
     /// <summary>Whether the client connects from the loopback or from the listener's own address.</summary>

@@ -22,7 +22,7 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
             return true;
         }
 
-        security.Audit.Refused(session, "read the metrics");
+        security.Audit.Rejected(session, "read the metrics");
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
         if (security.Authorizer.NeedsLogin(session))
         {

@@ -28,7 +28,7 @@ internal sealed class RegistryEndpoints(
             return false;
         }
 
-        ApiResponse response = guard.Refuse(context, isApi: true, isRegistry: true) is var (status, reason)
+        ApiResponse response = guard.Reject(context, isApi: true, isRegistry: true) is var (status, reason)
             ? RegistryDocuments.Error(status, reason)
             : await RespondAsync(context);
         await HttpBodies.WriteAsync(context, response, RegistryDocuments.ContentType);

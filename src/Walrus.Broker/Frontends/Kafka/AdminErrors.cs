@@ -7,9 +7,9 @@ namespace Walrus.Broker.Frontends.Kafka;
 /// <summary>Maps the result of a metadata change to a Kafka error code.</summary>
 internal static class AdminErrors
 {
-    public static KafkaError Of(BrokerError? error) => error is null ? KafkaError.None : Of(error.Refusal);
+    public static KafkaError Of(BrokerError? error) => error is null ? KafkaError.None : Of(error.Rejection);
 
-    private static KafkaError Of(MetadataError refusal) => refusal switch
+    private static KafkaError Of(MetadataError rejection) => rejection switch
     {
         MetadataError.None => KafkaError.RequestTimedOut, // The change was not rejected, but it was not confirmed either.
         MetadataError.UnknownTopic or MetadataError.UnknownPartition => KafkaError.UnknownTopicOrPartition,

@@ -36,7 +36,7 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
     /// During shutdown, returns NOT_COORDINATOR for group membership requests; otherwise null. This applies even if this node is the
     /// coordinator, because leadership can move back to it before it stops.
     /// </summary>
-    public IKafkaResponse? FindRefusal(object request) => !_hasBegun ? null : request switch
+    public IKafkaResponse? FindRejection(object request) => !_hasBegun ? null : request switch
     {
         JoinGroupRequest join => new JoinGroupResponse(KafkaError.NotCoordinator) { MemberId = join.MemberId },
         SyncGroupRequest => SyncGroupResponse.Failed(KafkaError.NotCoordinator),

@@ -85,8 +85,8 @@ internal sealed record ClientOrigin(EndPoint? Remote, IPEndPoint? Local)
 
 /// <summary>A handler's result.</summary>
 /// <param name="Answer">The response, or null if none is sent (acks=0).</param>
-/// <param name="Lent">The buffers that the response references. Disposed after the response is written.</param>
-internal readonly record struct KafkaReply(IKafkaResponse? Answer, IDisposable? Lent = null)
+/// <param name="Buffers">The buffers that the response references. Disposed after the response is written.</param>
+internal readonly record struct KafkaReply(IKafkaResponse? Answer, IDisposable? Buffers = null)
 {
     /// <summary>Whether to close the connection after this reply.</summary>
     public bool EndsConnection { get; init; }

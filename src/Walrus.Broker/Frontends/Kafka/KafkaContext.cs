@@ -65,7 +65,7 @@ internal sealed record KafkaContext(
     {
         ConfigOutcome outcome = Configs.Change(before, changes, replacesAll);
         return outcome.Configuration is { } after && Services.Topics.FindConfigProblem(before, after) is { } problem
-            ? ConfigOutcome.Refuse(KafkaError.InvalidConfig, problem)
+            ? ConfigOutcome.Reject(KafkaError.InvalidConfig, problem)
             : outcome;
     }
 }

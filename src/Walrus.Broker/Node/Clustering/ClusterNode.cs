@@ -20,7 +20,7 @@ namespace Walrus.Broker.Node.Clustering;
 /// </summary>
 internal sealed partial class ClusterNode : IAsyncDisposable
 {
-    private readonly NodeDependencies _parts;
+    private readonly NodeDependencies _context;
     private readonly TaskSupervisor _loops;
     private readonly ILogger _log;
     private readonly MetadataFeed _feed = new();
@@ -31,28 +31,28 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private RaftHost? _group;
     private PeerNetwork? _network;
 
-    private ClusterNode(NodeDependencies parts, NodeRecord record)
+    private ClusterNode(NodeDependencies context, NodeRecord record)
     {
         NodeIncarnation own = new(new NodeId(record.Node), new Incarnation(record.Starts));
-        _parts = parts;
-        _log = parts.Logging.CreateLogger<ClusterNode>();
-        _loops = new TaskSupervisor(parts.Logging.CreateLogger<TaskSupervisor>());
+        _context = context;
+        _log = context.Logging.CreateLogger<ClusterNode>();
+        _loops = new TaskSupervisor(context.Logging.CreateLogger<TaskSupervisor>());
         Liveness = new PeerLiveness();
         _eviction = new EvictionMonitor(own);
-        _disks = new FullDisks(parts.Engine, own.Node, parts.Time);
+        _disks = new FullDisks(context.Engine, own.Node, context.Time);
         View = new ClusterView(own, _feed, Liveness, _disks.IsFull)
         {
             MajorityCheck = () => _group is null || Isolation is null,
-            StoreDirectory = parts.Directory,
+            StoreDirectory = context.Directory,
         };
-        (parts.Logging as NameResolvingLoggerFactory)?.Follow(View);
-        _raft = new RaftClient(ClusterChannels.Proposals, new MetadataResultCodec(), parts.Time);
+        (context.Logging as NameResolvingLoggerFactory)?.Follow(View);
+        _raft = new RaftClient(ClusterChannels.Proposals, new MetadataResultCodec(), context.Time);
         Proposer = new RaftProposer(_raft, _feed);
         MetadataAccess metadata = new(View, Proposer, CatchUpAsync, () => _group is { Status.IsLeader: true });
-        Data = new DataPlane(parts, metadata, replacesStore: record.StoreNumber > 0, DataPlaneHooks.None);
-        Figures = new NodeStatsService(View, Data, parts.Directory, parts.Time);
-        PeerPortWarning = new PeerPortWarning(View, parts.Options, parts.Logging.CreateLogger<PeerPortWarning>());
-        Timeline = new Timeline(_feed, parts.Time);
+        Data = new DataPlane(context, metadata, replacesStore: record.StoreNumber > 0, DataPlaneHooks.None);
+        Figures = new NodeStatsService(View, Data, context.Directory, context.Time);
+        PeerPortWarning = new PeerPortWarning(View, context.Options, context.Logging.CreateLogger<PeerPortWarning>());
+        Timeline = new Timeline(_feed, context.Time);
         Liveness.Changed += (_, _) => Timeline.Look(View);
     }
 
@@ -76,9 +76,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
 
     public PeerPortWarning PeerPortWarning { get; }
 
-    public ILoggerFactory Logging => _parts.Logging;
+    public ILoggerFactory Logging => _context.Logging;
 
-    public Advertisement Advertised => _parts.Advertised;
+    public Advertisement Advertised => _context.Advertised;
 
     /// <summary>This node's member of the metadata Raft group.</summary>
     public RaftHost Group => _group!;
@@ -109,11 +109,11 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     /// <summary>Starts the node and registers it with the cluster. Waits indefinitely for a metadata leader.</summary>
     /// <exception cref="NodeStartException">The cluster rejects the node.</exception>
     /// <exception cref="Storage.StorageException">The store cannot be read or written.</exception>
-    public static async Task<ClusterNode> StartAsync(NodeDependencies parts, CancellationToken cancellationToken)
+    public static async Task<ClusterNode> StartAsync(NodeDependencies context, CancellationToken cancellationToken)
     {
-        NodeRecordStore records = new(parts.Engine, parts.Directory);
-        StartPlan plan = await IdentityResolver.EnterAsync(parts, records, cancellationToken);
-        ClusterNode node = new(parts, plan.Record);
+        NodeRecordStore records = new(context.Engine, context.Directory);
+        StartPlan plan = await IdentityResolver.EnterAsync(context, records, cancellationToken);
+        ClusterNode node = new(context, plan.Record);
         try
         {
             await node.RunAsync(plan, records, cancellationToken);
@@ -144,12 +144,12 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     /// </summary>
     public async Task HandOverAsync()
     {
-        if (_parts.Engine.Failure is not null || Group.Stopped.IsCompleted)
+        if (_context.Engine.Failure is not null || Group.Stopped.IsCompleted)
         {
             return;
         }
 
-        using CancellationTokenSource bound = new(Limits.HandOverMax, _parts.Time);
+        using CancellationTokenSource bound = new(Limits.HandOverMax, _context.Time);
         try
         {
             await Data.Rollover.HandOverAsync(bound.Token);
@@ -193,10 +193,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         PeerTransport transport = new();
         _network = OpenNetwork(plan, transport);
         _group = await RaftHost.StartAsync(
-            GroupOptions(plan), _parts.Engine, new MetadataReplica(new MetadataMachine(Timeline)), transport, cancellationToken);
+            GroupOptions(plan), _context.Engine, new MetadataReplica(new MetadataMachine(Timeline)), transport, cancellationToken);
         _records = new NodeRecordUpdater(
-            records, plan.Record, () => Group.Status.Members, _parts.Logging.CreateLogger<NodeRecordUpdater>());
-        SecretDistributor secret = new(View, Proposer, _records, _network, _parts.Logging.CreateLogger<SecretDistributor>());
+            records, plan.Record, () => Group.Status.Members, _context.Logging.CreateLogger<NodeRecordUpdater>());
+        SecretDistributor secret = new(View, Proposer, _records, _network, _context.Logging.CreateLogger<SecretDistributor>());
         transport.Join(_network, Group);
         _disks.Join(_network);
         Figures.Join(_network);
@@ -208,13 +208,13 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         }
 
         await Data.StartAsync(_network, cancellationToken);
-        _parts.Links.Start();
+        _context.Links.Start();
         if (plan.IsAlone)
         {
             await CheckMetadataLossAsync(cancellationToken);
         }
 
-        MembershipReconciler members = new(Group, View, _parts.Logging.CreateLogger<MembershipReconciler>());
+        MembershipReconciler members = new(Group, View, _context.Logging.CreateLogger<MembershipReconciler>());
         Reconciler reconciler = new(
             View,
             [
@@ -224,11 +224,11 @@ internal sealed partial class ClusterNode : IAsyncDisposable
                 _records.Reconcile,
                 members.Reconcile,
             ],
-            _parts.Time,
-            _parts.Logging.CreateLogger<Reconciler>());
+            _context.Time,
+            _context.Logging.CreateLogger<Reconciler>());
         RunLoops(reconciler, members);
         _loops.Run("cluster secret distribution", secret.RunAsync);
-        _loops.Run("peer discovery", IdentityResolver.Search(_parts, plan, _network, () => !Group.Status.Leader.IsNone).RunAsync);
+        _loops.Run("peer discovery", IdentityResolver.Search(_context, plan, _network, () => !Group.Status.Leader.IsNone).RunAsync);
         Ended = EndAsync();
         await EnterAsync(plan.Record, _records.BecomeMemberAsync, cancellationToken);
         Timeline.Begin(View);
@@ -253,8 +253,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         {
             throw new NodeStartException(
                 $"This broker's topic metadata is corrupt, and no other node has a replica. {forgotten} No broker can start from "
-                    + $"{_parts.Directory}, but the records can be salvaged: `walrus-cli inspect {_parts.Directory}` lists "
-                + $"the topics by number, and `walrus-cli export __seg.NUMBER FILE --data-dir {_parts.Directory}` exports one topic. "
+                    + $"{_context.Directory}, but the records can be salvaged: `walrus-cli inspect {_context.Directory}` lists "
+                + $"the topics by number, and `walrus-cli export __seg.NUMBER FILE --data-dir {_context.Directory}` exports one topic. "
                 + $"Then start with an empty directory and import the files.");
         }
     }
@@ -265,7 +265,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     /// </summary>
     private async Task<Exception?> EndAsync()
     {
-        Task<StorageException> store = _parts.Engine.Failed;
+        Task<StorageException> store = _context.Engine.Failed;
         _ = await Task.WhenAny((Task)Group.Stopped, _loops.Failed, _eviction.Evicted, store);
         return store.IsCompleted ? await store
             : _eviction.Evicted.IsCompleted ? await _eviction.Evicted
@@ -277,7 +277,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private async Task EnterAsync(NodeRecord record, Func<Task> becomeMember, CancellationToken cancellationToken)
     {
         using CancellationTokenSource given = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task entering = new NodeRegistration(_parts, View, Proposer, Data.Segments.Settled, _parts.Logging.CreateLogger<NodeRegistration>())
+        Task entering = new NodeRegistration(
+            _context, View, Proposer, Data.Segments.Settled, _context.Logging.CreateLogger<NodeRegistration>())
             .EnterAsync(record, becomeMember, given.Token);
         if (await Task.WhenAny(entering, Ended) == Ended && await Ended is { } cause)
         {
@@ -308,10 +309,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
                 Proposer,
                 () => NodeRecordUpdater.Peers(View.State, Group.Status.Members, NodeId.None),
                 CatchUpAsync,
-                _parts.Time,
-                _parts.Logging));
-        PeerIdentity identity = new(new ClusterId(plan.Record.Cluster), View.Own.Node, View.Own.Incarnation, _parts.Advertised.Peer);
-        return _parts.Links.Open(identity, services, CreateJitter());
+                _context.Time,
+                _context.Logging));
+        PeerIdentity identity = new(new ClusterId(plan.Record.Cluster), View.Own.Node, View.Own.Incarnation, _context.Advertised.Peer);
+        return _context.Links.Open(identity, services, CreateJitter());
     }
 
     private RaftHostOptions GroupOptions(StartPlan plan) => new()
@@ -325,9 +326,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Start = plan.RaftStart,
         InitialMembers = plan.Record.Phase == NodePhase.Founding ? MemberSet.OfVoters(View.Own.Node) : MemberSet.Empty,
         Jitter = CreateJitter().Next,
-        Time = _parts.Time,
-        Logging = _parts.Logging,
-        StoreDirectory = _parts.Directory,
+        Time = _context.Time,
+        Logging = _context.Logging,
+        StoreDirectory = _context.Directory,
     };
 
     /// <summary>Creates a jitter source whose seed differs between nodes and starts.</summary>
@@ -336,10 +337,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private void RunLoops(Reconciler reconciler, MembershipReconciler members)
     {
         _loops.Run("metadata reconciliation", reconciler.RunAsync);
-        _loops.Run("the store format upgrade", new StoreFormatUpgrader(View, _parts.Engine).RunAsync);
+        _loops.Run("the store format upgrade", new StoreFormatUpgrader(View, _context.Engine).RunAsync);
         _loops.Run("disk-full reporting", _disks.RunAsync);
         _loops.Run("Raft membership reconciliation", members.RunAsync);
-        ListenerPublisher listeners = new(View, Proposer, Advertised.Listeners, _parts.Logging.CreateLogger<ListenerPublisher>());
+        ListenerPublisher listeners = new(View, Proposer, Advertised.Listeners, _context.Logging.CreateLogger<ListenerPublisher>());
         _loops.Run("publishing the listeners", listeners.RunAsync);
         Data.RunIn(_loops, Liveness, _disks, Group);
     }

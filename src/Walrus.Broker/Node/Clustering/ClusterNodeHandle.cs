@@ -18,11 +18,11 @@ internal sealed class ClusterNodeHandle
     public string? Failure => _part is { Ended: { IsCompleted: true, Result: { } cause } } ? cause.Message : null;
 
     /// <inheritdoc cref="ClusterNode.StartAsync"/>
-    public async Task EnterAsync(NodeDependencies parts, CancellationToken cancellationToken)
+    public async Task EnterAsync(NodeDependencies context, CancellationToken cancellationToken)
     {
         try
         {
-            ClusterNode runtime = await ClusterNode.StartAsync(parts, cancellationToken);
+            ClusterNode runtime = await ClusterNode.StartAsync(context, cancellationToken);
             _part = runtime;
             _ = _entered.TrySetResult(runtime);
         }

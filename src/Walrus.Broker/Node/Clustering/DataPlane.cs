@@ -24,25 +24,30 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     /// <summary>
     /// Creates the components without starting them. <paramref name="replacesStore"/> is true if this store replaces a lost one.
     /// </summary>
-    public DataPlane(NodeDependencies parts, MetadataAccess metadata, bool replacesStore, DataPlaneHooks hooks)
+    public DataPlane(NodeDependencies context, MetadataAccess metadata, bool replacesStore, DataPlaneHooks hooks)
     {
-        (IClusterView view, IMetadataProposer proposer, TimeProvider time) = (metadata.View, metadata.Proposer, parts.Time);
-        Segments = new SegmentHost(parts.Engine, view.Own, new SegmentHostOptions
+        (IClusterView view, IMetadataProposer proposer, TimeProvider time) = (metadata.View, metadata.Proposer, context.Time);
+        Segments = new SegmentHost(context.Engine, view.Own, new SegmentHostOptions
         {
-            Fsync = parts.Options.Fsync,
+            Fsync = context.Options.Fsync,
             BootId = hooks.ReadBootId(),
             ReplacesStore = replacesStore,
             HasSuccessor = partition => RolloverPolicy.HasSuccessor(view, partition),
-            StoreDirectory = parts.Directory,
+            StoreDirectory = context.Directory,
             Time = time,
-            Logging = parts.Logging,
+            Logging = context.Logging,
         });
-        _producers = new ProducerHost(parts.Engine, Segments, hooks.ForProducers(view), proposer, _calls, time, parts.Logging);
+        _producers = new ProducerHost(context.Engine, Segments, hooks.ForProducers(view), proposer, _calls, time, context.Logging);
         Router = new PartitionRouter(
-            view, hooks.ForRouter(Segments), hooks.ForRouter(parts.Engine.WaitForRoomAsync), hooks.ForRouter(_calls), time, parts.Logging);
-        _peers = new SegmentPeers(view, hooks.ForPeers(Segments), time, parts.Logging);
-        Clock = new ClusterClock(view, _calls, () => parts.Engine.DoubtsClock, time);
-        Tier = parts.Options.Tier is { } tier ? new TieredStorage(tier, view, parts) : null;
+            view,
+            hooks.ForRouter(Segments),
+            hooks.ForRouter(context.Engine.WaitForRoomAsync),
+            hooks.ForRouter(_calls),
+            time,
+            context.Logging);
+        _peers = new SegmentPeers(view, hooks.ForPeers(Segments), time, context.Logging);
+        Clock = new ClusterClock(view, _calls, () => context.Engine.DoubtsClock, time);
+        Tier = context.Options.Tier is { } tier ? new TieredStorage(tier, view, context) : null;
         Reader = new PartitionReader(view, _peers, hooks.ForReader(Segments), _peers.Log, time)
         {
             Lease = hooks.ForReader(MetadataLease.Over(view, metadata.CatchUp, time)),
@@ -53,36 +58,36 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
         ISegmentPeers peers = hooks.ForMaintenance(_peers);
         Contents = new SegmentContents(view, peers, time);
-        _maintenance = new SegmentMaintenance(parts, metadata, (Segments, _peers), peers, Clock, hooks);
+        _maintenance = new SegmentMaintenance(context, metadata, (Segments, _peers), peers, Clock, hooks);
         Rollover = new RolloverMonitor(
-            view, proposer, Segments, parts.Options.MonitorInterval, time, parts.Logging.CreateLogger<RolloverMonitor>())
+            view, proposer, Segments, context.Options.MonitorInterval, time, context.Logging.CreateLogger<RolloverMonitor>())
         {
             Contents = Contents,
-            EntriesMaxHere = parts.Options.IsSegmentEntriesSet ? parts.Options.SegmentEntriesMax : null,
+            EntriesMaxHere = context.Options.IsSegmentEntriesSet ? context.Options.SegmentEntriesMax : null,
         };
         CompactionPause = new CompactionPause(view, _calls, time);
         CompactionOptions compaction = hooks.ForCompaction(new CompactionOptions
         {
             NewSeed = static () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
-            SpareBytes = () => parts.Engine.SpareBytes,
-            DoubtsClock = () => parts.Engine.DoubtsClock,
+            SpareBytes = () => context.Engine.SpareBytes,
+            DoubtsClock = () => context.Engine.DoubtsClock,
         });
         _compactor = new LogCompactor(
             new(view, proposer, Committed, Segments, peers, compaction, time) { Clock = Clock, Pause = CompactionPause },
             Segments,
             Rollover,
-            parts.Logging);
+            context.Logging);
         Tiering = Tier is null ? null : new TierController(
             new(view, proposer, Reader, Clock, metadata.CatchUp, Tier.Options, Tier.Log, time), Segments, Rollover, metadata.IsLeader);
 
-        _cursorHost = new CursorHost(view, hooks.ForCursors(Segments), hooks.ForCursors(Committed), proposer, time, parts.Logging, Ends);
-        Cursors = new SharedCursors(view, _cursorHost, hooks.ForCursors(_calls), time, parts.Logging);
-        Groups = new ConsumerGroups(view, _cursorHost, _calls, time, parts.Logging);
+        _cursorHost = new CursorHost(view, hooks.ForCursors(Segments), hooks.ForCursors(Committed), proposer, time, context.Logging, Ends);
+        Cursors = new SharedCursors(view, _cursorHost, hooks.ForCursors(_calls), time, context.Logging);
+        Groups = new ConsumerGroups(view, _cursorHost, _calls, time, context.Logging);
         KafkaRelay = new CoordinatorRelay(view, _calls);
-        CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, time, parts.Logging.CreateLogger<GroupHost>());
+        CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, time, context.Logging.CreateLogger<GroupHost>());
         LeadershipCheck isLed = hooks.ForCoordinators(Ends.IsLedAsync);
-        KafkaGroups = new GroupHost(coordinators, hooks.ForGroups(_calls), isLed, parts.Options.FirstRebalanceDelay);
-        ILogger log = parts.Logging.CreateLogger<TransactionHost>();
+        KafkaGroups = new GroupHost(coordinators, hooks.ForGroups(_calls), isLed, context.Options.FirstRebalanceDelay);
+        ILogger log = context.Logging.CreateLogger<TransactionHost>();
         Transactions = new TransactionService(coordinators with { Log = log }, _calls, isLed, Router, KafkaGroups, hooks.ForTransactions);
         _abandoned = new AbandonedTransactions(view, Segments, KafkaGroups, Transactions, time, log);
     }

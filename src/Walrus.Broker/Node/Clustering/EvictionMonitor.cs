@@ -18,9 +18,9 @@ internal sealed class EvictionMonitor(NodeIncarnation own) : IPeerObserver
     public Task<Exception> Evicted => _told.Task;
 
     /// <inheritdoc/>
-    public void Refused(NodeId peer, PeerLane lane, HandshakeError refusal, bool isOurs, string text)
+    public void Rejected(NodeId peer, PeerLane lane, HandshakeError rejection, bool isOurs, string text)
     {
-        if (!isOurs && refusal is HandshakeError.Removed or HandshakeError.StaleIncarnation or HandshakeError.NodeTwice)
+        if (!isOurs && rejection is HandshakeError.Removed or HandshakeError.StaleIncarnation or HandshakeError.NodeTwice)
         {
             Evict($"Node {peer} rejected this node: {text}.");
         }

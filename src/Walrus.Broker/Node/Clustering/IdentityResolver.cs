@@ -18,14 +18,14 @@ internal static class IdentityResolver
     /// that cluster before this method returns.
     /// </summary>
     /// <exception cref="NodeStartException">The store belongs to another node or cluster, or no member accepts this node.</exception>
-    public static async Task<StartPlan> EnterAsync(NodeDependencies parts, NodeRecordStore store, CancellationToken cancellationToken)
+    public static async Task<StartPlan> EnterAsync(NodeDependencies context, NodeRecordStore store, CancellationToken cancellationToken)
     {
-        StartPlan plan = StartPlan.Decide(store.Load(), parts.Options, parts.Advertised.Peer, Guid.NewGuid, parts.Directory);
+        StartPlan plan = StartPlan.Decide(store.Load(), context.Options, context.Advertised.Peer, Guid.NewGuid, context.Directory);
         await using IAsyncDisposable? waiting = plan.MayBeKnown
-            || (plan.Record.Phase == NodePhase.Joining && !parts.Options.InitialPeers.IsEmpty)
-            ? parts.Links.Wait(parts.Options.NodeId, parts.Advertised.Peer, new WaitingService(founds: plan.MayBeKnown))
+            || (plan.Record.Phase == NodePhase.Joining && !context.Options.InitialPeers.IsEmpty)
+            ? context.Links.Wait(context.Options.NodeId, context.Advertised.Peer, new WaitingService(founds: plan.MayBeKnown))
             : null;
-        if (plan.MayBeKnown && await Client(parts, plan).IsThereAClusterAsync(cancellationToken))
+        if (plan.MayBeKnown && await Client(context, plan).IsThereAClusterAsync(cancellationToken))
         {
             plan = plan.Joins();
         }
@@ -39,8 +39,8 @@ internal static class IdentityResolver
         await store.SaveAsync(plan.Record, cancellationToken);
         NodeRecord record = plan.Record.Phase switch
         {
-            NodePhase.Joining => await JoinAsync(parts, store, plan, cancellationToken),
-            NodePhase.Member when !plan.Ask.IsEmpty => await RefreshAsync(parts, plan, cancellationToken),
+            NodePhase.Joining => await JoinAsync(context, store, plan, cancellationToken),
+            NodePhase.Member when !plan.Ask.IsEmpty => await RefreshAsync(context, plan, cancellationToken),
             _ => plan.Record,
         };
         await store.SaveAsync(record, cancellationToken);
@@ -49,25 +49,25 @@ internal static class IdentityResolver
 
     /// <summary>Joins a cluster. Each step is persisted before the next, so a join can resume after a crash.</summary>
     private static async Task<NodeRecord> JoinAsync(
-        NodeDependencies parts, NodeRecordStore store, StartPlan plan, CancellationToken cancellationToken)
+        NodeDependencies context, NodeRecordStore store, StartPlan plan, CancellationToken cancellationToken)
     {
         // An interrupted earlier join may have recorded further members to contact.
         ImmutableArray<PeerAddress> ask = [.. plan.Ask, .. plan.Record.Peers.Select(peer => new PeerAddress(peer.Host, peer.Port))];
         if (ask.IsEmpty)
         {
             throw new NodeStartException(
-                $"--join: the node in {parts.Directory} has not finished joining a cluster. Set --join to the peer address of a cluster "
+                $"--join: the node in {context.Directory} has not finished joining a cluster. Set --join to the peer address of a cluster "
                     + $"member.");
         }
 
-        JoinClient client = Client(parts, plan with { Ask = ask });
+        JoinClient client = Client(context, plan with { Ask = ask });
         NodeRecord record = plan.Record;
-        JoinResponse response = await client.JoinAsync(Registration(parts, record), cancellationToken);
+        JoinResponse response = await client.JoinAsync(Registration(context, record), cancellationToken);
         while (response.ComeAs is { } incarnation)
         {
             record = record with { Starts = Math.Max(incarnation, record.Starts), Replaces = true };
             await store.SaveAsync(record, cancellationToken);
-            response = await client.JoinAsync(Registration(parts, record), cancellationToken);
+            response = await client.JoinAsync(Registration(context, record), cancellationToken);
         }
 
         return record with
@@ -79,23 +79,24 @@ internal static class IdentityResolver
         };
     }
 
-    private static JoinRegistration Registration(NodeDependencies parts, NodeRecord record) => new(
+    private static JoinRegistration Registration(NodeDependencies context, NodeRecord record) => new(
         record.Node,
-        parts.Engine.StoreId,
+        context.Engine.StoreId,
         record.Starts,
-        NameOf(parts),
-        parts.Advertised.ClientHost,
-        parts.Advertised.ClientPort,
-        parts.Advertised.Peer.Host,
-        parts.Advertised.Peer.Port)
+        NameOf(context),
+        context.Advertised.ClientHost,
+        context.Advertised.ClientPort,
+        context.Advertised.Peer.Host,
+        context.Advertised.Peer.Port)
     {
         Cluster = record.Cluster,
         Replaces = record.Replaces,
     };
 
-    private static async Task<NodeRecord> RefreshAsync(NodeDependencies parts, StartPlan plan, CancellationToken cancellationToken)
+    private static async Task<NodeRecord> RefreshAsync(NodeDependencies context, StartPlan plan, CancellationToken cancellationToken)
     {
-        FoundMembers found = await Client(parts, plan).FindAsync(new ClusterId(plan.Record.Cluster), parts.Directory, cancellationToken);
+        FoundMembers found =
+            await Client(context, plan).FindAsync(new ClusterId(plan.Record.Cluster), context.Directory, cancellationToken);
         Dictionary<long, PeerRecord> peers = plan.Record.Peers.ToDictionary(peer => peer.Node);
         foreach ((NodeId node, PeerAddress address) in found.Asked.AddRange(found.Others))
         {
@@ -112,19 +113,19 @@ internal static class IdentityResolver
     /// Creates the loop that rediscovers peers while there is no Raft leader. Its logging is disabled, because the discovery at startup has
     /// already logged the same problems.
     /// </summary>
-    public static MemberSearch Search(NodeDependencies parts, StartPlan plan, PeerNetwork network, Func<bool> hasLeader) => new(
-        Client(parts with { Logging = NullLoggerFactory.Instance }, plan),
+    public static MemberSearch Search(NodeDependencies context, StartPlan plan, PeerNetwork network, Func<bool> hasLeader) => new(
+        Client(context with { Logging = NullLoggerFactory.Instance }, plan),
         (new ClusterId(plan.Record.Cluster), new NodeId(plan.Record.Node)),
         network,
         hasLeader,
-        parts.Time);
+        context.Time);
 
-    public static string NameOf(NodeDependencies parts) => parts.Options.NodeName ?? $"node-{parts.Options.NodeId}";
+    public static string NameOf(NodeDependencies context) => context.Options.NodeName ?? $"node-{context.Options.NodeId}";
 
-    private static JoinClient Client(NodeDependencies parts, StartPlan plan) =>
-        new(parts.Links.Guest(parts.Advertised.Peer), plan.Ask, parts.Time, parts.Logging.CreateLogger<JoinClient>())
+    private static JoinClient Client(NodeDependencies context, StartPlan plan) =>
+        new(context.Links.Guest(context.Advertised.Peer), plan.Ask, context.Time, context.Logging.CreateLogger<JoinClient>())
         {
-            Credential = parts.Options.AdminPassword is { } password ? (parts.Options.AdminUser, password) : null,
+            Credential = context.Options.AdminPassword is { } password ? (context.Options.AdminUser, password) : null,
             Authentication = plan.Record.Secret?.ToAuthentication(),
         };
 }

@@ -18,7 +18,7 @@ internal sealed partial class ListenerPublisher(
         while (true)
         {
             ClusterMetadata state = view.State;
-            NodeMetadata? registered = state.FindNode(view.Own.Node) is { } node && node.Life == view.Own ? node : null;
+            NodeMetadata? registered = state.FindNode(view.Own.Node) is { } node && node.CurrentIncarnation == view.Own ? node : null;
             if (registered?.Listeners == listeners)
             {
                 return;

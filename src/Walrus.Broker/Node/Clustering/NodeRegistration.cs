@@ -9,7 +9,7 @@ namespace Walrus.Broker.Node.Clustering;
 
 /// <summary>Registers and activates this node at startup. The first node also bootstraps the cluster. Every step is idempotent.</summary>
 internal sealed partial class NodeRegistration(
-    NodeDependencies parts, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<NodeRegistration> log)
+    NodeDependencies context, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<NodeRegistration> log)
 {
     private static readonly TopicName FirstTopic = new("logs");
 
@@ -31,9 +31,9 @@ internal sealed partial class NodeRegistration(
                 await ProposeAsync(new CreateSecret(authentication.Secret), cancellationToken);
             }
 
-            if (parts.Options.AdminPassword is { } password && view.State.Access == AccessTable.Empty)
+            if (context.Options.AdminPassword is { } password && view.State.Access == AccessTable.Empty)
             {
-                User administrator = PasswordUsers.Create(parts.Options.AdminUser, password, isAdministrator: true);
+                User administrator = PasswordUsers.Create(context.Options.AdminUser, password, isAdministrator: true);
                 await ProposeAsync(new ChangeAccess(0, [new SetUser(administrator), new SetMode(AccessMode.Required)]), cancellationToken);
             }
         }
@@ -58,7 +58,7 @@ internal sealed partial class NodeRegistration(
         }
 
         await ProposeAsync(new ActivateNode(view.Own), cancellationToken);
-        if (record.Phase == NodePhase.Founding && parts.Options.CreatesLogsTopic)
+        if (record.Phase == NodePhase.Founding && context.Options.CreatesLogsTopic)
         {
             await CreateAsync(FirstTopic, 1, TopicConfiguration.Default, cancellationToken);
         }
@@ -75,7 +75,7 @@ internal sealed partial class NodeRegistration(
     /// <summary>Waits until this node has applied its own registration, so that its Raft log is not empty.</summary>
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
-        while (view.State is var state && state.FindNode(view.Own.Node)?.Life != view.Own)
+        while (view.State is var state && state.FindNode(view.Own.Node)?.CurrentIncarnation != view.Own)
         {
             await view.ChangedAsync(state, cancellationToken);
         }
@@ -83,20 +83,20 @@ internal sealed partial class NodeRegistration(
 
     private ClusterConfiguration Defaults() => new(TopicSettings.Default with
     {
-        ReplicationFactor = parts.Options.ReplicationFactor,
-        Acks = parts.Options.Acks,
-        SegmentEntriesMax = parts.Options.SegmentEntriesMax,
+        ReplicationFactor = context.Options.ReplicationFactor,
+        Acks = context.Options.Acks,
+        SegmentEntriesMax = context.Options.SegmentEntriesMax,
     });
 
     private RegisterNode Registration(ClusterId cluster) => new()
     {
         Cluster = cluster,
         Node = view.Own.Node,
-        Store = new StoreId(parts.Engine.StoreId),
+        Store = new StoreId(context.Engine.StoreId),
         Incarnation = view.Own.Incarnation,
-        Name = IdentityResolver.NameOf(parts),
-        ClientAddress = new NodeAddress(parts.Advertised.ClientHost, parts.Advertised.ClientPort),
-        PeerAddress = new NodeAddress(parts.Advertised.Peer.Host, parts.Advertised.Peer.Port),
+        Name = IdentityResolver.NameOf(context),
+        ClientAddress = new NodeAddress(context.Advertised.ClientHost, context.Advertised.ClientPort),
+        PeerAddress = new NodeAddress(context.Advertised.Peer.Host, context.Advertised.Peer.Port),
     };
 
     private async Task CreateAsync(TopicName name, int partitions, TopicConfiguration configuration, CancellationToken cancellationToken)
@@ -121,7 +121,7 @@ internal sealed partial class NodeRegistration(
                 return;
             }
 
-            await Task.Delay(Limits.PlacementPause, parts.Time, cancellationToken);
+            await Task.Delay(Limits.PlacementPause, context.Time, cancellationToken);
         }
     }
 
@@ -135,37 +135,37 @@ internal sealed partial class NodeRegistration(
                 return;
             }
 
-            if (outcome.Result is { Refusal: MetadataError.NodeRemoved } removed && removed.Node.Node == view.Own.Node)
+            if (outcome.Result is { Rejection: MetadataError.NodeRemoved } removed && removed.Node.Node == view.Own.Node)
             {
                 // This node was removed, but the others may still need its Raft vote for a majority. Keep running until it is evicted.
                 LogRemoved(view.Own.Node);
-                await Task.Delay(Timeout.InfiniteTimeSpan, parts.Time, cancellationToken);
+                await Task.Delay(Timeout.InfiniteTimeSpan, context.Time, cancellationToken);
             }
 
-            if (outcome.Result is { } refused)
+            if (outcome.Result is { } rejected)
             {
-                throw new NodeStartException($"The cluster rejected node {view.Own.Node}: {Advice(refused)}");
+                throw new NodeStartException($"The cluster rejected node {view.Own.Node}: {Advice(rejected)}");
             }
 
-            if (outcome.Fate == ProposalStatus.Rejected)
+            if (outcome.Status == ProposalStatus.Rejected)
             {
                 throw new NodeStartException("The Raft metadata service of this node has stopped; see the log for the cause.");
             }
         }
     }
 
-    private string Advice(MetadataResult refused) => refused.Refusal switch
+    private string Advice(MetadataResult rejected) => rejected.Rejection switch
     {
         MetadataError.StaleIncarnation =>
-            $"{MetadataErrorTexts.Describe(refused)}, and this process is incarnation {view.Own.Incarnation} (the node's start counter). "
-                + $"Either the data directory {parts.Directory} is an outdated copy, or another process runs on a copy of it. If no such "
+            $"{MetadataErrorTexts.Describe(rejected)}, and this process is incarnation {view.Own.Incarnation} (the node's start counter). "
+                + $"Either the data directory {context.Directory} is an outdated copy, or another process runs on a copy of it. If no such "
                 + $"process is running, delete the directory and restart with --join set to the peer address of another node. The node "
                 + $"then copies its data from the other nodes.",
-        MetadataError.NodeIdTaken => $"{MetadataErrorTexts.Describe(refused)}. "
-            + $"If `walrus-cli repair` created {parts.Directory}, do not start a cluster node from it. "
+        MetadataError.NodeIdTaken => $"{MetadataErrorTexts.Describe(rejected)}. "
+            + $"If `walrus-cli repair` created {context.Directory}, do not start a cluster node from it. "
             + "Start the node with an empty data directory, and set --join to the peer address of another node. "
             + "The node then copies its data from the other nodes.",
-        _ => $"{MetadataErrorTexts.Describe(refused)}.",
+        _ => $"{MetadataErrorTexts.Describe(rejected)}.",
     };
 
     [LoggerMessage(1320, LogLevel.Information, "Node {Life} is active in cluster {Cluster}")]

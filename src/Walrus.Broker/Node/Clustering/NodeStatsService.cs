@@ -54,10 +54,10 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
         List<long> openBytes = [];
         foreach ((PartitionId partition, Offset end) in data.Segments.LedEnds)
         {
-            if (state.FindTopic(partition.Topic) is { IsInternal: false } topic && topic.Find(partition.Number) is { } chain)
+            if (state.FindTopic(partition.Topic) is { IsInternal: false } topic && topic.Find(partition.Number) is { } metadata)
             {
                 ends.AddRange([partition.Topic.Value, partition.Number.Value, end.Value]);
-                openBytes.Add(data.Segments.BytesOf(new SegmentId(partition, chain.Last.Number)));
+                openBytes.Add(data.Segments.BytesOf(new SegmentId(partition, metadata.Last.Number)));
             }
         }
 

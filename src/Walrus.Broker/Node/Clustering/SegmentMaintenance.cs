@@ -14,7 +14,7 @@ internal sealed class SegmentMaintenance : IDisposable
 
     /// <summary>Creates the loops without starting them. Most act only while this node is the metadata leader.</summary>
     public SegmentMaintenance(
-        NodeDependencies parts,
+        NodeDependencies context,
         MetadataAccess metadata,
         (SegmentHost Own, SegmentPeers Others) copies,
         ISegmentPeers peers,
@@ -23,11 +23,11 @@ internal sealed class SegmentMaintenance : IDisposable
     {
         (IClusterView view, IMetadataProposer proposer, _, Func<bool> leads) = metadata;
         ISealedReplicas sealedReplicas = hooks.ForMaintenance(copies.Own.SealedReplicas);
-        _failover = new FailoverController(view, proposer, peers, leads, parts.Time, parts.Logging);
-        _gaps = new GapFiller(view, copies.Own, sealedReplicas, copies.Others.Fill, parts.Time, parts.Logging);
-        _repair = new ReplicaRepair(view, proposer, peers, leads, parts.Time, parts.Logging) { Progress = copies.Others.Progress };
-        _scrubber = new Scrubber(view.Meters, sealedReplicas, parts.Options.Scrub, parts.Time, hooks.CreateRandom(), parts.Logging);
-        _retention = new ClusterRetention(view, proposer, peers, leads, parts.Time, parts.Logging)
+        _failover = new FailoverController(view, proposer, peers, leads, context.Time, context.Logging);
+        _gaps = new GapFiller(view, copies.Own, sealedReplicas, copies.Others.Fill, context.Time, context.Logging);
+        _repair = new ReplicaRepair(view, proposer, peers, leads, context.Time, context.Logging) { Progress = copies.Others.Progress };
+        _scrubber = new Scrubber(view.Meters, sealedReplicas, context.Options.Scrub, context.Time, hooks.CreateRandom(), context.Logging);
+        _retention = new ClusterRetention(view, proposer, peers, leads, context.Time, context.Logging)
         {
             Clock = clock,
             Interval = hooks.RetentionInterval,

@@ -6,11 +6,11 @@ namespace Walrus.Broker.Node.Clustering;
 /// <summary>A node's access to its object store, which reads and the <see cref="TierController"/> share.</summary>
 internal sealed class TieredStorage : IDisposable
 {
-    public TieredStorage(TierOptions options, IClusterView view, NodeDependencies parts)
+    public TieredStorage(TierOptions options, IClusterView view, NodeDependencies context)
     {
         Options = options;
-        Log = new TierLog(parts.Logging.CreateLogger<TierController>(), view.Meters);
-        Reader = new RemoteSegmentReader(view, options, Log, parts.Time);
+        Log = new TierLog(context.Logging.CreateLogger<TierController>(), view.Meters);
+        Reader = new RemoteSegmentReader(view, options, Log, context.Time);
         Log.Meter.CreateObservableGauge(
             "walrus.tier.cache", () => Reader.CachedBytes, "By", "Memory used to cache segments read from tiered storage.");
     }

@@ -146,13 +146,13 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
                 Partition: var partition,
                 Segment: var segment,
                 IsClean: var isClean,
-            } when after.FindPartition(partition) is { } chain:
+            } when after.FindPartition(partition) is { } metadata:
                 Add(
                     isClean ? TimelineKind.RolledOver : TimelineKind.TookOver,
                     after,
                     partition.Topic,
                     segment.Leader.Node,
-                    chain.Last.Leader.Node);
+                    metadata.Last.Leader.Node);
                 break;
             case ReplicasChanged { Partition: var partition }:
                 Add(TimelineKind.Copied, after, partition.Topic);

@@ -40,10 +40,10 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
     private readonly LeadershipCheck _isLed;
     private readonly CoordinatorRuntime<CoordinatorLog<TTable>, TCoordinator> _owners;
 
-    protected CoordinatorHost(TopicName topic, CoordinatorDependencies parts, LeadershipCheck isLed)
+    protected CoordinatorHost(TopicName topic, CoordinatorDependencies context, LeadershipCheck isLed)
     {
-        (_topic, _view, Time, _isLed) = (topic, parts.View, parts.Time, isLed);
-        _owners = new(topic, parts, isWhole => new CoordinatorLog<TTable>(isWhole, CreateTable, Time), CreateCoordinator);
+        (_topic, _view, Time, _isLed) = (topic, context.View, context.Time, isLed);
+        _owners = new(topic, context, isWhole => new CoordinatorLog<TTable>(isWhole, CreateTable, Time), CreateCoordinator);
     }
 
     /// <summary>The coordinators that have loaded their state.</summary>
@@ -109,13 +109,13 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
     /// </summary>
     /// <param name="key">The group ID or transactional ID.</param>
     /// <param name="decide">Applies the request.</param>
-    /// <param name="refuse">Creates the response for an error.</param>
+    /// <param name="reject">Creates the response for an error.</param>
     /// <param name="stopWaiting">Ends the wait.</param>
     public Task<IKafkaResponse> AskAsync(
-        string key, CoordinatorDecision<TTable> decide, Func<KafkaError, IKafkaResponse> refuse, CancellationToken stopWaiting) =>
+        string key, CoordinatorDecision<TTable> decide, Func<KafkaError, IKafkaResponse> reject, CancellationToken stopWaiting) =>
         Find(key) is { } coordinator
-            ? AskAsync(coordinator, decide, refuse, stopWaiting)
-            : Task.FromResult(refuse(LeaderOf(key)?.Node == _view.Own.Node ? KafkaError.CoordinatorLoading : KafkaError.NotCoordinator));
+            ? AskAsync(coordinator, decide, reject, stopWaiting)
+            : Task.FromResult(reject(LeaderOf(key)?.Node == _view.Own.Node ? KafkaError.CoordinatorLoading : KafkaError.NotCoordinator));
 
     protected abstract TTable CreateTable();
 
@@ -127,7 +127,7 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
     }
 
     protected async Task<IKafkaResponse> AskAsync(
-        TCoordinator coordinator, CoordinatorDecision<TTable> decide, Func<KafkaError, IKafkaResponse> refuse,
+        TCoordinator coordinator, CoordinatorDecision<TTable> decide, Func<KafkaError, IKafkaResponse> reject,
         CancellationToken stopWaiting)
     {
         // A JoinGroup can wait for minutes. Recheck leadership meanwhile, so that the client is not stuck on an isolated node.
@@ -138,7 +138,7 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
         }
         while (!response.IsCompleted && await ConfirmAsync(coordinator.Segment.Partition, stopWaiting) != KafkaError.NotCoordinator);
 
-        return (response.IsCompleted ? await response : null) ?? refuse(KafkaError.NotCoordinator);
+        return (response.IsCompleted ? await response : null) ?? reject(KafkaError.NotCoordinator);
     }
 
     protected TCoordinator? Find(PartitionNumber partition) => _owners.Find(partition);

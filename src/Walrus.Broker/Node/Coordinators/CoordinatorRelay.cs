@@ -55,10 +55,10 @@ internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) 
     {
         // Copy the payload out of the peer connection's buffer, because a JoinGroup can wait for minutes.
         ReadOnlyMemory<byte> frame = request.Payload.ToArray();
-        return Volatile.Read(ref _target) is not { } target ? PeerReply.Refuse(NotReady, "The node is still starting.")
+        return Volatile.Read(ref _target) is not { } target ? PeerReply.Reject(NotReady, "The node is still starting.")
             : RelayOrigin.Take(ref frame, request.Kind == HostKind) is { } origin
                 && await target.ExecuteRelayedAsync(origin, frame, cancellationToken) is { } response
                 ? PeerReply.Answer(new PeerPayload(response))
-            : PeerReply.Refuse(NotReady, "The forwarded Kafka request is malformed or has an unsupported version.");
+            : PeerReply.Reject(NotReady, "The forwarded Kafka request is malformed or has an unsupported version.");
     }
 }

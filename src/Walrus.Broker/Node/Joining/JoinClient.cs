@@ -230,7 +230,7 @@ internal sealed partial class JoinClient(
             Kind,
             JsonSerializer.SerializeToUtf8Bytes(joinRequest, JoinJson.Default.JoinRequest),
             Limits.JoinAnswerMax,
-            (refusal, text) => (isNoPeer, problem) = (refusal == HandshakeError.NoPeer, text),
+            (rejection, text) => (isNoPeer, problem) = (rejection == HandshakeError.NoPeer, text),
             cancellationToken);
         using (response)
         {

@@ -37,7 +37,7 @@ internal sealed partial class JoinService(
     {
         if (request.Payload.Length > Limits.JoinQuestionBytesMax || Read(request.Payload.Span) is not { } joinRequest)
         {
-            return PeerReply.Refuse(new PeerErrorCode(PeerErrorCode.ServicesFrom), "the join request is malformed");
+            return PeerReply.Reject(new PeerErrorCode(PeerErrorCode.ServicesFrom), "the join request is malformed");
         }
 
         JoinResponse response = new() { Cluster = view.State.Cluster.Value };
@@ -46,9 +46,9 @@ internal sealed partial class JoinService(
         {
             response = await JoinAsync(request, registration, joinRequest.Login, response, cancellationToken);
             isRegistered = response.Refusal is null;
-            if (response is { Refusal: { } refusal, ComeAs: null, NeedsLogin: false })
+            if (response is { Refusal: { } rejection, ComeAs: null, NeedsLogin: false })
             {
-                LogRefused(_log, registration.Node, request.From.Advertised.Host, request.From.Advertised.Port, refusal);
+                LogRefused(_log, registration.Node, request.From.Advertised.Host, request.From.Advertised.Port, rejection);
             }
         }
 
@@ -76,7 +76,7 @@ internal sealed partial class JoinService(
         }
     }
 
-    private static JoinResponse Refuse(JoinResponse response, string why, bool mayPass = false) =>
+    private static JoinResponse Reject(JoinResponse response, string why, bool mayPass = false) =>
         response with { Refusal = why, MayPass = mayPass };
 
     private async Task<JoinResponse> JoinAsync(
@@ -84,7 +84,7 @@ internal sealed partial class JoinService(
     {
         if (view.State.Cluster == ClusterId.None)
         {
-            return Refuse(response, Starting, mayPass: true);
+            return Reject(response, Starting, mayPass: true);
         }
 
         using CancellationTokenSource timeout = new(Limits.JoinProposalMax, time);
@@ -95,7 +95,7 @@ internal sealed partial class JoinService(
             // that the first node is still bootstrapping: it registers itself only after setting the password and the access mode.
             if (!await catchUp(either.Token) || view.State.Nodes.IsEmpty)
             {
-                return Refuse(response, Starting, mayPass: true);
+                return Reject(response, Starting, mayPass: true);
             }
 
             (string? rejection, byte[]? token) = _authorizer.Authorize(view.State.Access, sender, asked, login);
@@ -110,13 +110,13 @@ internal sealed partial class JoinService(
                 await Task.Delay(Limits.LoginPause, time, cancellationToken);
             }
 
-            return Refuse(response, rejection) with { NeedsLogin = true, LoginToken = token };
+            return Reject(response, rejection) with { NeedsLogin = true, LoginToken = token };
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
             // The join is also rejected if most voters have lost their disks, because empty nodes must not form a new majority.
             string problem = "has no leader because a majority of its voters is unreachable; start them before joining";
-            return Refuse(response, $"cluster {view.State.Cluster} {problem}", mayPass: true);
+            return Reject(response, $"cluster {view.State.Cluster} {problem}", mayPass: true);
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed partial class JoinService(
     {
         if (asked.Cluster != Guid.Empty && asked.Cluster != view.State.Cluster.Value)
         {
-            return Refuse(
+            return Reject(
                 response,
                 $"the joining node's data directory belongs to cluster {asked.Cluster}, not to cluster {view.State.Cluster}; start the "
                     + $"joining node with an empty directory");
@@ -134,12 +134,12 @@ internal sealed partial class JoinService(
             || !NodeAddress.TryCreate(asked.PeerHost, asked.PeerPort, out NodeAddress peer)
             || !NodeMetadata.IsName(asked.Name) || asked.Node <= 0)
         {
-            return Refuse(response, "the joining node's name, ID, client address or peer address is invalid");
+            return Reject(response, "the joining node's name, ID, client address or peer address is invalid");
         }
 
         if (await ResolveAsync(peer.Host, cancellationToken) is { } unresolved)
         {
-            return Refuse(
+            return Reject(
                 response,
                 $"the joining node advertises {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
         }
@@ -163,8 +163,8 @@ internal sealed partial class JoinService(
         return await proposer.ProposeAsync(command, cancellationToken) switch
         {
             { IsSuccess: true } => response with { StoreNumber = view.State.FindNode(new NodeId(asked.Node))?.StoreNumber ?? 0 },
-            { Result: { } refused } => Refused(response, asked, refused),
-            _ => Refuse(response, "the cluster did not confirm the registration in time", mayPass: true),
+            { Result: { } rejected } => Rejected(response, asked, rejected),
+            _ => Reject(response, "the cluster did not confirm the registration in time", mayPass: true),
         };
     }
 
@@ -172,24 +172,24 @@ internal sealed partial class JoinService(
     /// Builds the response to a rejected registration. A new store may take over the ID of an unreachable node, as after a disk
     /// replacement. If the old node is actually alive, the committed replacement fences it.
     /// </summary>
-    private JoinResponse Refused(JoinResponse response, JoinRegistration asked, MetadataResult refused)
+    private JoinResponse Rejected(JoinResponse response, JoinRegistration asked, MetadataResult rejected)
     {
-        bool isKnownOtherwise = refused.Refusal == MetadataError.NodeIdTaken
-            || (refused.Refusal == MetadataError.StaleIncarnation && asked.Replaces && IsOfAnotherStore(asked));
+        bool isKnownOtherwise = rejected.Rejection == MetadataError.NodeIdTaken
+            || (rejected.Rejection == MetadataError.StaleIncarnation && asked.Replaces && IsOfAnotherStore(asked));
         if (!isKnownOtherwise)
         {
-            return Refuse(response, MetadataErrorTexts.Describe(refused));
+            return Reject(response, MetadataErrorTexts.Describe(rejected));
         }
 
-        return view.IsLive(refused.Node.Node)
+        return view.IsLive(rejected.Node.Node)
             ? InUse(response, asked.Node)
-            : Refuse(response, MetadataErrorTexts.Describe(refused), mayPass: true) with { ComeAs = refused.Node.Incarnation.Value + 1 };
+            : Reject(response, MetadataErrorTexts.Describe(rejected), mayPass: true) with { ComeAs = rejected.Node.Incarnation.Value + 1 };
     }
 
     private JoinResponse InUse(JoinResponse response, long node)
     {
         NodeMetadata? known = view.State.FindNode(new NodeId(node));
-        return Refuse(
+        return Reject(
             response,
             $"node id {node} is in use by the node running at {known?.PeerAddress}, which has a different data directory; give each node a "
                 + $"unique --node-id",

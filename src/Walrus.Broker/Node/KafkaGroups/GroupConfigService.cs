@@ -83,7 +83,7 @@ internal sealed class GroupConfigService(
         GroupConfigRequest decoded = GroupConfigRequest.Read(ref from);
         if (from.IsBroken)
         {
-            return PeerReply.Refuse(CoordinatorRelay.NotReady, "The group config request is malformed.");
+            return PeerReply.Reject(CoordinatorRelay.NotReady, "The group config request is malformed.");
         }
 
         ArrayBufferWriter<byte> response = new();
@@ -104,6 +104,6 @@ internal sealed class GroupConfigService(
                         : request.ValidateOnly || table.TryConfigure(request.Group, next, now, effects) ? new(KafkaError.None, null, next)
                         : new(KafkaError.PolicyViolation, "the coordinator has too many groups: delete unused ones");
                 },
-                static refusal => new GroupConfigResult(refusal),
+                static rejection => new GroupConfigResult(rejection),
                 CancellationToken.None);
 }

@@ -12,13 +12,13 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
     private readonly SessionTransfer _sessions;
     private readonly TopicCatalogs _catalogs;
 
-    public GroupHost(CoordinatorDependencies parts, INodeRpcClient calls, LeadershipCheck isLed, TimeSpan firstDelay)
-        : base(GroupTopic.Name, parts, isLed)
+    public GroupHost(CoordinatorDependencies context, INodeRpcClient calls, LeadershipCheck isLed, TimeSpan firstDelay)
+        : base(GroupTopic.Name, context, isLed)
     {
         _firstDelay = firstDelay;
-        _sessions = new SessionTransfer(parts.View, calls, partition => Find(partition)?.PublishSessions());
-        _catalogs = new TopicCatalogs(parts.View);
-        Configs = new GroupConfigService(parts.View, calls, this, parts.Time);
+        _sessions = new SessionTransfer(context.View, calls, partition => Find(partition)?.PublishSessions());
+        _catalogs = new TopicCatalogs(context.View);
+        Configs = new GroupConfigService(context.View, calls, this, context.Time);
     }
 
     public GroupConfigService Configs { get; }

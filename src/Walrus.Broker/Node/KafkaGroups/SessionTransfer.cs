@@ -34,8 +34,8 @@ internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, A
     public async Task<MemberSession[]> FetchAsync(OwnedSegment next)
     {
         // Search backwards through the earlier segments, because a segment can roll over before its coordinator has even started.
-        PartitionMetadata? chain = view.State.FindPartition(next.Partition);
-        for (int number = next.Number.Value - 1; chain?.Find(new SegmentNumber(number)) is { } earlier; number--)
+        PartitionMetadata? metadata = view.State.FindPartition(next.Partition);
+        for (int number = next.Number.Value - 1; metadata?.Find(new SegmentNumber(number)) is { } earlier; number--)
         {
             ConfirmLeaderRequest request = new(new SegmentId(next.Partition, earlier.Number), earlier.Epoch);
             if ((earlier.Leader.Node == view.Own.Node ? Find(request) : await RequestAsync(earlier.Leader.Node, request)) is { } sessions)
@@ -64,7 +64,7 @@ internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, A
     {
         using NodeResponse response =
             await calls.AskAsync(node, ClusterChannels.Groups, Kind, request.Encode(), Limits.EndWaitMax, CancellationToken.None);
-        return response.Fate != NodeResponseStatus.Answered ? [] : response.Payload.IsEmpty ? null : Decode(response.Payload);
+        return response.Status != NodeResponseStatus.Answered ? [] : response.Payload.IsEmpty ? null : Decode(response.Payload);
     }
 
     /// <summary>

@@ -15,7 +15,7 @@ internal static class ProposerExtensions
         ClusterMetadata seen,
         CancellationToken cancellationToken)
     {
-        if ((await proposer.ProposeAsync(command, cancellationToken)).Fate != ProposalStatus.Unknown)
+        if ((await proposer.ProposeAsync(command, cancellationToken)).Status != ProposalStatus.Unknown)
         {
             await view.ChangedAsync(seen, cancellationToken);
         }

@@ -10,8 +10,8 @@ namespace Walrus.Broker.Node.Transactions;
 internal delegate TransactionResult TransactionDecision(TransactionTable table, TimeSpan now, CoordinatorEffects effects);
 
 /// <summary>This node's transaction coordinators: one for each partition of <see cref="TransactionTopic"/> that it leads.</summary>
-internal sealed class TransactionHost(CoordinatorDependencies parts, LeadershipCheck isLed, MarkerWriter writeMarkers)
-    : CoordinatorHost<TransactionTable, TransactionCoordinator>(TransactionTopic.Name, parts, isLed)
+internal sealed class TransactionHost(CoordinatorDependencies context, LeadershipCheck isLed, MarkerWriter writeMarkers)
+    : CoordinatorHost<TransactionTable, TransactionCoordinator>(TransactionTopic.Name, context, isLed)
 {
     /// <summary>The transactions that this node coordinates and that are open or whose markers are not all written yet.</summary>
     public TransactionState[] Unfinished =>

@@ -26,16 +26,16 @@ internal sealed partial class TransactionService : IPeerRequestHandler
 
     /// <summary>Creates the service and its coordinators. <paramref name="decorate"/> lets the simulator inject faults.</summary>
     public TransactionService(
-        CoordinatorDependencies parts,
+        CoordinatorDependencies context,
         INodeRpcClient calls,
         LeadershipCheck isLed,
         PartitionRouter router,
         GroupHost groups,
         Func<MarkerWriter, MarkerWriter>? decorate = null)
     {
-        (_view, _time, _calls, _router, _groups) = (parts.View, parts.Time, calls, router, groups);
+        (_view, _time, _calls, _router, _groups) = (context.View, context.Time, calls, router, groups);
         MarkerWriter writeMarkers = decorate?.Invoke(WriteMarkersAsync) ?? WriteMarkersAsync;
-        Coordinators = new TransactionHost(parts, isLed, Retrying(writeMarkers, parts.Time, parts.Log));
+        Coordinators = new TransactionHost(context, isLed, Retrying(writeMarkers, context.Time, context.Log));
     }
 
     public TransactionHost Coordinators { get; }
@@ -95,7 +95,7 @@ internal sealed partial class TransactionService : IPeerRequestHandler
 
         // This node may not know the topic or the partition yet.
         ClusterMetadata state = _view.State;
-        return result.Fate == RoutingOutcome.Acknowledged
+        return result.Outcome == RoutingOutcome.Acknowledged
             || (participant.Topic < state.NextTopic && state.FindTopic(participant.Topic) is null);
     }
 
@@ -104,7 +104,7 @@ internal sealed partial class TransactionService : IPeerRequestHandler
     {
         if (TransactionPeerRequest.Decode(request.Payload) is not { } decoded)
         {
-            return PeerReply.Refuse(CoordinatorRelay.NotReady, "The transaction request is malformed.");
+            return PeerReply.Reject(CoordinatorRelay.NotReady, "The transaction request is malformed.");
         }
 
         ArrayBufferWriter<byte> response = new();

@@ -39,7 +39,7 @@ internal sealed class AccessService(
         {
             ImmutableArray<AccessChange> changes = plan(state);
             return changes.IsEmpty ? default(Result<MetadataCommand?>)
-                : LocksOut(session, state.Access, changes) ? BrokerError.Rejected(MetadataResult.Refuse(MetadataError.NoAdministrator))
+                : LocksOut(session, state.Access, changes) ? BrokerError.Rejected(MetadataResult.Reject(MetadataError.NoAdministrator))
                 : new ChangeAccess(state.Access.Version, changes);
         });
 

@@ -62,7 +62,7 @@ internal sealed class AdoptionService(IClusterView view, LogServices log, TierOw
             return Invalid($"topic {topic.Name} has an invalid name or invalid partitions");
         }
 
-        Result<TopicConfiguration> configuration = RestoreService.ConfigurationOf(name, topic.Settings, kept: "", view.State);
+        Result<TopicConfiguration> configuration = RestoreService.ConfigurationOf(name, topic.Settings, extraText: "", view.State);
         Result<TopicCreationResult> created =
             configuration.Error ?? await log.Topics.CreateAsync(new TopicDefinition(name, topic.Ends.Count)
         {

@@ -93,7 +93,7 @@ internal sealed class BackupCutService(
                 log.Fetch.ConfirmAsync(partition.Id, CancellationToken.None, needsStable: !partition.Topic.IsInternal).AsTask()));
             foreach (((_, PartitionId id), ConfirmedPartition? confirmed) in chunk.Zip(ends))
             {
-                if (confirmed is { Chain.Start: var start, HighWatermark: var end, StableEnd: var stable })
+                if (confirmed is { Metadata.Start: var start, HighWatermark: var end, StableEnd: var stable })
                 {
                     found.Add((id.Topic, new PartitionCutDocument(start.Value, (stable ?? start).Value, Offset.Max(start, end).Value)));
                 }

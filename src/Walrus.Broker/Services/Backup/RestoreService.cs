@@ -23,13 +23,14 @@ internal sealed class RestoreService(
         ?? (patch.Adoption is null ? null : await adoption.AdoptAsync(patch.Adoption));
 
     /// <summary>Parses a topic's saved settings.</summary>
-    public static Result<TopicConfiguration> ConfigurationOf(TopicName name, OwnSettingsDocument saved, string kept, ClusterMetadata state)
+    public static Result<TopicConfiguration> ConfigurationOf(
+        TopicName name, OwnSettingsDocument saved, string extraText, ClusterMetadata state)
     {
         ReadOnlySequence<byte> json = new(JsonSerializer.SerializeToUtf8Bytes(saved, ProtocolJson.Default.OwnSettingsDocument));
         return SettingsPatchJson.TryRead(json, out SettingsPatch? settings, out string? problem)
-            && ExtraTopicSettings.TryParse(kept) is { } extra
+            && ExtraTopicSettings.TryParse(extraText) is { } extra
             ? SettingsMapper.Apply(settings, TopicConfiguration.Default, state.Configuration.TopicDefaults)
-                .Map(own => own with { Kept = extra })
+                .Map(own => own with { Extra = extra })
             : BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has invalid partitions or settings"));
     }
 
@@ -80,9 +81,9 @@ internal sealed class RestoreService(
             }
 
             CursorRpcResponse place = await data.Cursors.CommitAsync(partition, name, new Offset(cursor.Position), CancellationToken.None);
-            if (place.Fate != CursorStatus.Done)
+            if (place.Status != CursorStatus.Done)
             {
-                return GroupAdminService.ErrorOf(place.Fate, new TopicName(cursor.Topic), place.Reason);
+                return GroupAdminService.ErrorOf(place.Status, new TopicName(cursor.Topic), place.Reason);
             }
         }
 
@@ -101,7 +102,7 @@ internal sealed class RestoreService(
 
             GroupRpcResponse change =
                 await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
-            if (change.Fate != CursorStatus.Done)
+            if (change.Status != CursorStatus.Done)
             {
                 return GroupAdminService.ErrorOf(change, new TopicName(group.Topic));
             }

@@ -24,12 +24,12 @@ internal sealed class DeliveryService(
         }
 
         CursorRpcResponse read = await cursors.NextOfAnyAsync(topic.Value, _rotation.Next(topic.Value), CursorName.Shared);
-        return read.Fate switch
+        return read.Status switch
         {
             CursorStatus.Done => read.Entry,
             CursorStatus.Empty => (Entry?)null,
             CursorStatus.Refused => BrokerError.Unavailable(read.Reason),
-            _ => GroupAdminService.ErrorOf(read.Fate, name, read.Reason),
+            _ => GroupAdminService.ErrorOf(read.Status, name, read.Reason),
         };
     }
 
@@ -49,9 +49,9 @@ internal sealed class DeliveryService(
             TopicId id = topic.Value.Id;
             GroupRpcResponse read =
                 await (group.Wait == TimeSpan.Zero ? CallAsync(kind, id, group, CancellationToken.None) : WaitAsync(kind, id, group, left));
-            return read.Fate is CursorStatus.Done or CursorStatus.Empty
+            return read.Status is CursorStatus.Done or CursorStatus.Empty
                 ? (id, read)
-                : GroupAdminService.ErrorOf(read.Fate, name, read.Reason);
+                : GroupAdminService.ErrorOf(read.Status, name, read.Reason);
         }
         catch (OperationCanceledException)
         {
@@ -76,9 +76,9 @@ internal sealed class DeliveryService(
             RequestKind.Release => await groups.ReleaseAsync(topic.Id, group.Group, receipts, CancellationToken.None),
             _ => await groups.ExtendAsync(topic.Id, group.Group, receipts, group.Visibility, CancellationToken.None),
         };
-        if (settled.Fate != CursorStatus.Done)
+        if (settled.Status != CursorStatus.Done)
         {
-            return GroupAdminService.ErrorOf(settled.Fate, name, settled.Reason);
+            return GroupAdminService.ErrorOf(settled.Status, name, settled.Reason);
         }
 
         string[] late =

@@ -18,7 +18,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             : null;
 
     /// <summary>Converts a failed coordinator call to an error.</summary>
-    public static BrokerError ErrorOf(CursorStatus fate, TopicName topic, string? reason) => fate switch
+    public static BrokerError ErrorOf(CursorStatus status, TopicName topic, string? reason) => status switch
     {
         CursorStatus.TopicGone => BrokerError.TopicGone(topic),
         CursorStatus.Unknown => BrokerError.OutcomeUnknown(reason),
@@ -28,7 +28,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
 
     /// <summary>Returns the error of a coordinator call, or null on success.</summary>
     public static BrokerError? ErrorOf(GroupRpcResponse change, TopicName topic) =>
-        change.Fate == CursorStatus.Done ? null : ErrorOf(change.Fate, topic, change.Reason);
+        change.Status == CursorStatus.Done ? null : ErrorOf(change.Status, topic, change.Reason);
 
     public async ValueTask<Result<CursorName[]>> ListAsync(TopicName name)
     {
@@ -51,14 +51,14 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
         }
 
         GroupRpcResponse description = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
-        if (description.Fate == CursorStatus.Empty)
+        if (description.Status == CursorStatus.Empty)
         {
             return BrokerError.NotFound(GroupErrors.UnknownGroup(name, group));
         }
 
-        if (description.Fate != CursorStatus.Done)
+        if (description.Status != CursorStatus.Done)
         {
-            return ErrorOf(description.Fate, name, description.Reason);
+            return ErrorOf(description.Status, name, description.Reason);
         }
 
         List<GroupPartitionDocument> partitions = [];
@@ -145,10 +145,10 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
         {
             (int partition, Offset offset) = positions[index];
             GroupRpcResponse change = await groups.SeekAsync(topic.PartitionId(partition), group, offset, CancellationToken.None);
-            if (change.Fate != CursorStatus.Done)
+            if (change.Status != CursorStatus.Done)
             {
-                bool isPartDone = index > 0 && change.Fate == CursorStatus.Unavailable;
-                return ErrorOf(isPartDone ? change with { Fate = CursorStatus.Unknown } : change, topic.Name);
+                bool isPartDone = index > 0 && change.Status == CursorStatus.Unavailable;
+                return ErrorOf(isPartDone ? change with { Status = CursorStatus.Unknown } : change, topic.Name);
             }
         }
 

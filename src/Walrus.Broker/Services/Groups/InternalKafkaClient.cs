@@ -71,6 +71,6 @@ internal sealed class InternalKafkaClient(IClusterView view, CoordinatorRelay re
     private async Task<ReadOnlyMemory<byte>?> ForwardAsync(NodeId node, ReadOnlyMemory<byte> frame)
     {
         using NodeResponse response = await relay.ForwardAsync(node, new RelayOrigin(""), frame, Limits.EndWaitMax, CancellationToken.None);
-        return response.Fate == NodeResponseStatus.Answered ? response.Payload.ToArray() : default(ReadOnlyMemory<byte>?);
+        return response.Status == NodeResponseStatus.Answered ? response.Payload.ToArray() : default(ReadOnlyMemory<byte>?);
     }
 }

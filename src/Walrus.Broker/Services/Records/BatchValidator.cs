@@ -16,7 +16,7 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
     public BatchValidation Validate(TopicConfiguration topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, BatchKind alsoAllowed)
     {
-        int bytesMax = topic.Kept.MessageBytesMax ?? defaultBytesMax;
+        int bytesMax = topic.Extra.MessageBytesMax ?? defaultBytesMax;
         if (batch.Length > bytesMax)
         {
             return new BatchValidation(
@@ -39,8 +39,8 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
     private static IntakeRules RulesOf(TopicConfiguration topic, DateTimeOffset now) => new()
     {
         Newest = new EntryTimestamp(long.CreateSaturating((Int128)now.ToUnixTimeMilliseconds() + AheadMilliseconds(topic))),
-        NeedsKeys = topic.Kept.IsCompacted,
-        AppendTime = topic.Kept.Find(TimestampType) == LogAppendTime ? EntryTimestamp.From(now) : null,
+        NeedsKeys = topic.Extra.IsCompacted,
+        AppendTime = topic.Extra.Find(TimestampType) == LogAppendTime ? EntryTimestamp.From(now) : null,
     };
 
     private static string Describe(IntakeFault fault) => fault switch
@@ -59,7 +59,7 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
     };
 
     private static long AheadMilliseconds(TopicConfiguration topic) =>
-        long.TryParse(topic.Kept.Find(AheadMax), CultureInfo.InvariantCulture, out long milliseconds)
+        long.TryParse(topic.Extra.Find(AheadMax), CultureInfo.InvariantCulture, out long milliseconds)
             ? milliseconds
             : AheadMillisecondsDefault;
 }

@@ -40,19 +40,19 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
     {
         if ((view.State.FindPartition(partition) is { } before && view.IsCutOffFrom(before))
             || await data.Ends.FindEndsAsync(partition, needsStable, cancellationToken) is not var (segment, (committed, logEnd, stable))
-            || view.State.FindPartition(partition) is not { Last: var last } chain)
+            || view.State.FindPartition(partition) is not { Last: var last } metadata)
         {
             return null;
         }
 
         // If the segment has rolled over since the leader responded, use the new segment's base offset instead.
         ConfirmedPartition confirmed = segment == last.Number
-            ? new ConfirmedPartition(chain, Offset.Max(committed, last.Base), Offset.Max(logEnd, last.Base))
-            : new ConfirmedPartition(chain, last.Base, last.Base);
+            ? new ConfirmedPartition(metadata, Offset.Max(committed, last.Base), Offset.Max(logEnd, last.Base))
+            : new ConfirmedPartition(metadata, last.Base, last.Base);
 
         // If the cluster has no transactions, the last stable offset equals the high watermark, so it needs the same adjustment.
         stable = stable == committed && !view.State.HasTransactions() ? confirmed.HighWatermark : stable;
-        confirmed = confirmed with { StableEnd = stable < chain.Start ? chain.Start : stable };
+        confirmed = confirmed with { StableEnd = stable < metadata.Start ? metadata.Start : stable };
 
         // No later Fetch on this node may report a lower high watermark.
         _reader.Watermarks.ApplyMetadata();
@@ -61,9 +61,9 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
     }
 
     /// <summary>Returns the last stable offset if this node leads the partition and the cluster has transactions.</summary>
-    public Offset? FindLocalStableEnd(PartitionId partition, PartitionMetadata chain) =>
-        chain.Last.Leader == view.Own && view.State.HasTransactions()
-            ? data.Segments.FindStableEnd(new SegmentId(partition, chain.Last.Number))
+    public Offset? FindLocalStableEnd(PartitionId partition, PartitionMetadata metadata) =>
+        metadata.Last.Leader == view.Own && view.State.HasTransactions()
+            ? data.Segments.FindStableEnd(new SegmentId(partition, metadata.Last.Number))
             : null;
 
     /// <inheritdoc cref="CommittedEnds.FindAsync"/>
@@ -137,18 +137,18 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
             !readsUncommitted ? _committed.ReadBatchesAsync(partition, segment?.Number, from, bytesMax, CancellationToken.None)
             : segment is null ? _reader.ReadBatchesAsync(partition, from, bytesMax, areStored: false, CancellationToken.None)
             : _reader.ReadSegmentBatchesAsync(new SegmentId(partition, segment.Number), from, bytesMax, CancellationToken.None));
-        if (read.Fate == PartitionReadStatus.AtEnd && read.Next > from && (skipsHidden || read.Next == segment?.SealedEnd))
+        if (read.Status == PartitionReadStatus.AtEnd && read.Next > from && (skipsHidden || read.Next == segment?.SealedEnd))
         {
-            read = read with { Fate = PartitionReadStatus.Entries, Batches = ControlBatches.Placeholder(read.Next + -1, default) };
+            read = read with { Status = PartitionReadStatus.Entries, Batches = ControlBatches.Placeholder(read.Next + -1, default) };
         }
-        else if (read is { Fate: PartitionReadStatus.AtEnd, Undecided: not null } && segment is { IsSealed: true })
+        else if (read is { Status: PartitionReadStatus.AtEnd, Undecided: not null } && segment is { IsSealed: true })
         {
             return OpenTransaction;
         }
 
-        return ErrorOf(read.Fate, read.Reason, at, partition) is { } error
+        return ErrorOf(read.Status, read.Reason, at, partition) is { } error
             ? error
-            : (segment?.Base ?? Offset.Zero, read.Fate == PartitionReadStatus.Entries ? read : default(PartitionRead?));
+            : (segment?.Base ?? Offset.Zero, read.Status == PartitionReadStatus.Entries ? read : default(PartitionRead?));
     }
 
     /// <summary>Reads one record and returns it with its segment's base offset. <c>Entry</c> is null at the end of the segment.</summary>
@@ -173,7 +173,7 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
         }
 
         EntryRead read = await _entries.FindAsync(partition, segment, from, CancellationToken.None);
-        if (read.Fate == PartitionReadStatus.AtEnd && from < segment.SealedEnd)
+        if (read.Status == PartitionReadStatus.AtEnd && from < segment.SealedEnd)
         {
             // No readable record follows in this sealed segment. Released clients fail if they get EMPTY before a sealed segment's end, so
             // return an empty record at its last offset, unless an open transaction stopped the read.
@@ -182,14 +182,14 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
                 : (segment.Base, new Entry(read.Next + -1, default, default));
         }
 
-        return ErrorOf(read.Fate, read.Reason, at, partition) is { } error
+        return ErrorOf(read.Status, read.Reason, at, partition) is { } error
             ? error
-            : (segment.Base, read.Fate == PartitionReadStatus.Entries ? read.Entry : null);
+            : (segment.Base, read.Status == PartitionReadStatus.Entries ? read.Entry : null);
     }
 
     private async ValueTask<bool> IsHiddenAsync(PartitionId partition, Offset from) =>
         view.State.HasTransactions()
-            && (await ReadAsync(partition, from, bytesMax: 1, CancellationToken.None)).Fate == PartitionReadStatus.AtEnd;
+            && (await ReadAsync(partition, from, bytesMax: 1, CancellationToken.None)).Status == PartitionReadStatus.AtEnd;
 
     private async ValueTask<Result<Location>> LocateAsync(SegmentPosition at, bool isAbsolute)
     {
@@ -199,11 +199,11 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
             return error;
         }
 
-        PartitionMetadata chain = topic.Value.Partitions[at.Partition];
-        SegmentMetadata? segment = isAbsolute ? null : chain.Find(at.Segment);
+        PartitionMetadata metadata = topic.Value.Partitions[at.Partition];
+        SegmentMetadata? segment = isAbsolute ? null : metadata.Find(at.Segment);
         Offset origin = segment?.Base ?? Offset.Zero;
         Offset? from = at.Index > Limits.MetadataNumberMax - origin.Value ? null : origin + at.Index;
-        return !isAbsolute && (segment is null || from < chain.Start)
+        return !isAbsolute && (segment is null || from < metadata.Start)
             ? BrokerError.UnknownSegment(at.Topic, at.Segment)
             : new Location(topic.Value.PartitionId(at.Partition), segment, from);
     }

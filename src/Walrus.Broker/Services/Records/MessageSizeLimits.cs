@@ -31,7 +31,7 @@ internal sealed class MessageSizeLimits(Func<ClusterMetadata> metadata, int fram
     /// <summary>The longest request that appends to <paramref name="topic"/>.</summary>
     public int Of(TopicName topic) => Of(metadata().FindTopic(topic));
 
-    private int Of(TopicMetadata? topic) => topic?.Configuration.Kept.MessageBytesMax is { } bytes && bytes > frameBytes
+    private int Of(TopicMetadata? topic) => topic?.Configuration.Extra.MessageBytesMax is { } bytes && bytes > frameBytes
         ? Math.Min(bytes, Limits.BatchBytesMax) + CommandBytesMax
         : frameBytes;
 

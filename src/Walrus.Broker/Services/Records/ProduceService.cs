@@ -28,7 +28,7 @@ internal sealed class ProduceService(
     private readonly PartitionRotation _batchRotation = new();
 
     /// <summary>Converts an append that was not acknowledged to an error.</summary>
-    public static BrokerError ErrorOf(TopicName name, in RoutedAppend end) => end.Fate switch
+    public static BrokerError ErrorOf(TopicName name, in RoutedAppend end) => end.Outcome switch
     {
         RoutingOutcome.TopicGone => BrokerError.TopicGone(name),
         RoutingOutcome.Unknown => BrokerError.OutcomeUnknown(end.Reason),
@@ -122,7 +122,7 @@ internal sealed class ProduceService(
     }
 
     /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
-    public bool IsCutOffFrom(PartitionId partition) => view.State.FindPartition(partition) is { } chain && view.IsCutOffFrom(chain);
+    public bool IsCutOffFrom(PartitionId partition) => view.State.FindPartition(partition) is { } metadata && view.IsCutOffFrom(metadata);
 
     /// <summary>Hashes the first record's key with the topic's partitioner. Without a key, uses round-robin.</summary>
     private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch) =>

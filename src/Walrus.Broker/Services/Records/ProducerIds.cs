@@ -26,9 +26,9 @@ internal sealed class ProducerIds(MetadataUpdater metadata)
                 reserving = _reserving ??= ReserveAsync();
             }
 
-            if (await reserving is { } refusal)
+            if (await reserving is { } rejection)
             {
-                return refusal;
+                return rejection;
             }
 
             if (Take() is { } id)

@@ -40,7 +40,7 @@ internal sealed class TransactionalAppender(ProduceService produce, Func<JoinTra
         try
         {
             return !IsVerifying(request)
-                && await produce.AppendUnlessCutOffAsync(partition, append) is { Fate: not RoutingOutcome.Unverified } end
+                && await produce.AppendUnlessCutOffAsync(partition, append) is { Outcome: not RoutingOutcome.Unverified } end
                 ? new TransactionalAppend(end)
                 : await VerifyAndAppendAsync(request, partition, append with { Batch = kept });
         }

@@ -13,7 +13,11 @@ internal static class CompactionMapper
             RunningOn = partition.PendingOutput is null ? null : partition.Compaction.Pending!.Worker.Node.Value,
             LastPass = partition.Compaction.Last is { } last
                 ? new CompactionPassDocument(
-                    last.Segment.Value, last.FinishedAt.UnixMilliseconds, (long)last.Duration.TotalMilliseconds, last.Kept, last.Removed)
+                    last.Segment.Value,
+                    last.FinishedAt.UnixMilliseconds,
+                    (long)last.Duration.TotalMilliseconds,
+                    last.Retained,
+                    last.Removed)
                 : null,
         };
 }

@@ -64,8 +64,8 @@ internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, Par
             LogPositionKind.Offset => position.Value,
             _ => await reader.FindTimeAsync(topic.PartitionId(number), new EntryTimestamp(position.Value), CancellationToken.None) switch
             {
-                { Fate: PartitionReadStatus.Entries } match => match.Offset.Value,
-                { Fate: PartitionReadStatus.AtEnd } => end,
+                { Status: PartitionReadStatus.Entries } match => match.Offset.Value,
+                { Status: PartitionReadStatus.AtEnd } => end,
                 _ => null,
             },
         };

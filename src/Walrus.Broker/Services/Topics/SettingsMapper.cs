@@ -29,15 +29,15 @@ internal static class SettingsMapper
         own.Sets(RetentionLimits.Age) ? (long)(own.Retention!.AgeMax?.TotalMilliseconds ?? 0) : null,
         own.Sets(RetentionLimits.Bytes) ? own.Retention!.BytesMax ?? 0 : null)
     {
-        Partitioner = own.Kept.Find(ExtraTopicSettings.PartitionerName),
+        Partitioner = own.Extra.Find(ExtraTopicSettings.PartitionerName),
     };
 
     /// <summary>
     /// Returns the topic's Kafka config overrides that have no dedicated field in the settings documents. Null if there are none.
     /// </summary>
     public static SortedDictionary<string, string>? ConfigsOf(TopicConfiguration own) =>
-        own.Kept.Names.Where(static name => TopicConfig.All.ContainsKey(name) && !HasClusterDefault(name))
-            .ToDictionary(static name => name, name => own.Kept.Find(name)!, StringComparer.Ordinal) is { Count: > 0 } configs
+        own.Extra.Names.Where(static name => TopicConfig.All.ContainsKey(name) && !HasClusterDefault(name))
+            .ToDictionary(static name => name, name => own.Extra.Find(name)!, StringComparer.Ordinal) is { Count: > 0 } configs
             ? new(configs, StringComparer.Ordinal)
             : null;
 
@@ -69,7 +69,7 @@ internal static class SettingsMapper
             own = own.WithRetention(RetentionLimits.Bytes, bytes is null ? null : new(null, bytes == 0 ? null : bytes), defaults.Retention);
         }
 
-        if (own.Kept.With(patch.Partitioner.Over(own.Kept.Partitioner)) is not { } kept)
+        if (own.Extra.With(patch.Partitioner.Over(own.Extra.Partitioner)) is not { } extra)
         {
             return Invalid($"the topic's settings would exceed {Limits.KeptSettingsCharsMax} characters");
         }
@@ -80,7 +80,7 @@ internal static class SettingsMapper
             Acks = (AckPolicy?)patch.Acks.Over((AckMode?)own.Acks),
             SegmentEntriesMax = patch.SegmentEntries.Over(own.SegmentEntriesMax),
             SegmentBytesMax = patch.SegmentBytes.Over(own.SegmentBytesMax),
-            Kept = kept,
+            Extra = extra,
         };
         ConfigOutcome outcome = new TopicConfigs(defaults).Change(own, [.. patch.Configs?.Select(ChangeOf) ?? []], replacesAll: false);
         return outcome.Configuration is { } configuration ? configuration : Invalid(outcome.Reason!);

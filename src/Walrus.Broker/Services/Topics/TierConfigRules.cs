@@ -33,9 +33,9 @@ internal static class TierConfigRules
             .FirstOrDefault();
     }
 
-    private static bool IsEnabled(TopicConfiguration topic) => topic.Kept.Find(TierSettings.Enable) == "true";
+    private static bool IsEnabled(TopicConfiguration topic) => topic.Extra.Find(TierSettings.Enable) == "true";
 
-    private static bool Uploads(TopicConfiguration topic) => TierSettings.Of(topic.Kept) is not null;
+    private static bool Uploads(TopicConfiguration topic) => TierSettings.Of(topic.Extra) is not null;
 
     private static (string Name, long Local, long? Total)[] LimitsOf(TopicConfiguration topic, TopicSettings defaults)
     {
@@ -46,6 +46,6 @@ internal static class TierConfigRules
             (TopicConfig.RetentionBytes, Find(TierSettings.LocalBytes), total.BytesMax),
         ];
 
-        long Find(string name) => long.TryParse(topic.Kept.Find(name), CultureInfo.InvariantCulture, out long value) ? value : SameAsTotal;
+        long Find(string name) => long.TryParse(topic.Extra.Find(name), CultureInfo.InvariantCulture, out long value) ? value : SameAsTotal;
     }
 }

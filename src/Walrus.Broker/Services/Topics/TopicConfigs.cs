@@ -7,7 +7,7 @@ namespace Walrus.Broker.Services;
 /// <summary>The result of a config change: the new configuration, or an error code and message.</summary>
 internal readonly record struct ConfigOutcome(TopicConfiguration? Configuration, KafkaError Error, string? Reason = null)
 {
-    public static ConfigOutcome Refuse(KafkaError error, string reason) => new(null, error, reason);
+    public static ConfigOutcome Reject(KafkaError error, string reason) => new(null, error, reason);
 }
 
 /// <summary>Translates between Kafka's topic settings and <see cref="TopicConfiguration"/>, without side effects.</summary>
@@ -25,7 +25,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
     {
         if (changes.Select(static change => change.Name).Distinct(StringComparer.Ordinal).Count() < changes.Count)
         {
-            return ConfigOutcome.Refuse(KafkaError.InvalidRequest, "the request contains duplicate config names");
+            return ConfigOutcome.Reject(KafkaError.InvalidRequest, "the request contains duplicate config names");
         }
 
         TopicConfiguration after = replacesAll
@@ -34,7 +34,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
                 Retention = null,
                 InheritedRetention = RetentionLimits.None,
                 SegmentBytesMax = null,
-                Kept = ExtraTopicSettings.None.With(own.Kept.Partitioner)!,
+                Extra = ExtraTopicSettings.None.With(own.Extra.Partitioner)!,
             }
             : own;
         foreach (ConfigChange change in changes)
@@ -48,8 +48,8 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
             after = next;
         }
 
-        return Parse(after.Kept.Find(TopicConfig.MinCompactionLag)) > Parse(after.Kept.Find(TopicConfig.MaxCompactionLag))
-            ? ConfigOutcome.Refuse(
+        return Parse(after.Extra.Find(TopicConfig.MinCompactionLag)) > Parse(after.Extra.Find(TopicConfig.MaxCompactionLag))
+            ? ConfigOutcome.Reject(
                 KafkaError.InvalidConfig, $"{TopicConfig.MinCompactionLag} must not exceed {TopicConfig.MaxCompactionLag}")
             : new ConfigOutcome(after, KafkaError.None);
     }
@@ -58,7 +58,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
     {
         if (!TopicConfig.All.TryGetValue(change.Name, out TopicConfig? config))
         {
-            return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"Unknown topic config name: '{change.Name}'");
+            return ConfigOutcome.Reject(KafkaError.InvalidConfig, $"Unknown topic config name: '{change.Name}'");
         }
 
         if (change.Operation == ConfigOperation.Delete)
@@ -68,14 +68,14 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
 
         if (change.Value is not { } value)
         {
-            return ConfigOutcome.Refuse(KafkaError.InvalidRequest, $"'{change.Name}' has no value");
+            return ConfigOutcome.Reject(KafkaError.InvalidRequest, $"'{change.Name}' has no value");
         }
 
         if (change.Operation is ConfigOperation.Append or ConfigOperation.Subtract)
         {
             if (config.Type != ConfigType.List)
             {
-                return ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"'{change.Name}' is not a list: {change.Operation} is not allowed");
+                return ConfigOutcome.Reject(KafkaError.InvalidConfig, $"'{change.Name}' is not a list: {change.Operation} is not allowed");
             }
 
             string[] present = TopicConfig.Split(Describe(config, own).Value!);
@@ -88,9 +88,9 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
         }
 
         return change.Operation > ConfigOperation.Subtract || change.Operation < ConfigOperation.Set
-            ? ConfigOutcome.Refuse(KafkaError.Unknown, $"unknown config operation {(sbyte)change.Operation}")
+            ? ConfigOutcome.Reject(KafkaError.Unknown, $"unknown config operation {(sbyte)change.Operation}")
             : config.Normalize(value) is { } valid ? Set(own, config, valid)
-            : ConfigOutcome.Refuse(KafkaError.InvalidConfig, $"Invalid value '{value}' for {config.Name}: must be {config.Rule}");
+            : ConfigOutcome.Reject(KafkaError.InvalidConfig, $"Invalid value '{value}' for {config.Name}: must be {config.Rule}");
     }
 
     /// <summary>Stores a valid value, or removes the setting for null.</summary>
@@ -109,9 +109,9 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
             value = bounds is null || Text(bounds, limit) == value ? null : value;
         }
 
-        return own.Kept.With(config.Name, value) is { } kept
-            ? new ConfigOutcome(own with { Kept = kept }, KafkaError.None)
-            : ConfigOutcome.Refuse(
+        return own.Extra.With(config.Name, value) is { } extra
+            ? new ConfigOutcome(own with { Extra = extra }, KafkaError.None)
+            : ConfigOutcome.Reject(
                 KafkaError.InvalidConfig, $"The settings exceed {Limits.KeptSettingsCharsMax} characters: shorten {config.Name}");
     }
 
@@ -140,7 +140,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
     {
         RetentionLimits limit = LimitOf(config);
         string effective = Text(own.RetentionOver(defaults.Retention), limit);
-        string? stored = own.Sets(limit) ? own.Kept.Find(config.Name) : null;
+        string? stored = own.Sets(limit) ? own.Extra.Find(config.Name) : null;
         return (BoundsOf(stored) is { } bounds && Text(bounds, limit) == effective ? stored! : effective, own.Sets(limit));
     }
 
@@ -150,8 +150,8 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
         {
             TopicConfig.RetentionMs or TopicConfig.RetentionBytes => DescribeRetention(config, own),
             TopicConfig.SegmentBytes => (Text(own.SegmentBytesMax ?? defaults.SegmentBytesMax), own.SegmentBytesMax is not null),
-            _ when own.Kept.Find(config.Name) is { } kept => (kept, true),
-            CompactionSettings.SegmentAge when TierSettings.Of(own.Kept) is { } tier => (Text(tier.SegmentMs), false),
+            _ when own.Extra.Find(config.Name) is { } extra => (extra, true),
+            CompactionSettings.SegmentAge when TierSettings.Of(own.Extra) is { } tier => (Text(tier.SegmentMs), false),
             TopicConfig.MaxMessageBytes => (Text(messageBytesMax), false),
             TopicConfig.MinInSync => (Text(
                 (own.Acks ?? defaults.Acks) == AckPolicy.Quorum ? ((own.ReplicationFactor ?? defaults.ReplicationFactor) / 2) + 1 : 1),

@@ -127,9 +127,9 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
         ClusterMetadata state = view.State;
         TopicMetadata after = state.FindTopic(topic.Id) ?? topic;
         return (
-            after, [.. after.Partitions.Zip(found, (chain, end) => end is not (_, var known) ? default(PartitionEnd?) : new PartitionEnd(
-            Offset.Max(known.Committed, chain.Last.Base), // Sealed segments are fully committed.
-            state.HasTransactions() || known.Stable < known.Committed ? Offset.Max(known.Stable!.Value, chain.Start) : null))]);
+            after, [.. after.Partitions.Zip(found, (metadata, end) => end is not (_, var known) ? default(PartitionEnd?) : new PartitionEnd(
+            Offset.Max(known.Committed, metadata.Last.Base), // Sealed segments are fully committed.
+            state.HasTransactions() || known.Stable < known.Committed ? Offset.Max(known.Stable!.Value, metadata.Start) : null))]);
     }
 
     /// <summary>

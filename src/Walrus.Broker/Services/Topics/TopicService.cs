@@ -154,7 +154,7 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
     /// <summary>Requests compaction up to each partition's offset in <paramref name="highWatermarks"/>.</summary>
     public ValueTask<BrokerError?> CompactAsync(TopicMetadata topic, IEnumerable<long> highWatermarks) =>
-        !topic.Configuration.Kept.IsCompacted
+        !topic.Configuration.Extra.IsCompacted
             ? new(BrokerError.Invalid($"invalid request: topic {topic.Name} is not compacted; set cleanup.policy=compact first"))
             : metadata.ChangeAsync(new RequestCompaction(topic.Id, [.. highWatermarks.Select(static end => new Offset(end))]));
 

@@ -55,7 +55,7 @@ internal sealed class LatencyHistogram
     }
 
     /// <summary>Returns the latency at quantile <paramref name="share"/> (0 to 1), or zero if the histogram is empty.</summary>
-    public TimeSpan AtShare(double share)
+    public TimeSpan AtQuantile(double share)
     {
         var left = Math.Max(1, (long)Math.Ceiling(Count * share));
         for (var index = 0; index < _counts.Length; index++)

@@ -22,8 +22,8 @@ internal sealed class LatencySeries(TimeSpan measured)
             new LatencyInterval(
                 measured * (number / (double)Limits.BenchIntervals),
                 interval.Count,
-                interval.AtShare(0.5),
-                interval.AtShare(0.99),
+                interval.AtQuantile(0.5),
+                interval.AtQuantile(0.99),
                 interval.Max))
             .Where(interval => interval.Count > 0),
     ];

@@ -60,7 +60,7 @@ internal sealed class BenchDisplay(CliConsole console, BenchWindow window, Bench
         _last = (now, put + taken, putBytes + takenBytes);
         var latencies = load.Taken.Latencies.Count > 0 ? load.Taken.Latencies : load.Put.Latencies;
         var failures = load.Put.Failures + load.Taken.Failures;
-        return $"{stage}{left}: {rate}, p50 {BenchText.Time(latencies.AtShare(0.5))}, "
-            + $"p99 {BenchText.Time(latencies.AtShare(0.99))}{(failures > 0 ? $", {Quantity.Count(failures)} failed" : "")}";
+        return $"{stage}{left}: {rate}, p50 {BenchText.Time(latencies.AtQuantile(0.5))}, "
+            + $"p99 {BenchText.Time(latencies.AtQuantile(0.99))}{(failures > 0 ? $", {Quantity.Count(failures)} failed" : "")}";
     }
 }

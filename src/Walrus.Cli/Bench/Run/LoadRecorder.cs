@@ -84,7 +84,7 @@ internal sealed class LoadRecorder
         Volatile.Read(ref _entries),
         Volatile.Read(ref _bytes),
         LatencySummary.Of(_latencies),
-        [.. LoadResult.Shares.Select(share => _latencies.AtShare(share))],
+        [.. LoadResult.Shares.Select(share => _latencies.AtQuantile(share))],
         _series.Intervals(),
         Failures,
         Volatile.Read(ref _firstFailure));

@@ -11,9 +11,9 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
 {
     private readonly ArrayBufferWriter<byte> _record = new();
     private readonly CursorKey _key = start.Key;
-    private readonly CursorRequestQueue _turns = new(owner.Parts.Time);
+    private readonly CursorRequestQueue _turns = new(owner.Context.Time);
     private readonly ReadAhead _ahead = new(owner.ReadAhead);
-    private readonly TopicReads _reads = new(owner, start.Key.Partition.Topic, areLent: false);
+    private readonly TopicReads _reads = new(owner, start.Key.Partition.Topic, areBorrowed: false);
     private Offset _next = start.Position;
     private SegmentNumber _newest = start.Newest; // The partition's last segment when _next was reached.
 
@@ -70,7 +70,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         }
         catch (Exception e)
         {
-            owner.Parts.Log.CursorDied(_key, e);
+            owner.Context.Log.CursorDied(_key, e);
             owner.Break("an internal error");
             Retire($"the cursor's coordinator failed: {e.Message}");
         }
@@ -115,13 +115,13 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         PartitionRead read = await _reads.ReadAsync(_key.Partition.Number, _next, Limits.CursorReadAheadBytes, owner.Over);
 
         // Take the metadata after the read, so that it covers every segment that was read.
-        PartitionMetadata? partition = owner.Parts.View.State.FindPartition(_key.Partition);
+        PartitionMetadata? partition = owner.Context.View.State.FindPartition(_key.Partition);
         if (partition?.FindTruncation(_next, _newest) is { } end)
         {
             Offset place = _next;
             if (TryPlace(new CursorPosition(_key, end, partition.Last.Number), []))
             {
-                owner.Parts.Log.WasCut(_key.Partition, place, end);
+                owner.Context.Log.WasCut(_key.Partition, place, end);
             }
             else
             {
@@ -141,7 +141,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             return false; // The log was truncated during the read, so read again.
         }
 
-        switch (read.Fate)
+        switch (read.Status)
         {
             case PartitionReadStatus.Entries when read.Entries.Count > 0 && read.IsInOrderFrom(_next):
                 _ahead.Add(read.Entries);
@@ -156,16 +156,17 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
 
         Complete(
             _turns.TakeNext(waiting),
-            read.Fate == PartitionReadStatus.AtEnd ? new CursorRpcResponse(CursorStatus.Empty) : Unread(read, _next));
+            read.Status == PartitionReadStatus.AtEnd ? new CursorRpcResponse(CursorStatus.Empty) : Unread(read, _next));
         return false;
     }
 
     /// <summary>Builds the response for a failed read.</summary>
     private CursorRpcResponse Unread(in PartitionRead read, Offset at)
     {
-        ClusterMetadata state = owner.Parts.View.State;
+        ClusterMetadata state = owner.Context.View.State;
         bool isGone =
-            read.Fate == PartitionReadStatus.Gone && _key.Partition.Topic < state.NextTopic && state.FindPartition(_key.Partition) is null;
+            read.Status == PartitionReadStatus.Gone && _key.Partition.Topic < state.NextTopic
+                && state.FindPartition(_key.Partition) is null;
         return isGone
             ? CursorRpcResponse.Gone
             : CursorRpcResponse.Unmoved(read.Reason ?? $"partition {_key.Partition} could not be read at offset {at}");
@@ -186,27 +187,27 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         }
 
         Offset position = turn.Question.Position;
-        CursorRpcResponse? refusal = null;
+        CursorRpcResponse? rejection = null;
         if (position > Offset.Zero)
         {
             PartitionRead read = await _reads.ProbeAsync(_key.Partition.Number, new Offset(position.Value - 1), owner.Over);
-            refusal = read.Fate switch
+            rejection = read.Status switch
             {
                 PartitionReadStatus.Entries or PartitionReadStatus.OutOfRange => null,
                 PartitionReadStatus.AtEnd => new CursorRpcResponse(
                     CursorStatus.Refused, Reason: $"offset {position} is beyond the committed end of partition {_key.Partition}"),
                 _ => Unread(read, position),
             };
-            position = read.Fate == PartitionReadStatus.OutOfRange ? Offset.Max(position, read.Start) : position;
+            position = read.Status == PartitionReadStatus.OutOfRange ? Offset.Max(position, read.Start) : position;
         }
 
-        if (refusal is not null || !owner.HasRoomFor(_key))
+        if (rejection is not null || !owner.HasRoomFor(_key))
         {
-            turn.Complete(refusal ?? TooMany());
+            turn.Complete(rejection ?? TooMany());
             return;
         }
 
-        _ = TryPlace(new CursorPosition(_key, position, NewestOf(owner.Parts.View.State.FindPartition(_key.Partition))), [turn]);
+        _ = TryPlace(new CursorPosition(_key, position, NewestOf(owner.Context.View.State.FindPartition(_key.Partition))), [turn]);
     }
 
     /// <summary>
@@ -239,9 +240,9 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         {
             _record.ResetWrittenCount();
             CursorRecordCodec.Write(_record, record);
-            if (!owner.AppendAsync(_record.WrittenMemory).IsTaken(out append, out AppendStatus fate))
+            if (!owner.AppendAsync(_record.WrittenMemory).IsTaken(out append, out AppendStatus status))
             {
-                Complete(turns, CursorRpcResponse.Unmoved($"the cursor update was rejected: {fate}"));
+                Complete(turns, CursorRpcResponse.Unmoved($"the cursor update was rejected: {status}"));
                 return false;
             }
         }
@@ -266,7 +267,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         }
         catch (Exception e)
         {
-            owner.Parts.Log.CursorDied(_key, e);
+            owner.Context.Log.CursorDied(_key, e);
             outcome = new AppendOutcome(AppendStatus.Unknown);
         }
 

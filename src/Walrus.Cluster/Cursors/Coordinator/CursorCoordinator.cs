@@ -21,12 +21,12 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     /// Creates the coordinator. A snapshot of <paramref name="table"/> must already be written to <paramref name="segment"/> and
     /// acknowledged.
     /// </summary>
-    public CursorCoordinator(OwnedSegment segment, CursorTable table, CoordinatorContext parts)
+    public CursorCoordinator(OwnedSegment segment, CursorTable table, CoordinatorContext context)
     {
         _segment = segment;
         _table = table;
-        Parts = parts;
-        ReadAhead = new ReadAheadShare(parts.Budget);
+        Context = context;
+        ReadAhead = new ReadAheadShare(context.Budget);
         Over = _over.Token;
         Groups = new ActiveGroups(this);
         Groups.Inherit(table.Groups.Inherited);
@@ -35,7 +35,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     /// <summary>The native consumer groups that this coordinator serves.</summary>
     public ActiveGroups Groups { get; }
 
-    public CoordinatorContext Parts { get; }
+    public CoordinatorContext Context { get; }
 
     public ReadAheadShare ReadAhead { get; }
 
@@ -149,7 +149,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         try
         {
             // The quorum check covers the partition's last segment, which may belong to a newer coordinator. So also check that it is ours.
-            return await Parts.IsLed(_segment.Partition, Over) && _segment.IsLast;
+            return await Context.IsLed(_segment.Partition, Over) && _segment.IsLast;
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
@@ -192,7 +192,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
 
         if (!isHere)
         {
-            Break(outcome.Fate.ToString());
+            Break(outcome.Status.ToString());
         }
 
         return holds;
@@ -211,7 +211,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
             _isBroken = true;
         }
 
-        Parts.Log.Broken(_segment.Partition, Segment, reason);
+        Context.Log.Broken(_segment.Partition, Segment, reason);
         Dispose();
     }
 

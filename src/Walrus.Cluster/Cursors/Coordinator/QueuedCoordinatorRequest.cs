@@ -46,7 +46,7 @@ internal interface INativeCoordinatorResponse<TSelf>
 {
     static abstract TSelf Gone { get; }
 
-    CursorStatus Fate { get; }
+    CursorStatus Status { get; }
 
     string? Reason { get; }
 

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// Reads a topic's partitions for a cursor or group, with a timeout so that a slow partition does not block the others. A timed-out read
 /// continues in the background, and the next call uses its result. A partition that responds late gets a longer timeout. Not thread-safe.
 /// </summary>
-internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool areLent)
+internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool areBorrowed)
 {
     private readonly Dictionary<PartitionNumber, (Offset At, Task<PartitionRead> Read)> _late = [];
     private readonly HashSet<PartitionNumber> _slow = []; // Partitions that get the longer timeout.
@@ -23,33 +23,33 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
 
             _late.Remove(partition);
             PartitionRead brought = await late.Read;
-            if (brought.Fate != PartitionReadStatus.Unavailable)
+            if (brought.Status != PartitionReadStatus.Unavailable)
             {
                 _slow.Add(partition);
             }
 
-            if (late.At == at && brought.Fate != PartitionReadStatus.AtEnd)
+            if (late.At == at && brought.Status != PartitionReadStatus.AtEnd)
             {
                 // Reuse the result of the timed-out read, unless it found the log end, which may have advanced since.
                 // Callers use PartitionRead.Newest to detect whether the log was truncated in the meantime.
                 return brought;
             }
 
-            brought.Lent?.LetGo();
+            brought.Buffer?.Release();
         }
 
         TimeSpan timeout = _slow.Contains(partition) ? Limits.SlowPartitionReadPatience : Limits.PartitionReadPatience;
-        Task<PartitionRead> read = ReadOnceAsync(partition, at, owner.Parts.Budget.ReadBytes(bytesMax), cancellationToken).AsTask();
-        if (read.IsCompleted || owner.Parts.View.State.FindTopic(topic) is { Partitions.Length: 1 })
+        Task<PartitionRead> read = ReadOnceAsync(partition, at, owner.Context.Budget.ReadBytes(bytesMax), cancellationToken).AsTask();
+        if (read.IsCompleted || owner.Context.View.State.FindTopic(topic) is { Partitions.Length: 1 })
         {
             return await read;
         }
 
-        long began = owner.Parts.Time.GetTimestamp();
+        long began = owner.Context.Time.GetTimestamp();
         try
         {
-            PartitionRead brought = await read.WaitAsync(timeout, owner.Parts.Time, cancellationToken);
-            if (owner.Parts.Time.GetElapsedTime(began) < Limits.PartitionReadPatience)
+            PartitionRead brought = await read.WaitAsync(timeout, owner.Context.Time, cancellationToken);
+            if (owner.Context.Time.GetElapsedTime(began) < Limits.PartitionReadPatience)
             {
                 _slow.Remove(partition);
             }
@@ -72,9 +72,9 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
     public async ValueTask<PartitionRead> ProbeAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken)
     {
         PartitionRead read = await ReadOnceAsync(partition, at, bytesMax: 1, cancellationToken);
-        read.Lent?.LetGo();
-        bool isHidden = read.Fate == PartitionReadStatus.AtEnd && (read.Undecided is not null || read.Next > at);
-        return read with { Fate = isHidden ? PartitionReadStatus.Entries : read.Fate, Entries = [], Lent = null };
+        read.Buffer?.Release();
+        bool isHidden = read.Status == PartitionReadStatus.AtEnd && (read.Undecided is not null || read.Next > at);
+        return read with { Status = isHidden ? PartitionReadStatus.Entries : read.Status, Entries = [], Buffer = null };
     }
 
     private async ValueTask<PartitionRead> ReadOnceAsync(
@@ -83,9 +83,9 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
         try
         {
             PartitionId id = new(topic, partition);
-            return await (areLent
-                ? owner.Parts.Reader.LendAsync(id, at, bytesMax, cancellationToken)
-                : owner.Parts.Reader.ReadAsync(id, at, bytesMax, cancellationToken));
+            return await (areBorrowed
+                ? owner.Context.Reader.LendAsync(id, at, bytesMax, cancellationToken)
+                : owner.Context.Reader.ReadAsync(id, at, bytesMax, cancellationToken));
         }
         catch (StorageException e)
         {
@@ -98,7 +98,7 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
     {
         foreach ((_, Task<PartitionRead> read) in _late.Values)
         {
-            _ = LetGoAsync(read);
+            _ = ReleaseAsync(read);
         }
 
         _late.Clear();
@@ -107,12 +107,12 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
     private static PartitionRead IsLate(PartitionNumber partition) =>
         new(PartitionReadStatus.Unavailable, [], default, $"the read of partition {partition} has not completed yet");
 
-    private static async Task LetGoAsync(Task<PartitionRead> read)
+    private static async Task ReleaseAsync(Task<PartitionRead> read)
     {
         await read.Quietly();
         if (read.IsCompletedSuccessfully)
         {
-            (await read).Lent?.LetGo();
+            (await read).Buffer?.Release();
         }
     }
 }

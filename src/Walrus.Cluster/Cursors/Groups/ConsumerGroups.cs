@@ -106,7 +106,7 @@ internal sealed class ConsumerGroups : IAsyncDisposable
             done.SelectMany(static range => Enumerable.Range(0, checked((int)range.Count)).Select(index => range.From + index));
         foreach (Offset[] some in offsets.Chunk(Limits.GroupReceiptsMax))
         {
-            if (change.Fate != CursorStatus.Done)
+            if (change.Status != CursorStatus.Done)
             {
                 break;
             }
@@ -114,7 +114,7 @@ internal sealed class ConsumerGroups : IAsyncDisposable
             ImmutableArray<DeliveryReceipt> receipts =
                 [.. some.Select(offset => new DeliveryReceipt(partition.Number, offset, DeliveryStamp.Last))];
             GroupSettlement settled = await AcknowledgeAsync(partition.Topic, group, receipts, cancellationToken);
-            change = new GroupRpcResponse(settled.Fate, settled.Reason);
+            change = new GroupRpcResponse(settled.Status, settled.Reason);
         }
 
         return change;
@@ -140,7 +140,7 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         GroupRpcResponse[] responses = await Task.WhenAll(Enumerable.Range(0, shares).Select(share => CallAsync(
             new GroupRpcRequest(GroupVerb.List, new GroupKey(topic, default)) { Share = new PartitionNumber(share) }, cancellationToken)
                 .AsTask()));
-        int failed = Array.FindIndex(responses, response => response.Fate != CursorStatus.Done);
+        int failed = Array.FindIndex(responses, response => response.Status != CursorStatus.Done);
         return failed >= 0
             ? responses[failed]
             : GroupRpcResponse.Done with
@@ -162,7 +162,7 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     {
         GroupRpcResponse response = await CallAsync(request, cancellationToken);
         return new GroupSettlement(
-            response.Fate,
+            response.Status,
             [.. response.Late.Where(late => late < request.Receipts.Length).Select(late => request.Receipts[late])],
             response.Reason);
     }

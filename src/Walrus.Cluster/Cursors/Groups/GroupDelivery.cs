@@ -14,7 +14,7 @@ public readonly record struct GroupDelivery(DeliveryReceipt Receipt, int Count, 
 /// <summary>
 /// The result of an acknowledge, release or extend request. <paramref name="Late"/> lists the delivery receipts that were ignored as stale.
 /// </summary>
-public readonly record struct GroupSettlement(CursorStatus Fate, ImmutableArray<DeliveryReceipt> Late, string? Reason = null);
+public readonly record struct GroupSettlement(CursorStatus Status, ImmutableArray<DeliveryReceipt> Late, string? Reason = null);
 
 /// <summary>A group's progress in one partition.</summary>
 /// <param name="Partition">The partition number.</param>

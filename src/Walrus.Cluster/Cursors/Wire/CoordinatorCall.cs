@@ -114,7 +114,7 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
     protected void Complete(TResponse answer) => _end.TrySetResult(answer);
 
     /// <summary>True if this response calls for a retry.</summary>
-    protected virtual bool Repeats(TResponse answer) => answer.Fate == CursorStatus.Unavailable;
+    protected virtual bool Repeats(TResponse answer) => answer.Status == CursorStatus.Unavailable;
 
     /// <summary>Queues the request at the local coordinator and waits with <see cref="WaitAsync"/>.</summary>
     protected abstract Task<TResponse> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken);

@@ -20,7 +20,7 @@ internal static class CursorResponseCodec
         byte[] head = new byte[HeadBytes + reason.Length];
         SpanWriter writer = new(head);
         writer.Byte(Version);
-        writer.Byte((byte)response.Fate);
+        writer.Byte((byte)response.Status);
         writer.Byte((byte)((response.Position is null ? 0 : PositionFlag) | (response.Entry is null ? 0 : EntryFlag)));
         writer.Int64(response.Position?.Value ?? 0);
         writer.Int64(response.Entry?.Offset.Value ?? 0);
@@ -34,7 +34,7 @@ internal static class CursorResponseCodec
     {
         SpanReader reader = new(bytes);
         reader.Require(Version);
-        CursorStatus fate = (CursorStatus)reader.Byte((byte)CursorStatus.TopicGone);
+        CursorStatus status = (CursorStatus)reader.Byte((byte)CursorStatus.TopicGone);
         byte flags = reader.Byte(PositionFlag | EntryFlag);
         Offset position = new(reader.Natural());
         Offset offset = new(reader.Natural());
@@ -42,7 +42,7 @@ internal static class CursorResponseCodec
         ReadOnlySpan<byte> rest = reader.Bytes(reader.Remaining);
         Entry? entry = (flags & EntryFlag) == 0 ? null : new Entry(offset, timestamp, rest.ToArray());
         string? reason = entry is null ? ClusterFields.ReasonOf(rest) : null;
-        response = new CursorRpcResponse(fate, (flags & PositionFlag) == 0 ? null : position, entry, reason is "" ? null : reason);
+        response = new CursorRpcResponse(status, (flags & PositionFlag) == 0 ? null : position, entry, reason is "" ? null : reason);
 
         // For each optional field that the flags mark as absent, the encoded value must be zero.
         return !reader.IsFailed

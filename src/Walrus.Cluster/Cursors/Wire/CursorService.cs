@@ -16,7 +16,7 @@ internal sealed class CursorService(CursorHost host, CursorLog log) : IPeerReque
         if (!CursorRequestCodec.TryDecode(request.Payload.Span, out CursorRpcRequest question))
         {
             log.Malformed(request.From.Node, "a cursor request");
-            return PeerReply.Refuse(Malformed, "The cursor request is malformed.");
+            return PeerReply.Reject(Malformed, "The cursor request is malformed.");
         }
 
         CursorRpcResponse response = await host.Take(new QueuedCursorRequest(question, cancellationToken)).End;

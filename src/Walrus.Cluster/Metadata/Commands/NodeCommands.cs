@@ -41,7 +41,7 @@ public sealed record RegisterNode : MetadataCommand
 }
 
 /// <summary>Makes a joining node that has caught up eligible for segments. A stale incarnation is rejected.</summary>
-public sealed record ActivateNode(NodeIncarnation Life) : MetadataCommand;
+public sealed record ActivateNode(NodeIncarnation Incarnation) : MetadataCommand;
 
 /// <summary>Starts or cancels draining a node. A draining node gets no new segments and transfers its leaderships.</summary>
 public sealed record DrainNode(NodeId Node, bool IsDraining) : MetadataCommand;
@@ -53,9 +53,9 @@ public sealed record DrainNode(NodeId Node, bool IsDraining) : MetadataCommand;
 public sealed record RemoveNode(NodeId Node, bool IsForced) : MetadataCommand;
 
 /// <summary>Replaces a node's named client listeners.</summary>
-/// <param name="Life">The node. An incarnation other than the registered one is rejected.</param>
+/// <param name="Incarnation">The node. An incarnation other than the registered one is rejected.</param>
 /// <param name="Listeners">All its named listeners.</param>
-public sealed record SetListeners(NodeIncarnation Life, AdvertisedListeners Listeners) : MetadataCommand;
+public sealed record SetListeners(NodeIncarnation Incarnation, AdvertisedListeners Listeners) : MetadataCommand;
 
 /// <summary>
 /// Sets the cluster secret, with which nodes authenticate each other, unless one exists. Each node that is registered at that moment must

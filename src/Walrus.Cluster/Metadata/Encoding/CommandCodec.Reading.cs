@@ -101,12 +101,12 @@ public static partial class CommandCodec
         return create with
         {
             Starts = from.Items(version < Third ? 0 : count, static (ref from) => new Offset(from.Number())),
-            FirstSegments = from.Items(version < Fourth ? 0 : count, PartsCodec.ReadSegmentNumber),
+            FirstSegments = from.Items(version < Fourth ? 0 : count, FieldCodec.ReadSegmentNumber),
         };
     }
 
     private static ImmutableArray<SegmentAssignment> ReadAssignments(ref MetadataReader from) =>
-        from.List(Limits.TopicPartitionsMax, PartsCodec.ReadAssignment);
+        from.List(Limits.TopicPartitionsMax, FieldCodec.ReadAssignment);
 
     private static CompleteSeal ReadComplete(byte version, ref MetadataReader from)
     {

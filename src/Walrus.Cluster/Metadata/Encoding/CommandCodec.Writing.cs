@@ -12,8 +12,8 @@ public static partial class CommandCodec
         ChangeAccess change => into.Begin(CommandKind.ChangeAccess).Write(change),
         ChangeSchemas change => into.Begin(CommandKind.ChangeSchemas).Write(change),
         RegisterNode register => WriteRegister(register, into),
-        ActivateNode activate => into.Begin(CommandKind.ActivateNode).Write(activate.Life),
-        SetListeners set => into.Begin(CommandKind.SetListeners).Write(set.Life).Write(set.Listeners),
+        ActivateNode activate => into.Begin(CommandKind.ActivateNode).Write(activate.Incarnation),
+        SetListeners set => into.Begin(CommandKind.SetListeners).Write(set.Incarnation).Write(set.Listeners),
         CreateSecret create => into.Begin(CommandKind.CreateSecret).Write(create.Secret),
         RotateSecret rotate => into.Begin(CommandKind.RotateSecret).Number(rotate.Generation).Write(rotate.Secret),
         ConfirmSecret { Generation: > 0 } confirm =>
@@ -29,7 +29,7 @@ public static partial class CommandCodec
             .Number(configure.Expected.Value)
             .Write(configure.Configuration),
         AddPartitions add =>
-            into.Begin(CommandKind.AddPartitions).Number(add.Topic.Value).Number(add.Present).List(add.Partitions, PartsCodec.Write),
+            into.Begin(CommandKind.AddPartitions).Number(add.Topic.Value).Number(add.Present).List(add.Partitions, FieldCodec.Write),
         BeginSeal begin => into.Begin(CommandKind.BeginSeal, begin).Number(begin.Expected.Value).Write(begin.Coordinator),
         CompleteSeal complete => WriteComplete(complete, into),
         SetReplicas set => into.Begin(CommandKind.SetReplicas, set).Write(set.Expected).Write(set.Replicas),
@@ -90,7 +90,7 @@ public static partial class CommandCodec
         return into.Name(create.Name.Value)
             .Flag(create.AcceptsAnyCount)
             .Write(create.Configuration)
-            .List(create.Partitions, PartsCodec.Write)
+            .List(create.Partitions, FieldCodec.Write)
             .Items(create.Starts, static (into, start) => into.Number(start.Value))
             .Items(create.FirstSegments, static (into, number) => into.Number(number.Value));
     }

@@ -51,13 +51,13 @@ public static class CommandLevels
     /// keys with CRC-32C.
     /// </summary>
     private static bool SetsPartitioner(MetadataCommand command) => command
-        is CreateTopic { Configuration.Kept.Partitioner: not null }
-        or ConfigureTopic { Configuration.Kept.Partitioner: not null }
+        is CreateTopic { Configuration.Extra.Partitioner: not null }
+        or ConfigureTopic { Configuration.Extra.Partitioner: not null }
         or SetClusterConfiguration { Configuration.TopicDefaults.Partitioner: not Partitioner.Crc32C };
 
     private static bool Keeps(MetadataCommand command) =>
-        (command is CreateTopic create && create.Configuration.Kept != ExtraTopicSettings.None)
-        || (command is ConfigureTopic configure && configure.Configuration.Kept != ExtraTopicSettings.None);
+        (command is CreateTopic create && create.Configuration.Extra != ExtraTopicSettings.None)
+        || (command is ConfigureTopic configure && configure.Configuration.Extra != ExtraTopicSettings.None);
 
     /// <summary>
     /// True if the command creates a topic whose name builds of format level 0 would reject, or would wrongly treat as internal.

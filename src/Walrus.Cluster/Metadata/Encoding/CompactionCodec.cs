@@ -63,7 +63,7 @@ internal static class CompactionCodec
         .Number(result.CleanEnd.Value)
         .Number(result.FinishedAt.UnixMilliseconds)
         .Number((long)Math.Min(result.Duration.TotalMilliseconds, int.MaxValue))
-        .Number(result.Kept)
+        .Number(result.Retained)
         .Number(result.Removed);
 
     public static CompactionResult ReadCompactionResult(this ref MetadataReader from) => new(

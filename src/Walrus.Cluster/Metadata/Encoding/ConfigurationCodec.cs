@@ -8,7 +8,7 @@ internal static class ConfigurationCodec
     private const byte HasEntries = 4;
     private const byte HasBytes = 8;
     private const byte HasRetention = 16;
-    private const byte HasKept = 32;
+    private const byte HasExtra = 32;
     private const int InheritedShift = 6;
     private const byte HasAge = 1;
     private const byte HasRetentionBytes = 2;
@@ -28,7 +28,7 @@ internal static class ConfigurationCodec
             ReplicationFactor: { } copies, Acks: { } acks, SegmentEntriesMax: { } entries, SegmentBytesMax: { } bytes,
             Retention: { } retention,
         }
-            ? new TopicSettings(copies, acks, entries, bytes, retention) { Partitioner = all.Kept.Partitioner ?? default }
+            ? new TopicSettings(copies, acks, entries, bytes, retention) { Partitioner = all.Extra.Partitioner ?? default }
             : from.Checked(TopicSettings.Default, isSound: false);
     }
 
@@ -40,7 +40,7 @@ internal static class ConfigurationCodec
             | (configuration.SegmentEntriesMax is null ? 0 : HasEntries)
             | (configuration.SegmentBytesMax is null ? 0 : HasBytes)
             | (configuration.Retention is null ? 0 : HasRetention)
-            | (configuration.Kept == ExtraTopicSettings.None ? 0 : HasKept)
+            | (configuration.Extra == ExtraTopicSettings.None ? 0 : HasExtra)
             | ((int)configuration.InheritedRetention << InheritedShift)));
         into.NumberIfAny(configuration.ReplicationFactor);
         if (configuration.Acks is { } acks)
@@ -55,9 +55,9 @@ internal static class ConfigurationCodec
             into.Write(retention);
         }
 
-        if (configuration.Kept != ExtraTopicSettings.None)
+        if (configuration.Extra != ExtraTopicSettings.None)
         {
-            into.Text(configuration.Kept.Text);
+            into.Text(configuration.Extra.Text);
         }
 
         return into;
@@ -76,14 +76,14 @@ internal static class ConfigurationCodec
             SegmentBytesMax = (fields & HasBytes) != 0 ? from.Number() : null,
             Retention = (fields & HasRetention) != 0 ? from.ReadRetention() : null,
             InheritedRetention = inherited,
-            Kept = (fields & HasKept) != 0 ? from.ReadKept() : ExtraTopicSettings.None,
+            Extra = (fields & HasExtra) != 0 ? from.ReadExtra() : ExtraTopicSettings.None,
         };
     }
 
-    private static ExtraTopicSettings ReadKept(this ref MetadataReader from)
+    private static ExtraTopicSettings ReadExtra(this ref MetadataReader from)
     {
-        ExtraTopicSettings kept = ExtraTopicSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax)) ?? ExtraTopicSettings.None;
-        return from.Checked(kept, kept != ExtraTopicSettings.None); // Empty settings are invalid, because the encoder omits them.
+        ExtraTopicSettings extra = ExtraTopicSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax)) ?? ExtraTopicSettings.None;
+        return from.Checked(extra, extra != ExtraTopicSettings.None); // Empty settings are invalid, because the encoder omits them.
     }
 
     private static void Write(this MetadataWriter into, RetentionBounds retention)

@@ -23,7 +23,7 @@ public static class ResultCodec
         bool isFirst = (result.Segment ?? result.Open) is not { } known || known.Serial == SegmentSerial.None;
         into.Byte(isFirst ? First : Second);
         into.Byte((byte)result.Outcome);
-        into.Byte((byte)result.Refusal);
+        into.Byte((byte)result.Rejection);
         into.Number(result.Topic.Value);
         into.Write(result.Node);
         into.Number(result.Version.Value);
@@ -45,10 +45,10 @@ public static class ResultCodec
         }
 
         MetadataOutcome outcome = (MetadataOutcome)from.Byte();
-        MetadataError refusal = (MetadataError)from.Byte();
+        MetadataError rejection = (MetadataError)from.Byte();
         MetadataResult result = new(outcome)
         {
-            Refusal = refusal,
+            Rejection = rejection,
             Topic = new TopicId(from.Number()),
             Node = from.ReadNodeIncarnation(),
             Version = new ConfigurationVersion(from.Number()),
@@ -57,9 +57,9 @@ public static class ResultCodec
         byte segments = from.Byte(AllSegments);
         SegmentMetadata? segment = (segments & HasSegment) != 0 ? Read(version, ref from) : null;
         SegmentMetadata? open = (segments & HasOpen) != 0 ? Read(version, ref from) : null;
-        bool isRefused = outcome == MetadataOutcome.Refused;
-        bool isSound = from.IsAtEnd && Enum.IsDefined(outcome) && Enum.IsDefined(refusal)
-            && isRefused == (refusal != MetadataError.None) && version == Second == ((segment ?? open)?.Serial > SegmentSerial.None);
+        bool isRejected = outcome == MetadataOutcome.Refused;
+        bool isSound = from.IsAtEnd && Enum.IsDefined(outcome) && Enum.IsDefined(rejection)
+            && isRejected == (rejection != MetadataError.None) && version == Second == ((segment ?? open)?.Serial > SegmentSerial.None);
         return isSound ? result with { Segment = segment, Open = open } : null;
     }
 

@@ -18,7 +18,7 @@ public static class MetadataInvariants
         CheckAccess(state, found);
         foreach ((PartitionId id, _, PartitionMetadata partition) in state.Partitions())
         {
-            CheckChain(state, id, partition, found);
+            CheckSegments(state, id, partition, found);
             if (!IsCompactionValid(state, partition))
             {
                 found.Add(
@@ -97,7 +97,8 @@ public static class MetadataInvariants
         }
     }
 
-    private static void CheckChain(ClusterMetadata state, PartitionId id, PartitionMetadata partition, ImmutableArray<string>.Builder found)
+    private static void CheckSegments(
+        ClusterMetadata state, PartitionId id, PartitionMetadata partition, ImmutableArray<string>.Builder found)
     {
         if (partition.Trimmed < 0
             || partition.Start.Value > Limits.MetadataNumberMax
@@ -199,6 +200,6 @@ public static class MetadataInvariants
         && (segment.Coordinator.IsNone || IsKnownIncarnation(state, segment.Coordinator))
         && segment.Replicas.Nodes.All(state.Nodes.ContainsKey);
 
-    private static bool IsKnownIncarnation(ClusterMetadata state, NodeIncarnation life) =>
-        state.FindNode(life.Node) is { } node && life.Incarnation.Value >= 1 && life.Incarnation <= node.Incarnation;
+    private static bool IsKnownIncarnation(ClusterMetadata state, NodeIncarnation incarnation) =>
+        state.FindNode(incarnation.Node) is { } node && incarnation.Incarnation.Value >= 1 && incarnation.Incarnation <= node.Incarnation;
 }

@@ -28,14 +28,14 @@ public enum ProposalStatus
 /// The result of a proposal. <paramref name="Result"/> is set if the command was committed, or was rejected because the format level is too
 /// low. Otherwise it is null.
 /// </summary>
-public readonly record struct ProposalOutcome(ProposalStatus Fate, MetadataResult? Result)
+public readonly record struct ProposalOutcome(ProposalStatus Status, MetadataResult? Result)
 {
     /// <summary>The command requires a higher format level.</summary>
-    public static ProposalOutcome LevelTooLow { get; } = new(ProposalStatus.Rejected, MetadataResult.Refuse(MetadataError.LevelTooLow));
+    public static ProposalOutcome LevelTooLow { get; } = new(ProposalStatus.Rejected, MetadataResult.Reject(MetadataError.LevelTooLow));
 
     /// <summary>True if the command was applied, now or earlier.</summary>
     public bool IsSuccess => Result is { IsSuccess: true };
 
     /// <summary>Describes the failure for a log message.</summary>
-    public string Describe() => Result is null ? Fate.ToString() : MetadataErrorTexts.Describe(Result);
+    public string Describe() => Result is null ? Status.ToString() : MetadataErrorTexts.Describe(Result);
 }

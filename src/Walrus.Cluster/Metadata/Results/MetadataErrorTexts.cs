@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 public static class MetadataErrorTexts
 {
     /// <summary>Returns the error message, without a final period, or an empty string on success.</summary>
-    public static string Describe(MetadataResult result) => result.Refusal switch
+    public static string Describe(MetadataResult result) => result.Rejection switch
     {
         MetadataError.None => "",
         MetadataError.Malformed => "the metadata change in the Raft log is malformed and cannot be decoded",

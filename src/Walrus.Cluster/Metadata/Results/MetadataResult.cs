@@ -9,7 +9,7 @@ public enum MetadataOutcome
     /// <summary>Success without a change, because the requested state already exists.</summary>
     AlreadyApplied = 1,
 
-    /// <summary>The command was rejected; see <see cref="MetadataResult.Refusal"/>.</summary>
+    /// <summary>The command was rejected; see <see cref="MetadataResult.Rejection"/>.</summary>
     Refused = 2,
 }
 
@@ -17,7 +17,7 @@ public enum MetadataOutcome
 public sealed record MetadataResult(MetadataOutcome Outcome)
 {
     /// <summary>The reason for a rejection.</summary>
-    public MetadataError Refusal { get; init; }
+    public MetadataError Rejection { get; init; }
 
     /// <summary>The topic that the command created or addressed.</summary>
     public TopicId Topic { get; init; }
@@ -41,6 +41,6 @@ public sealed record MetadataResult(MetadataOutcome Outcome)
     public bool IsSuccess => Outcome != MetadataOutcome.Refused;
 
     /// <summary>Creates a rejection.</summary>
-    internal static MetadataResult Refuse(MetadataError refusal, NodeIncarnation node = default) =>
-        new(MetadataOutcome.Refused) { Refusal = refusal, Node = node };
+    internal static MetadataResult Reject(MetadataError rejection, NodeIncarnation node = default) =>
+        new(MetadataOutcome.Refused) { Rejection = rejection, Node = node };
 }

@@ -132,7 +132,7 @@ public sealed record ClusterMetadata
     }
 
     /// <summary>True if the topic's policy includes <c>compact</c>, and the format level supports log compaction.</summary>
-    public bool Compacts(TopicMetadata topic) => Level >= FormatLevel.Two && topic.Configuration.Kept.IsCompacted;
+    public bool Compacts(TopicMetadata topic) => Level >= FormatLevel.Two && topic.Configuration.Extra.IsCompacted;
 
     /// <inheritdoc cref="Compacts(TopicMetadata)"/>
     public bool Compacts(TopicId topic) => FindTopic(topic) is { } found && Compacts(found);

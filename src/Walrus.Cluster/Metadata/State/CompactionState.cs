@@ -42,10 +42,10 @@ public sealed record PendingCompaction(NodeIncarnation Worker, Offset Base, Repl
 /// <param name="CleanEnd">Each key occurs at most once below this offset.</param>
 /// <param name="FinishedAt">The worker's clock at the end of the pass.</param>
 /// <param name="Duration">How long the pass took, in whole milliseconds.</param>
-/// <param name="Kept">The number of records in the output.</param>
+/// <param name="Retained">The number of records in the output.</param>
 /// <param name="Removed">The number of records that the pass removed.</param>
 public sealed record CompactionResult(
-    SegmentNumber Segment, Offset CleanEnd, EntryTimestamp FinishedAt, TimeSpan Duration, long Kept, long Removed);
+    SegmentNumber Segment, Offset CleanEnd, EntryTimestamp FinishedAt, TimeSpan Duration, long Retained, long Removed);
 
 /// <summary>The tombstones below <paramref name="End"/>. Compaction has already removed all older records of their keys.</summary>
 /// <param name="End">The exclusive end offset.</param>

@@ -54,7 +54,7 @@ public sealed record NodeMetadata
     public bool LacksSecret { get; init; }
 
     /// <summary>The node ID with its latest incarnation.</summary>
-    public NodeIncarnation Life => new(Id, Incarnation);
+    public NodeIncarnation CurrentIncarnation => new(Id, Incarnation);
 
     /// <summary>True if the text is a valid node name.</summary>
     public static bool IsName(string name) =>

@@ -32,7 +32,7 @@ public sealed record TopicConfiguration
     public RetentionLimits InheritedRetention { get; init; }
 
     /// <summary>Additional Kafka topic settings.</summary>
-    public ExtraTopicSettings Kept { get; init; } = ExtraTopicSettings.None;
+    public ExtraTopicSettings Extra { get; init; } = ExtraTopicSettings.None;
 
     /// <summary>True if all values are in range.</summary>
     public bool IsValid => OverDefaults(TopicSettings.Default).IsValid;
@@ -43,9 +43,9 @@ public sealed record TopicConfiguration
         Acks ?? defaults.Acks,
         SegmentEntriesMax ?? defaults.SegmentEntriesMax,
         SegmentBytesMax ?? defaults.SegmentBytesMax,
-        Kept.KeepsEverything ? RetentionBounds.Keep : RetentionOver(defaults.Retention))
+        Extra.KeepsEverything ? RetentionBounds.Keep : RetentionOver(defaults.Retention))
     {
-        Partitioner = Kept.Partitioner ?? defaults.Partitioner,
+        Partitioner = Extra.Partitioner ?? defaults.Partitioner,
     };
 
     /// <summary>True if the topic sets this limit itself, even to the value of the default.</summary>
@@ -165,7 +165,7 @@ public sealed record TopicSettings(
         SegmentEntriesMax = SegmentEntriesMax,
         SegmentBytesMax = SegmentBytesMax,
         Retention = Retention,
-        Kept = ExtraTopicSettings.None.With(Partitioner == Partitioner.Crc32C ? null : Partitioner)!,
+        Extra = ExtraTopicSettings.None.With(Partitioner == Partitioner.Crc32C ? null : Partitioner)!,
     };
 
     /// <summary>True if all values are in range.</summary>

@@ -7,18 +7,18 @@ internal static class AccessTransition
 {
     public static MetadataTransition Change(ClusterMetadata state, ChangeAccess command)
     {
-        (AccessTable after, AccessRefusal refusal) = AccessChanges.Apply(state.Access, command.Expected, command.Changes);
-        return refusal switch
+        (AccessTable after, AccessRejection rejection) = AccessChanges.Apply(state.Access, command.Expected, command.Changes);
+        return rejection switch
         {
-            AccessRefusal.None when ReferenceEquals(after, state.Access) =>
+            AccessRejection.None when ReferenceEquals(after, state.Access) =>
                 MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Count = after.Version }),
-            AccessRefusal.None =>
+            AccessRejection.None =>
                 MetadataTransition.Done(state with { Access = after }, new MetadataResult(MetadataOutcome.Done) { Count = after.Version }),
-            AccessRefusal.Changed => MetadataTransition.Unchanged(
-                state, MetadataResult.Refuse(MetadataError.AccessChanged) with { Count = state.Access.Version }),
-            AccessRefusal.NoAdministrator => MetadataTransition.Refused(state, MetadataError.NoAdministrator),
-            AccessRefusal.TooMany => MetadataTransition.Refused(state, MetadataError.TooManyGrants),
-            _ => MetadataTransition.Refused(state, MetadataError.InvalidValue),
+            AccessRejection.Changed => MetadataTransition.Unchanged(
+                state, MetadataResult.Reject(MetadataError.AccessChanged) with { Count = state.Access.Version }),
+            AccessRejection.NoAdministrator => MetadataTransition.Rejected(state, MetadataError.NoAdministrator),
+            AccessRejection.TooMany => MetadataTransition.Rejected(state, MetadataError.TooManyGrants),
+            _ => MetadataTransition.Rejected(state, MetadataError.InvalidValue),
         };
     }
 }

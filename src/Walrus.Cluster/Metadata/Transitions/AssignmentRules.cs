@@ -10,28 +10,29 @@ internal static class AssignmentRules
     public static MetadataResult? Check(ClusterMetadata state, SegmentAssignment assignment) =>
         assignment.Replicas.Contains(assignment.Leader.Node)
             ? CheckReplicas(state, assignment.Replicas) ?? CheckIncarnation(state, assignment.Leader)
-            : MetadataResult.Refuse(MetadataError.LeaderNotReplica, assignment.Leader);
+            : MetadataResult.Reject(MetadataError.LeaderNotReplica, assignment.Leader);
 
     /// <summary>Requires every replica to be active or draining.</summary>
     public static MetadataResult? CheckReplicas(ClusterMetadata state, ReplicaSet replicas) =>
-        replicas.Nodes.Select(id => CheckNode(state, id)).FirstOrDefault(static refusal => refusal is not null);
+        replicas.Nodes.Select(id => CheckNode(state, id)).FirstOrDefault(static rejection => rejection is not null);
 
     /// <summary>Requires the node to be active or draining.</summary>
     public static MetadataResult? CheckNode(ClusterMetadata state, NodeId id) => state.FindNode(id) switch
     {
         null => Unknown(id),
-        { Status: NodeStatus.Removed } node => MetadataResult.Refuse(MetadataError.NodeRemoved, node.Life),
-        { Status: NodeStatus.Joining } node => MetadataResult.Refuse(MetadataError.NodeNotActive, node.Life),
+        { Status: NodeStatus.Removed } node => MetadataResult.Reject(MetadataError.NodeRemoved, node.CurrentIncarnation),
+        { Status: NodeStatus.Joining } node => MetadataResult.Reject(MetadataError.NodeNotActive, node.CurrentIncarnation),
         _ => null,
     };
 
     /// <summary>Rejects a node that was removed, or whose incarnation (start counter) is not the registered one.</summary>
-    public static MetadataResult? CheckIncarnation(ClusterMetadata state, NodeIncarnation life) => state.FindNode(life.Node) switch
+    public static MetadataResult? CheckIncarnation(ClusterMetadata state, NodeIncarnation claimed) => state.FindNode(claimed.Node) switch
     {
-        null => Unknown(life.Node),
-        { Status: NodeStatus.Removed } node => MetadataResult.Refuse(MetadataError.NodeRemoved, node.Life),
-        var node => node.Life == life ? null : MetadataResult.Refuse(MetadataError.StaleIncarnation, node.Life),
+        null => Unknown(claimed.Node),
+        { Status: NodeStatus.Removed } node => MetadataResult.Reject(MetadataError.NodeRemoved, node.CurrentIncarnation),
+        var node =>
+            node.CurrentIncarnation == claimed ? null : MetadataResult.Reject(MetadataError.StaleIncarnation, node.CurrentIncarnation),
     };
 
-    public static MetadataResult Unknown(NodeId id) => MetadataResult.Refuse(MetadataError.UnknownNode, new NodeIncarnation(id, default));
+    public static MetadataResult Unknown(NodeId id) => MetadataResult.Reject(MetadataError.UnknownNode, new NodeIncarnation(id, default));
 }

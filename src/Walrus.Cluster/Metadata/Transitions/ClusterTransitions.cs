@@ -7,19 +7,19 @@ internal static class ClusterTransitions
     {
         if (command.Cluster == ClusterId.None)
         {
-            return MetadataTransition.Refused(state, MetadataError.InvalidValue);
+            return MetadataTransition.Rejected(state, MetadataError.InvalidValue);
         }
 
         if (state.Cluster != ClusterId.None)
         {
             return state.Cluster == command.Cluster
                 ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, state))
-                : MetadataTransition.Refused(state, MetadataError.WrongCluster);
+                : MetadataTransition.Rejected(state, MetadataError.WrongCluster);
         }
 
         if (!command.Configuration.TopicDefaults.IsValid)
         {
-            return MetadataTransition.Refused(state, MetadataError.InvalidConfiguration);
+            return MetadataTransition.Rejected(state, MetadataError.InvalidConfiguration);
         }
 
         ClusterMetadata after = state with { Cluster = command.Cluster, Configuration = command.Configuration };
@@ -29,10 +29,10 @@ internal static class ClusterTransitions
 
     public static MetadataTransition Configure(ClusterMetadata state, SetClusterConfiguration command)
     {
-        MetadataResult? unchanged = !command.Configuration.TopicDefaults.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
+        MetadataResult? unchanged = !command.Configuration.TopicDefaults.IsValid ? MetadataResult.Reject(MetadataError.InvalidConfiguration)
             : state.Configuration == command.Configuration ? Answer(MetadataOutcome.AlreadyApplied, state)
             : state.ConfigurationVersion != command.Expected
-                ? MetadataResult.Refuse(MetadataError.ConfigurationChanged) with { Version = state.ConfigurationVersion }
+                ? MetadataResult.Reject(MetadataError.ConfigurationChanged) with { Version = state.ConfigurationVersion }
             : null;
         if (unchanged is not null)
         {

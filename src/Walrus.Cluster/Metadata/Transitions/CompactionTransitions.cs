@@ -17,8 +17,8 @@ internal static class CompactionTransitions
             return MetadataTransition.Unchanged(state, AlreadyApplied);
         }
 
-        MetadataResult? rejection = !state.Compacts(command.Partition.Topic) ? MetadataResult.Refuse(MetadataError.NotCompacted)
-            : !partition.CanCompactInto(slot) ? MetadataResult.Refuse(MetadataError.SlotUnavailable)
+        MetadataResult? rejection = !state.Compacts(command.Partition.Topic) ? MetadataResult.Reject(MetadataError.NotCompacted)
+            : !partition.CanCompactInto(slot) ? MetadataResult.Reject(MetadataError.SlotUnavailable)
             : AssignmentRules.Check(state, new SegmentAssignment(command.Worker, command.Replicas));
         PendingCompaction pending = new(command.Worker, partition.Start, command.Replicas);
         return rejection is null
@@ -41,15 +41,15 @@ internal static class CompactionTransitions
 
         if (partition.PendingOutput is not { } output || output.Number != command.Segment)
         {
-            return MetadataTransition.Refused(state, MetadataError.SlotUnavailable);
+            return MetadataTransition.Rejected(state, MetadataError.SlotUnavailable);
         }
 
         SegmentMetadata[] inputs = [.. partition.Segments.TakeWhile(input => input.Number != output.Number)];
         SealedSegmentStats facts = new(command.Bytes, TimesOf(inputs));
-        bool isValid = facts.IsValid && result.Kept > 0 && result.Kept <= output.SealedLength
+        bool isValid = facts.IsValid && result.Retained > 0 && result.Retained <= output.SealedLength
             && result.CleanEnd <= output.SealedEnd && command.TombstonesEnd <= result.CleanEnd;
-        MetadataResult? rejection = !state.Compacts(command.Partition.Topic) ? MetadataResult.Refuse(MetadataError.NotCompacted)
-            : !isValid ? MetadataResult.Refuse(MetadataError.InvalidValue)
+        MetadataResult? rejection = !state.Compacts(command.Partition.Topic) ? MetadataResult.Reject(MetadataError.NotCompacted)
+            : !isValid ? MetadataResult.Reject(MetadataError.InvalidValue)
             : AssignmentRules.CheckReplicas(state, output.Replicas);
         if (rejection is not null)
         {
@@ -60,7 +60,7 @@ internal static class CompactionTransitions
         PartitionMetadata after = (partition with
         {
             Segments = partition.Segments.RemoveRange(0, output.Number.Value - partition.First.Number.Value)
-                .SetItem(0, output with { Holes = output.SealedLength - result.Kept, Facts = facts }),
+                .SetItem(0, output with { Holes = output.SealedLength - result.Retained, Facts = facts }),
             Trimmed = partition.Start - output.Base,
             Compaction = compaction with
             {
@@ -84,7 +84,7 @@ internal static class CompactionTransitions
     {
         if (state.FindTopic(command.Topic) is not { } topic || !state.Compacts(topic))
         {
-            return MetadataTransition.Refused(
+            return MetadataTransition.Rejected(
                 state, state.FindTopic(command.Topic) is null ? MetadataError.UnknownTopic : MetadataError.NotCompacted);
         }
 

@@ -19,10 +19,10 @@ public static class MetadataRules
         if (CommandLevels.LevelOf(command) > state.Level)
         {
             // Older builds do not know this command. All nodes must compute the same result, so reject it as they do.
-            return MetadataTransition.Refused(state, MetadataError.UnknownCommand);
+            return MetadataTransition.Rejected(state, MetadataError.UnknownCommand);
         }
 
-        return state.Cluster == ClusterId.None ? MetadataTransition.Refused(state, MetadataError.NotFounded) : command switch
+        return state.Cluster == ClusterId.None ? MetadataTransition.Rejected(state, MetadataError.NotFounded) : command switch
         {
             SetClusterConfiguration set => ClusterTransitions.Configure(state, set),
             RaiseLevel raise => LevelTransition.Raise(state, raise),
@@ -46,9 +46,10 @@ public static class MetadataRules
             RequestCompaction request => CompactionTransitions.Request(state, request),
             BindTier bind => TierTransitions.Bind(state, bind),
             DropReplicas drop => TierTransitions.Drop(state, drop),
-            AttachSegments attach => OnPartition(state, attach.Partition, chain => TierTransitions.Attach(state, attach, chain, bounds)),
+            AttachSegments attach =>
+                OnPartition(state, attach.Partition, metadata => TierTransitions.Attach(state, attach, metadata, bounds)),
             ReserveProducers reserve => ProducerTransitions.Reserve(state, reserve),
-            _ => MetadataTransition.Refused(state, MetadataError.UnknownCommand),
+            _ => MetadataTransition.Rejected(state, MetadataError.UnknownCommand),
         };
     }
 
@@ -56,7 +57,7 @@ public static class MetadataRules
         ClusterMetadata state, PartitionId id, Func<PartitionMetadata, MetadataTransition> apply) =>
         state.FindPartition(id) is { } partition
             ? apply(partition)
-            : MetadataTransition.Refused(
+            : MetadataTransition.Rejected(
                 state, state.FindTopic(id.Topic) is null ? MetadataError.UnknownTopic : MetadataError.UnknownPartition);
 
     private static MetadataTransition OnSegment(
@@ -65,7 +66,7 @@ public static class MetadataRules
         if (partition.Find(command.Segment) is not { } segment)
         {
             bool wasThere = command.Segment.Value >= SegmentNumber.First.Value && command.Segment.Value < partition.First.Number.Value;
-            return MetadataTransition.Refused(state, wasThere ? MetadataError.SegmentTrimmed : MetadataError.UnknownSegment);
+            return MetadataTransition.Rejected(state, wasThere ? MetadataError.SegmentTrimmed : MetadataError.UnknownSegment);
         }
 
         return command switch
@@ -80,7 +81,7 @@ public static class MetadataRules
             CompleteCompaction complete => CompactionTransitions.Complete(state, complete, partition),
             StoreSegment store => TierTransitions.Store(state, store, partition, segment),
             StartTombstoneRetention start => CompactionTransitions.StartRetention(state, start, partition),
-            _ => MetadataTransition.Refused(state, MetadataError.UnknownCommand),
+            _ => MetadataTransition.Rejected(state, MetadataError.UnknownCommand),
         };
     }
 }
@@ -93,8 +94,8 @@ public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Re
 
     internal static MetadataTransition Unchanged(ClusterMetadata state, MetadataResult result) => new(state, result, []);
 
-    internal static MetadataTransition Refused(ClusterMetadata state, MetadataError refusal, NodeIncarnation node = default) =>
-        Unchanged(state, MetadataResult.Refuse(refusal, node));
+    internal static MetadataTransition Rejected(ClusterMetadata state, MetadataError rejection, NodeIncarnation node = default) =>
+        Unchanged(state, MetadataResult.Reject(rejection, node));
 }
 
 /// <summary>Metadata size limits, adjustable for tests. All nodes must use the same values, or their states diverge.</summary>

@@ -5,12 +5,12 @@ internal static class NodeTransitions
 {
     public static MetadataTransition Activate(ClusterMetadata state, ActivateNode command)
     {
-        if (AssignmentRules.CheckIncarnation(state, command.Life) is { } refusal)
+        if (AssignmentRules.CheckIncarnation(state, command.Incarnation) is { } rejection)
         {
-            return MetadataTransition.Unchanged(state, refusal);
+            return MetadataTransition.Unchanged(state, rejection);
         }
 
-        NodeMetadata node = state.Nodes[command.Life.Node];
+        NodeMetadata node = state.Nodes[command.Incarnation.Node];
         return node.Status != NodeStatus.Joining
             ? AlreadyApplied(state, node)
             : Change(state, node, NodeStatus.Alive, new NodeActivated(node.Id));
@@ -18,23 +18,24 @@ internal static class NodeTransitions
 
     public static MetadataTransition SetListeners(ClusterMetadata state, SetListeners command)
     {
-        if (AssignmentRules.CheckIncarnation(state, command.Life) is { } refusal)
+        if (AssignmentRules.CheckIncarnation(state, command.Incarnation) is { } rejection)
         {
-            return MetadataTransition.Unchanged(state, refusal);
+            return MetadataTransition.Unchanged(state, rejection);
         }
 
-        NodeMetadata node = state.Nodes[command.Life.Node];
-        return !command.Listeners.IsValid ? MetadataTransition.Refused(state, MetadataError.InvalidValue)
+        NodeMetadata node = state.Nodes[command.Incarnation.Node];
+        return !command.Listeners.IsValid ? MetadataTransition.Rejected(state, MetadataError.InvalidValue)
             : node.Listeners == command.Listeners ? AlreadyApplied(state, node)
             : MetadataTransition.Done(
-                state.With(node with { Listeners = command.Listeners }), new MetadataResult(MetadataOutcome.Done) { Node = node.Life });
+                state.With(node with { Listeners = command.Listeners }),
+                new MetadataResult(MetadataOutcome.Done) { Node = node.CurrentIncarnation });
     }
 
     public static MetadataTransition Drain(ClusterMetadata state, DrainNode command)
     {
-        if (AssignmentRules.CheckNode(state, command.Node) is { } refusal)
+        if (AssignmentRules.CheckNode(state, command.Node) is { } rejection)
         {
-            return MetadataTransition.Unchanged(state, refusal);
+            return MetadataTransition.Unchanged(state, rejection);
         }
 
         NodeMetadata node = state.Nodes[command.Node];
@@ -58,21 +59,24 @@ internal static class NodeTransitions
 
         if (!state.Nodes.Values.Any(other => other.Id != node.Id && other.Status is NodeStatus.Alive or NodeStatus.Draining))
         {
-            return MetadataTransition.Refused(state, MetadataError.LastNode, node.Life);
+            return MetadataTransition.Rejected(state, MetadataError.LastNode, node.CurrentIncarnation);
         }
 
         long uses = command.IsForced ? 0 : NodeUse.Count(state, node.Id);
         return uses > 0
-            ? MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataError.NodeInUse, node.Life) with { Count = uses })
+            ? MetadataTransition.Unchanged(
+                state, MetadataResult.Reject(MetadataError.NodeInUse, node.CurrentIncarnation) with { Count = uses })
             : Change(state, node, NodeStatus.Removed, new NodeRemoved(node.Id));
     }
 
     private static MetadataTransition Change(ClusterMetadata state, NodeMetadata node, NodeStatus status, MetadataEvent happened) =>
         MetadataTransition.Done(
-            state.With(node with { Status = status }), new MetadataResult(MetadataOutcome.Done) { Node = node.Life }, happened);
+            state.With(node with { Status = status }),
+            new MetadataResult(MetadataOutcome.Done) { Node = node.CurrentIncarnation },
+            happened);
 
     private static MetadataTransition AlreadyApplied(ClusterMetadata state, NodeMetadata node) =>
-        MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Node = node.Life });
+        MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Node = node.CurrentIncarnation });
 }
 
 /// <summary>Determines whether a node can be removed safely.</summary>

@@ -8,7 +8,7 @@ internal static class ProducerTransitions
         ProducerId first = state.NextProducer;
         if (command.Count is < 1 or > Limits.ProducerIdBlock || first.Value > Limits.MetadataNumberMax - command.Count)
         {
-            return MetadataTransition.Refused(state, MetadataError.InvalidValue);
+            return MetadataTransition.Rejected(state, MetadataError.InvalidValue);
         }
 
         return MetadataTransition.Done(
@@ -20,13 +20,13 @@ internal static class ProducerTransitions
     public static MetadataTransition Mark(
         ClusterMetadata state, MarkSequenced command, PartitionMetadata partition, SegmentMetadata segment)
     {
-        MetadataError refusal = segment.IsSealed ? MetadataError.SegmentSealed
+        MetadataError rejection = segment.IsSealed ? MetadataError.SegmentSealed
             : segment.Status != SegmentStatus.Open || segment.Epoch != command.Epoch ? MetadataError.WrongEpoch
             : segment.Leader != command.Leader ? MetadataError.NotTheLeader
             : MetadataError.None;
-        if (refusal != MetadataError.None)
+        if (rejection != MetadataError.None)
         {
-            return MetadataTransition.Unchanged(state, MetadataResult.Refuse(refusal) with { Segment = segment, Open = partition.Last });
+            return MetadataTransition.Unchanged(state, MetadataResult.Reject(rejection) with { Segment = segment, Open = partition.Last });
         }
 
         if (segment.IsSequenced)

@@ -7,12 +7,12 @@ internal static class RegisterTransition
     {
         if (command.Cluster != state.Cluster)
         {
-            return MetadataTransition.Refused(state, MetadataError.WrongCluster);
+            return MetadataTransition.Rejected(state, MetadataError.WrongCluster);
         }
 
         if (!IsValid(command))
         {
-            return MetadataTransition.Refused(state, MetadataError.InvalidValue);
+            return MetadataTransition.Rejected(state, MetadataError.InvalidValue);
         }
 
         NodeMetadata? known = command.Node.IsNone
@@ -33,7 +33,7 @@ internal static class RegisterTransition
         NodeId id = command.Node.IsNone ? state.NextNode : command.Node;
         if (state.Nodes.Count >= bounds.Nodes || id.Value > Limits.NodeIdMax)
         {
-            return MetadataTransition.Refused(state, MetadataError.TooManyNodes);
+            return MetadataTransition.Rejected(state, MetadataError.TooManyNodes);
         }
 
         NodeMetadata node = Describe(id, NodeStatus.Joining, storeNumber: 0, command);
@@ -46,13 +46,13 @@ internal static class RegisterTransition
     private static MetadataTransition RegisterKnown(ClusterMetadata state, NodeMetadata known, RegisterNode command)
     {
         bool hasNewStore = known.Store != command.Store;
-        MetadataError refusal = known.Status == NodeStatus.Removed ? MetadataError.NodeRemoved
+        MetadataError rejection = known.Status == NodeStatus.Removed ? MetadataError.NodeRemoved
             : hasNewStore && !command.ReplacesStore ? MetadataError.NodeIdTaken
             : hasNewStore && known.StoreNumber >= Limits.NodeStoresMax ? MetadataError.InvalidValue
             : MetadataError.None;
-        if (refusal != MetadataError.None)
+        if (rejection != MetadataError.None)
         {
-            return MetadataTransition.Refused(state, refusal, known.Life);
+            return MetadataTransition.Rejected(state, rejection, known.CurrentIncarnation);
         }
 
         // After a disk replacement, an active node must catch up again. A draining node keeps draining.
@@ -68,7 +68,7 @@ internal static class RegisterTransition
         }
 
         return command.Incarnation <= known.Incarnation
-            ? MetadataTransition.Refused(state, MetadataError.StaleIncarnation, known.Life)
+            ? MetadataTransition.Rejected(state, MetadataError.StaleIncarnation, known.CurrentIncarnation)
             : MetadataTransition.Done(
                 state.With(node), Answer(MetadataOutcome.Done, node), new NodeRegistered(node, IsNew: false, hasNewStore));
     }
@@ -85,5 +85,5 @@ internal static class RegisterTransition
         PeerAddress = command.PeerAddress,
     };
 
-    private static MetadataResult Answer(MetadataOutcome outcome, NodeMetadata node) => new(outcome) { Node = node.Life };
+    private static MetadataResult Answer(MetadataOutcome outcome, NodeMetadata node) => new(outcome) { Node = node.CurrentIncarnation };
 }

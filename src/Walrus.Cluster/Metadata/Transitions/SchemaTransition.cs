@@ -16,10 +16,10 @@ internal static class SchemaTransition
             return MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied));
         }
 
-        return command.Expected != before.Revision ? MetadataTransition.Refused(state, MetadataError.SchemasChanged)
-            : after is null ? MetadataTransition.Refused(state, MetadataError.InvalidValue)
+        return command.Expected != before.Revision ? MetadataTransition.Rejected(state, MetadataError.SchemasChanged)
+            : after is null ? MetadataTransition.Rejected(state, MetadataError.InvalidValue)
             : after.Bytes > Limits.SchemaRegistryBytesMax || Math.Max(after.VersionCount, after.Subjects.Count) > Limits.SchemaVersionsMax
-                ? MetadataTransition.Refused(state, MetadataError.TooManySchemas)
+                ? MetadataTransition.Rejected(state, MetadataError.TooManySchemas)
             : MetadataTransition.Done(state with { Schemas = after with { Revision = before.Revision + 1 } }, new(MetadataOutcome.Done));
     }
 

@@ -15,12 +15,12 @@ internal static class SealTransitions
     {
         if (segment.IsSealed)
         {
-            return Refuse(state, MetadataError.SegmentSealed, partition, segment);
+            return Reject(state, MetadataError.SegmentSealed, partition, segment);
         }
 
-        if (AssignmentRules.CheckIncarnation(state, command.Coordinator) is { } refusal)
+        if (AssignmentRules.CheckIncarnation(state, command.Coordinator) is { } rejection)
         {
-            return MetadataTransition.Unchanged(state, refusal);
+            return MetadataTransition.Unchanged(state, rejection);
         }
 
         if (segment.Status == SegmentStatus.Sealing && segment.Coordinator == command.Coordinator && segment.Epoch == command.Expected.Next)
@@ -30,12 +30,12 @@ internal static class SealTransitions
 
         if (segment.Epoch != command.Expected)
         {
-            return Refuse(state, MetadataError.WrongEpoch, partition, segment);
+            return Reject(state, MetadataError.WrongEpoch, partition, segment);
         }
 
         if (segment.Epoch.Value >= Limits.MetadataNumberMax)
         {
-            return Refuse(state, MetadataError.InvalidValue, partition, segment);
+            return Reject(state, MetadataError.InvalidValue, partition, segment);
         }
 
         SegmentMetadata sealing =
@@ -56,13 +56,13 @@ internal static class SealTransitions
             // segment.
             return segment.Epoch == command.Epoch && segment.SealedEnd == command.End
                 ? MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, partition.Last))
-                : Refuse(state, MetadataError.SegmentSealed, partition, segment);
+                : Reject(state, MetadataError.SegmentSealed, partition, segment);
         }
 
-        MetadataError refusal = Check(state, segment, command, bounds);
-        if (refusal != MetadataError.None)
+        MetadataError rejection = Check(state, segment, command, bounds);
+        if (rejection != MetadataError.None)
         {
-            return Refuse(state, refusal, partition, segment);
+            return Reject(state, rejection, partition, segment);
         }
 
         MetadataResult? misfit =
@@ -84,14 +84,14 @@ internal static class SealTransitions
             return MetadataTransition.Unchanged(state, Answer(MetadataOutcome.AlreadyApplied, segment, segment));
         }
 
-        MetadataError refusal = segment.IsSealed ? MetadataError.SegmentSealed
+        MetadataError rejection = segment.IsSealed ? MetadataError.SegmentSealed
             : segment.Epoch != command.Epoch ? MetadataError.WrongEpoch
             : segment.Status != SegmentStatus.Sealing || segment.Coordinator != command.Coordinator ? MetadataError.NotTheCoordinator
             : !MayContinue(segment, command.Leader) || partition.Start > segment.Base ? MetadataError.InvalidValue
             : MetadataError.None;
-        if (refusal != MetadataError.None)
+        if (rejection != MetadataError.None)
         {
-            return Refuse(state, refusal, partition, segment);
+            return Reject(state, rejection, partition, segment);
         }
 
         if (AssignmentRules.Check(state, new SegmentAssignment(command.Leader, segment.Replicas)) is { } misfit)
@@ -208,7 +208,7 @@ internal static class SealTransitions
     private static MetadataResult Answer(MetadataOutcome outcome, SegmentMetadata segment, SegmentMetadata open) =>
         new(outcome) { Segment = segment, Open = open };
 
-    private static MetadataTransition Refuse(
-        ClusterMetadata state, MetadataError refusal, PartitionMetadata partition, SegmentMetadata segment) =>
-        MetadataTransition.Unchanged(state, MetadataResult.Refuse(refusal) with { Segment = segment, Open = partition.Last });
+    private static MetadataTransition Reject(
+        ClusterMetadata state, MetadataError rejection, PartitionMetadata partition, SegmentMetadata segment) =>
+        MetadataTransition.Unchanged(state, MetadataResult.Reject(rejection) with { Segment = segment, Open = partition.Last });
 }

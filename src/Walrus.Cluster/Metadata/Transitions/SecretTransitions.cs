@@ -19,7 +19,7 @@ internal static class SecretTransitions
 
         // A member that lacks the current secret would know neither of the two that are valid after this rotation.
         return state.Secret is null || command.Generation != state.SecretGeneration + 1 || state.NodesLackingSecret.Any()
-            ? MetadataTransition.Refused(state, MetadataError.SecretChanged)
+            ? MetadataTransition.Rejected(state, MetadataError.SecretChanged)
             : Distribute(state with { Secret = command.Secret, SecretGeneration = command.Generation, PreviousSecret = state.Secret });
     }
 

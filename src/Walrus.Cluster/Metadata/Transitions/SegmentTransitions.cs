@@ -6,11 +6,11 @@ internal static class SegmentTransitions
     public static MetadataTransition SetReplicas(
         ClusterMetadata state, SetReplicas command, PartitionMetadata partition, SegmentMetadata segment)
     {
-        MetadataResult? unchanged = !segment.IsSealed ? MetadataResult.Refuse(MetadataError.SegmentNotSealed)
-            : segment.IsSlot ? MetadataResult.Refuse(MetadataError.InvalidValue)
+        MetadataResult? unchanged = !segment.IsSealed ? MetadataResult.Reject(MetadataError.SegmentNotSealed)
+            : segment.IsSlot ? MetadataResult.Reject(MetadataError.InvalidValue)
             : segment.Replicas.Equals(command.Replicas) ? new MetadataResult(MetadataOutcome.AlreadyApplied)
-            : !segment.Replicas.Equals(command.Expected) ? MetadataResult.Refuse(MetadataError.ReplicasChanged)
-            : !command.Replicas.Overlaps(command.Expected) ? MetadataResult.Refuse(MetadataError.ReplicasDisjoint)
+            : !segment.Replicas.Equals(command.Expected) ? MetadataResult.Reject(MetadataError.ReplicasChanged)
+            : !command.Replicas.Overlaps(command.Expected) ? MetadataResult.Reject(MetadataError.ReplicasDisjoint)
             : AssignmentRules.CheckReplicas(state, command.Replicas);
         if (unchanged is not null)
         {
@@ -36,10 +36,10 @@ internal static class SegmentTransitions
     {
         int through = command.Through.Value;
         MetadataResult? unchanged = through < SegmentNumber.First.Value || through > partition.Last.Number.Value
-            ? MetadataResult.Refuse(MetadataError.UnknownSegment)
+            ? MetadataResult.Reject(MetadataError.UnknownSegment)
             : through < partition.First.Number.Value ? new MetadataResult(MetadataOutcome.AlreadyApplied) { Segment = partition.First }
             : through == partition.Last.Number.Value
-                ? MetadataResult.Refuse(MetadataError.SegmentNotSealed) with { Segment = partition.Last }
+                ? MetadataResult.Reject(MetadataError.SegmentNotSealed) with { Segment = partition.Last }
             : null;
         if (unchanged is not null)
         {

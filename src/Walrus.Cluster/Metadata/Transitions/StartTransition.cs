@@ -9,7 +9,7 @@ internal static class StartTransition
     {
         if (!IsSound(command.Starts))
         {
-            return MetadataTransition.Refused(state, MetadataError.InvalidValue);
+            return MetadataTransition.Rejected(state, MetadataError.InvalidValue);
         }
 
         ImmutableArray<MetadataEvent>.Builder events = ImmutableArray.CreateBuilder<MetadataEvent>();

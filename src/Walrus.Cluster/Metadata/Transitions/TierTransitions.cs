@@ -9,18 +9,18 @@ internal static class TierTransitions
     private static readonly MetadataResult AlreadyApplied = new(MetadataOutcome.AlreadyApplied);
 
     public static MetadataTransition Bind(ClusterMetadata state, BindTier command) =>
-        command.Tier == Guid.Empty ? MetadataTransition.Refused(state, MetadataError.InvalidValue)
+        command.Tier == Guid.Empty ? MetadataTransition.Rejected(state, MetadataError.InvalidValue)
         : state.TierId == command.Tier ? MetadataTransition.Unchanged(state, AlreadyApplied)
-        : state.TierId != Guid.Empty ? MetadataTransition.Refused(state, MetadataError.OtherTier)
+        : state.TierId != Guid.Empty ? MetadataTransition.Rejected(state, MetadataError.OtherTier)
         : MetadataTransition.Done(state with { TierId = command.Tier }, Done);
 
     public static MetadataTransition Store(
         ClusterMetadata state, StoreSegment command, PartitionMetadata partition, SegmentMetadata segment)
     {
         MetadataResult? unchanged = segment.Object == command.Object ? AlreadyApplied
-            : !segment.IsSealed ? MetadataResult.Refuse(MetadataError.SegmentNotSealed)
-            : segment.SealedLength == 0 || !IsValid(command.Object, command.Facts) ? MetadataResult.Refuse(MetadataError.InvalidValue)
-            : command.Object.Generation - 1 != (segment.Object?.Generation ?? 0) ? MetadataResult.Refuse(MetadataError.ObjectChanged)
+            : !segment.IsSealed ? MetadataResult.Reject(MetadataError.SegmentNotSealed)
+            : segment.SealedLength == 0 || !IsValid(command.Object, command.Facts) ? MetadataResult.Reject(MetadataError.InvalidValue)
+            : command.Object.Generation - 1 != (segment.Object?.Generation ?? 0) ? MetadataResult.Reject(MetadataError.ObjectChanged)
             : null;
         if (unchanged is not null)
         {
@@ -66,7 +66,7 @@ internal static class TierTransitions
         SegmentMetadata first = partition.First;
         if (command.Segments is not [var oldest, ..] || command.Segments[^1].End > partition.RebuiltAt)
         {
-            return MetadataTransition.Refused(state, MetadataError.InvalidValue);
+            return MetadataTransition.Rejected(state, MetadataError.InvalidValue);
         }
 
         // Attach nothing if the log start offset has advanced into the first segment, because all earlier segments are then obsolete.
@@ -80,7 +80,7 @@ internal static class TierTransitions
             : MetadataError.None;
         if (error != MetadataError.None)
         {
-            return MetadataTransition.Refused(state, error);
+            return MetadataTransition.Rejected(state, error);
         }
 
         PartitionMetadata after = partition with

@@ -13,12 +13,12 @@ internal static class TopicTransitions
             bool isSame = command.AcceptsAnyCount || known.Partitions.Length == command.Partitions.Length;
             MetadataResult response = isSame
                 ? new MetadataResult(MetadataOutcome.AlreadyApplied)
-                : MetadataResult.Refuse(MetadataError.PartitionCountDiffers) with { Count = known.Partitions.Length };
+                : MetadataResult.Reject(MetadataError.PartitionCountDiffers) with { Count = known.Partitions.Length };
             return MetadataTransition.Unchanged(state, response with { Topic = known.Id });
         }
 
-        MetadataResult? refusal = Check(state, command, bounds);
-        return refusal is null ? Make(state, command) : MetadataTransition.Unchanged(state, refusal);
+        MetadataResult? rejection = Check(state, command, bounds);
+        return rejection is null ? Make(state, command) : MetadataTransition.Unchanged(state, rejection);
     }
 
     public static MetadataTransition Delete(ClusterMetadata state, DeleteTopic command)
@@ -29,12 +29,12 @@ internal static class TopicTransitions
             bool wasThere = command.Topic >= TopicId.First && command.Topic < state.NextTopic;
             return wasThere
                 ? MetadataTransition.Unchanged(state, new MetadataResult(MetadataOutcome.AlreadyApplied) { Topic = command.Topic })
-                : MetadataTransition.Refused(state, MetadataError.UnknownTopic);
+                : MetadataTransition.Rejected(state, MetadataError.UnknownTopic);
         }
 
         if (topic.IsInternal)
         {
-            return MetadataTransition.Unchanged(state, MetadataResult.Refuse(MetadataError.InternalTopic) with { Topic = topic.Id });
+            return MetadataTransition.Unchanged(state, MetadataResult.Reject(MetadataError.InternalTopic) with { Topic = topic.Id });
         }
 
         ClusterMetadata after = state with
@@ -52,12 +52,12 @@ internal static class TopicTransitions
     {
         if (state.FindTopic(command.Topic) is not { } topic)
         {
-            return MetadataTransition.Refused(state, MetadataError.UnknownTopic);
+            return MetadataTransition.Rejected(state, MetadataError.UnknownTopic);
         }
 
-        MetadataResult? unchanged = !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
+        MetadataResult? unchanged = !command.Configuration.IsValid ? MetadataResult.Reject(MetadataError.InvalidConfiguration)
             : topic.Configuration == command.Configuration ? new MetadataResult(MetadataOutcome.AlreadyApplied)
-            : topic.ConfigurationVersion != command.Expected ? MetadataResult.Refuse(MetadataError.ConfigurationChanged)
+            : topic.ConfigurationVersion != command.Expected ? MetadataResult.Reject(MetadataError.ConfigurationChanged)
             : null;
         if (unchanged is not null)
         {
@@ -75,16 +75,16 @@ internal static class TopicTransitions
     {
         if (state.FindTopic(command.Topic) is not { } topic)
         {
-            return MetadataTransition.Refused(state, MetadataError.UnknownTopic);
+            return MetadataTransition.Rejected(state, MetadataError.UnknownTopic);
         }
 
         int present = topic.Partitions.Length;
-        MetadataResult? refusal = topic.IsInternal ? MetadataResult.Refuse(MetadataError.InternalTopic)
-            : present != command.Present ? MetadataResult.Refuse(MetadataError.PartitionCountDiffers) with { Count = present }
+        MetadataResult? rejection = topic.IsInternal ? MetadataResult.Reject(MetadataError.InternalTopic)
+            : present != command.Present ? MetadataResult.Reject(MetadataError.PartitionCountDiffers) with { Count = present }
             : CheckAssignments(state, command.Partitions, present, bounds);
-        if (refusal is not null)
+        if (rejection is not null)
         {
-            return MetadataTransition.Unchanged(state, refusal with { Topic = topic.Id });
+            return MetadataTransition.Unchanged(state, rejection with { Topic = topic.Id });
         }
 
         ImmutableArray<PartitionMetadata> added = NewPartitions(state, topic.Name, command.Partitions, starts: []);
@@ -104,19 +104,20 @@ internal static class TopicTransitions
             || (command.FirstSegments.Length == command.Starts.Length
                 && command.FirstSegments.All(static number => number.Value is > 0 and < Limits.SegmentNumberMax)
                 && state.Topics.Values.All(topic => topic.Uuid != command.Uuid));
-        return !command.Configuration.IsValid ? MetadataResult.Refuse(MetadataError.InvalidConfiguration)
+        return !command.Configuration.IsValid ? MetadataResult.Reject(MetadataError.InvalidConfiguration)
             : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax
-                ? MetadataResult.Refuse(MetadataError.TooManyTopics)
-            : !areStartsSound ? MetadataResult.Refuse(MetadataError.InvalidValue)
+                ? MetadataResult.Reject(MetadataError.TooManyTopics)
+            : !areStartsSound ? MetadataResult.Reject(MetadataError.InvalidValue)
             : CheckAssignments(state, command.Partitions, 0, bounds);
     }
 
     private static MetadataResult? CheckAssignments(
         ClusterMetadata state, ImmutableArray<SegmentAssignment> assignments, int present, MetadataBounds bounds) =>
         assignments.Length < 1 || present + assignments.Length > Limits.TopicPartitionsMax
-            ? MetadataResult.Refuse(MetadataError.InvalidPartitionCount)
-        : state.SegmentCount + assignments.Length > bounds.SegmentsForRollover ? MetadataResult.Refuse(MetadataError.TooManySegments)
-        : assignments.Select(assignment => AssignmentRules.Check(state, assignment)).FirstOrDefault(static refusal => refusal is not null);
+            ? MetadataResult.Reject(MetadataError.InvalidPartitionCount)
+        : state.SegmentCount + assignments.Length > bounds.SegmentsForRollover ? MetadataResult.Reject(MetadataError.TooManySegments)
+        : assignments.Select(assignment => AssignmentRules.Check(state, assignment))
+            .FirstOrDefault(static rejection => rejection is not null);
 
     /// <summary>
     /// Chooses a new topic's ID. A topic restored from a backup skips a random number of IDs, so that the topic IDs held by clients of the

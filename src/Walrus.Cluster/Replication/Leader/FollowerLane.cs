@@ -24,9 +24,9 @@ internal sealed class FollowerLane(SegmentLeader leader, int index, NodeId node)
             return false;
         }
 
-        using BatchReadResult? lent = batches;
+        using BatchReadResult? borrowed = batches;
         ReplicationCodec.Write(message, _head);
-        PeerPayload payload = new(_head, lent?.Batches ?? default);
+        PeerPayload payload = new(_head, borrowed?.Batches ?? default);
         if (await link.SendAsync(ClusterChannels.Replication, ReplicationCodec.AppendKind, payload, cancellationToken)
             != SendOutcome.Queued)
         {

@@ -34,7 +34,7 @@ internal sealed class OpeningQueue
     }
 
     /// <summary>Fails all buffered appends.</summary>
-    public void Refuse(AppendOutcome outcome) => Release(_ => new ValueTask<AppendOutcome>(outcome));
+    public void Reject(AppendOutcome outcome) => Release(_ => new ValueTask<AppendOutcome>(outcome));
 
     private static async Task ForwardAsync(ValueTask<AppendOutcome> append, TaskCompletionSource<AppendOutcome> done)
     {

@@ -30,7 +30,7 @@ internal sealed partial class SegmentLeader
     /// <summary>Called by <see cref="AppendWaiter"/> when the local write succeeds or fails.</summary>
     public void OnLocal(AppendWaiter waiter, in AppendResult result, StorageException? failure)
     {
-        waiter.Sequence?.Settle(failure is null ? result.First : null, mayBeStored: _parts.Engine.State == EngineState.Failed);
+        waiter.Sequence?.Settle(failure is null ? result.First : null, mayBeStored: _context.Engine.State == EngineState.Failed);
         if (failure is not null)
         {
             _fence.Exit();
@@ -70,9 +70,9 @@ internal sealed partial class SegmentLeader
     private ValueTask<AppendOutcome> Append(PartitionLog log, in BatchAppend append)
     {
         AckPolicy policy = Weaken(append.Acks);
-        if (Enter(policy, out bool isForQuorum) is { } refused)
+        if (Enter(policy, out bool isForQuorum) is { } rejected)
         {
-            return new ValueTask<AppendOutcome>(refused);
+            return new ValueTask<AppendOutcome>(rejected);
         }
 
         try
@@ -88,9 +88,9 @@ internal sealed partial class SegmentLeader
     private ValueTask<AppendOutcome> Append(PartitionLog log, in ReadOnlySequence<byte> value)
     {
         AckPolicy policy = _policy;
-        if (Enter(policy, out bool isForQuorum) is { } refused)
+        if (Enter(policy, out bool isForQuorum) is { } rejected)
         {
-            return new ValueTask<AppendOutcome>(refused);
+            return new ValueTask<AppendOutcome>(rejected);
         }
 
         try
@@ -132,7 +132,7 @@ internal sealed partial class SegmentLeader
             return new ValueTask<AppendOutcome>(AcknowledgeAlone(local.Result));
         }
 
-        AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum, isDetached);
+        AppendWaiter waiter = _context.Waiters.Rent(this, isForQuorum, isDetached);
         ValueTask<AppendOutcome> task = isDetached
             ? new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Acknowledged))
             : waiter.Task;
@@ -158,7 +158,7 @@ internal sealed partial class SegmentLeader
         }
 
         _fence.Exit();
-        if (failure is DiskFullException && _parts.Options.HasSuccessor(Lease.Partition))
+        if (failure is DiskFullException && _context.Options.HasSuccessor(Lease.Partition))
         {
             return new AppendOutcome(AppendStatus.RollingOver);
         }
@@ -169,9 +169,9 @@ internal sealed partial class SegmentLeader
 
     private void Failed(StorageException failure)
     {
-        if (!failure.IsTransient && _parts.Engine.State == EngineState.Failed)
+        if (!failure.IsTransient && _context.Engine.State == EngineState.Failed)
         {
-            _parts.Log.EngineFailed(failure);
+            _context.Log.EngineFailed(failure);
         }
     }
 }

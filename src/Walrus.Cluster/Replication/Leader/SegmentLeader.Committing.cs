@@ -17,7 +17,7 @@ internal sealed partial class SegmentLeader
         int wanted;
         lock (_gate)
         {
-            hasMoved = _step!.Grow(_storage!.End, Offset.Max(durable, _parts.DurableEnd(_storage)));
+            hasMoved = _step!.Grow(_storage!.End, Offset.Max(durable, _context.DurableEnd(_storage)));
             isOver = _isOver;
             ScheduleTick();
             if (added is { IsForQuorum: true } && !isOver)
@@ -55,7 +55,7 @@ internal sealed partial class SegmentLeader
         {
             if ((wanted & 1) != 0)
             {
-                _parts.Senders.Call(_lanes[index].Node, _lanes[index]);
+                _context.Senders.Call(_lanes[index].Node, _lanes[index]);
             }
         }
     }
@@ -75,14 +75,14 @@ internal sealed partial class SegmentLeader
         return first;
     }
 
-    private void CompleteAll(AppendWaiter? first, AppendStatus fate)
+    private void CompleteAll(AppendWaiter? first, AppendStatus status)
     {
         while (first is not null)
         {
             AppendWaiter waiter = first;
             first = waiter.NextDone;
             waiter.NextDone = null;
-            Complete(waiter, new AppendOutcome(fate, waiter.Offset));
+            Complete(waiter, new AppendOutcome(status, waiter.Offset));
         }
     }
 

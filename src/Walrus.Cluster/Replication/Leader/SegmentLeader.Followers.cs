@@ -24,7 +24,7 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>Processes a follower's response.</summary>
-    public void Answered(NodeId from, Incarnation life, in FollowerResponse response)
+    public void Answered(NodeId from, Incarnation incarnation, in FollowerResponse response)
     {
         if (_step is null)
         {
@@ -44,7 +44,7 @@ internal sealed partial class SegmentLeader
                 return;
             }
 
-            outcome = _step.Answered(index, life, response, _parts.Now, out hasMoved);
+            outcome = _step.Answered(index, incarnation, response, _context.Now, out hasMoved);
             _isStuck = _step.IsStuck;
             ScheduleTick();
             done = TakeCommitted();
@@ -55,7 +55,7 @@ internal sealed partial class SegmentLeader
         Finish(done, hasMoved, wanted);
         if (pauses)
         {
-            _parts.Ticks.Trigger();
+            _context.Ticks.Trigger();
         }
 
         if (_fence.IsClosed)
@@ -65,11 +65,11 @@ internal sealed partial class SegmentLeader
 
         if (outcome == FollowerResponseOutcome.Contradiction)
         {
-            _parts.Log.Contradicted(Segment, from);
+            _context.Log.Contradicted(Segment, from);
         }
-        else if (outcome == FollowerResponseOutcome.Refused)
+        else if (outcome == FollowerResponseOutcome.Rejected)
         {
-            _parts.Log.Refused(Segment, from, response.Promised);
+            _context.Log.Refused(Segment, from, response.Promised);
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed partial class SegmentLeader
             if (_step?.Find(node) is >= 0 and int index)
             {
                 _step.LinkLost(index);
-                _parts.Active.AddDisconnected(node);
+                _context.Active.AddDisconnected(node);
             }
         }
     }
@@ -107,12 +107,12 @@ internal sealed partial class SegmentLeader
         AppendWaiter? unknown = null;
         lock (_gate)
         {
-            if (!_isOver && _step!.Tick(_parts.Now))
+            if (!_isOver && _step!.Tick(_context.Now))
             {
                 wanted = Wanted();
             }
 
-            _isLate = _commitTimeout.IsOver(_step!.Committed, _step.Written, _parts.Now);
+            _isLate = _commitTimeout.IsOver(_step!.Committed, _step.Written, _context.Now);
             unknown = _isLate ? TakeWaiting() : null;
             isSoon = !_isOver && _step.WaitsForTime;
             _isTickScheduled = false;
@@ -167,7 +167,7 @@ internal sealed partial class SegmentLeader
         int bytes = read?.Batches.Length ?? 0;
         lock (_gate)
         {
-            if (!_isOver && _step.TrySend(follower, plan, next, bytes, _parts.Now))
+            if (!_isOver && _step.TrySend(follower, plan, next, bytes, _context.Now))
             {
                 ScheduleTick();
                 return (new AppendMessage(Segment, Lease.Epoch, plan.Attempt, plan.From, next, plan.Committed, bytes), read);
@@ -178,7 +178,7 @@ internal sealed partial class SegmentLeader
         return null;
     }
 
-    public void CountSent(int bytes) => _parts.Meter.Sent(bytes);
+    public void CountSent(int bytes) => _context.Meter.Sent(bytes);
 
     /// <summary>True if the leader has a message for this follower that must be sent without delay.</summary>
     public bool Wants(int follower)
@@ -246,20 +246,20 @@ internal sealed partial class SegmentLeader
         read?.Dispose();
         lock (_gate)
         {
-            _step!.Pause(follower, _parts.Now);
+            _step!.Pause(follower, _context.Now);
             ScheduleTick();
         }
 
-        _parts.Ticks.Trigger();
-        _parts.Log.NotReadable(Segment, _lanes[follower].Node, from, reason);
+        _context.Ticks.Trigger();
+        _context.Log.NotReadable(Segment, _lanes[follower].Node, from, reason);
         return null;
     }
 
     private void LookForLink(FollowerLane lane, bool isNew)
     {
-        if (!_parts.Senders.IsConnected(lane.Node))
+        if (!_context.Senders.IsConnected(lane.Node))
         {
-            _parts.Active.AddDisconnected(lane.Node);
+            _context.Active.AddDisconnected(lane.Node);
             return;
         }
 
@@ -270,7 +270,7 @@ internal sealed partial class SegmentLeader
 
         if (Wants(lane.Index))
         {
-            _parts.Senders.Call(lane.Node, lane);
+            _context.Senders.Call(lane.Node, lane);
         }
     }
 
@@ -280,7 +280,7 @@ internal sealed partial class SegmentLeader
         if (!_isTickScheduled && !_isOver)
         {
             _isTickScheduled = true;
-            _parts.Active.Add(this);
+            _context.Active.Add(this);
         }
     }
 
@@ -307,13 +307,13 @@ internal sealed partial class SegmentLeader
             }
 
             FollowerLane lane = _lanes[index];
-            if (!plan.IsEmpty || _step.Followers[index].State == FollowerState.Probing || !_parts.MayDeferWatermark(lane.Node, Segment))
+            if (!plan.IsEmpty || _step.Followers[index].State == FollowerState.Probing || !_context.MayDeferWatermark(lane.Node, Segment))
             {
                 wanted |= 1 << index;
             }
-            else if (_parts.Senders.TryDefer(lane.Node, lane))
+            else if (_context.Senders.TryDefer(lane.Node, lane))
             {
-                _parts.Ticks.Trigger();
+                _context.Ticks.Trigger();
             }
         }
 
@@ -343,7 +343,7 @@ internal sealed partial class SegmentLeader
         }
         catch (Exception defect)
         {
-            _parts.Log.LoopDied(defect);
+            _context.Log.LoopDied(defect);
         }
     }
 }

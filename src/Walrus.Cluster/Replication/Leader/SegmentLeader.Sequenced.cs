@@ -18,7 +18,7 @@ internal sealed partial class SegmentLeader
     /// </summary>
     public void OpenSequences(ProducerTable table, ProducerMeter meter)
     {
-        _ = Interlocked.CompareExchange(ref _sequences, new LeaderSequences(table, _copy.MakeProducers(), meter, _parts.Time), null);
+        _ = Interlocked.CompareExchange(ref _sequences, new LeaderSequences(table, _copy.MakeProducers(), meter, _context.Time), null);
         _initialized.Raise();
     }
 
@@ -64,12 +64,12 @@ internal sealed partial class SegmentLeader
             return sequences.FindStableEnd(committed);
         }
 
-        if (_parts.Preparer?.MayInheritTransactions(this) != true)
+        if (_context.Preparer?.MayInheritTransactions(this) != true)
         {
             return committed;
         }
 
-        _parts.Preparer.Prepare(this, isUrgent: true);
+        _context.Preparer.Prepare(this, isUrgent: true);
         return null;
     }
 
@@ -84,7 +84,7 @@ internal sealed partial class SegmentLeader
 
         if (sequences is null)
         {
-            _parts.Preparer?.Prepare(this, isUrgent: false);
+            _context.Preparer?.Prepare(this, isUrgent: false);
         }
 
         return sequences?.Describe(onlyOpen);
@@ -116,15 +116,15 @@ internal sealed partial class SegmentLeader
         {
             if (Volatile.Read(ref _sequences) is null)
             {
-                _parts.Preparer?.Prepare(this, isUrgent: true);
+                _context.Preparer?.Prepare(this, isUrgent: true);
             }
 
             return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unprepared));
         }
 
-        if (Enter(policy, out bool isForQuorum) is { } refused)
+        if (Enter(policy, out bool isForQuorum) is { } rejected)
         {
-            return new ValueTask<AppendOutcome>(refused);
+            return new ValueTask<AppendOutcome>(rejected);
         }
 
         LocalAppend append = new(log, sequences, batch, store);
@@ -154,8 +154,8 @@ internal sealed partial class SegmentLeader
         return end is not null ? new ValueTask<AppendOutcome>(end) : decision.Verdict switch
         {
             SequenceVerdict.Duplicate => CommittedAsync(decision.Offset, batch.Count, policy),
-            SequenceVerdict.OutOfOrder => RefuseAsync(new AppendOutcome(AppendStatus.OutOfOrder) { Number = decision.Expected.Value }),
-            SequenceVerdict.UnknownProducer => RefuseAsync(new AppendOutcome(AppendStatus.UnknownProducer)),
+            SequenceVerdict.OutOfOrder => RejectAsync(new AppendOutcome(AppendStatus.OutOfOrder) { Number = decision.Expected.Value }),
+            SequenceVerdict.UnknownProducer => RejectAsync(new AppendOutcome(AppendStatus.UnknownProducer)),
             SequenceVerdict.Unverified => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unverified)),
             SequenceVerdict.TransactionEnded => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.TransactionEnded)),
             SequenceVerdict.Fenced =>
@@ -165,16 +165,16 @@ internal sealed partial class SegmentLeader
     }
 
     /// <summary>
-    /// Returns the sequence error <paramref name="refusal"/> if this node is confirmed to still be the leader, and otherwise a retriable
+    /// Returns the sequence error <paramref name="rejection"/> if this node is confirmed to still be the leader, and otherwise a retriable
     /// error. A replaced leader has stale producer state, so it could wrongly report an out-of-order sequence, which producers do not
     /// retry.
     /// </summary>
-    private async ValueTask<AppendOutcome> RefuseAsync(AppendOutcome refusal)
+    private async ValueTask<AppendOutcome> RejectAsync(AppendOutcome rejection)
     {
-        bool? isOpen = _parts.Preparer is { } preparer ? await preparer.IsStillOpenAsync(this) : true;
+        bool? isOpen = _context.Preparer is { } preparer ? await preparer.IsStillOpenAsync(this) : true;
         return isOpen switch
         {
-            true => refusal,
+            true => rejection,
             false => new AppendOutcome(AppendStatus.NotLeader),
             _ => new AppendOutcome(AppendStatus.Unprepared),
         };
@@ -182,7 +182,7 @@ internal sealed partial class SegmentLeader
 
     private async ValueTask<AppendOutcome> FinishAsync(LocalAppend append, bool isForQuorum, TaskCompletionSource<AppendOutcome> own)
     {
-        AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum);
+        AppendWaiter waiter = _context.Waiters.Rent(this, isForQuorum);
         waiter.Sequence = append;
         ValueTask<AppendOutcome> task = waiter.Task;
         waiter.Begin(append.Stored);
@@ -215,7 +215,7 @@ internal sealed partial class SegmentLeader
             }
 
             _ = Interlocked.Increment(ref _pending);
-            AppendWaiter waiter = _parts.Waiters.Rent(this, isForQuorum: true);
+            AppendWaiter waiter = _context.Waiters.Rent(this, isForQuorum: true);
             waiter.Offset = end + -1;
             task = waiter.Task;
             _waiting.Enqueue(waiter, waiter.Offset.Value);

@@ -15,7 +15,7 @@ internal sealed partial class SegmentLeader
     private readonly Lock _gate = new();
     private readonly Lock _openGate = new();
     private readonly LocalReplica _copy;
-    private readonly HostContext _parts;
+    private readonly HostContext _context;
     private readonly LeaderReplica? _step;
     private readonly FollowerLane[] _lanes;
     private readonly PriorityQueue<AppendWaiter, long> _waiting = new();
@@ -30,11 +30,11 @@ internal sealed partial class SegmentLeader
     private bool _isOver;
     private int _pending;
 
-    public SegmentLeader(NodeId own, LocalReplica copy, Lease lease, AckPolicy policy, HostContext parts)
+    public SegmentLeader(NodeId own, LocalReplica copy, Lease lease, AckPolicy policy, HostContext context)
     {
         _copy = copy;
-        _parts = parts;
-        _commitTimeout = new CommitTimeoutTracker(parts.Options.AppendWaitMax);
+        _context = context;
+        _commitTimeout = new CommitTimeoutTracker(context.Options.AppendWaitMax);
         _policy = policy;
         Lease = lease;
         _step = lease.Replicas.Count > 1 ? new LeaderReplica(own, lease.Replicas, lease.Base) : null;
@@ -65,7 +65,7 @@ internal sealed partial class SegmentLeader
         {
             if (_step is null)
             {
-                return Log is { } log ? _parts.DurableEnd(log) : Lease.Base;
+                return Log is { } log ? _context.DurableEnd(log) : Lease.Base;
             }
 
             lock (_gate)
@@ -129,7 +129,7 @@ internal sealed partial class SegmentLeader
         lock (_openGate)
         {
             _unopened = failure;
-            _opening.Refuse(new AppendOutcome(AppendStatus.Failed, Failure: failure));
+            _opening.Reject(new AppendOutcome(AppendStatus.Failed, Failure: failure));
         }
     }
 
@@ -144,7 +144,7 @@ internal sealed partial class SegmentLeader
         AppendWaiter? unknown;
         lock (_openGate)
         {
-            _opening.Refuse(new AppendOutcome(AppendStatus.NotLeader));
+            _opening.Reject(new AppendOutcome(AppendStatus.NotLeader));
         }
 
         lock (_gate)
@@ -178,7 +178,7 @@ internal sealed partial class SegmentLeader
         await _copy.Moved.UntilAsync(() => _fence.IsEnded || Committed >= end, cancellationToken);
 
         // Wait briefly for the actively replicating followers to catch up. Background repair later completes any that still lag.
-        _ = await _parts.Time.WithinAsync(
+        _ = await _context.Time.WithinAsync(
             Limits.ReplicationEvenPatience, token => _copy.Moved.UntilAsync(() => _fence.IsEnded || IsEven(end), token), cancellationToken);
         return _fence.IsEnded ? null : end;
     }

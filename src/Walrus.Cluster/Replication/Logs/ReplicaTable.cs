@@ -4,7 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster.Replication;
 
 /// <summary>This node's segment replicas: loaded at startup, then created and deleted to match the metadata. Thread-safe.</summary>
-internal sealed class ReplicaTable(HostContext parts, SegmentWork work, CancellationToken stop)
+internal sealed class ReplicaTable(HostContext context, SegmentWork work, CancellationToken stop)
 {
     private readonly ConcurrentDictionary<SegmentId, LocalReplica> _copies = new();
     private readonly Lock _gate = new();
@@ -26,7 +26,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     /// <exception cref="InvalidDataException">The fence log has an unknown format.</exception>
     public async Task LoadAsync(BootMark now, CancellationToken cancellationToken)
     {
-        foreach (Topic topic in parts.Engine.EnumerateTopics())
+        foreach (Topic topic in context.Engine.EnumerateTopics())
         {
             if (SegmentNames.TryParse(topic.Name, out SegmentId id, out int replaced))
             {
@@ -35,17 +35,17 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         }
 
         List<SegmentId> orphans = [];
-        _notes = await FenceLog.OpenAsync(parts.Engine, note => Recall(note, orphans), cancellationToken);
+        _notes = await FenceLog.OpenAsync(context.Engine, note => Recall(note, orphans), cancellationToken);
         orphans.ForEach(id => _ = _notes.Forget(id));
-        BootMark? before = BootMark.TryDecode(parts.Engine.FindValue(BootMark.Name));
-        if (!BootMark.ProvesNoLoss(before, parts.Engine.Recovery.WasClean, now.BootId))
+        BootMark? before = BootMark.TryDecode(context.Engine.FindValue(BootMark.Name));
+        if (!BootMark.ProvesNoLoss(before, context.Engine.Recovery.WasClean, now.BootId))
         {
             await MarkPossiblyTruncatedAsync(cancellationToken);
         }
 
         // Store the current OS boot ID last. If it were stored first, a crash here would hide the possible data loss from the next startup.
-        await parts.Engine.SetValueAsync(BootMark.Name, now.Encode(), cancellationToken);
-        parts.Log.Started(Count, All.Count(copy => copy.IsFenceDurable), All.Count(copy => copy.IsDoubted));
+        await context.Engine.SetValueAsync(BootMark.Name, now.Encode(), cancellationToken);
+        context.Log.Started(Count, All.Count(copy => copy.IsFenceDurable), All.Count(copy => copy.IsDoubted));
     }
 
     public LocalReplica? Find(SegmentId id) => _copies.GetValueOrDefault(id);
@@ -60,7 +60,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
             return known;
         }
 
-        LocalReplica copy = new(id, start, wasLoaded: false, parts);
+        LocalReplica copy = new(id, start, wasLoaded: false, context);
         LocalReplica kept = _copies.GetOrAdd(id, copy);
         if (ReferenceEquals(kept, copy))
         {
@@ -89,7 +89,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     /// </summary>
     public LocalReplica Continue(LocalReplica former, Action<LocalReplica> onLog)
     {
-        LocalReplica copy = new(former.Id, former.Base, wasLoaded: false, parts) { Replaced = former.Replaced };
+        LocalReplica copy = new(former.Id, former.Base, wasLoaded: false, context) { Replaced = former.Replaced };
         TaskCompletionSource<bool> noted = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         // Hold the replica's failover lock until the reopening is stored, so that a later failover's fence record is written after it.
@@ -104,7 +104,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         {
             try
             {
-                Topic topic = await parts.Engine.CreateTopicAsync(
+                Topic topic = await context.Engine.CreateTopicAsync(
                     SegmentNames.Of(copy.Id, copy.Replaced), copy.Base, cancellationToken: cancellationToken);
                 await Notes.AddAsync(
                     new FenceRecord(FenceRecordKind.Continued, copy.Id, new SegmentEpoch(0), topic.Partitions[0].End),
@@ -145,12 +145,12 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     {
         LocalReplica copy = _copies.GetOrAdd(
             id,
-            static (id, item) => new LocalReplica(id, item.Start, wasLoaded: false, item.Parts) { IsDoubted = true },
-            (Start: start, Parts: parts));
+            static (id, item) => new LocalReplica(id, item.Start, wasLoaded: false, item.Context) { IsDoubted = true },
+            (Start: start, Context: context));
         copy.IsDoubted = true;
         PartitionLog log = await LogOfAsync(copy, cancellationToken);
         await Notes.AddAsync(new FenceRecord(FenceRecordKind.Doubted, id, new SegmentEpoch(0), log.End), cancellationToken);
-        parts.Log.Forgotten(id);
+        context.Log.Forgotten(id);
     }
 
     /// <summary>Gets or creates a replica's log, after any earlier log of the same name is deleted.</summary>
@@ -177,7 +177,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
             throw new TopicDeletedException(name);
         }
 
-        Topic topic = await parts.Engine.CreateTopicAsync(name, copy.Base, cancellationToken: cancellationToken);
+        Topic topic = await context.Engine.CreateTopicAsync(name, copy.Base, cancellationToken: cancellationToken);
         copy.SetLog(topic.Partitions[0]);
         return topic.Partitions[0];
     }
@@ -232,13 +232,13 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         }
 
         copy.SetGone();
-        parts.Log.Deleted(copy.Id, reason);
+        context.Log.Deleted(copy.Id, reason);
         ForgetNotes(copy.Id);
         work.Begin("Deleting the replica", copy.Id, async cancellationToken =>
         {
-            _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced), cancellationToken);
+            _ = await context.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced), cancellationToken);
             // A corrupt replica may have an unfinished replacement log. Delete that too.
-            _ = await parts.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), cancellationToken);
+            _ = await context.Engine.DeleteTopicAsync(SegmentNames.Of(copy.Id, copy.Replaced + 1), cancellationToken);
             _ = done.TrySetResult();
             await deletion.WaitAsync(cancellationToken);
             lock (_gate)
@@ -259,12 +259,12 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
     {
         TopicName damaged = SegmentNames.Of(copy.Id, copy.Replaced);
         copy.ReplaceLog(log);
-        _ = await parts.Engine.DeleteTopicAsync(damaged, cancellationToken);
+        _ = await context.Engine.DeleteTopicAsync(damaged, cancellationToken);
     }
 
     /// <summary>Gets or creates the replacement log for a corrupt replica.</summary>
     public async Task<PartitionLog> ReplacementOfAsync(LocalReplica copy, CancellationToken cancellationToken) =>
-        (await parts.Engine.CreateTopicAsync(
+        (await context.Engine.CreateTopicAsync(
             SegmentNames.Of(copy.Id, copy.Replaced + 1), copy.Base, cancellationToken: cancellationToken)).Partitions[0];
 
     /// <summary>
@@ -279,7 +279,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
             work.Begin(
                 "Deleting the unfinished replica",
                 id,
-                cancellationToken => parts.Engine.DeleteTopicAsync(later, cancellationToken).AsTask());
+                cancellationToken => context.Engine.DeleteTopicAsync(later, cancellationToken).AsTask());
             if (known.Replaced < replaced)
             {
                 return;
@@ -287,7 +287,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         }
 
         // Use the original base offset, so that records deleted by retention do not count as missing.
-        LocalReplica copy = new(id, log.Segments[0].Base, wasLoaded: true, parts) { Replaced = replaced };
+        LocalReplica copy = new(id, log.Segments[0].Base, wasLoaded: true, context) { Replaced = replaced };
         copy.SetLog(log);
         _copies[id] = copy;
     }
@@ -335,7 +335,7 @@ internal sealed class ReplicaTable(HostContext parts, SegmentWork work, Cancella
         Task NoteAsync(LocalReplica copy)
         {
             copy.IsDoubted = true;
-            parts.Log.Doubted(copy.Id);
+            context.Log.Doubted(copy.Id);
             return Notes.AddAsync(new FenceRecord(FenceRecordKind.Doubted, copy.Id, new SegmentEpoch(0), copy.End), cancellationToken);
         }
     }

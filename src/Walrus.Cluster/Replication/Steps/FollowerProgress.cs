@@ -34,7 +34,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     /// <summary>
     /// The follower's incarnation (start counter) when it reported <see cref="Durable"/>, or 0 before its first response.
     /// </summary>
-    public Incarnation Life { get; private set; }
+    public Incarnation Incarnation { get; private set; }
 
     /// <summary>The offset up to which the follower has reported records as durable since it last started.</summary>
     public Offset Durable { get; private set; } = start;
@@ -101,7 +101,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     }
 
     /// <summary>Backs off after the follower failed to store records.</summary>
-    public void Refuse(TimeSpan now)
+    public void Reject(TimeSpan now)
     {
         LacksRoom = true;
         Pause(now);
@@ -113,10 +113,10 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     /// <summary>
     /// Records the follower's new incarnation (start counter), and discards the progress that it reported before it restarted.
     /// </summary>
-    public void BeginIncarnation(Incarnation life, Offset start)
+    public void BeginIncarnation(Incarnation incarnation, Offset start)
     {
-        bool isFirst = Life.Value == 0;
-        Life = life;
+        bool isFirst = Incarnation.Value == 0;
+        Incarnation = incarnation;
         LacksRoom = false;
         if (!isFirst)
         {

@@ -30,7 +30,7 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
 {
     private int _inFlight;
     private bool _isBroken;
-    private FollowerResponseStatus _fate;
+    private FollowerResponseStatus _status;
     private long _attempt;
 
     public NodeIncarnation Leader { get; } = leader;
@@ -137,8 +137,8 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
     public FollowerResponse TakeAnswer()
     {
         HasPendingResponse = false;
-        FollowerResponse response = new(_fate, _attempt, Durable, Expected, Promised);
-        _fate = FollowerResponseStatus.Taken;
+        FollowerResponse response = new(_status, _attempt, Durable, Expected, Promised);
+        _status = FollowerResponseStatus.Taken;
         return response;
     }
 
@@ -156,16 +156,16 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
     /// Schedules a response to the leader, merging it with one that is not sent yet. The status for the leader's latest attempt number is
     /// kept, and for the same attempt an error replaces a success.
     /// </summary>
-    private TakeOutcome Owe(FollowerResponseStatus fate, long attempt)
+    private TakeOutcome Owe(FollowerResponseStatus status, long attempt)
     {
         if (attempt > _attempt || !HasPendingResponse)
         {
-            _fate = FollowerResponseStatus.Taken;
+            _status = FollowerResponseStatus.Taken;
         }
 
-        if (attempt >= _attempt && fate != FollowerResponseStatus.Taken)
+        if (attempt >= _attempt && status != FollowerResponseStatus.Taken)
         {
-            _fate = fate;
+            _status = status;
         }
 
         _attempt = Math.Max(_attempt, attempt);

@@ -22,10 +22,10 @@ internal enum FollowerResponseStatus : byte
 }
 
 /// <summary>A follower's response.</summary>
-/// <param name="Fate">The status.</param>
+/// <param name="Status">The status.</param>
 /// <param name="Attempt">Echoed from the leader's message.</param>
 /// <param name="Durable">The follower's durable end offset (exclusive).</param>
 /// <param name="Expected">The offset at which the next message must start.</param>
 /// <param name="Promised">The epoch at which the follower is fenced, or 0.</param>
 internal readonly record struct FollowerResponse(
-    FollowerResponseStatus Fate, long Attempt, Offset Durable, Offset Expected, SegmentEpoch Promised);
+    FollowerResponseStatus Status, long Attempt, Offset Durable, Offset Expected, SegmentEpoch Promised);

@@ -14,7 +14,7 @@ internal enum FollowerResponseOutcome
     Ignored = 1,
 
     /// <summary>The follower rejects this leader, because a failover has fenced its replica.</summary>
-    Refused = 2,
+    Rejected = 2,
 
     /// <summary>The follower reports more records than the leader has, which is impossible.</summary>
     Contradiction = 3,
@@ -103,11 +103,11 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
 
     /// <summary>Processes a follower's response. <paramref name="hasCommitted"/> is true if the high watermark advanced.</summary>
     public FollowerResponseOutcome Answered(
-        int follower, Incarnation life, in FollowerResponse response, TimeSpan now, out bool hasCommitted)
+        int follower, Incarnation incarnation, in FollowerResponse response, TimeSpan now, out bool hasCommitted)
     {
         hasCommitted = false;
         FollowerProgress progress = Followers[follower];
-        if (life < progress.Life || progress.State == FollowerState.Stopped)
+        if (incarnation < progress.Incarnation || progress.State == FollowerState.Stopped)
         {
             return FollowerResponseOutcome.Ignored;
         }
@@ -118,21 +118,21 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
             return FollowerResponseOutcome.Contradiction;
         }
 
-        if (life > progress.Life)
+        if (incarnation > progress.Incarnation)
         {
-            progress.BeginIncarnation(life, _start);
+            progress.BeginIncarnation(incarnation, _start);
         }
 
-        if (response.Fate is FollowerResponseStatus.Taken or FollowerResponseStatus.OffsetMismatch)
+        if (response.Status is FollowerResponseStatus.Taken or FollowerResponseStatus.OffsetMismatch)
         {
             progress.Hold(response.Durable);
         }
 
         hasCommitted = Commit();
-        if (response.Fate == FollowerResponseStatus.Sealed)
+        if (response.Status == FollowerResponseStatus.Sealed)
         {
             progress.Stop();
-            return FollowerResponseOutcome.Refused;
+            return FollowerResponseOutcome.Rejected;
         }
 
         if (response.Attempt == progress.Attempt)
@@ -198,7 +198,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
 
     private static void Follow(FollowerProgress progress, in FollowerResponse response, TimeSpan now)
     {
-        switch (response.Fate)
+        switch (response.Status)
         {
             case FollowerResponseStatus.Taken when progress.State == FollowerState.Probing:
             case FollowerResponseStatus.OffsetMismatch when progress.State is FollowerState.Probing or FollowerState.Streaming:
@@ -208,7 +208,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
                 progress.Pause(now);
                 break;
             case FollowerResponseStatus.NoRoom:
-                progress.Refuse(now);
+                progress.Reject(now);
                 break;
         }
     }

@@ -55,7 +55,7 @@ internal static class ReplicationCodec
         Write(
             into,
             message.Segment,
-            (byte)response.Fate,
+            (byte)response.Status,
             0,
             [message.Epoch.Value, response.Attempt, response.Durable.Value, response.Expected.Value, response.Promised.Value]);
     }
@@ -64,11 +64,11 @@ internal static class ReplicationCodec
     public static bool TryRead(ReadOnlySpan<byte> bytes, out AppendMessage message)
     {
         SpanReader from = new(bytes);
-        (SegmentId segment, byte fate, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
+        (SegmentId segment, byte status, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
         message = new AppendMessage(
             segment, epoch, Attempt: from.Number(), Base: from.Offset(), Next: from.Offset(), Committed: from.Offset(), batchBytes);
         return !from.IsFailed
-            && fate == 0
+            && status == 0
             && batchBytes == from.Remaining
             && (batchBytes == 0 ? message.Next == message.Base : message.Next > message.Base);
     }
@@ -77,9 +77,9 @@ internal static class ReplicationCodec
     public static bool TryRead(ReadOnlySpan<byte> bytes, out FollowerResponseMessage message)
     {
         SpanReader from = new(bytes);
-        (SegmentId segment, byte fate, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
+        (SegmentId segment, byte status, int batchBytes, SegmentEpoch epoch) = ReadHead(ref from);
         FollowerResponse response = new(
-            (FollowerResponseStatus)fate,
+            (FollowerResponseStatus)status,
             Attempt: from.Number(),
             Durable: from.Offset(),
             Expected: from.Offset(),
@@ -88,11 +88,11 @@ internal static class ReplicationCodec
         return from.IsComplete && batchBytes == 0;
     }
 
-    private static void Write(Span<byte> into, SegmentId segment, byte fate, int batchBytes, ReadOnlySpan<long> numbers)
+    private static void Write(Span<byte> into, SegmentId segment, byte status, int batchBytes, ReadOnlySpan<long> numbers)
     {
         SpanWriter writer = new(into);
         writer.Byte(Version);
-        writer.Byte(fate);
+        writer.Byte(status);
         writer.UInt16(0);
         writer.Int32(segment.Partition.Number.Value);
         writer.Int64(segment.Partition.Topic.Value);
@@ -102,10 +102,10 @@ internal static class ReplicationCodec
     }
 
     /// <summary>Decodes the fields common to appends and responses.</summary>
-    private static (SegmentId Segment, byte Fate, int BatchBytes, SegmentEpoch Epoch) ReadHead(ref SpanReader from)
+    private static (SegmentId Segment, byte Status, int BatchBytes, SegmentEpoch Epoch) ReadHead(ref SpanReader from)
     {
         from.Require(Version);
-        byte fate = from.Byte((byte)FollowerResponseStatus.NoRoom);
+        byte status = from.Byte((byte)FollowerResponseStatus.NoRoom);
         ushort zero = from.UInt16();
         PartitionNumber partition = new(from.Int32(Limits.TopicPartitionsMax - 1));
         TopicId topic = new(from.Number());
@@ -113,7 +113,7 @@ internal static class ReplicationCodec
         int batchBytes = from.Int32(int.MaxValue);
         SegmentEpoch epoch = new(from.Number());
         return from.Checked(
-            (new SegmentId(new PartitionId(topic, partition), number), fate, batchBytes, epoch),
+            (new SegmentId(new PartitionId(topic, partition), number), status, batchBytes, epoch),
             zero == 0 && topic.Value > 0 && number.Value > 0 && epoch.Value > 0);
     }
 }

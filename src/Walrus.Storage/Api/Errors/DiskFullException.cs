@@ -5,22 +5,23 @@ namespace Walrus.Storage;
 /// <summary>The disk is full. The rejected call wrote nothing. Free disk space and retry.</summary>
 public sealed class DiskFullException : StorageException
 {
-    private readonly long _keptBytes;
+    private readonly long _reserveBytes;
 
     /// <summary>Creates the exception for a volume with no free space.</summary>
     public DiskFullException(string path, Exception? inner = null)
-        : this(path, keptBytes: 0, inner)
+        : this(path, reserveBytes: 0, inner)
     {
     }
 
     /// <summary>
-    /// Creates the exception for a volume whose free space is below the reserve of <paramref name="keptBytes"/>, which appends may not use.
+    /// Creates the exception for a volume whose free space is below the reserve of <paramref name="reserveBytes"/>, which appends may not
+    /// use.
     /// </summary>
-    internal DiskFullException(string path, long keptBytes, Exception? inner = null)
-        : base(Text(path, keptBytes), inner)
+    internal DiskFullException(string path, long reserveBytes, Exception? inner = null)
+        : base(Text(path, reserveBytes), inner)
     {
         Path = path;
-        _keptBytes = keptBytes;
+        _reserveBytes = reserveBytes;
     }
 
     /// <summary>The file that could not be created or extended, or the store directory.</summary>
@@ -30,12 +31,12 @@ public sealed class DiskFullException : StorageException
     public override bool IsTransient => true;
 
     /// <summary>Clones the exception for another caller.</summary>
-    internal DiskFullException Again() => new(Path, _keptBytes, InnerException);
+    internal DiskFullException Again() => new(Path, _reserveBytes, InnerException);
 
-    private static string Text(string path, long keptBytes)
+    private static string Text(string path, long reserveBytes)
     {
-        string kept = keptBytes >= 1024 * 1024 ? $" ({keptBytes >> 20} MiB are reserved for trimming and deleting topics)"
-            : keptBytes > 0 ? $" ({keptBytes >> 10} KiB are reserved for trimming and deleting topics)"
+        string kept = reserveBytes >= 1024 * 1024 ? $" ({reserveBytes >> 20} MiB are reserved for trimming and deleting topics)"
+            : reserveBytes > 0 ? $" ({reserveBytes >> 10} KiB are reserved for trimming and deleting topics)"
             : "";
         return string.Create(
             CultureInfo.InvariantCulture,

@@ -50,7 +50,7 @@ internal static class JournalBackends
             : before;
 
     /// <summary>True if mmap failed because the file system does not support it.</summary>
-    public static bool IsMappingRefused(Files.FileFault fault) =>
+    public static bool IsMappingRejected(Files.FileFault fault) =>
         fault.Code == NoMappings || fault.Kind == Files.FileFaultKind.NotSupported;
 }
 

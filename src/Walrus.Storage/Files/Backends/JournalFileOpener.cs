@@ -29,8 +29,8 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
         {
             return Open(handle, path, length, InUse.Backend);
         }
-        catch (FileAccessException refusal)
-            when (refusal.InnerException is { } cause && JournalBackends.IsMappingRefused(FileFaults.Classify(cause)))
+        catch (FileAccessException rejection)
+            when (rejection.InnerException is { } cause && JournalBackends.IsMappingRejected(FileFaults.Classify(cause)))
         {
             Replace(JournalBackend.Positioned, "the file system does not support shared memory mappings");
             return new PositionedJournalFile(new OsFile(openHandle(), path), length) { IsCopyOnWrite = _copies };
@@ -51,8 +51,8 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
         {
             return new MappedJournalFile(openHandle(), path, length);
         }
-        catch (FileAccessException refusal)
-            when (refusal.InnerException is { } cause && JournalBackends.IsMappingRefused(FileFaults.Classify(cause)))
+        catch (FileAccessException rejection)
+            when (rejection.InnerException is { } cause && JournalBackends.IsMappingRejected(FileFaults.Classify(cause)))
         {
             return null;
         }
@@ -67,12 +67,12 @@ internal sealed class JournalFileOpener(JournalBackendInUse start, SharedUring u
             case JournalBackend.MappedReads when OperatingSystem.IsLinux():
                 return new MappedJournalFile(handle, path, length, writesThroughMap: false) { IsCopyOnWrite = _copies };
             case JournalBackend.IoUring when OperatingSystem.IsLinux():
-                if (uring.TryAcquire(out UringWriter? writer, out string refusal))
+                if (uring.TryAcquire(out UringWriter? writer, out string rejection))
                 {
                     return IoUringJournalFile.Open(handle, path, length, writer, uring);
                 }
 
-                Replace(JournalBackend.MappedReads, refusal);
+                Replace(JournalBackend.MappedReads, rejection);
                 return Open(handle, path, length, JournalBackend.MappedReads);
             default:
                 return new PositionedJournalFile(new OsFile(handle, path), length) { IsCopyOnWrite = _copies };

@@ -23,7 +23,7 @@ internal readonly record struct LinkedOutcome(LinkedEnd Kind, int Written, int E
         return write switch
         {
             null => new LinkedOutcome(LinkedEnd.Unfinished, 0, 0),
-            < 0 when NeverRan(-write.Value) || IsRefused(-write.Value) => new LinkedOutcome(LinkedEnd.Unfinished, 0, 0),
+            < 0 when NeverRan(-write.Value) || IsRejected(-write.Value) => new LinkedOutcome(LinkedEnd.Unfinished, 0, 0),
             < 0 => new LinkedOutcome(LinkedEnd.WriteFailed, 0, -write.Value),
             _ when write < count || flush is null or < 0 => new LinkedOutcome(LinkedEnd.Unfinished, Math.Min(write.Value, count), 0),
             _ => new LinkedOutcome(LinkedEnd.Durable, count, 0),
@@ -34,7 +34,7 @@ internal readonly record struct LinkedOutcome(LinkedEnd Kind, int Written, int E
     private static bool NeverRan(int errno) => errno is FileFaults.Interrupted or TryAgain or Canceled;
 
     /// <summary>True if the error means that the io_uring write is unsupported. pwrite may still work.</summary>
-    private static bool IsRefused(int errno) => errno is FileFaults.InvalidArgument or FileFaults.NotSupported or FileFaults.NoSuchCall;
+    private static bool IsRejected(int errno) => errno is FileFaults.InvalidArgument or FileFaults.NotSupported or FileFaults.NoSuchCall;
 }
 
 /// <summary>How a linked write and flush ended.</summary>

@@ -11,16 +11,16 @@ internal sealed class SharedUring(SharedUring.Create create)
     private int _users;
 
     /// <summary>Creates an io_uring, or returns false with the reason.</summary>
-    internal delegate bool Create([NotNullWhen(true)] out UringWriter? writer, out string refusal);
+    internal delegate bool Create([NotNullWhen(true)] out UringWriter? writer, out string rejection);
 
     /// <summary>Adds a reference. Returns false with the reason if io_uring is unavailable.</summary>
     [SupportedOSPlatform("linux")]
-    public bool TryAcquire([NotNullWhen(true)] out UringWriter? writer, out string refusal)
+    public bool TryAcquire([NotNullWhen(true)] out UringWriter? writer, out string rejection)
     {
         lock (_gate)
         {
-            refusal = string.Empty;
-            if (_writer is null && !create(out _writer, out refusal))
+            rejection = string.Empty;
+            if (_writer is null && !create(out _writer, out rejection))
             {
                 writer = null;
                 return false;

@@ -46,12 +46,12 @@ internal sealed unsafe class UringRing : IDisposable
     public bool IsBroken { get; private set; }
 
     /// <summary>Creates a ring, or returns false with the reason.</summary>
-    public static bool TryCreate([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out UringRing? ring, out string refusal)
+    public static bool TryCreate([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out UringRing? ring, out string rejection)
     {
         ring = null;
         if (!Environment.Is64BitProcess)
         {
-            refusal = "io_uring requires a 64-bit process";
+            rejection = "io_uring requires a 64-bit process";
             return false;
         }
 
@@ -59,7 +59,7 @@ internal sealed unsafe class UringRing : IDisposable
         int descriptor = UringCalls.Setup(EntriesAtOnce, &layout);
         if (descriptor < 0)
         {
-            refusal = UringErrors.Of(Marshal.GetLastPInvokeError());
+            rejection = UringErrors.Of(Marshal.GetLastPInvokeError());
             return false;
         }
 
@@ -72,13 +72,13 @@ internal sealed unsafe class UringRing : IDisposable
             }
 
             ring = new UringRing(handle, layout);
-            refusal = string.Empty;
+            rejection = string.Empty;
             return true;
         }
         catch (IOException e)
         {
             handle.Dispose();
-            refusal = e.Message;
+            rejection = e.Message;
             return false;
         }
     }

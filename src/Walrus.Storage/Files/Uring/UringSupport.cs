@@ -6,15 +6,15 @@ namespace Walrus.Storage.Files.Uring;
 internal static class UringSupport
 {
     /// <summary>Creates a writer, or returns false with the reason.</summary>
-    public static bool TryCreate([NotNullWhen(true)] out UringWriter? writer, out string refusal)
+    public static bool TryCreate([NotNullWhen(true)] out UringWriter? writer, out string rejection)
     {
         if (OperatingSystem.IsLinux())
         {
-            return UringWriter.TryCreate(mayRegister: true, out writer, out refusal);
+            return UringWriter.TryCreate(mayRegister: true, out writer, out rejection);
         }
 
         writer = null;
-        refusal = "io_uring requires Linux";
+        rejection = "io_uring requires Linux";
         return false;
     }
 }

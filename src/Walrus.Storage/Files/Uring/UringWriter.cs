@@ -26,9 +26,9 @@ internal sealed class UringWriter : IDisposable
     public static int BytesMax => Limits.JournalStageBytes;
 
     /// <summary>Creates a writer. Uses an unregistered buffer if <paramref name="mayRegister"/> is false.</summary>
-    public static bool TryCreate(bool mayRegister, [NotNullWhen(true)] out UringWriter? writer, out string refusal)
+    public static bool TryCreate(bool mayRegister, [NotNullWhen(true)] out UringWriter? writer, out string rejection)
     {
-        writer = UringRing.TryCreate(out UringRing? ring, out refusal) ? new UringWriter(ring, mayRegister) : null;
+        writer = UringRing.TryCreate(out UringRing? ring, out rejection) ? new UringWriter(ring, mayRegister) : null;
         return writer is not null;
     }
 

@@ -169,7 +169,7 @@ internal sealed class StoreMaintenance : IDisposable
     private void Punch()
     {
         // Skip any journal file that is kept as long-term storage but that recovery may still replay. Hole punching would corrupt it.
-        foreach (PackReader pack in _context.Packs.Packs.Where(pack => !pack.IsKept || pack.Source < _context.Writer.OldestReplayable))
+        foreach (PackReader pack in _context.Packs.Packs.Where(pack => !pack.IsIndexOnly || pack.Source < _context.Writer.OldestReplayable))
         {
             Rest(_puncher.Punch(pack, StartOf) / BytesPunchedPerByteMoved);
         }
@@ -231,7 +231,7 @@ internal sealed class StoreMaintenance : IDisposable
     private PackStats FactsOf(PackReader pack)
     {
         PackStats facts = PackStats.Of(pack, AliveIn) with { IsSetAside = _setAside.Contains(pack.Id) };
-        if (pack.IsKept && _options.Compresses)
+        if (pack.IsIndexOnly && _options.Compresses)
         {
             facts = facts with { LongRunBytes = 0 }; // Count the file as fragmented, because merging it would also compress its data.
         }
@@ -323,7 +323,7 @@ internal sealed class StoreMaintenance : IDisposable
     private static string? PathOf(StorageException fault) => fault switch
     {
         StoreCorruptException corrupt => corrupt.Path,
-        FileAccessException { IsTransient: false } refused => refused.Path,
+        FileAccessException { IsTransient: false } rejected => rejected.Path,
         _ => null,
     };
 }

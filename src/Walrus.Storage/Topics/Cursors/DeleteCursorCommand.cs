@@ -17,7 +17,7 @@ internal sealed class DeleteCursorCommand(PartitionLog log, CursorName name, Eng
     {
         if (log.Index.IsDeleted)
         {
-            return Refuse(new TopicDeletedException(log.Topic));
+            return Reject(new TopicDeletedException(log.Topic));
         }
 
         if (log.FindCursor(name) is not { } cursor)

@@ -39,7 +39,7 @@ internal sealed class SetValueCommand(ValueName name, ReadOnlyMemory<byte> value
         if ((!value.IsEmpty && !values.HasPlaceFor(name))
             || (more > 0 && !catalog.TryReserveCheckpointSpace(more, isEssential: before > 0)))
         {
-            return Refuse(new TooManyValuesException(name));
+            return Reject(new TooManyValuesException(name));
         }
 
         if (more < 0)

@@ -20,7 +20,7 @@ public sealed class ConsumerGroupTests
         Values(await Take(cluster[1], 2)).ShouldBe([1, 2]);
         Values(await Take(cluster[2], 2)).ShouldBe([3, 4]);
         Values(await Take(cluster[3], 2)).ShouldBe([5]);
-        (await Take(cluster[2], 2)).Fate.ShouldBe(CursorStatus.Empty);
+        (await Take(cluster[2], 2)).Status.ShouldBe(CursorStatus.Empty);
         Values(await cluster[2].Groups.TakeAsync(Topic, new CursorName("other"), 9, TimeSpan.Zero, CancellationToken.None))
             .ShouldBe([1, 2, 3, 4, 5]);
         (await cluster[3].Cursors.NextAsync(Logs, CursorName.Shared, CancellationToken.None)).Entry!.Value.ToArray()
@@ -62,7 +62,7 @@ public sealed class ConsumerGroupTests
         Values(again).ShouldBe([1, 2, 4]);
         again.Deliveries.Select(delivery => delivery.Count).ShouldBe([2, 2, 1]);
         GroupSettlement late = await Acknowledge(cluster[1], first);
-        late.Fate.ShouldBe(CursorStatus.Done);
+        late.Status.ShouldBe(CursorStatus.Done);
         late.Late.ShouldBe(Receipts(first), "they are another consumer's now");
         (await Acknowledge(cluster[2], again)).Late.ShouldBeEmpty();
         (await Acknowledge(cluster[1], first)).Late.ShouldBeEmpty("they are done with, whoever did it");
@@ -89,7 +89,7 @@ public sealed class ConsumerGroupTests
         await Pause(cluster, Visibility - TimeSpan.FromSeconds(1));
         (await cluster[2].Groups.ExtendAsync(Topic, Billing, Receipts(first), Visibility, CancellationToken.None)).Late.ShouldBeEmpty();
         await Pause(cluster, TimeSpan.FromSeconds(5));
-        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Empty);
+        (await Receive(cluster[2], 1)).Status.ShouldBe(CursorStatus.Empty);
         await Pause(cluster, Visibility);
         Values(await Receive(cluster[2], 1)).ShouldBe([1]);
         (await cluster[2].Groups.ExtendAsync(Topic, Billing, Receipts(first), Visibility, CancellationToken.None)).Late.Length.ShouldBe(1);
@@ -109,7 +109,7 @@ public sealed class ConsumerGroupTests
         await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(got), CancellationToken.None);
         Values(await second).ShouldBe([1]);
         int reads = cluster[1].Reader.Reads;
-        (await Receive(cluster[2], 1, TimeSpan.FromSeconds(8))).Fate.ShouldBe(CursorStatus.Empty);
+        (await Receive(cluster[2], 1, TimeSpan.FromSeconds(8))).Status.ShouldBe(CursorStatus.Empty);
         (cluster[1].Reader.Reads - reads).ShouldBeLessThan(1_000, "it waited, it did not poll");
     });
 
@@ -150,7 +150,7 @@ public sealed class ConsumerGroupTests
 
         GroupRpcResponse read = await waiting;
 
-        read.Fate.ShouldBe(CursorStatus.Empty, read.Reason);
+        read.Status.ShouldBe(CursorStatus.Empty, read.Reason);
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.GroupWaitMax, Limits.GroupWaitMax + TimeSpan.FromSeconds(1));
     });
 
@@ -279,7 +279,7 @@ public sealed class ConsumerGroupTests
         }
 
         GroupSettlement settled = await settling;
-        settled.Fate.ShouldBe(CursorStatus.Done, settled.Reason);
+        settled.Status.ShouldBe(CursorStatus.Done, settled.Reason);
         settled.Late.ShouldBeEmpty();
         Values(await Receive(cluster[3], 9)).ShouldBe([2]);
     });
@@ -290,7 +290,7 @@ public sealed class ConsumerGroupTests
         cluster.Put(Logs, 1, 2);
         _ = await Take(cluster[2], 1);
         cluster[1].Appender.LosesAnswer = partition => partition == Moves;
-        (await Take(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Unknown);
+        (await Take(cluster[2], 1)).Status.ShouldBe(CursorStatus.Unknown);
     });
 
     [Fact]
@@ -302,9 +302,9 @@ public sealed class ConsumerGroupTests
         GroupRpcResponse read = await Receive(cluster[2], 1);
         Values(read).ShouldBe([2], "the first is with nobody until its time has passed");
         asked = 0;
-        (await Acknowledge(cluster[2], read)).Fate.ShouldBe(CursorStatus.Done);
+        (await Acknowledge(cluster[2], read)).Status.ShouldBe(CursorStatus.Done);
         asked = 0;
-        (await Take(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Unknown);
+        (await Take(cluster[2], 1)).Status.ShouldBe(CursorStatus.Unknown);
         (await Place(cluster[1])).DoneAbove.ShouldBe(2);
     });
 
@@ -316,10 +316,10 @@ public sealed class ConsumerGroupTests
         _ = await Take(cluster[2], 2);
         int asked = 0;
         cluster[2].Calls.Fault = _ => asked++ == 0 ? LinkFault.LostAfter : LinkFault.None;
-        (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Unknown);
+        (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Status.ShouldBe(CursorStatus.Unknown);
         asked.ShouldBe(1);
         asked = 0;
-        (await cluster[2].Groups.DeleteAsync(Topic, Billing, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Unknown);
+        (await cluster[2].Groups.DeleteAsync(Topic, Billing, CancellationToken.None)).Status.ShouldBe(CursorStatus.Unknown);
         asked.ShouldBe(1);
     });
 
@@ -328,8 +328,8 @@ public sealed class ConsumerGroupTests
     public void QuestionsAboutGroups_WhoseAnswersAreLost_ChangedNothing() => Run(async cluster =>
     {
         cluster[2].Calls.Fault = _ => LinkFault.LostAfter;
-        (await cluster[2].Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Unavailable);
-        (await cluster[2].Groups.ListAsync(Topic, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Unavailable);
+        (await cluster[2].Groups.DescribeAsync(Topic, Billing, CancellationToken.None)).Status.ShouldBe(CursorStatus.Unavailable);
+        (await cluster[2].Groups.ListAsync(Topic, CancellationToken.None)).Status.ShouldBe(CursorStatus.Unavailable);
     });
 
     [Fact]
@@ -337,12 +337,12 @@ public sealed class ConsumerGroupTests
     {
         cluster.Put(Logs, 1, 2, 3, 4);
         GroupRpcResponse first = await Receive(cluster[2], 3);
-        (await cluster[3].Groups.SeekAsync(Logs, Billing, new Offset(1), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[3].Groups.SeekAsync(Logs, Billing, new Offset(1), CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
         (await Acknowledge(cluster[2], first)).Late.Length.ShouldBe(3);
         Values(await Take(cluster[2], 9)).ShouldBe([2, 3, 4]);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await cluster[3].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[3].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
         (await Acknowledge(cluster[2], first)).Late.Length.ShouldBe(3);
         Values(await Take(cluster[2], 1)).ShouldBe([1]);
     });
@@ -359,10 +359,10 @@ public sealed class ConsumerGroupTests
         (await List(cluster[3])).ShouldBe(["a", "b", "c"]);
         cluster.Roll(Moves, 2);
         cluster.TellAll();
-        (await cluster[1].Groups.DeleteAsync(Topic, new CursorName("b"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
-        (await cluster[1].Groups.DeleteAsync(Topic, new CursorName("never"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[1].Groups.DeleteAsync(Topic, new CursorName("b"), CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
+        (await cluster[1].Groups.DeleteAsync(Topic, new CursorName("never"), CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
         (await List(cluster[3])).ShouldBe(["a", "c"]);
-        (await cluster[3].Groups.DescribeAsync(Topic, new CursorName("b"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Empty);
+        (await cluster[3].Groups.DescribeAsync(Topic, new CursorName("b"), CancellationToken.None)).Status.ShouldBe(CursorStatus.Empty);
         cluster.Roll(Moves, 3);
         cluster.TellAll();
         (await List(cluster[1])).ShouldBe(["a", "c"]);
@@ -394,8 +394,8 @@ public sealed class ConsumerGroupTests
         _ = await waiting;
         cluster.Scene.Does(new DeleteTopic(Topic));
         cluster[1].Learn(cluster.Scene.State);
-        (await Receive(cluster[1], 1)).Fate.ShouldBe(CursorStatus.TopicGone);
-        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorStatus.TopicGone, "the owner knows");
+        (await Receive(cluster[1], 1)).Status.ShouldBe(CursorStatus.TopicGone);
+        (await Receive(cluster[2], 1)).Status.ShouldBe(CursorStatus.TopicGone, "the owner knows");
     });
 
     [Fact]
@@ -404,7 +404,7 @@ public sealed class ConsumerGroupTests
         cluster.Put(Logs, 1);
         cluster[1].Reader.Fails = partition => partition == Logs;
         GroupRpcResponse read = await Receive(cluster[2], 1);
-        read.Fate.ShouldBe(CursorStatus.Unavailable);
+        read.Status.ShouldBe(CursorStatus.Unavailable);
         read.Reason.ShouldNotBeNull().ShouldContain("the fake does not read now");
         cluster[1].Reader.Fails = _ => false;
         Values(await Receive(cluster[2], 1)).ShouldBe([1]);
@@ -422,7 +422,7 @@ public sealed class ConsumerGroupTests
 
         List<byte> got = [];
         while (await cluster[2].Groups.ReceiveAsync(wide, Billing, 4, Visibility, TimeSpan.Zero, CancellationToken.None)
-            is { Fate: CursorStatus.Done } read)
+            is { Status: CursorStatus.Done } read)
         {
             got.AddRange(Values(read));
             (await cluster[3].Groups.AcknowledgeAsync(wide, Billing, Receipts(read), CancellationToken.None)).Late.ShouldBeEmpty();
@@ -450,7 +450,7 @@ public sealed class ConsumerGroupTests
     private static async Task<string[]> List(FakeNode node)
     {
         GroupRpcResponse list = await node.Groups.ListAsync(Topic, CancellationToken.None);
-        list.Fate.ShouldBe(CursorStatus.Done, list.Reason);
+        list.Status.ShouldBe(CursorStatus.Done, list.Reason);
         return [.. list.Names.Select(name => name.Value)];
     }
 
@@ -459,7 +459,7 @@ public sealed class ConsumerGroupTests
 
     private static byte[] Values(GroupRpcResponse read)
     {
-        read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
+        read.Status.ShouldBe(CursorStatus.Done, read.Reason);
         return [.. read.Deliveries.Select(delivery => delivery.Entry.Value.Span[0])];
     }
 

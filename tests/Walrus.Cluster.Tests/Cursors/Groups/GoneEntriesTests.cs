@@ -161,7 +161,7 @@ public sealed class GoneEntriesTests
         cluster.Put(late, 1, 2, 3);
         TaskCompletionSource answer = new();
         cluster[1].Reader.AfterOf = partition => partition == late ? answer.Task : Task.CompletedTask;
-        (await Take(cluster[1], 9, late.Topic)).Fate.ShouldBe(CursorStatus.Unavailable);
+        (await Take(cluster[1], 9, late.Topic)).Status.ShouldBe(CursorStatus.Unavailable);
 
         cluster.Lose(late, 3);
         cluster.Put(late, 4, 5);
@@ -205,7 +205,7 @@ public sealed class GoneEntriesTests
         await Task.Delay(TimeSpan.FromMilliseconds(50), cluster.Time);
         seek.IsCompleted.ShouldBeFalse();
         cluster.TellAll();
-        (await seek).Fate.ShouldBe(CursorStatus.Done);
+        (await seek).Status.ShouldBe(CursorStatus.Done);
         cluster.Put(Logs, 5);
         Values(await Receive(cluster[2], 9)).ShouldBe([5]);
     });
@@ -221,7 +221,7 @@ public sealed class GoneEntriesTests
     private static async Task<byte[]> TakeAll(FakeNode node, TopicId? topic = null)
     {
         List<byte> values = [];
-        while (await Take(node, 9, topic) is { Fate: not CursorStatus.Empty } read)
+        while (await Take(node, 9, topic) is { Status: not CursorStatus.Empty } read)
         {
             values.AddRange(Values(read));
         }
@@ -240,7 +240,7 @@ public sealed class GoneEntriesTests
 
     private static byte[] Values(GroupRpcResponse read)
     {
-        read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
+        read.Status.ShouldBe(CursorStatus.Done, read.Reason);
         return [.. read.Deliveries.Select(delivery => delivery.Entry.Value.Span[0])];
     }
 }

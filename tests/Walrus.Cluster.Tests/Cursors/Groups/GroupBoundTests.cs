@@ -33,16 +33,16 @@ public sealed class GroupBoundTests
         }
 
         GroupRpcResponse beyond = await Receive(cluster[2], 1);
-        beyond.Fate.ShouldBe(CursorStatus.Refused);
+        beyond.Status.ShouldBe(CursorStatus.Refused);
         beyond.Reason.ShouldMention("entries", "in flight");
-        (await cluster[2].Groups.TakeAsync(Topic, Billing, 1, TimeSpan.Zero, CancellationToken.None)).Fate
+        (await cluster[2].Groups.TakeAsync(Topic, Billing, 1, TimeSpan.Zero, CancellationToken.None)).Status
             .ShouldBe(CursorStatus.Done, "what is taken for good is in nobody's hands");
         Task<GroupRpcResponse> waiting =
             cluster[3].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, TimeSpan.FromSeconds(5), CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         waiting.IsCompleted.ShouldBeFalse();
         (await cluster[2].Groups.AcknowledgeAsync(Topic, Billing, [last], CancellationToken.None)).Late.ShouldBeEmpty();
-        (await waiting).Fate.ShouldBe(CursorStatus.Done);
+        (await waiting).Status.ShouldBe(CursorStatus.Done);
     });
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class GroupBoundTests
         GroupRpcResponse answer =
             await Ask(ownership, new GroupRpcRequest(GroupVerb.Take, new GroupKey(Topic, Billing)) { EntriesMax = 1 });
 
-        answer.Fate.ShouldBe(CursorStatus.Unavailable);
+        answer.Status.ShouldBe(CursorStatus.Unavailable);
         await Pause(cluster, TimeSpan.FromSeconds(1));
         node.Reader.Reads.ShouldBe(1);
         node.Reader.Lent.ShouldBe(0);
@@ -185,7 +185,7 @@ public sealed class GroupBoundTests
             again.Deliveries.Length.ShouldBe(1);
         }
 
-        (await Receive(cluster[1], 1)).Fate.ShouldBe(CursorStatus.Empty);
+        (await Receive(cluster[1], 1)).Status.ShouldBe(CursorStatus.Empty);
 
         cluster[1].Reader.Lent.ShouldBe(0);
     });
@@ -196,18 +196,18 @@ public sealed class GroupBoundTests
         cluster.Put(Logs, 1, 2);
         for (int i = 0; i < Limits.GroupsPerTopicMax; i++)
         {
-            (await cluster[1].Groups.SeekAsync(Logs, new CursorName($"g{i}"), Offset.Zero, CancellationToken.None)).Fate
+            (await cluster[1].Groups.SeekAsync(Logs, new CursorName($"g{i}"), Offset.Zero, CancellationToken.None)).Status
                 .ShouldBe(CursorStatus.Done);
         }
 
         GroupRpcResponse read = await Receive(cluster[2], 1);
-        read.Fate.ShouldBe(CursorStatus.Refused);
+        read.Status.ShouldBe(CursorStatus.Refused);
         read.Reason.ShouldMention($"{Limits.GroupsPerTopicMax} groups");
-        (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Refused);
-        (await cluster[2].Groups.TakeAsync(Topic, new CursorName("g0"), 1, TimeSpan.Zero, CancellationToken.None)).Fate
+        (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Status.ShouldBe(CursorStatus.Refused);
+        (await cluster[2].Groups.TakeAsync(Topic, new CursorName("g0"), 1, TimeSpan.Zero, CancellationToken.None)).Status
             .ShouldBe(CursorStatus.Done);
-        (await cluster[2].Groups.DeleteAsync(Topic, new CursorName("g1"), CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
-        (await Receive(cluster[2], 1)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[2].Groups.DeleteAsync(Topic, new CursorName("g1"), CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
+        (await Receive(cluster[2], 1)).Status.ShouldBe(CursorStatus.Done);
     });
 
     [Fact]
@@ -223,11 +223,11 @@ public sealed class GroupBoundTests
         Task<GroupRpcResponse> beyond =
             cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
-        (await beyond).Fate.ShouldBe(CursorStatus.Empty);
+        (await beyond).Status.ShouldBe(CursorStatus.Empty);
         waiting.ShouldAllBe(wait => !wait.IsCompleted);
         cluster.Put(Logs, 1);
-        (await await Task.WhenAny(waiting)).Fate.ShouldBe(CursorStatus.Done);
-        (await Task.WhenAll(waiting)).Count(read => read.Fate == CursorStatus.Empty).ShouldBe(Limits.GroupWaitsForwardedMax - 1);
+        (await await Task.WhenAny(waiting)).Status.ShouldBe(CursorStatus.Done);
+        (await Task.WhenAll(waiting)).Count(read => read.Status == CursorStatus.Empty).ShouldBe(Limits.GroupWaitsForwardedMax - 1);
     });
 
     [Fact]
@@ -266,7 +266,7 @@ public sealed class GroupBoundTests
         {
             cluster.Put(wide.Of(2), value);
             GroupRpcResponse read = await ReceiveWide(TimeSpan.Zero);
-            read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
+            read.Status.ShouldBe(CursorStatus.Done, read.Reason);
         }
 
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(3 * Limits.PartitionReadPatience, "each of the two is waited for once");
@@ -297,9 +297,9 @@ public sealed class GroupBoundTests
         long began = cluster.Time.GetTimestamp();
         GroupSettlement settled = await cluster[2].Groups.AcknowledgeAsync(wide, Billing, Receipts(got), CancellationToken.None);
 
-        settled.Fate.ShouldBe(CursorStatus.Done, settled.Reason);
+        settled.Status.ShouldBe(CursorStatus.Done, settled.Reason);
         cluster.Time.GetElapsedTime(began).ShouldBeLessThan(TimeSpan.FromMilliseconds(100));
-        (await waiting).Fate.ShouldBe(CursorStatus.Unavailable);
+        (await waiting).Status.ShouldBe(CursorStatus.Unavailable);
 
         Task<GroupRpcResponse> ReceiveWide() =>
             cluster[2].Groups.ReceiveAsync(wide, Billing, 9, Visibility, TimeSpan.Zero, CancellationToken.None).AsTask();
@@ -330,7 +330,7 @@ public sealed class GroupBoundTests
         cluster[1].Reader.Hides = true;
         int reads = cluster[1].Reader.Reads;
         TimeSpan wait = TimeSpan.FromSeconds(2);
-        (await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, wait, CancellationToken.None)).Fate
+        (await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, wait, CancellationToken.None)).Status
             .ShouldBe(CursorStatus.Empty);
         (cluster[1].Reader.Looks - reads).ShouldBeLessThan((int)(3 * (wait / Limits.GroupWatchPause)));
     });

@@ -20,8 +20,8 @@ public sealed class GroupLongPollsTests
             using CancellationTokenSource drained = new();
             Task ending = cluster[node].Groups.EndWaitsAsync(drained.Token);
 
-            (await waiting).Fate.ShouldBe(CursorStatus.Empty);
-            (await WaitAsync(cluster[node])).Fate.ShouldBe(CursorStatus.Empty, "nobody waits there any more");
+            (await waiting).Status.ShouldBe(CursorStatus.Empty);
+            (await WaitAsync(cluster[node])).Status.ShouldBe(CursorStatus.Empty, "nobody waits there any more");
 
             cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.GroupEndWaitsPause);
             other.IsCompleted.ShouldBeFalse();
@@ -43,7 +43,7 @@ public sealed class GroupLongPollsTests
         cluster[2].Calls.Fault = _ => LinkFault.None;
         long began = cluster.Time.GetTimestamp();
 
-        (await waiting).Fate.ShouldBe(CursorStatus.Empty);
+        (await waiting).Status.ShouldBe(CursorStatus.Empty);
 
         cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.GroupEndWaitsPause, Limits.GroupEndWaitsPause * 2);
         await drained.CancelAsync();
@@ -60,7 +60,7 @@ public sealed class GroupLongPollsTests
             using CancellationTokenSource drained = new();
             Task ending = cluster[2].Groups.EndWaitsAsync(drained.Token);
 
-            (await waiting).Fate.ShouldBe(CursorStatus.Unavailable);
+            (await waiting).Status.ShouldBe(CursorStatus.Unavailable);
 
             cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.RouteWaitMax + Limits.RouteAnswerMin);
             await drained.CancelAsync();

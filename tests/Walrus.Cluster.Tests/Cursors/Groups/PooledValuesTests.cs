@@ -29,7 +29,7 @@ public sealed class PooledValuesTests
         first.Add(null);
         first.Bytes.ShouldBe(100);
         second.Add(values);
-        values.LetGo();
+        values.Release();
         first.Dispose();
         first.Dispose();
         lender.Returns.ShouldBe(0, "the second still holds it");
@@ -42,7 +42,7 @@ public sealed class PooledValuesTests
     {
         cluster.Put(Logs, 1, 2, 3, 4, 5, 6, 7);
         GroupRpcResponse first = await Take(cluster[1], 3);
-        (await cluster[1].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Fate.ShouldBe(CursorStatus.Done);
+        (await cluster[1].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
         GroupRpcResponse again = await Take(cluster[1], 4);
         cluster[1].Reader.Reads.ShouldBe(1, "both are of one read");
         first.Dispose();
@@ -89,7 +89,7 @@ public sealed class PooledValuesTests
             switch (random.Next(8))
             {
                 case 0:
-                    (await node.Groups.SeekAsync(Logs, Billing, new Offset(random.Next(Entries)), CancellationToken.None)).Fate
+                    (await node.Groups.SeekAsync(Logs, Billing, new Offset(random.Next(Entries)), CancellationToken.None)).Status
                         .ShouldBe(CursorStatus.Done);
                     break;
                 case 1:
@@ -110,7 +110,7 @@ public sealed class PooledValuesTests
                     break;
             }
 
-            answers.RemoveAll(answer => answer.Fate == CursorStatus.Empty);
+            answers.RemoveAll(answer => answer.Status == CursorStatus.Empty);
             answers.SelectMany(answer => answer.Deliveries).Select(delivery => (long)delivery.Entry.Value.Span[0])
                 .ShouldBe(answers.SelectMany(answer => answer.Deliveries).Select(delivery => delivery.Entry.Offset.Value));
         }
@@ -129,7 +129,7 @@ public sealed class PooledValuesTests
 
     private static byte[] Values(GroupRpcResponse read)
     {
-        read.Fate.ShouldBe(CursorStatus.Done, read.Reason);
+        read.Status.ShouldBe(CursorStatus.Done, read.Reason);
         return [.. read.Deliveries.Select(delivery => delivery.Entry.Value.Span[0])];
     }
 

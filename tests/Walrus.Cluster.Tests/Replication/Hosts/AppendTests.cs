@@ -35,8 +35,8 @@ public sealed class AppendTests
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
-        (await cluster.AppendAsync(2, partition, 0)).Fate.ShouldBe(AppendStatus.NotLeader);
-        (await cluster.AppendAsync(1, Partition(99), 0)).Fate.ShouldBe(AppendStatus.NotLeader);
+        (await cluster.AppendAsync(2, partition, 0)).Status.ShouldBe(AppendStatus.NotLeader);
+        (await cluster.AppendAsync(1, Partition(99), 0)).Status.ShouldBe(AppendStatus.NotLeader);
     }
 
     [Fact]
@@ -88,8 +88,8 @@ public sealed class AppendTests
         cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, SegmentEpoch.First, Life(2)));
         cluster.Publish(1);
         AppendOutcome outcome = await cluster.EndAsync(new ValueTask<AppendOutcome>(waits), "the append to end");
-        outcome.Fate.ShouldBe(AppendStatus.Unknown);
-        (await cluster.AppendAsync(1, partition, 6)).Fate.ShouldBe(AppendStatus.NotLeader);
+        outcome.Status.ShouldBe(AppendStatus.Unknown);
+        (await cluster.AppendAsync(1, partition, 6)).Status.ShouldBe(AppendStatus.NotLeader);
     }
 
     /// <summary>
@@ -113,9 +113,9 @@ public sealed class AppendTests
         faults.ReleaseFlushes();
 
         AppendOutcome outcome = await cluster.EndAsync(new ValueTask<AppendOutcome>(append), "the append to end");
-        outcome.Fate.ShouldBe(AppendStatus.Unknown);
+        outcome.Status.ShouldBe(AppendStatus.Unknown);
         outcome.Failure.ShouldBeOfType<FlushFailedException>();
-        (await cluster.AppendAsync(1, partition, 2)).Fate.ShouldBe(AppendStatus.Failed, "the log has not taken it in");
+        (await cluster.AppendAsync(1, partition, 2)).Status.ShouldBe(AppendStatus.Failed, "the log has not taken it in");
         faults.Heal();
     }
 
@@ -128,7 +128,7 @@ public sealed class AppendTests
         cluster.Scene.Does(Scene.Create("orders", On(1, 2, 3)) with { Configuration = new TopicConfiguration { Acks = policy } });
         cluster.Publish(1);
         PartitionId partition = Partition(1);
-        (await cluster.EndAsync(cluster.AppendAsync(1, partition, 0), "the append")).Fate.ShouldBe(AppendStatus.Acknowledged);
+        (await cluster.EndAsync(cluster.AppendAsync(1, partition, 0), "the append")).Status.ShouldBe(AppendStatus.Acknowledged);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.UntilAsync(() => cluster.Extent(1, segment).End == new Offset(1), "the local append");
         cluster.Extent(1, segment).Committed.ShouldBe(Offset.Zero);
@@ -146,10 +146,10 @@ public sealed class AppendTests
             [.. Enumerable.Range(0, 200).Select(number => cluster.AppendAsync(1, partition, number).AsTask())];
         await cluster.UntilAsync(() => cluster[1].Host.Open.Count == 1, "the log to be there");
         Task<Offset?> drained = cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None).AsTask();
-        (await cluster.AppendAsync(1, partition, 200)).Fate.ShouldBe(AppendStatus.RollingOver);
+        (await cluster.AppendAsync(1, partition, 200)).Status.ShouldBe(AppendStatus.RollingOver);
         Offset? end = await cluster.EndAsync(new ValueTask<Offset?>(drained), "the drain");
         end.ShouldBe(new Offset(200));
-        (await Task.WhenAll(appends)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
+        (await Task.WhenAll(appends)).ShouldAllBe(outcome => outcome.Status == AppendStatus.Acknowledged);
         cluster[1].Host.Reopen(segment);
         await cluster.FillAsync(1, partition, 1, 200);
         (await cluster[2].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None)).ShouldBeNull();
@@ -172,7 +172,7 @@ public sealed class AppendTests
         Offset? end = await cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None).AsTask()
             .WaitAsync(TimeSpan.FromSeconds(60));
         end.ShouldBe(new Offset(100));
-        (await Task.WhenAll(appends)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
+        (await Task.WhenAll(appends)).ShouldAllBe(outcome => outcome.Status == AppendStatus.Acknowledged);
         cluster.Extent(2, segment).End.ShouldBe(new Offset(100));
         cluster.Extent(3, segment).End.ShouldBe(new Offset(100));
         cluster[1].Host.Reopen(segment);
@@ -194,7 +194,7 @@ public sealed class AppendTests
             "the drain");
         cluster.Scene.Does(Complete(partition, 1, 1, Life(1), end!.Value.Value, On(2, 1, 3)));
         cluster.Publish();
-        (await cluster.AppendAsync(1, partition, 0)).Fate.ShouldBe(AppendStatus.NotLeader);
+        (await cluster.AppendAsync(1, partition, 0)).Status.ShouldBe(AppendStatus.NotLeader);
         await cluster.FillAsync(2, partition, 30, 30);
         SegmentId second = new(partition, new SegmentNumber(2));
         cluster.Extent(2, second).Base.ShouldBe(new Offset(30));
@@ -228,7 +228,7 @@ public sealed class AppendTests
         host.Reconcile(scene.State);
         PartitionId partition = Partition(1);
         ReadOnlySequence<byte> value = new(new byte[100]);
-        (await host.AppendAsync(partition, value)).Fate.ShouldBe(AppendStatus.Acknowledged);
+        (await host.AppendAsync(partition, value)).Status.ShouldBe(AppendStatus.Acknowledged);
         long least = long.MaxValue;
         for (int window = 0; window < 20; window++)
         {
@@ -238,7 +238,7 @@ public sealed class AppendTests
             {
                 ValueTask<AppendOutcome> append = host.AppendAsync(partition, value);
                 isHere &= append.IsCompletedSuccessfully; // Else this goes on on another thread.
-                if ((await append).Fate != AppendStatus.Acknowledged)
+                if ((await append).Status != AppendStatus.Acknowledged)
                 {
                     Assert.Fail("Not acknowledged.");
                 }

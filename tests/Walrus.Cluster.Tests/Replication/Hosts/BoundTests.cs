@@ -26,10 +26,10 @@ public sealed class BoundTests
             waiting.Add(cluster.AppendAsync(1, partition, number).AsTask());
         }
 
-        (await cluster.AppendAsync(1, partition, 0)).Fate.ShouldBe(AppendStatus.Busy);
+        (await cluster.AppendAsync(1, partition, 0)).Status.ShouldBe(AppendStatus.Busy);
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => waiting.TrueForAll(append => append.IsCompleted), "the followers");
-        (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
+        (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Status == AppendStatus.Acknowledged);
         Limits.ReplicationPooledWaitersMax.ShouldBeGreaterThanOrEqualTo(
             Limits.ReplicationWaitersMax, "else a full segment would make new ones all the time");
         await cluster.FillAsync(1, partition, 5, 1 + Limits.ReplicationWaitersMax);
@@ -45,14 +45,14 @@ public sealed class BoundTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         cluster.Isolate(1);
-        (await cluster.EndAsync(cluster.AppendAsync(1, partition, 0), "the end of patience")).Fate.ShouldBe(AppendStatus.Unknown);
-        (await cluster.AppendAsync(1, partition, 1)).Fate.ShouldBe(AppendStatus.Busy);
+        (await cluster.EndAsync(cluster.AppendAsync(1, partition, 0), "the end of patience")).Status.ShouldBe(AppendStatus.Unknown);
+        (await cluster.AppendAsync(1, partition, 1)).Status.ShouldBe(AppendStatus.Busy);
         cluster[1].Host.Open.ShouldHaveSingleItem().IsStuck.ShouldBeTrue();
 
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => cluster.Extent(2, segment).Committed == new Offset(1), "the followers");
         await cluster.UntilAsync(
-            () => cluster.AppendAsync(1, partition, 1).AsTask() is not { IsCompletedSuccessfully: true, Result.Fate: AppendStatus.Busy },
+            () => cluster.AppendAsync(1, partition, 1).AsTask() is not { IsCompletedSuccessfully: true, Result.Status: AppendStatus.Busy },
             "the leader to notice");
         cluster.Read(1, segment, 0, 1).ShouldBe(["value-0"]);
     }
@@ -101,13 +101,13 @@ public sealed class BoundTests
         OpeningQueue entries = new();
         List<Task<AppendOutcome>> waiting =
             [.. Enumerable.Range(0, Limits.ReplicationOpeningAppendsMax).Select(_ => entries.Add(ReadOnlySequence<byte>.Empty).AsTask())];
-        (await entries.Add(ReadOnlySequence<byte>.Empty)).Fate.ShouldBe(AppendStatus.Busy);
+        (await entries.Add(ReadOnlySequence<byte>.Empty)).Status.ShouldBe(AppendStatus.Busy);
         waiting.ShouldAllBe(append => !append.IsCompleted);
-        entries.Refuse(new AppendOutcome(AppendStatus.NotLeader));
-        (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.NotLeader);
+        entries.Reject(new AppendOutcome(AppendStatus.NotLeader));
+        (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Status == AppendStatus.NotLeader);
         OpeningQueue bytes = new();
         Task<AppendOutcome> fills = bytes.Add(new ReadOnlySequence<byte>(new byte[Limits.ReplicationOpeningBytesMax])).AsTask();
-        (await bytes.Add(new ReadOnlySequence<byte>(new byte[1]))).Fate.ShouldBe(AppendStatus.Busy);
+        (await bytes.Add(new ReadOnlySequence<byte>(new byte[1]))).Status.ShouldBe(AppendStatus.Busy);
         fills.IsCompleted.ShouldBeFalse();
     }
 
@@ -118,7 +118,7 @@ public sealed class BoundTests
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         await cluster.FillAsync(1, partition, 1);
         AppendOutcome outcome = await cluster[1].Host.AppendAsync(partition, new ReadOnlySequence<byte>(new byte[20_000_000]));
-        outcome.Fate.ShouldBe(AppendStatus.Failed);
+        outcome.Status.ShouldBe(AppendStatus.Failed);
         outcome.Failure.ShouldBeOfType<EntryTooLargeException>();
         await cluster.FillAsync(1, partition, 1, 1);
         (await cluster.EndAsync(
@@ -168,14 +168,14 @@ public sealed class BoundTests
 
         (await cluster[2].Engine.DeleteTopicAsync(other)).ShouldBeTrue();
         await cluster.UntilAsync(() => taken.TrueForAll(append => append.IsCompleted), "the follower that has room again");
-        (await Task.WhenAll(taken)).ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
+        (await Task.WhenAll(taken)).ShouldAllBe(outcome => outcome.Status == AppendStatus.Acknowledged);
         await cluster.FillAsync(1, partition, 5, taken.Count);
         cluster[1].Host.Open.ShouldHaveSingleItem().IsStuck.ShouldBeFalse();
 
         bool TryAppend()
         {
             Task<AppendOutcome> append = cluster.AppendAsync(1, partition, taken.Count).AsTask();
-            if (append is { IsCompletedSuccessfully: true, Result.Fate: AppendStatus.Busy })
+            if (append is { IsCompletedSuccessfully: true, Result.Status: AppendStatus.Busy })
             {
                 return false;
             }
@@ -232,7 +232,7 @@ public sealed class BoundTests
             outcome = await cluster.EndAsync(small.Host.AppendAsync(partition, value), "an append");
             (++accepted).ShouldBeLessThan(400, "the disk is small");
         }
-        while (outcome.Fate == AppendStatus.Acknowledged);
+        while (outcome.Status == AppendStatus.Acknowledged);
 
         outcome.Failure.ShouldBeOfType<DiskFullException>();
         small.View.HasSuccessor = true;
@@ -270,7 +270,7 @@ public sealed class BoundTests
         }
 
         await Wait.UntilAsync(() => node.Host.Open.Count == 1, time, Limits.SegmentWorkRetry);
-        (await node.Host.AppendAsync(Partition(1), value)).Fate.ShouldBe(AppendStatus.Acknowledged);
+        (await node.Host.AppendAsync(Partition(1), value)).Status.ShouldBe(AppendStatus.Acknowledged);
     }
 
     [Fact]

@@ -22,17 +22,17 @@ public sealed class LostStoreTests
         SimFileSystem disk = await LoseDiskAsync(cluster, 3);
 
         SealResponse before = await SealAsync(cluster, 3, segment);
-        before.Fate.ShouldBe(SealStatus.NotSealing, "before it knows the metadata it says nothing, least of all that it is empty");
+        before.Status.ShouldBe(SealStatus.NotSealing, "before it knows the metadata it says nothing, least of all that it is empty");
         cluster.Publish();
         await cluster.UntilAsync(() => cluster[3].Host.Settled.IsCompleted, "the doubts");
         cluster.Publish();
-        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealStatus.MaybeTruncated);
+        (await SealAsync(cluster, 3, segment)).Status.ShouldBe(SealStatus.MaybeTruncated);
 
         await cluster[3].CrashAsync();
         await cluster.StartNodeAsync(3, disk.CrashLosingUnflushed(), incarnation: 3, replacesStore: true);
         cluster.Scene.Does(Register(3, incarnation: 3, store: 50));
         cluster.Publish();
-        (await SealAsync(cluster, 3, segment)).Fate.ShouldBe(SealStatus.MaybeTruncated, "it remembers that it does not know");
+        (await SealAsync(cluster, 3, segment)).Status.ShouldBe(SealStatus.MaybeTruncated, "it remembers that it does not know");
     }
 
     [Fact]
@@ -143,8 +143,9 @@ public sealed class LostStoreTests
         await cluster.UntilAsync(() => cluster[3].Host.Settled.IsCompleted, "the doubts");
         cluster.Publish(3);
 
-        (await SealAsync(cluster, 3, new SegmentId(Partition(1, many - 1), SegmentNumber.First))).Fate.ShouldBe(SealStatus.MaybeTruncated);
-        (await SealAsync(cluster, 3, new SegmentId(Partition(1), SegmentNumber.First))).Fate.ShouldBe(SealStatus.MaybeTruncated);
+        (await SealAsync(cluster, 3, new SegmentId(Partition(1, many - 1), SegmentNumber.First))).Status.ShouldBe(
+            SealStatus.MaybeTruncated);
+        (await SealAsync(cluster, 3, new SegmentId(Partition(1), SegmentNumber.First))).Status.ShouldBe(SealStatus.MaybeTruncated);
     }
 
     /// <summary>The node ends, and starts again with an empty disk, as a life that the metadata knows. Gives the new disk.</summary>

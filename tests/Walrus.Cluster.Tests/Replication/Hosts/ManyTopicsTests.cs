@@ -45,7 +45,7 @@ public sealed class ManyTopicsTests
 
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => append.IsCompleted, "the append");
-        (await append).Fate.ShouldBe(AppendStatus.Acknowledged);
+        (await append).Status.ShouldBe(AppendStatus.Acknowledged);
     }
 
     [Fact]

@@ -24,11 +24,11 @@ public sealed class ProducerServiceTests
         {
             stored = await cluster.EndAsync(
                 cluster[1].Host.AppendAsync(partition, new SequencedEntries(Stamp, new[] { 1 }, "a"u8.ToArray())), "the batch");
-            stored.Fate.ShouldBeOneOf(AppendStatus.Acknowledged, AppendStatus.Unprepared, AppendStatus.NotLeader);
+            stored.Status.ShouldBeOneOf(AppendStatus.Acknowledged, AppendStatus.Unprepared, AppendStatus.NotLeader);
             int moments = 0;
             await cluster.UntilAsync(() => moments++ > 0, "a moment");
         }
-        while (stored.Fate != AppendStatus.Acknowledged);
+        while (stored.Status != AppendStatus.Acknowledged);
 
         await cluster.RestartAllAsync(); // Now the copy has to be read.
         cluster.Isolate(1);

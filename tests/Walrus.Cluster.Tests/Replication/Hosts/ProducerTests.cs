@@ -57,7 +57,7 @@ public sealed class ProducerTests
         }
 
         await cluster.UntilAsync(() => appends.TrueForAll(append => append.IsCompleted), "the appends");
-        appends.ShouldAllBe(append => append.Result.Fate == AppendStatus.Acknowledged);
+        appends.ShouldAllBe(append => append.Result.Status == AppendStatus.Acknowledged);
         SegmentId segment = new(partition, SegmentNumber.First);
         await cluster.UntilAsync(() => cluster.Extent(2, segment).End == new Offset(60), "the follower to have all");
         foreach (int node in new[] { 1, 2 })
@@ -158,7 +158,7 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 2, partition, 2, "c")).ShouldBe(Stored(2));
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => lost.IsCompleted, "the old leader's append");
-        (await lost).Fate.ShouldBe(AppendStatus.Unknown);
+        (await lost).Status.ShouldBe(AppendStatus.Unknown);
         await RollAsync(cluster, partition, 2, On(1, 2, 3));
         (await ProduceAsync(cluster, 1, partition, 1, "b")).ShouldBe(Stored(1));
         (await ProduceAsync(cluster, 1, partition, 2, "c")).ShouldBe(Stored(2));
@@ -221,7 +221,7 @@ public sealed class ProducerTests
         cluster.Publish();
         for (int time = 0; time < 50; time++)
         {
-            (await Send(cluster, 4, partition, Batch(1, 0, "a"))).Fate.ShouldBe(AppendStatus.Unprepared);
+            (await Send(cluster, 4, partition, Batch(1, 0, "a"))).Status.ShouldBe(AppendStatus.Unprepared);
             cluster.Time.Advance(Limits.ProducerAskPatience + Limits.ProducerAskPause);
         }
 
@@ -290,7 +290,7 @@ public sealed class ProducerTests
             [.. Enumerable.Range(1, producers).Select(producer => Send(cluster, 1, partition, Batch(producer, 0, "a")).AsTask())];
         await cluster.UntilAsync(() => Array.TrueForAll(appends, append => append.IsCompleted), "the appends");
         AppendOutcome[] stored = await Task.WhenAll(appends);
-        stored.ShouldAllBe(outcome => outcome.Fate == AppendStatus.Acknowledged);
+        stored.ShouldAllBe(outcome => outcome.Status == AppendStatus.Acknowledged);
 
         await RollAsync(cluster, partition, 1, On(4, 2, 3));
         await ReadyAsync(cluster, 4, partition, producer: producers + 1);
@@ -311,7 +311,7 @@ public sealed class ProducerTests
         cluster.Proposals.HasLeader = false;
         for (int time = 0; time < 20; time++)
         {
-            (await Send(cluster, 1, partition, Batch(1, 0, "a"))).Fate.ShouldBe(AppendStatus.Unprepared);
+            (await Send(cluster, 1, partition, Batch(1, 0, "a"))).Status.ShouldBe(AppendStatus.Unprepared);
             cluster.Time.Advance(Limits.ProducerMarkMax + Limits.ProducerAskPause);
         }
 
@@ -362,7 +362,7 @@ public sealed class ProducerTests
         for (int moment = 0; moment < MomentsMax; moment++)
         {
             outcome = await cluster.EndAsync(Send(cluster, node, partition, batch), "the batch");
-            if (outcome.Fate is not (AppendStatus.Unprepared or AppendStatus.NotLeader))
+            if (outcome.Status is not (AppendStatus.Unprepared or AppendStatus.NotLeader))
             {
                 return outcome;
             }
@@ -376,7 +376,7 @@ public sealed class ProducerTests
 
     /// <summary>The leader takes batches from here on, and has none.</summary>
     private static async Task ReadyAsync(HostCluster cluster, int node, PartitionId partition, int producer = 1) =>
-        (await ProduceAsync(cluster, node, partition, Batch(producer, 7, "x"))).Fate.ShouldBe(AppendStatus.UnknownProducer);
+        (await ProduceAsync(cluster, node, partition, Batch(producer, 7, "x"))).Status.ShouldBe(AppendStatus.UnknownProducer);
 
     private static async Task RollAsync(HostCluster cluster, PartitionId partition, int segment, SegmentAssignment next)
     {

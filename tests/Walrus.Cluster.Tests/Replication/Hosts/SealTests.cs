@@ -19,7 +19,7 @@ public sealed class SealTests
         for (int node = 2; node <= 3; node++)
         {
             SealResponse answer = await cluster.EndAsync(cluster[node].Host.SealAsync(segment, Two, CancellationToken.None), "the promise");
-            answer.Fate.ShouldBe(SealStatus.Sealed);
+            answer.Status.ShouldBe(SealStatus.Sealed);
             answer.Promised.ShouldBe(Two);
         }
 
@@ -33,7 +33,7 @@ public sealed class SealTests
         cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, SegmentEpoch.First, Life(2)));
         cluster.Scene.Does(Complete(partition, 1, 2, Life(2), 20, On(2, 1, 3)));
         cluster.Publish();
-        (await cluster.EndAsync(new ValueTask<AppendOutcome>(late), "the late append to end")).Fate.ShouldBe(AppendStatus.Unknown);
+        (await cluster.EndAsync(new ValueTask<AppendOutcome>(late), "the late append to end")).Status.ShouldBe(AppendStatus.Unknown);
         cluster.Extent(1, segment).ShouldBe(new ReplicaExtent(Offset.Zero, new Offset(20), new Offset(20)));
         Topic log = cluster[1].Engine.FindTopic(new TopicName("__seg.1.0.1")).ShouldNotBeNull();
         await cluster.UntilAsync(() => log.Partitions[0].End == new Offset(20), "the longer tail to be cut");
@@ -76,7 +76,7 @@ public sealed class SealTests
         await cluster.FillAsync(1, partition, 7);
         (await cluster.EndAsync(cluster[1].Host.SealAsync(segment, Two, CancellationToken.None), "the promise"))
             .ShouldBe(new SealResponse(SealStatus.Sealed, new Offset(7), Two));
-        (await cluster.AppendAsync(1, partition, 7)).Fate.ShouldBe(AppendStatus.NotLeader);
+        (await cluster.AppendAsync(1, partition, 7)).Status.ShouldBe(AppendStatus.NotLeader);
         (await cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None)).ShouldBeNull();
     }
 
@@ -94,7 +94,7 @@ public sealed class SealTests
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(), incarnation: 2);
         cluster.Scene.Does(Register(3, incarnation: 2));
         cluster.Publish();
-        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the refusal")).Fate
+        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the refusal")).Status
             .ShouldBe(SealStatus.Fenced);
         (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, new SegmentEpoch(3), CancellationToken.None), "the same again"))
             .ShouldBe(first);
@@ -115,10 +115,10 @@ public sealed class SealTests
         using BatchReadResult batches = cluster[1].Host.Read(segment, Offset.Zero, new Offset(9), 1 << 20).ShouldNotBeNull();
         (await cluster.EndAsync(
             cluster[3].Host.CompleteAsync(segment, SegmentEpoch.First, Offset.Zero, batches.Batches, CancellationToken.None),
-            "a lower epoch")).Fate.ShouldBe(SealStatus.Fenced);
+            "a lower epoch")).Status.ShouldBe(SealStatus.Fenced);
         (await cluster.EndAsync(
             cluster[3].Host.CompleteAsync(segment, new SegmentEpoch(5), Offset.Zero, batches.Batches, CancellationToken.None),
-            "an epoch without a promise")).Fate.ShouldBe(SealStatus.NotSealing);
+            "an epoch without a promise")).Status.ShouldBe(SealStatus.NotSealing);
         SealResponse done = await cluster.EndAsync(
             cluster[3].Host.CompleteAsync(segment, Two, Offset.Zero, batches.Batches, CancellationToken.None), "the copy");
         done.ShouldBe(new SealResponse(SealStatus.Sealed, batches.Next, Two));
@@ -142,7 +142,7 @@ public sealed class SealTests
         cluster.Scene.Does(Register(3, incarnation: 2));
         cluster.Publish();
         SealResponse answer = await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the answer");
-        answer.Fate.ShouldBe(expected);
+        answer.Status.ShouldBe(expected);
         if (expected == SealStatus.Sealed)
         {
             answer.End.ShouldBe(new Offset(12));
@@ -153,7 +153,7 @@ public sealed class SealTests
         await cluster.StartNodeAsync(3, await cluster[3].CrashAsync(isPowerCut: false), incarnation: 3, boot);
         cluster.Scene.Does(Register(3, incarnation: 3));
         cluster.Publish();
-        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the answer")).Fate.ShouldBe(expected);
+        (await cluster.EndAsync(cluster[3].Host.SealAsync(segment, Two, CancellationToken.None), "the answer")).Status.ShouldBe(expected);
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class SealTests
         await cluster.FillAsync(1, partition, 3);
         await cluster.StartNodeAsync(1, await cluster[1].CrashAsync(), incarnation: 2);
         cluster.Publish();
-        (await cluster.AppendAsync(1, partition, 3)).Fate.ShouldBe(AppendStatus.NotLeader);
+        (await cluster.AppendAsync(1, partition, 3)).Status.ShouldBe(AppendStatus.NotLeader);
         cluster.Scene.Does(Register(1, incarnation: 2));
         cluster.Scene.Does(new BeginSeal(partition, SegmentNumber.First, SegmentEpoch.First, Life(1, 2)));
         cluster.Publish();
@@ -260,7 +260,7 @@ public sealed class SealTests
         cluster.Extent(2, segment).End.ShouldBe(new Offset(1));
         cluster.Scene.Does(Register(2, incarnation: 2));
         cluster.Publish();
-        (await append).Fate.ShouldBe(AppendStatus.Unknown);
+        (await append).Status.ShouldBe(AppendStatus.Unknown);
         await cluster.FillAsync(3, partition, 1, 1);
         await cluster.UntilAsync(
             () => cluster.Extent(2, new SegmentId(partition, new SegmentNumber(2))).Committed == new Offset(2),

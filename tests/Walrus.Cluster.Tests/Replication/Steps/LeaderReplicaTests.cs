@@ -164,7 +164,7 @@ public sealed class LeaderReplicaTests
         LeaderReplica leader = Streaming(3, written: 10);
         leader.Grow(new Offset(10), new Offset(10));
         FollowerResponse refusal = new(FollowerResponseStatus.Sealed, 1, new Offset(3), new Offset(3), Epoch(9));
-        leader.Answered(0, First, refusal, TimeSpan.Zero, out _).ShouldBe(FollowerResponseOutcome.Refused);
+        leader.Answered(0, First, refusal, TimeSpan.Zero, out _).ShouldBe(FollowerResponseOutcome.Rejected);
         leader.Plan(0).ShouldBeNull();
         leader.Answered(1, First, Taken(leader, 1, 10), TimeSpan.Zero, out bool moved);
         moved.ShouldBeTrue();
@@ -190,7 +190,7 @@ public sealed class LeaderReplicaTests
     {
         FollowerReplica follower = new(StepSimulation.Leader, StepSimulation.Epoch, Offset.Zero, new Offset(5));
         follower.Take(Message(0, 3)).ShouldBe(TakeOutcome.Answer);
-        follower.TakeAnswer().Fate.ShouldBe(FollowerResponseStatus.Taken, "it is there already");
+        follower.TakeAnswer().Status.ShouldBe(FollowerResponseStatus.Taken, "it is there already");
         follower.Take(Message(4, 7)).ShouldBe(TakeOutcome.Answer);
         follower.TakeAnswer()
             .ShouldBe(new FollowerResponse(FollowerResponseStatus.OffsetMismatch, 1, new Offset(5), new Offset(5), default));

@@ -58,7 +58,7 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeIncarnation own) : INod
         if (fault == LinkFault.TurnedAway)
         {
             cluster[node].ServiceOf(channel).NotTaken(message);
-            reply = PeerReply.Refuse(new PeerErrorCode(PeerErrorCode.ServicesFrom), "too many requests are open");
+            reply = PeerReply.Reject(new PeerErrorCode(PeerErrorCode.ServicesFrom), "too many requests are open");
         }
         else
         {
@@ -77,7 +77,7 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeIncarnation own) : INod
             return new NodeResponse(NodeResponseStatus.Lost, default, "the connection was lost before an answer came");
         }
 
-        return reply.Refusal is null
+        return reply.Rejection is null
             ? new NodeResponse(NodeResponseStatus.Answered, (byte[])[.. reply.Payload.Head.Span, .. reply.Payload.Body.Span], "")
             : new NodeResponse(NodeResponseStatus.NotTaken, default, reply.Text);
     }

@@ -93,7 +93,7 @@ internal sealed class FakeCluster : IAsyncDisposable
 
         SegmentEpoch epoch = last.Epoch;
         NodeIncarnation proposer = last.Leader;
-        if (cut > 0 || Scene.State.FindNode(last.Leader.Node)!.Life != last.Leader)
+        if (cut > 0 || Scene.State.FindNode(last.Leader.Node)!.CurrentIncarnation != last.Leader)
         {
             proposer = _nodes[new NodeId(leader)].View.Own;
             Scene.Does(new BeginSeal(partition, last.Number, epoch, proposer));

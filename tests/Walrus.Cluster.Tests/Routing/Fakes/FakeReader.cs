@@ -50,7 +50,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
     public async ValueTask<PartitionRead> LendAsync(PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
     {
         PartitionRead read = await ReadAsync(partition, from, bytesMax, cancellationToken);
-        if (read.Fate != PartitionReadStatus.Entries)
+        if (read.Status != PartitionReadStatus.Entries)
         {
             return read;
         }
@@ -60,7 +60,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
         return read with
         {
             Entries = lent,
-            Lent = new PooledValues(
+            Buffer = new PooledValues(
                 new SpoiledMemory(lent.Select(entry => entry.Value), () => Lent--), lent.Sum(entry => entry.Value.Length)),
         };
     }
@@ -83,7 +83,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
             }
 
             PartitionRead read = Read(new SegmentId(partition, segment.Number), segment, from, bytesMax);
-            if (read.Fate != PartitionReadStatus.AtEnd || segment.Number == chain.Last.Number)
+            if (read.Status != PartitionReadStatus.AtEnd || segment.Number == chain.Last.Number)
             {
                 return new ValueTask<PartitionRead>(read with { Newest = chain.Last.Number });
             }

@@ -201,13 +201,13 @@ internal sealed partial class ClusterModel
         for (int i = 0; i < _setting.Nodes; i++)
         {
             int node = ((after + i) % _setting.Nodes) + 1;
-            NodeIncarnation registered = draft.Agreed.FindNode(new NodeId(node))!.Life;
+            NodeIncarnation registered = draft.Agreed.FindNode(new NodeId(node))!.CurrentIncarnation;
             if (draft[node].IsUp && registered == draft[node].Life)
             {
                 return registered;
             }
         }
 
-        return draft.Agreed.FindNode(new NodeId(after))!.Life;
+        return draft.Agreed.FindNode(new NodeId(after))!.CurrentIncarnation;
     }
 }

@@ -17,7 +17,7 @@ internal sealed partial class ClusterModel
             Add(into, new Happening(ActionNames.Reconcile, node, version), draft);
         }
 
-        if (AgreedIn(state).FindNode(new NodeId(node))!.Life != own.Life)
+        if (AgreedIn(state).FindNode(new NodeId(node))!.CurrentIncarnation != own.Life)
         {
             Draft draft = DraftOf(state);
             Register(draft, node);
@@ -171,7 +171,7 @@ internal sealed partial class ClusterModel
         {
             draft.Agree(done.State);
         }
-        else if (done.Result.Refusal == MetadataError.StaleIncarnation
+        else if (done.Result.Rejection == MetadataError.StaleIncarnation
             && draft[(int)proposal.Proposer.Node.Value] is { IsUp: true } proposer
             && proposer.Life == proposal.Proposer)
         {

@@ -56,7 +56,7 @@ internal sealed partial class ClusterModel
                 return true;
             }
 
-            if (draft.Agreed.FindNode(new NodeId(node.Id))!.Life != node.Life)
+            if (draft.Agreed.FindNode(new NodeId(node.Id))!.CurrentIncarnation != node.Life)
             {
                 Register(draft, node.Id);
                 return true;

@@ -48,7 +48,7 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
             RoutedAppend? end = world.Up.TryGetValue(node, out SimNode? up)
                 ? await AppendAsync(up, partition, $"{1_000 + node}:{number}")
                 : null;
-            if (end is { Fate: RoutingOutcome.Acknowledged })
+            if (end is { Outcome: RoutingOutcome.Acknowledged })
             {
                 return;
             }
@@ -70,7 +70,7 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
         while (true)
         {
             CursorRpcResponse? read = await TakeOnceAsync(world.Any()!, partition);
-            if (read is { Fate: CursorStatus.Empty })
+            if (read is { Status: CursorStatus.Empty })
             {
                 break;
             }
@@ -96,17 +96,17 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
         {
             world.Note(
                 $"PUT {value} to {partition} through node {node.Number}: "
-                    + $"{(end is { } told ? $"{told.Fate} {told.Offset} {told.Reason}" : "not heard")}");
+                    + $"{(end is { } told ? $"{told.Outcome} {told.Offset} {told.Reason}" : "not heard")}");
         }
 
-        if (end is { Fate: RoutingOutcome.Acknowledged } done)
+        if (end is { Outcome: RoutingOutcome.Acknowledged } done)
         {
             world.Oracle.Entries.Acknowledge(partition, done.Offset, value);
         }
-        else if (end is { Fate: RoutingOutcome.Failed } && !world.Plan.Disks.AreDisksStruck
+        else if (end is { Outcome: RoutingOutcome.Failed } && !world.Plan.Disks.AreDisksStruck
             || end is
             {
-                Fate: RoutingOutcome.TopicGone or RoutingOutcome.OutOfOrder or RoutingOutcome.Fenced or RoutingOutcome.UnknownProducer,
+                Outcome: RoutingOutcome.TopicGone or RoutingOutcome.OutOfOrder or RoutingOutcome.Fenced or RoutingOutcome.UnknownProducer,
             })
         {
             throw new ClusterViolationException("WriteProgress", $"PUT {value} to {partition} through node {node.Number} ends as {end}.");
@@ -139,7 +139,7 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
                 RoutedAppend? end = await AppendAsync(node, partition, $"{writer}:{number}");
 
                 // What certainly had no effect is sent again under the same number: were it there, it would be there twice.
-                number += end is { Fate: RoutingOutcome.Unavailable } ? 0 : 1;
+                number += end is { Outcome: RoutingOutcome.Unavailable } ? 0 : 1;
             }
         }
     }
@@ -167,7 +167,7 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
             int bytes = world.Loop.Random.Between(1, 500);
             PartitionRead? answer = await node.AskAsync(
                 asked => asked.Reader.ReadAsync(partition, from, bytes, CancellationToken.None), world.Clock, Patience);
-            if (answer is { Fate: PartitionReadStatus.Entries } read)
+            if (answer is { Status: PartitionReadStatus.Entries } read)
             {
                 foreach (Entry entry in read.Entries)
                 {
@@ -175,7 +175,7 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
                         partition, entry.Offset, Encoding.UTF8.GetString(entry.Value.Span), $"a reader at node {node.Number}");
                 }
             }
-            else if (answer is { Fate: PartitionReadStatus.OutOfRange } none)
+            else if (answer is { Status: PartitionReadStatus.OutOfRange } none)
             {
                 world.Oracle.Metadata.CheckGone(partition, from, none.Start, $"a reader at node {node.Number}");
             }
@@ -203,15 +203,15 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
         {
             world.Note(
                 $"GET of {partition} through node {node.Number}: "
-                    + $"{(answer is { } told ? $"{told.Fate} {told.Entry?.Offset} {told.Reason}" : "not heard")}");
+                    + $"{(answer is { } told ? $"{told.Status} {told.Entry?.Offset} {told.Reason}" : "not heard")}");
         }
 
-        if (answer is { Fate: CursorStatus.Done, Entry: { } entry })
+        if (answer is { Status: CursorStatus.Done, Entry: { } entry })
         {
             world.Oracle.Entries.See(partition, entry.Offset, Encoding.UTF8.GetString(entry.Value.Span), $"a cursor at node {node.Number}");
             world.Oracle.Cursors.HandedOut(partition, Shared, entry.Offset, before);
         }
-        else if (answer is null or { Fate: CursorStatus.Unknown })
+        else if (answer is null or { Status: CursorStatus.Unknown })
         {
             world.Oracle.Cursors.Unheard(partition, Shared);
         }

@@ -58,7 +58,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
             Demand("receiving");
         }
 
-        while (await TakeOnceAsync(partition) is not { Fate: CursorStatus.Empty })
+        while (await TakeOnceAsync(partition) is not { Status: CursorStatus.Empty })
         {
             Demand("taking");
         }
@@ -149,8 +149,8 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
                 world.Clock,
                 Patience);
         using GroupRpcResponse read = answer ?? default;
-        GroupDelivery[] entries = read is { Fate: CursorStatus.Done, Deliveries.IsDefault: false } ? [.. read.Deliveries] : [];
-        Tell("RECEIVE", partition, node, answer?.Fate, $"{string.Join(' ', entries.Select(entry => entry.Receipt))} {answer?.Reason}");
+        GroupDelivery[] entries = read is { Status: CursorStatus.Done, Deliveries.IsDefault: false } ? [.. read.Deliveries] : [];
+        Tell("RECEIVE", partition, node, answer?.Status, $"{string.Join(' ', entries.Select(entry => entry.Receipt))} {answer?.Reason}");
         foreach (GroupDelivery delivery in entries)
         {
             world.Oracle.Entries.See(
@@ -173,7 +173,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
             "ACK",
             partition,
             node => node.Data.Groups.AcknowledgeAsync(partition.Topic, Receiving, receipts, CancellationToken.None))
-                is { Fate: CursorStatus.Done } done)
+                is { Status: CursorStatus.Done } done)
         {
             world.Oracle.Groups.Acknowledge(partition, receipts.Except(done.Late));
         }
@@ -192,7 +192,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
                 : settle(each),
             world.Clock,
             Patience);
-        Tell(what, partition, node, answer?.Fate, $"late: {string.Join(' ', answer?.Late ?? [])} {answer?.Reason}");
+        Tell(what, partition, node, answer?.Status, $"late: {string.Join(' ', answer?.Late ?? [])} {answer?.Reason}");
         return answer;
     }
 
@@ -203,7 +203,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
             || await node.AskAsync(
                 each => each.Data.Groups.DescribeAsync(partition.Topic, Receiving, CancellationToken.None),
                 world.Clock,
-                Patience) is not { Fate: CursorStatus.Done, Places: [var place, ..] })
+                Patience) is not { Status: CursorStatus.Done, Places: [var place, ..] })
         {
             return null;
         }
@@ -237,15 +237,15 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
             "TAKE",
             partition,
             node,
-            answer?.Fate,
+            answer?.Status,
             $"{(answer is { Deliveries: [var taken] } ? taken.Entry.Offset : null)} {answer?.Reason}");
-        if (answer is { Fate: CursorStatus.Done, Deliveries: [var delivery] })
+        if (answer is { Status: CursorStatus.Done, Deliveries: [var delivery] })
         {
             world.Oracle.Entries.See(
                 partition, delivery.Entry.Offset, Encoding.UTF8.GetString(delivery.Entry.Value.Span), $"a group at node {node.Number}");
             world.Oracle.Cursors.HandedOut(partition, Taking, delivery.Entry.Offset, before);
         }
-        else if (answer is null or { Fate: CursorStatus.Unknown })
+        else if (answer is null or { Status: CursorStatus.Unknown })
         {
             world.Oracle.Cursors.Unheard(partition, Taking);
         }

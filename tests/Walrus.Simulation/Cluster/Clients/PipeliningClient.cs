@@ -51,10 +51,11 @@ internal sealed class PipeliningClient(ClusterWorld world, int writer, Partition
             if (world.Trace is not null)
             {
                 world.Note(
-                    $"PUT {value} to {partition} through node {node.Number}, one of {values.Length}: {end.Fate} {end.Offset} {end.Reason}");
+                    $"PUT {value} to {partition} through node {node.Number}, one of {values.Length}: "
+                        + $"{end.Outcome} {end.Offset} {end.Reason}");
             }
 
-            if (end.Fate == RoutingOutcome.Acknowledged)
+            if (end.Outcome == RoutingOutcome.Acknowledged)
             {
                 world.Oracle.Entries.Acknowledge(partition, end.Offset, value);
                 acknowledged++;

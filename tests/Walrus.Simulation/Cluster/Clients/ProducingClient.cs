@@ -53,10 +53,10 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
                 {
                     world.Note(
                         $"PRODUCE {string.Join(',', values)} to {partition} through node {node.Number}: "
-                            + $"{(end is { } told ? $"{told.Fate} {told.Offset} {told.Reason}" : "not heard")}");
+                            + $"{(end is { } told ? $"{told.Outcome} {told.Offset} {told.Reason}" : "not heard")}");
                 }
 
-                switch (end?.Fate)
+                switch (end?.Outcome)
                 {
                     case RoutingOutcome.Acknowledged:
                         for (int i = 0; i < values.Length; i++)

@@ -71,7 +71,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
         throw new ClusterViolationException(ProgressRule(fault.Kind), $"{partition} took no write without node {sick}. {world.Describe()}");
 
         async ValueTask<bool> AppendAsync(SimNode node) =>
-            (await ClusterClients.Put(node, partition, "probe")).Fate == RoutingOutcome.Acknowledged;
+            (await ClusterClients.Put(node, partition, "probe")).Outcome == RoutingOutcome.Acknowledged;
     }
 
     /// <summary>Without writes, a leader may move once more, but not twice.</summary>

@@ -93,7 +93,7 @@ internal sealed class WeeksCheck(ClusterWorld world)
         while (true)
         {
             if (await world.Any()!.AskAsync(node => node.Data.Router.AppendAsync(topic.PartitionId(0), append), world.Clock, Timeout)
-                is { Fate: RoutingOutcome.Acknowledged } stored)
+                is { Outcome: RoutingOutcome.Acknowledged } stored)
             {
                 return stored.Offset;
             }

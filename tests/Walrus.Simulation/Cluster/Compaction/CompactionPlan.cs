@@ -69,7 +69,7 @@ internal sealed record CompactionPlan(int MaxKeys, int ChunkBytes, long BytesPer
             .With(CompactionSettings.DirtyRatio, random.Pick(["0", "0.5"]))!
             .With(CompactionSettings.MaxLag, "2000")!
             .With(CompactionSettings.SegmentAge, $"{random.Between(200, 1_500)}")!;
-        return topic with { Configuration = topic.Configuration with { Kept = settings } };
+        return topic with { Configuration = topic.Configuration with { Extra = settings } };
     }
 
     public CompactionOptions ApplyTo(CompactionOptions options) => options with

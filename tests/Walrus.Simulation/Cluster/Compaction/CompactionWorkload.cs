@@ -109,13 +109,13 @@ internal sealed class CompactionWorkload
                     asked => asked.Data.Router.AppendAsync(_partition, new BatchAppend(batch, AckPolicy.Quorum)), _world.Clock,
                     RequestTimeout)
                 : null;
-            if (result is { Fate: RoutingOutcome.Acknowledged } acknowledged)
+            if (result is { Outcome: RoutingOutcome.Acknowledged } acknowledged)
             {
                 return acknowledged.Offset;
             }
 
-            if (result?.Fate is not (null or RoutingOutcome.Unavailable or RoutingOutcome.Unknown)
-                && !(result?.Fate == RoutingOutcome.Failed && _world.Plan.Disks.AreDisksStruck))
+            if (result?.Outcome is not (null or RoutingOutcome.Unavailable or RoutingOutcome.Unknown)
+                && !(result?.Outcome == RoutingOutcome.Failed && _world.Plan.Disks.AreDisksStruck))
             {
                 throw new ClusterViolationException("Deduplication", $"the batch of {batch.Producer} ended as {result}.");
             }
@@ -144,17 +144,17 @@ internal sealed class CompactionWorkload
                 : null;
             switch (read)
             {
-                case { Fate: PartitionReadStatus.Entries } found when found.IsInOrderFrom(from):
+                case { Status: PartitionReadStatus.Entries } found when found.IsInOrderFrom(from):
                     CheckPosition(found);
                     found.Entries.ToList().ForEach(entry => scan.Records.Add(entry.Offset.Value, KeyedRecord.Of(entry)));
                     break;
-                case { Fate: PartitionReadStatus.Entries }:
+                case { Status: PartitionReadStatus.Entries }:
                     throw new ClusterViolationException("OffsetsAscend", $"a read at {from} returned earlier offsets.");
-                case { Fate: PartitionReadStatus.OutOfRange } gone:
+                case { Status: PartitionReadStatus.OutOfRange } gone:
                     _world.Oracle.Metadata.CheckGone(_partition, from, gone.Start, "a scan");
                     scan = new Scan(gone.Start.Value, _world.Loop.Now);
                     break;
-                case { Fate: PartitionReadStatus.AtEnd }:
+                case { Status: PartitionReadStatus.AtEnd }:
                     (scan.EndedAt, scan.FinalStart) = (_world.Loop.Now, Partition.Start.Value);
                     return scan;
             }

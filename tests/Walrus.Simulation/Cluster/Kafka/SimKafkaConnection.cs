@@ -42,7 +42,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
 
         KafkaReply reply = await node.Kafka.Dispatcher.HandleAsync(Parse(frame.WrittenMemory));
 
-        using IDisposable? lent = reply.Lent;
+        using IDisposable? lent = reply.Buffers;
         IsClosed |= reply.EndsConnection;
         ArrayBufferWriter<byte> bytes = new();
         reply.Answer!.Write(new KafkaWriter(bytes, request.Version, isFlexible));

@@ -22,7 +22,7 @@ internal sealed class CallsInFront(INodeRpcClient right) : INodeRpcClient
         NodeId node, PeerChannel channel, MessageKind kind, PeerPayload question, TimeSpan timeout, CancellationToken cancellationToken)
     {
         NodeResponse answer = await right.AskAsync(node, channel, kind, question, timeout, cancellationToken);
-        return answer.Fate == NodeResponseStatus.Lost ? answer with { Fate = NodeResponseStatus.NotTaken } : answer;
+        return answer.Status == NodeResponseStatus.Lost ? answer with { Status = NodeResponseStatus.NotTaken } : answer;
     }
 
     public Task ConnectedAsync(NodeId node, PeerLane lane, CancellationToken cancellationToken) =>

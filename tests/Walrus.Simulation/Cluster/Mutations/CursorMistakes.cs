@@ -50,7 +50,7 @@ internal sealed class LeavesEntriesOut : Mistake
             PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadAsync(partition, from, bytesMax, cancellationToken);
-            return read is { Fate: PartitionReadStatus.Entries, Entries.Count: > 2 }
+            return read is { Status: PartitionReadStatus.Entries, Entries.Count: > 2 }
                 ? read with { Entries = [.. read.Entries.Skip(1)] }
                 : read;
         }
@@ -68,7 +68,7 @@ internal sealed class LoadsTooFewMoves : Mistake
             SegmentId segment, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadSegmentAsync(segment, from, bytesMax, cancellationToken);
-            return read is { Fate: PartitionReadStatus.Entries, Entries.Count: > 1 } ? read with { Entries = Blank(read.Entries) } : read;
+            return read is { Status: PartitionReadStatus.Entries, Entries.Count: > 1 } ? read with { Entries = Blank(read.Entries) } : read;
         }
 
         /// <summary>The last entry again as the one before it, so that its move is not seen.</summary>

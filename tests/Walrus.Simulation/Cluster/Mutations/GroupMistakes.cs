@@ -57,8 +57,8 @@ internal sealed class LetsGoOfValuesTooEarly : Mistake
             PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.LendAsync(partition, from, bytesMax, cancellationToken);
-            read.Lent?.LetGo();
-            return read with { Lent = null };
+            read.Buffer?.Release();
+            return read with { Buffer = null };
         }
     }
 }

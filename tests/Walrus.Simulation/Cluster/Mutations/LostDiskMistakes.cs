@@ -24,7 +24,7 @@ internal sealed class VouchesForWhatIsLeft : Mistake
         public override async ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
         {
             SealResponse answer = await Right.SealAsync(segment, epoch, cancellationToken);
-            return answer.Fate == SealStatus.MaybeTruncated ? answer with { Fate = SealStatus.Sealed } : answer;
+            return answer.Status == SealStatus.MaybeTruncated ? answer with { Status = SealStatus.Sealed } : answer;
         }
     }
 }

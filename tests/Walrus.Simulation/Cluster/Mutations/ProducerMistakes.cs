@@ -31,7 +31,7 @@ internal sealed class AppendsRetriesAgain : Mistake
             {
                 AppendOutcome outcome = await append;
                 first ??= outcome;
-                first = outcome.Fate == AppendStatus.Acknowledged ? first : outcome;
+                first = outcome.Status == AppendStatus.Acknowledged ? first : outcome;
             }
 
             return first!.Value;

@@ -40,7 +40,7 @@ internal sealed class PassesTheGoneForTheEnd : Mistake
             PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
         {
             PartitionRead read = await base.ReadAsync(partition, from, bytesMax, cancellationToken);
-            return read.Fate == PartitionReadStatus.OutOfRange ? read with { Fate = PartitionReadStatus.AtEnd } : read;
+            return read.Status == PartitionReadStatus.OutOfRange ? read with { Status = PartitionReadStatus.AtEnd } : read;
         }
     }
 }

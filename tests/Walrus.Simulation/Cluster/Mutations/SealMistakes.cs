@@ -26,7 +26,7 @@ internal sealed class CountsOneTooFew : Mistake
         public override async ValueTask<SealResponse> SealAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
         {
             SealResponse answer = await Right.SealAsync(segment, epoch, cancellationToken);
-            return answer.Fate == SealStatus.Sealed && Right.Find(segment) is { } extent && answer.End > extent.Base
+            return answer.Status == SealStatus.Sealed && Right.Find(segment) is { } extent && answer.End > extent.Base
                 ? answer with { End = answer.End + -1 }
                 : answer;
         }

@@ -255,7 +255,7 @@ internal sealed class SimNode
         Start = Membership.RaftStart,
         InitialMembers = Membership.Founders,
         Jitter = new Random(_setting.Draw()).Next,
-        Snapshots = new SnapshotPolicy { Entries = 40, EntriesKept = 8 },
+        Snapshots = new SnapshotPolicy { Entries = 40, RetainedEntries = 8 },
         Time = Clock,
         Logging = Logs,
     };

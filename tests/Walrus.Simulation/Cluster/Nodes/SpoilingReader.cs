@@ -12,8 +12,11 @@ internal sealed class SpoilingReader(IPartitionReader right) : ReaderInFront(rig
         PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken)
     {
         PartitionRead read = await base.LendAsync(partition, from, bytesMax, cancellationToken);
-        return read.Lent is { } lent
-            ? read with { Lent = new PooledValues(new SpoiledMemory(read.Entries.Select(entry => entry.Value), lent.LetGo), lent.Bytes) }
+        return read.Buffer is { } lent
+            ? read with
+            {
+                Buffer = new PooledValues(new SpoiledMemory(read.Entries.Select(entry => entry.Value), lent.Release), lent.Bytes),
+            }
             : read;
     }
 }

@@ -70,7 +70,7 @@ internal static class StepInvariants
         }
 
         // A seal in a compacted topic also adds a slot.
-        int added = topic.Configuration.Kept.IsCompacted ? 2 : 1;
+        int added = topic.Configuration.Extra.IsCompacted ? 2 : 1;
         if ((partition.First.Number.Value < old.First.Number.Value && !isAttached)
             || partition.First.Number.Value > old.Last.Number.Value + added
             || partition.Last.Number.Value < old.Last.Number.Value || partition.Last.Epoch < old.Last.Epoch)

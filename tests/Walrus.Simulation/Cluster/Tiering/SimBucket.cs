@@ -87,7 +87,7 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
         string? value = isEnabled ? "true" : null;
         foreach (TopicMetadata topic in Newest.Topics.Values.Where(static topic => !topic.IsInternal))
         {
-            await world.ConfigureAsync(topic.Name, own => own with { Kept = own.Kept.With(TierSettings.Enable, value)! }, timeout);
+            await world.ConfigureAsync(topic.Name, own => own with { Extra = own.Extra.With(TierSettings.Enable, value)! }, timeout);
         }
     }
 

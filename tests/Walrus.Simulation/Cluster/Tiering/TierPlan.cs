@@ -65,7 +65,7 @@ internal sealed record TierPlan(
     {
         Configuration = topic.Configuration with
         {
-            Kept = tier.Names.Aggregate(topic.Configuration.Kept, (all, name) => all.With(name, all.Find(name) ?? tier.Find(name))!),
+            Extra = tier.Names.Aggregate(topic.Configuration.Extra, (all, name) => all.With(name, all.Find(name) ?? tier.Find(name))!),
         },
     };
 }

@@ -36,8 +36,8 @@ internal sealed class BackupCutCheck(ClusterWorld world, string[] groups)
         {
             PartitionRead read = await reader.ReadBatchesAsync(partition, next, 100_000, areStored: false, CancellationToken.None);
             ReadOnlyMemory<byte> rest = read.Batches.ToArray();
-            read.Lent?.LetGo();
-            if (read.Fate != PartitionReadStatus.Entries || read.IsCompacted)
+            read.Buffer?.Release();
+            if (read.Status != PartitionReadStatus.Entries || read.IsCompacted)
             {
                 return null;
             }

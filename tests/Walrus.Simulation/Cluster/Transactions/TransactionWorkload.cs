@@ -114,8 +114,8 @@ internal sealed class TransactionWorkload(ClusterWorld world) : IWorkload
             node => node.Reader.ReadAsync(partition, new Offset(from), bytes, CancellationToken.None), world.Clock, DrainTimeout);
         return read switch
         {
-            { Fate: PartitionReadStatus.AtEnd, Next: var next } => Observed(new VisibleRange(topic, from, next.Value, [])),
-            { Fate: PartitionReadStatus.Entries, Entries: [.., var last] entries } => Observed(new VisibleRange(
+            { Status: PartitionReadStatus.AtEnd, Next: var next } => Observed(new VisibleRange(topic, from, next.Value, [])),
+            { Status: PartitionReadStatus.Entries, Entries: [.., var last] entries } => Observed(new VisibleRange(
                 topic, from, last.Offset.Value + 1,
                 [.. entries.Select(entry => (entry.Offset.Value, Encoding.UTF8.GetString(entry.Value.Span)))])),
             _ => null,

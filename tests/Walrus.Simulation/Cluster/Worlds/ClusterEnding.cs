@@ -94,14 +94,14 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
                 asked => asked.Reader.ReadAsync(partition, log.End, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
             if (answer is { } read)
             {
-                if (read.Fate is PartitionReadStatus.OutOfRange or PartitionReadStatus.Gone)
+                if (read.Status is PartitionReadStatus.OutOfRange or PartitionReadStatus.Gone)
                 {
                     throw new ClusterViolationException(
-                        "KeptForEver", $"{partition} has no {log.End} at node {node.Number}: {read.Fate}, it starts at {read.Start}.");
+                        "KeptForEver", $"{partition} has no {log.End} at node {node.Number}: {read.Status}, it starts at {read.Start}.");
                 }
 
                 log.Values.AddRange((read.Entries ?? []).Select(entry => Encoding.UTF8.GetString(entry.Value.Span)));
-                if (read.Fate == PartitionReadStatus.AtEnd)
+                if (read.Status == PartitionReadStatus.AtEnd)
                 {
                     return log;
                 }
@@ -111,7 +111,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
             {
                 throw new ClusterViolationException(
                     "ReadProgress",
-                    $"{partition} cannot be read through node {node.Number} at {log.End}: {answer?.Fate}, {answer?.Reason}. "
+                    $"{partition} cannot be read through node {node.Number} at {log.End}: {answer?.Status}, {answer?.Reason}. "
                         + $"{world.Describe()}");
             }
 
@@ -129,11 +129,11 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
             StepTimeout);
         PartitionRead? answer = await node.AskAsync(
             asked => asked.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
-        if (answer is not { Fate: PartitionReadStatus.OutOfRange } gone || gone.Start != start)
+        if (answer is not { Status: PartitionReadStatus.OutOfRange } gone || gone.Start != start)
         {
             throw new ClusterViolationException(
                 "GoneIsSaid",
-                $"{partition} begins at {start}; who reads before it at node {node.Number} is told {answer?.Fate}, "
+                $"{partition} begins at {start}; who reads before it at node {node.Number} is told {answer?.Status}, "
                     + $"and {answer?.Start} for the start.");
         }
     }

@@ -310,7 +310,7 @@ internal sealed class ClusterWorld : IDisposable
             TimeSpan.FromSeconds(30));
         Partitions =
         [
-            .. Plan.Topics.Where(topic => ClusterPlan.PlainTopics.Contains(topic.Name.Value) && !topic.Configuration.Kept.IsCompacted)
+            .. Plan.Topics.Where(topic => ClusterPlan.PlainTopics.Contains(topic.Name.Value) && !topic.Configuration.Extra.IsCompacted)
             .Select(topic => Oracle.Metadata.Newest.FindTopic(topic.Name)!.PartitionId(0)),
         ];
         _ = WatchAsync(ObserveAsync());

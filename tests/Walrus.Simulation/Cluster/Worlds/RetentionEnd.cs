@@ -28,7 +28,8 @@ internal sealed class RetentionEnd(ClusterWorld world)
             patience);
     }
 
-    private TopicConfiguration Unlimited => TopicConfiguration.Default with { Kept = world.Plan.Tier?.Settings ?? ExtraTopicSettings.None };
+    private TopicConfiguration Unlimited =>
+        TopicConfiguration.Default with { Extra = world.Plan.Tier?.Settings ?? ExtraTopicSettings.None };
 
     /// <summary>A tiered segment can lose its replicas, and then expires by absolute times, which a wrong clock shifts.</summary>
     private bool IsHeldBack(SegmentMetadata segment) => world.Plan.Tier is not null

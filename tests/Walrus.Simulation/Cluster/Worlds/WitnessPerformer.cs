@@ -73,7 +73,7 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
             && await leader.AskAsync(
                 asked => asked.Reader.ReadAsync(partition, extent.Committed, 500, CancellationToken.None),
                 world.Clock,
-                Absence) is { Fate: PartitionReadStatus.Entries } read)
+                Absence) is { Status: PartitionReadStatus.Entries } read)
         {
             foreach (Entry entry in read.Entries)
             {

@@ -212,7 +212,7 @@ internal sealed class CrashRun
         {
             using IFile pack = _disk.Open($"{Root}/packs/{name}", FileOpening.ExistingReadOnly);
             _ = pack.Read(0, block);
-            FilesKept += PackHeader.TryRead(block, out PackHeader header) == HeaderCheck.Good && header.KeptFile is not null ? 1 : 0;
+            FilesKept += PackHeader.TryRead(block, out PackHeader header) == HeaderCheck.Good && header.RetainedFile is not null ? 1 : 0;
         }
     }
 }

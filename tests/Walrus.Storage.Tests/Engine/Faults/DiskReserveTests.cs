@@ -50,7 +50,7 @@ public sealed class DiskReserveTests
             file.Allocate(401);
         }
 
-        (reserve.Look(), reserve.Refusal is not null).ShouldBe((true, true));
+        (reserve.Look(), reserve.Rejection is not null).ShouldBe((true, true));
         reserve.Look().ShouldBeFalse("it is told already");
         toCome = -100;
         (reserve.SpareBytes, reserve.SpareBytesToFreeMore).ShouldBe((0, 399));
@@ -58,7 +58,7 @@ public sealed class DiskReserveTests
         Should.Throw<DiskFullException>(reserve.ThrowIfShort).Path.ShouldBe("/store/pack");
         disk.Delete("/store/file");
         toCome = 400;
-        (reserve.Look(), reserve.Refusal is null).ShouldBe((true, true));
+        (reserve.Look(), reserve.Rejection is null).ShouldBe((true, true));
         toCome = 401;
         reserve.Look().ShouldBeTrue("the ring will take it");
     }

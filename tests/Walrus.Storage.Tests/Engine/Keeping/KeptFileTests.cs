@@ -279,7 +279,7 @@ public sealed class KeptFileTests
             {
                 using IFile pack = store.Disk.Open($"{TendedStore.Root}/packs/{name}", FileOpening.ExistingReadOnly);
                 _ = pack.Read(0, block);
-                if (PackHeader.TryRead(block, out PackHeader header) == HeaderCheck.Good && header.KeptFile is { } number)
+                if (PackHeader.TryRead(block, out PackHeader header) == HeaderCheck.Good && header.RetainedFile is { } number)
                 {
                     kept[name] = Walrus.Storage.Journal.JournalFileName.Of(number);
                 }

@@ -221,7 +221,7 @@ public sealed class DecisionTests
     [Fact]
     public void Seal_SegmentChain_ClosesTheOpenOneAndKeepsTheOthers()
     {
-        SegmentChain chain = new(SegmentNumber.First, new Offset(5));
+        SegmentList chain = new(SegmentNumber.First, new Offset(5));
         chain.Seal(new Offset(9));
         IReadOnlyList<SegmentSpan> before = chain.Segments;
         chain.Seal(new Offset(9));

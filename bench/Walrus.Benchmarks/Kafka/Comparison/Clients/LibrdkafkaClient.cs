@@ -76,9 +76,9 @@ internal static class LibrdkafkaClient
             producer.Failed,
             Math.Max(0, expected - consumer.Count),
             consumer.Rate,
-            producer.Latencies.AtShare(0.5).TotalMilliseconds,
-            producer.Latencies.AtShare(0.99).TotalMilliseconds,
-            consumer.Latencies.AtShare(0.5).TotalMilliseconds,
-            consumer.Latencies.AtShare(0.99).TotalMilliseconds);
+            producer.Latencies.AtQuantile(0.5).TotalMilliseconds,
+            producer.Latencies.AtQuantile(0.99).TotalMilliseconds,
+            consumer.Latencies.AtQuantile(0.5).TotalMilliseconds,
+            consumer.Latencies.AtQuantile(0.99).TotalMilliseconds);
     }
 }

@@ -31,9 +31,9 @@ internal sealed class ApiHandler(
                 : await (isQuery ? RespondAsync(call) : _mutations.HandleAsync(call))
                     ?? ApiResponse.Error(404, "unknown API route: see the HTTP API reference");
         }
-        catch (ApiException refused)
+        catch (ApiException rejected)
         {
-            return ApiResponse.Error(refused.Status, refused.Message);
+            return ApiResponse.Error(rejected.Status, rejected.Message);
         }
     }
 
@@ -167,9 +167,9 @@ internal sealed class ApiHandler(
 
     private void Check(ApiCall call, RequestKind kind, TopicName topic = default)
     {
-        if (security.Authorizer.Authorize(call.Session, kind, topic) is { } refused)
+        if (security.Authorizer.Authorize(call.Session, kind, topic) is { } rejected)
         {
-            throw new ApiException(ApiResponse.StatusOf(refused), refused.Message);
+            throw new ApiException(ApiResponse.StatusOf(rejected), rejected.Message);
         }
     }
 

@@ -187,7 +187,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         authorizer.Authorize(call.Session, kind, topic, group.Value) ?? GroupAdminService.CheckName(group, view.State.Level);
 
     private static ApiResponse Encode(TopicMetadata topic, in RoutedAppend result, RecordPositionDocument position) =>
-        result.Fate == RoutingOutcome.Acknowledged
+        result.Outcome == RoutingOutcome.Acknowledged
             ? ApiResponse.Of(position, ApiJson.Plain.RecordPositionDocument)
             : ApiResponse.Of(ProduceService.ErrorOf(topic.Name, result));
 

@@ -42,17 +42,17 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
             && (read == 0 || time.GetElapsedTime(began) < Limits.SearchTimeMax))
         {
             PartitionRead piece = await fetch.ReadAsync(id, at, ReadBytes, call.Left);
-            if (piece.Fate == PartitionReadStatus.OutOfRange && at < piece.Start)
+            if (piece.Status == PartitionReadStatus.OutOfRange && at < piece.Start)
             {
                 at = piece.Start; // The records were deleted during the read.
                 continue;
             }
 
-            atEnd = piece.Fate is PartitionReadStatus.AtEnd or PartitionReadStatus.OutOfRange;
-            if (!atEnd && piece.Fate != PartitionReadStatus.Entries)
+            atEnd = piece.Status is PartitionReadStatus.AtEnd or PartitionReadStatus.OutOfRange;
+            if (!atEnd && piece.Status != PartitionReadStatus.Entries)
             {
                 throw new ApiException(
-                    piece.Fate == PartitionReadStatus.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} was deleted");
+                    piece.Status == PartitionReadStatus.Gone ? 404 : 503, piece.Reason ?? $"topic {topic.Name} was deleted");
             }
 
             at = atEnd ? Offset.Max(at, piece.Next) : at;
@@ -131,8 +131,8 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
     private async Task<Offset> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken left) =>
         await fetch.FindTimeAsync(partition, timestamp, left) switch
         {
-            { Fate: PartitionReadStatus.Entries } match => match.Offset,
-            { Fate: PartitionReadStatus.Unavailable } =>
+            { Status: PartitionReadStatus.Entries } match => match.Offset,
+            { Status: PartitionReadStatus.Unavailable } =>
                 throw new ApiException(503, $"cannot search partition {partition.Number} by time: a segment is unavailable; retry later"),
             _ => await EndAsync(partition, left),
         };

@@ -24,7 +24,7 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
                 ApiPaths.Parse(document) is var (path, query) ? call with { Path = path, Query = QueryHelpers.ParseQuery(query) } : call),
         ];
         ReadOnlyMemory<byte>[] told = new ReadOnlyMemory<byte>[calls.Length];
-        bool[] isRefused = new bool[calls.Length]; // Denied documents are not polled again, which would flood the audit log.
+        bool[] isRejected = new bool[calls.Length]; // Denied documents are not polled again, which would flood the audit log.
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(call.Left, call.Stopping);
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers["X-Accel-Buffering"] = "no";
@@ -35,7 +35,7 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
             {
                 for (int index = 0; index < calls.Length; index++)
                 {
-                    if (isRefused[index])
+                    if (isRejected[index])
                     {
                         continue;
                     }
@@ -50,7 +50,7 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
                         await context.Response.WriteAsync("\n\n", either.Token);
                     }
 
-                    isRefused[index] = response.Status is 401 or 403;
+                    isRejected[index] = response.Status is 401 or 403;
                 }
 
                 if (silent >= SilentTurnsMax)

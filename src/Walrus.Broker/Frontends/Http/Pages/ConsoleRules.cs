@@ -36,7 +36,7 @@ internal static class ConsoleRules
     /// Returns the status and reason for rejecting a request, or null to accept it. <paramref name="names"/> are this node's host names.
     /// <paramref name="servesAll"/> admits remote clients even without authentication.
     /// </summary>
-    public static (int Status, string Reason)? Refuse(in ConsoleRequest request, IReadOnlySet<string> names, bool servesAll)
+    public static (int Status, string Reason)? Reject(in ConsoleRequest request, IReadOnlySet<string> names, bool servesAll)
     {
         if (request is { IsFree: true, IsLocal: false } && !servesAll)
         {

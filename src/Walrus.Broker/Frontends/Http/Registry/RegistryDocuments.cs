@@ -89,6 +89,6 @@ internal static class RegistryDocuments
         BrokerErrorCode.Unauthenticated => RegistryError.Unauthenticated,
         BrokerErrorCode.Forbidden => RegistryError.Forbidden,
         BrokerErrorCode.Unavailable or BrokerErrorCode.OutcomeUnknown => RegistryError.Timeout,
-        _ => error.Refusal == MetadataError.TooManySchemas ? RegistryError.TooLarge : RegistryError.NotPermitted,
+        _ => error.Rejection == MetadataError.TooManySchemas ? RegistryError.TooLarge : RegistryError.NotPermitted,
     };
 }

@@ -118,8 +118,8 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         return error switch
         {
             null => KafkaError.None,
-            { Refusal: MetadataError.None } => KafkaError.RequestTimedOut,
-            { Refusal: MetadataError.NoAdministrator or MetadataError.TooManyGrants } => KafkaError.PolicyViolation,
+            { Rejection: MetadataError.None } => KafkaError.RequestTimedOut,
+            { Rejection: MetadataError.NoAdministrator or MetadataError.TooManyGrants } => KafkaError.PolicyViolation,
             _ => KafkaError.InvalidRequest,
         };
     }

@@ -72,10 +72,10 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
 
     private async ValueTask<KafkaReply> HandleAsync(KafkaCall call, KafkaRights may)
     {
-        if (RefusedWhole(call.Fields, call.Header.Version, may) is { } refused)
+        if (RejectedWhole(call.Fields, call.Header.Version, may) is { } rejected)
         {
-            security.Audit.Refused(call.Session, call.Header.Range.Key.ToString());
-            return call.Fields is ProduceRequest { Acks: 0 } ? new KafkaReply(null) { EndsConnection = true } : new KafkaReply(refused);
+            security.Audit.Rejected(call.Session, call.Header.Range.Key.ToString());
+            return call.Fields is ProduceRequest { Acks: 0 } ? new KafkaReply(null) { EndsConnection = true } : new KafkaReply(rejected);
         }
 
         if (AclHandler.Takes(call.Fields))
@@ -87,7 +87,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         (object allowed, Func<IKafkaResponse, IKafkaResponse>? add) = KafkaRequestFilter.Split(call.Fields, may, ids);
         if (add is not null)
         {
-            security.Audit.Refused(call.Session, $"access some of the resources in a {call.Header.Range.Key} request");
+            security.Audit.Rejected(call.Session, $"access some of the resources in a {call.Header.Range.Key} request");
         }
 
         KafkaReply reply = await _filtered.HandleAsync(call, allowed, may);
@@ -98,7 +98,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
     }
 
     /// <summary>The response to a request that is rejected as a whole; null when its items are authorized one by one.</summary>
-    internal static IKafkaResponse? RefusedWhole(object request, short version, KafkaRights may) => request switch
+    internal static IKafkaResponse? RejectedWhole(object request, short version, KafkaRights may) => request switch
     {
         JoinGroupRequest join when !may.Group(Operation.Read, join.Group) => new JoinGroupResponse(KafkaError.GroupAuthorizationFailed),
         SyncGroupRequest sync when !may.Group(Operation.Read, sync.Group) =>
@@ -124,11 +124,11 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
                 [new(query.Group, KafkaError.GroupAuthorizationFailed, KafkaRequestFilter.NoOffsets(query.Topics ?? [], KafkaError.None))]),
         InitProducerIdRequest { TransactionalId: null } when !may.AnyTopic(Operation.Write) && !may.Cluster(Operation.IdempotentWrite) =>
             new InitProducerIdResponse(KafkaError.ClusterAuthorizationFailed),
-        InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest or ProduceRequest => RefusedTransactional(request, may),
-        _ => RefusedForCluster(request, may),
+        InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest or ProduceRequest => RejectedTransactional(request, may),
+        _ => RejectedForCluster(request, may),
     };
 
-    private static IKafkaResponse? RefusedForCluster(object request, KafkaRights may) => request switch
+    private static IKafkaResponse? RejectedForCluster(object request, KafkaRights may) => request switch
     {
         ElectLeadersRequest when !may.Cluster(Operation.Alter) => new ElectLeadersResponse(KafkaError.ClusterAuthorizationFailed, []),
         AlterReassignmentsRequest alter when !may.Cluster(Operation.Alter) =>
@@ -162,7 +162,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         _ => null,
     };
 
-    private static IKafkaResponse? RefusedTransactional(object request, KafkaRights may)
+    private static IKafkaResponse? RejectedTransactional(object request, KafkaRights may)
     {
         const KafkaError IdDenied = KafkaError.TransactionalIdAuthorizationFailed;
         (string? id, string? group) = request switch

@@ -30,7 +30,7 @@ internal static class BrokerConfigs
         yield return Of(
             "min.insync.replicas", Text(defaults.Acks == AckPolicy.Quorum ? (defaults.ReplicationFactor / 2) + 1 : 1), ConfigType.Int);
         yield return Of("num.partitions", Text(options.Partitions), ConfigType.Int);
-        yield return Of("offsets.retention.minutes", Text((long)KafkaLimits.PositionsKept.TotalMinutes), ConfigType.Int);
+        yield return Of("offsets.retention.minutes", Text((long)KafkaLimits.OffsetsRetention.TotalMinutes), ConfigType.Int);
     }
 
     private static DescribedConfig Of(string name, string value, ConfigType type) =>

@@ -99,7 +99,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             await writing;
             _fetchSession.Close();
             _services.ControlledShutdown.Closed(_session);
-            _requests.LetGo();
+            _requests.Release();
         }
     }
 
@@ -253,7 +253,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         await ((Task)reply).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         if (reply.IsCompletedSuccessfully)
         {
-            (await reply).Lent?.Dispose();
+            (await reply).Buffers?.Dispose();
         }
     }
 
@@ -263,7 +263,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         try
         {
             KafkaReply reply = await pending.Reply;
-            using (reply.Lent)
+            using (reply.Buffers)
             {
                 // Without a response, as for acks=0, closing the connection is the only way to report an error.
                 bool hasFailed = reply.HasRelayedFailure || reply.EndsConnection;

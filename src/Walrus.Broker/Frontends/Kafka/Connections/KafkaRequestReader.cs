@@ -13,10 +13,10 @@ namespace Walrus.Broker.Frontends.Kafka.Connections;
 internal sealed class KafkaRequestReader(Stream input, TimeProvider time, ConnectionProbe probe)
 {
     private const int LengthBytes = sizeof(int);
-    private const int KeptBytes = 4 * 1024;
+    private const int ReusableBufferBytes = 4 * 1024;
     private const int FirstPieceBytes = 64 * 1024;
 
-    private readonly byte[] _kept = new byte[KeptBytes];
+    private readonly byte[] _reusableBuffer = new byte[ReusableBufferBytes];
     private int _from;
     private int _to;
     private int _largestBytes;
@@ -51,13 +51,13 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
     /// <exception cref="IOException">The client reset the connection.</exception>
     public async ValueTask<ReadOnlyMemory<byte>?> NextAsync(CancellationToken cancellationToken)
     {
-        LetGo();
+        Release();
         if (!await FillAsync(LengthBytes, isBegun: false, cancellationToken))
         {
             return null;
         }
 
-        int length = BinaryPrimitives.ReadInt32BigEndian(_kept.AsSpan(_from));
+        int length = BinaryPrimitives.ReadInt32BigEndian(_reusableBuffer.AsSpan(_from));
         if (length <= 0 || length > RequestBytesMax())
         {
             BadLength = length;
@@ -70,11 +70,11 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
             return null;
         }
 
-        _ = BinaryPrimitives.TryReadInt16BigEndian(_kept.AsSpan(_from), out short key);
+        _ = BinaryPrimitives.TryReadInt16BigEndian(_reusableBuffer.AsSpan(_from), out short key);
         MemoryLease? lease = await AdmitAsync((ApiKey)key, length);
         Volatile.Write(ref _admittedAt, time.GetTimestamp());
         _lease = lease;
-        bool isLarge = length > KeptBytes;
+        bool isLarge = length > ReusableBufferBytes;
         if (!await (isLarge ? FillLargeAsync(length, cancellationToken) : FillAsync(length, isBegun: true, cancellationToken)))
         {
             return null;
@@ -86,14 +86,14 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
         }
 
         _from += length;
-        return _kept.AsMemory(_from - length, length);
+        return _reusableBuffer.AsMemory(_from - length, length);
     }
 
     /// <summary>Returns the memory reservation of the request that was read last. The caller must dispose it.</summary>
     public MemoryLease? TakeLease() => Interlocked.Exchange(ref _lease, null);
 
     /// <summary>Releases the buffer and the memory lease of the last request.</summary>
-    public void LetGo()
+    public void Release()
     {
         Memory?.LetGo();
         Memory = null;
@@ -107,15 +107,15 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
         {
             _from = _to = 0;
         }
-        else if (_from + bytes > KeptBytes)
+        else if (_from + bytes > ReusableBufferBytes)
         {
-            _kept.AsSpan(_from, _to - _from).CopyTo(_kept);
+            _reusableBuffer.AsSpan(_from, _to - _from).CopyTo(_reusableBuffer);
             (_from, _to) = (0, _to - _from);
         }
 
         while (_to - _from < bytes)
         {
-            int received = await ReceiveAsync(_kept.AsMemory(_to), isBegun || _to > _from, cancellationToken);
+            int received = await ReceiveAsync(_reusableBuffer.AsMemory(_to), isBegun || _to > _from, cancellationToken);
             if (received == 0)
             {
                 return false;
@@ -131,7 +131,7 @@ internal sealed class KafkaRequestReader(Stream input, TimeProvider time, Connec
     {
         int filled = _to - _from;
         Memory = new RequestMemory(Math.Min(length, Math.Max(FirstPieceBytes, _largestBytes)));
-        _kept.AsSpan(_from, filled).CopyTo(Memory.Bytes);
+        _reusableBuffer.AsSpan(_from, filled).CopyTo(Memory.Bytes);
         _from = _to = 0;
         while (filled < length)
         {

@@ -4,10 +4,10 @@ namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
 /// <summary>Handles Fetch, with long polling and fetch sessions (KIP-227). Batches come from a local or a remote replica.</summary>
 /// <param name="context">The node's services.</param>
-/// <param name="keptPartitionsMax">The maximum total number of partitions in this node's fetch sessions.</param>
-internal sealed class FetchHandler(KafkaContext context, int keptPartitionsMax = 500_000) : IKafkaHandler
+/// <param name="sessionPartitionsMax">The maximum total number of partitions in this node's fetch sessions.</param>
+internal sealed class FetchHandler(KafkaContext context, int sessionPartitionsMax = 500_000) : IKafkaHandler
 {
-    private readonly SessionQuota _quota = new(keptPartitionsMax);
+    private readonly SessionQuota _quota = new(sessionPartitionsMax);
     private uint _sessions;
 
     /// <inheritdoc/>

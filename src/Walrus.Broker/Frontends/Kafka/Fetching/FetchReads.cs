@@ -73,7 +73,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
                     // Reserve at least one maximum-size batch, because the first batch is returned regardless of the limits. Reserve at
                     // most twice the response limit, because a pooled buffer can be twice as large as its content.
                     TopicMetadata? topic = context.FindLocally(partition.Topic);
-                    int batchBytes = topic?.Configuration.Kept.MessageBytesMax ?? context.Options.BatchBytesMax;
+                    int batchBytes = topic?.Configuration.Extra.MessageBytesMax ?? context.Options.BatchBytesMax;
                     _lease = await budget.AcquireAsync(batchBytes, 2L * KafkaLimits.FetchBytesMax, call.Left);
                 }
 
@@ -141,7 +141,8 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         ReadOnlyMemory<byte> committed = RecordBatches.Until(result.Batches, tail.HighWatermark);
         ReadOnlyMemory<byte> records = RecordBatches.Within(committed, bytesMax, hasFirst: _sentBytes == 0);
         _sentBytes += records.Length;
-        RecordBatches.WriteLeaderEpoch(MemoryMarshal.AsMemory(records).Span, Epochs.NumberOf(read.Chain.At(read.From) ?? read.Chain.Last));
+        RecordBatches.WriteLeaderEpoch(
+            MemoryMarshal.AsMemory(records).Span, Epochs.NumberOf(read.Metadata.At(read.From) ?? read.Metadata.Last));
         if (result.Aborted is not { Count: > 0 } aborted)
         {
             return (records, null);
@@ -166,7 +167,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         _lease?.Dispose();
     }
 
-    private static long SizeOf(in PartitionRead read) => read.Lent?.Bytes ?? read.Batches.Length;
+    private static long SizeOf(in PartitionRead read) => read.Buffer?.Bytes ?? read.Batches.Length;
 
     /// <summary>Starts a read. Returns false if this and all later partitions must wait for other reads or for the next request.</summary>
     private bool TryStart(SessionPartition partition, Offset from, long reservedBytes)

@@ -189,12 +189,12 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         // Only the leader always knows the last stable offset. On other nodes the reported value can be too high, which is harmless: it
         // does not determine which records are returned.
         PartitionTail tail = partition.Tail!.Value;
-        Offset? stable = context.Services.Fetch.FindLocalStableEnd(partition.Id!.Value, tail.Chain) ?? partition.ConfirmedStableEnd;
+        Offset? stable = context.Services.Fetch.FindLocalStableEnd(partition.Id!.Value, tail.Metadata) ?? partition.ConfirmedStableEnd;
         return new FetchedPartition(partition.Request.Partition, KafkaError.None)
         {
             HighWatermark = tail.HighWatermark.Value,
-            LastStable = Offset.Max(tail.Chain.Start, Offset.Min(partition.ReadableEnd, stable ?? tail.HighWatermark)).Value,
-            LogStart = tail.Chain.Start.Value,
+            LastStable = Offset.Max(tail.Metadata.Start, Offset.Min(partition.ReadableEnd, stable ?? tail.HighWatermark)).Value,
+            LogStart = tail.Metadata.Start.Value,
             Records = records,
             Aborted = aborted,
         };

@@ -11,7 +11,7 @@ internal sealed class FetchSessionHolder
     private readonly Lock _gate = new();
     private FetchSession? _session;
     private ITimer? _expiry;
-    private long _keptAt;
+    private long _lastUsedAt;
     private (AccessTable? Table, string? User, string? Subject) _authorizedBy;
 
     /// <summary>Transfers the session, if any, to a request.</summary>
@@ -28,7 +28,7 @@ internal sealed class FetchSessionHolder
     {
         lock (_gate)
         {
-            (_session, _keptAt) = (session, time.GetTimestamp());
+            (_session, _lastUsedAt) = (session, time.GetTimestamp());
             _expiry ??= time.CreateTimer(_ => Expire(time), null, IdleMax, Timeout.InfiniteTimeSpan);
         }
     }
@@ -61,7 +61,7 @@ internal sealed class FetchSessionHolder
     {
         lock (_gate)
         {
-            TimeSpan left = IdleMax - time.GetElapsedTime(_keptAt);
+            TimeSpan left = IdleMax - time.GetElapsedTime(_lastUsedAt);
             if (left > TimeSpan.Zero)
             {
                 _ = _expiry?.Change(left, Timeout.InfiniteTimeSpan);

@@ -24,7 +24,7 @@ internal sealed class PendingRead(Task<PartitionRead> task, Offset from, Partiti
 
     public Offset From => from;
 
-    public PartitionMetadata Chain => tail.Chain;
+    public PartitionMetadata Metadata => tail.Metadata;
 
     public Offset HighWatermark => tail.HighWatermark;
 
@@ -93,14 +93,14 @@ internal sealed class PendingRead(Task<PartitionRead> task, Offset from, Partiti
         await task.Quietly();
         if (task.IsCompletedSuccessfully)
         {
-            (await task).Lent?.LetGo();
+            (await task).Buffer?.Release();
         }
     }
 
     private async Task ExpireAsync(ByteBudget? budget, TimeProvider time)
     {
         await task.Quietly();
-        long bytes = task.IsCompletedSuccessfully ? (await task).Lent?.Bytes ?? 0 : 0;
+        long bytes = task.IsCompletedSuccessfully ? (await task).Buffer?.Bytes ?? 0 : 0;
         lock (_gate)
         {
             _charge = IsParked && !_isReleased ? budget?.Charge(bytes) : null;

@@ -167,8 +167,8 @@ internal sealed class SessionPartition(TopicReference topic)
                 return;
             }
 
-            Offset logEnd = Offset.Max(tail.HighWatermark, _logEnd.Segment == tail.Chain.Last.Number ? _logEnd.End : Offset.Zero);
-            bool isServable = _isConfirmed && Check(Request, new ConfirmedPartition(tail.Chain, tail.HighWatermark, logEnd)) is null;
+            Offset logEnd = Offset.Max(tail.HighWatermark, _logEnd.Segment == tail.Metadata.Last.Number ? _logEnd.End : Offset.Zero);
+            bool isServable = _isConfirmed && Check(Request, new ConfirmedPartition(tail.Metadata, tail.HighWatermark, logEnd)) is null;
             if (_confirming is not null || (isServable && tail.LeaderFailures == _leaderFailures))
             {
                 Tail = isServable ? tail : null;
@@ -209,7 +209,7 @@ internal sealed class SessionPartition(TopicReference topic)
 
         if (!parked.TryResume()
             || parked.From.Value != Request.Offset
-            || view.State.FindPartition(Id!.Value)?.Last.Number != parked.Chain.Last.Number)
+            || view.State.FindPartition(Id!.Value)?.Last.Number != parked.Metadata.Last.Number)
         {
             DropRead();
         }
@@ -226,13 +226,13 @@ internal sealed class SessionPartition(TopicReference topic)
         PartitionRead result = read.Result!.Value;
         _undecided = result.Undecided is { } undecided ? (undecided, read.HighWatermark) : null;
         HasFailed = false;
-        if (result.Fate == PartitionReadStatus.Entries)
+        if (result.Status == PartitionReadStatus.Entries)
         {
             Found = (Found.Bytes + result.Batches.Length, RecordBatches.NextOf(result.Batches.Span));
         }
-        else if (result is not { Fate: PartitionReadStatus.AtEnd, Undecided: not null })
+        else if (result is not { Status: PartitionReadStatus.AtEnd, Undecided: not null })
         {
-            Reject(result.Fate switch
+            Reject(result.Status switch
             {
                 PartitionReadStatus.OutOfRange => KafkaError.OffsetOutOfRange,
                 PartitionReadStatus.Gone => KafkaError.UnknownTopicOrPartition,
@@ -240,7 +240,7 @@ internal sealed class SessionPartition(TopicReference topic)
             });
         }
 
-        if (isCounting || result.Fate != PartitionReadStatus.Entries)
+        if (isCounting || result.Status != PartitionReadStatus.Entries)
         {
             DropRead();
         }
@@ -298,27 +298,27 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>The response for an offset or epoch that does not match the log. Null when the position is valid.</summary>
     private static FetchedPartition? Check(FetchPartition fetch, ConfirmedPartition known)
     {
-        PartitionMetadata chain = known.Chain;
-        if (Epochs.Check(chain, fetch.LeaderEpoch) is var error and not KafkaError.None)
+        PartitionMetadata metadata = known.Metadata;
+        if (Epochs.Check(metadata, fetch.LeaderEpoch) is var error and not KafkaError.None)
         {
             return new FetchedPartition(fetch.Partition, error);
         }
 
-        if (fetch.LastEpoch > Epochs.NumberOf(chain.Last))
+        if (fetch.LastEpoch > Epochs.NumberOf(metadata.Last))
         {
             return new FetchedPartition(fetch.Partition, KafkaError.OffsetOutOfRange);
         }
 
-        if (Epochs.FindEnd(chain, fetch.LastEpoch, new Offset(long.MaxValue)) is var (epoch, end)
+        if (Epochs.FindEnd(metadata, fetch.LastEpoch, new Offset(long.MaxValue)) is var (epoch, end)
             && (end.Value < fetch.Offset || epoch < fetch.LastEpoch))
         {
             return WithOffsets(KafkaError.None) with { Diverging = (epoch, end.Value) };
         }
 
-        return fetch.Offset >= chain.Start.Value && fetch.Offset <= known.LogEnd.Value ? null : WithOffsets(KafkaError.OffsetOutOfRange);
+        return fetch.Offset >= metadata.Start.Value && fetch.Offset <= known.LogEnd.Value ? null : WithOffsets(KafkaError.OffsetOutOfRange);
 
         FetchedPartition WithOffsets(KafkaError code) =>
-            new(fetch.Partition, code) { HighWatermark = known.HighWatermark.Value, LogStart = chain.Start.Value };
+            new(fetch.Partition, code) { HighWatermark = known.HighWatermark.Value, LogStart = metadata.Start.Value };
     }
 
     /// <summary>
@@ -339,7 +339,7 @@ internal sealed class SessionPartition(TopicReference topic)
             return false;
         }
 
-        (_logEnd, HasFailed) = ((confirmed.Chain.Last.Number, confirmed.LogEnd), false);
+        (_logEnd, HasFailed) = ((confirmed.Metadata.Last.Number, confirmed.LogEnd), false);
         _confirmedEnds = (confirmed.HighWatermark, confirmed.StableEnd);
         Rejection = _isConfirmed && _confirmingFor == Request ? Check(Request, confirmed) : null;
         return Rejection is null;

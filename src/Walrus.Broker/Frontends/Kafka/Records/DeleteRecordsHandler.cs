@@ -40,7 +40,7 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
             return new NewStart(asked.Partition, -1, KafkaError.UnknownTopicOrPartition);
         }
 
-        if (topic.Configuration.Kept is { IsCompacted: true, KeepsEverything: true })
+        if (topic.Configuration.Extra is { IsCompacted: true, KeepsEverything: true })
         {
             return new NewStart(asked.Partition, -1, KafkaError.PolicyViolation);
         }

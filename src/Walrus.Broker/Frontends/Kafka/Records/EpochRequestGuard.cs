@@ -20,7 +20,7 @@ internal sealed class EpochRequestGuard
     private const short LibrdkafkaVersion = 2;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<PartitionId, int> _newestWhenRefused = [];
+    private readonly Dictionary<PartitionId, int> _newestWhenRejected = [];
 
     /// <summary>The client software name from ApiVersions, if any.</summary>
     public string? Software { get; set; }
@@ -38,16 +38,16 @@ internal sealed class EpochRequestGuard
     /// Whether to reject an OffsetForLeaderEpoch request, which makes librdkafka retry. The first request for a partition is rejected. The
     /// retry is accepted, unless it names an epoch that began after the rejection.
     /// </summary>
-    public bool Refuse(PartitionId partition, int epoch, int newest)
+    public bool Reject(PartitionId partition, int epoch, int newest)
     {
         lock (_gate)
         {
-            if (_newestWhenRefused.Remove(partition, out int then) && epoch <= then)
+            if (_newestWhenRejected.Remove(partition, out int then) && epoch <= then)
             {
                 return false;
             }
 
-            return _newestWhenRefused.Count < PartitionsMax && _newestWhenRefused.TryAdd(partition, newest);
+            return _newestWhenRejected.Count < PartitionsMax && _newestWhenRejected.TryAdd(partition, newest);
         }
     }
 }

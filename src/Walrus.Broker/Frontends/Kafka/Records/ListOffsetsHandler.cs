@@ -63,26 +63,26 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             PartitionId id = topic.PartitionId(partition);
             return await context.Services.Fetch.ConfirmAsync(id, call.Left, needsStable) is not { } confirmed
                 ? reject(partition, KafkaError.NotLeader)
-                : Epochs.Check(confirmed.Chain, epoch) is var error and not KafkaError.None ? reject(partition, error)
+                : Epochs.Check(confirmed.Metadata, epoch) is var error and not KafkaError.None ? reject(partition, error)
                 : await find(query, id, confirmed);
         }
     }
 
     private async ValueTask<FoundOffset> FindOffsetAsync(OffsetQuery query, PartitionId id, ConfirmedPartition confirmed, KafkaCall call)
     {
-        PartitionMetadata chain = confirmed.Chain;
+        PartitionMetadata metadata = confirmed.Metadata;
         Offset? stable = ((ListOffsetsRequest)call.Fields).IsReadCommitted ? confirmed.StableEnd : null;
         switch (query.Time)
         {
             case OffsetQuery.Latest:
                 Offset end = stable ?? confirmed.HighWatermark;
-                return new FoundOffset(query.Partition, KafkaError.None, -1, end.Value, Epochs.NumberOf(chain.At(end) ?? chain.Last));
+                return new FoundOffset(query.Partition, KafkaError.None, -1, end.Value, Epochs.NumberOf(metadata.At(end) ?? metadata.Last));
             case OffsetQuery.Earliest:
-                return new FoundOffset(query.Partition, KafkaError.None, -1, chain.Start.Value, Epochs.NumberOf(chain.First));
+                return new FoundOffset(query.Partition, KafkaError.None, -1, metadata.Start.Value, Epochs.NumberOf(metadata.First));
             case OffsetQuery.EarliestLocal when call.Header.Version >= EarliestLocalFrom:
-                SegmentMetadata local = chain.Segments.Find(static segment => !segment.IsRemote)!;
+                SegmentMetadata local = metadata.Segments.Find(static segment => !segment.IsRemote)!;
                 return new FoundOffset(
-                    query.Partition, KafkaError.None, -1, Offset.Max(local.Base, chain.Start).Value, Epochs.NumberOf(local));
+                    query.Partition, KafkaError.None, -1, Offset.Max(local.Base, metadata.Start).Value, Epochs.NumberOf(local));
             case OffsetQuery.MaxTimestamp when call.Header.Version >= MaxTimestampFrom:
                 return Respond(id, await FindNewestAsync(id, call.Left), stable);
             case < 0:
@@ -92,7 +92,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
         }
     }
 
-    private FoundOffset Respond(PartitionId id, TimeSearch search, Offset? stableEnd) => search.Fate switch
+    private FoundOffset Respond(PartitionId id, TimeSearch search, Offset? stableEnd) => search.Status switch
     {
         PartitionReadStatus.Entries when search.Offset >= stableEnd => new FoundOffset(id.Number.Value, KafkaError.None),
         PartitionReadStatus.Entries when context.View.State.FindPartition(id)?.At(search.Offset) is { } segment =>
@@ -107,11 +107,11 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
     {
         TimeSearch best = await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(0), cancellationToken);
         long above = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
-        while (best.Fate == PartitionReadStatus.Entries && best.Time.UnixMilliseconds < above - 1)
+        while (best.Status == PartitionReadStatus.Entries && best.Time.UnixMilliseconds < above - 1)
         {
             long middle = best.Time.UnixMilliseconds + ((above - best.Time.UnixMilliseconds) / 2);
             TimeSearch newer = await context.Services.Fetch.FindTimeAsync(id, new EntryTimestamp(middle), cancellationToken);
-            if (newer.Fate == PartitionReadStatus.AtEnd)
+            if (newer.Status == PartitionReadStatus.AtEnd)
             {
                 above = middle;
             }
@@ -126,7 +126,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
 
     private static EpochEnd FindEpochEnd(EpochQuery query, PartitionId id, ConfirmedPartition confirmed, KafkaCall call)
     {
-        if (Epochs.FindEnd(confirmed.Chain, query.Epoch, confirmed.LogEnd) is not var (epoch, end))
+        if (Epochs.FindEnd(confirmed.Metadata, query.Epoch, confirmed.LogEnd) is not var (epoch, end))
         {
             return new EpochEnd(query.Partition, KafkaError.None);
         }
@@ -137,7 +137,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
         bool isFenced = mayBeOvertaken
             && call.EpochRequestGuard is { } guard
             && guard.IsLibrdkafka(call.Header.Version)
-            && guard.Refuse(id, query.Epoch, Epochs.NumberOf(confirmed.Chain.Last));
+            && guard.Reject(id, query.Epoch, Epochs.NumberOf(confirmed.Metadata.Last));
         return isFenced
             ? new EpochEnd(query.Partition, KafkaError.FencedLeaderEpoch)
             : new EpochEnd(query.Partition, KafkaError.None, epoch, end.Value);

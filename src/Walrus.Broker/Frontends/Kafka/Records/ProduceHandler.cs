@@ -84,34 +84,34 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         Result<TopicMetadata>? resolved = TopicName.TryParse(topicName, out TopicName name) ? produce.TryResolve(name) : null;
         if (resolved?.Error is { } error)
         {
-            return Refuse(partition, error.KafkaCode ?? KafkaError.NotLeader);
+            return Reject(partition, error.KafkaCode ?? KafkaError.NotLeader);
         }
 
-        if (resolved?.Value is not { } topic || topic.Find(new PartitionNumber(partition.Partition)) is not { } chain)
+        if (resolved?.Value is not { } topic || topic.Find(new PartitionNumber(partition.Partition)) is not { } metadata)
         {
-            return Refuse(partition, context.View.HasMajority ? KafkaError.UnknownTopicOrPartition : KafkaError.NotLeader);
+            return Reject(partition, context.View.HasMajority ? KafkaError.UnknownTopicOrPartition : KafkaError.NotLeader);
         }
 
         if (topic.IsInternal)
         {
-            return Refuse(partition, KafkaError.InvalidTopic);
+            return Reject(partition, KafkaError.InvalidTopic);
         }
 
         if (call.Header.Version < ZstdFrom
             && partition.Records is { Length: > CompressionAt } packed
             && (packed.Span[CompressionAt] & CompressionBits) == Zstd)
         {
-            return Refuse(partition, KafkaError.UnsupportedCompression, "zstd requires Produce version 7 or later");
+            return Reject(partition, KafkaError.UnsupportedCompression, "zstd requires Produce version 7 or later");
         }
 
         if (partition.Records is not { } records)
         {
-            return Refuse(partition, KafkaError.InvalidRecord, "the request has no record batch for this partition");
+            return Reject(partition, KafkaError.InvalidRecord, "the request has no record batch for this partition");
         }
 
         if (request.Acks is not (AcksAll or AcksLeader or AcksNone))
         {
-            return Refuse(partition, KafkaError.InvalidRequiredAcks);
+            return Reject(partition, KafkaError.InvalidRequiredAcks);
         }
 
         BatchValidation validation = produce.Validate(topic, records, context.Options.BatchBytesMax, isFromKafka: true);
@@ -120,23 +120,23 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             return Task.FromResult(new ProducedPartition(partition.Partition, ErrorOf(validation.Fault))
             {
                 Reason = reason,
-                Refused = [.. validation.RejectedRecords.Select(index => new RefusedRecord(index, reason))],
+                Rejected = [.. validation.RejectedRecords.Select(index => new RejectedRecord(index, reason))],
             });
         }
 
         if (validation.Batch.Kind == BatchKind.Transactional && request.TransactionalId is null)
         {
-            return Refuse(partition, KafkaError.TransactionalIdAuthorizationFailed, "a transactional batch requires a transactional ID");
+            return Reject(partition, KafkaError.TransactionalIdAuthorizationFailed, "a transactional batch requires a transactional ID");
         }
 
         BatchAppend append =
             new(validation.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader);
         Sender sender = new(call.InFlightBatches, request.TransactionalId, call.Header.Version);
-        return AppendAsync(topic.PartitionId(partition.Partition), append, sender, chain, validation.AppendTime?.UnixMilliseconds ?? -1);
+        return AppendAsync(topic.PartitionId(partition.Partition), append, sender, metadata, validation.AppendTime?.UnixMilliseconds ?? -1);
     }
 
     private async Task<ProducedPartition> AppendAsync(
-        PartitionId partition, BatchAppend append, Sender sender, PartitionMetadata chain, long appendTime)
+        PartitionId partition, BatchAppend append, Sender sender, PartitionMetadata metadata, long appendTime)
     {
         InFlightBatches? open = sender.InFlight;
         (ProducerStamp? stamp, int count) = (append.Batch.Producer, append.Batch.Count);
@@ -145,12 +145,12 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         // Reject the batch if this node is isolated from the majority. As a leader it could still acknowledge with acks=1, but the majority
         // would later discard those records.
-        (RoutedAppend end, KafkaError rejection) = context.View.IsCutOffFrom(chain)
+        (RoutedAppend end, KafkaError rejection) = context.View.IsCutOffFrom(metadata)
             ? new TransactionalAppend(new RoutedAppend(RoutingOutcome.Unavailable, default, Reachability.CutOffReason))
             : append.Batch.Kind == BatchKind.Transactional
                 ? await context.Services.Transactional.AppendAsync(sender.TransactionalId!, partition, append, sender.Version >= AddsFrom)
             : new TransactionalAppend(await produce.AppendUnlessCutOffAsync(partition, append));
-        rejection = end.Fate == RoutingOutcome.TransactionEnded ? KafkaError.InvalidTxnState : rejection;
+        rejection = end.Outcome == RoutingOutcome.TransactionEnded ? KafkaError.InvalidTxnState : rejection;
         if (rejection != KafkaError.None)
         {
             KafkaError error = TransactionErrors.ForParticipant(rejection, sender.Version >= AbortableFrom, KafkaError.NotEnoughReplicas);
@@ -159,17 +159,17 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         // While a peer is unreachable, the client may succeed on another node. Only NOT_LEADER_OR_FOLLOWER makes librdkafka refresh its
         // metadata. It then assumes that the batch was not stored, so the code must not be used when the outcome is unknown.
-        bool redirects = end.Fate == RoutingOutcome.Unavailable && (!context.View.ReachesAllNodes() || produce.IsCutOffFrom(partition));
-        if (end.Fate == RoutingOutcome.OutOfOrder && followsInFlight)
+        bool redirects = end.Outcome == RoutingOutcome.Unavailable && (!context.View.ReachesAllNodes() || produce.IsCutOffFrom(partition));
+        if (end.Outcome == RoutingOutcome.OutOfOrder && followsInFlight)
         {
             end = new RoutedAppend(RoutingOutcome.Unavailable, default,
                 "the producer's previous batch is not stored yet; retry this batch after it");
         }
 
-        if (end.Fate != RoutingOutcome.Acknowledged)
+        if (end.Outcome != RoutingOutcome.Acknowledged)
         {
             return new ProducedPartition(
-                partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Fate)) { Reason = end.Reason };
+                partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Outcome)) { Reason = end.Reason };
         }
 
         if (stamp is not null)
@@ -180,18 +180,18 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         return new ProducedPartition(partition.Number.Value, KafkaError.None)
         {
             BaseOffset = end.Offset.Value,
-            LogStart = chain.Start.Value,
+            LogStart = metadata.Start.Value,
             AppendTime = appendTime,
         };
     }
 
-    private static Task<ProducedPartition> Refuse(ProducePartition partition, KafkaError error, string? reason = null) =>
+    private static Task<ProducedPartition> Reject(ProducePartition partition, KafkaError error, string? reason = null) =>
         Task.FromResult(new ProducedPartition(partition.Partition, error) { Reason = reason });
 
     /// <summary>
     /// Maps an append failure to a Kafka error. Transient failures get retriable codes, and idempotence deduplicates the retries.
     /// </summary>
-    private static KafkaError ErrorOf(RoutingOutcome fate) => fate switch
+    private static KafkaError ErrorOf(RoutingOutcome outcome) => outcome switch
     {
         RoutingOutcome.Unavailable => KafkaError.NotEnoughReplicas,
         RoutingOutcome.Unknown => KafkaError.RequestTimedOut,

@@ -26,7 +26,7 @@ internal sealed class QuorumHandler(KafkaContext context, Func<RaftStatus> raft)
             using NodeResponse response = await context.Data.KafkaRelay.ForwardAsync(
                 RaftMember.NodeOf(status.Leader), new RelayOrigin(call.Client.HostText), call.Frame.ToArray(), Limits.EndWaitMax,
                 call.StopWaiting);
-            if (response.Fate == NodeResponseStatus.Answered)
+            if (response.Status == NodeResponseStatus.Answered)
             {
                 return new KafkaReply(new RelayedResponse(response.Payload.ToArray()));
             }

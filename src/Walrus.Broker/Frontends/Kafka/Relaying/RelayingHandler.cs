@@ -23,9 +23,9 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
     /// <inheritdoc/>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
-        if (!call.IsRelayed && shutdown.FindRefusal(call.Fields) is { } refusal)
+        if (!call.IsRelayed && shutdown.FindRejection(call.Fields) is { } rejection)
         {
-            return new ValueTask<KafkaReply>(new KafkaReply(refusal));
+            return new ValueTask<KafkaReply>(new KafkaReply(rejection));
         }
 
         IReadOnlyList<string> keys = KeysOf(call.Fields);

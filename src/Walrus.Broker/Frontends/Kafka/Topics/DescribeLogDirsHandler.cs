@@ -18,11 +18,11 @@ internal sealed class DescribeLogDirsHandler(KafkaContext context) : IKafkaHandl
         {
             HashSet<int>? wanted =
                 asked?.Where(item => item.Topic == topic.Name.Value).SelectMany(static item => item.Partitions).ToHashSet();
-            PartitionSize[] sizes = [.. topic.Partitions.Select((chain, number) => (chain, number))
+            PartitionSize[] sizes = [.. topic.Partitions.Select((metadata, number) => (metadata, number))
                 .Where(item =>
                     wanted?.Contains(item.number) != false
-                        && item.chain.Segments.Any(segment => segment.Replicas.Contains(context.View.Own.Node)))
-                .Select(item => new PartitionSize(item.number, SizeOf(topic.PartitionId(item.number), item.chain)))];
+                        && item.metadata.Segments.Any(segment => segment.Replicas.Contains(context.View.Own.Node)))
+                .Select(item => new PartitionSize(item.number, SizeOf(topic.PartitionId(item.number), item.metadata)))];
             if (sizes.Length > 0)
             {
                 topics.Add(new TopicItems<PartitionSize>(topic.Name.Value, sizes));
@@ -34,7 +34,7 @@ internal sealed class DescribeLogDirsHandler(KafkaContext context) : IKafkaHandl
             new DescribeLogDirsResponse(KafkaError.None, context.Options.Directory, topics, volume.TotalSize, volume.AvailableFreeSpace)));
     }
 
-    private long SizeOf(PartitionId partition, PartitionMetadata chain) =>
-        chain.Segments.Where(segment => segment.Replicas.Contains(context.View.Own.Node))
+    private long SizeOf(PartitionId partition, PartitionMetadata metadata) =>
+        metadata.Segments.Where(segment => segment.Replicas.Contains(context.View.Own.Node))
             .Sum(segment => context.Data.Segments.BytesOf(new SegmentId(partition, segment.Number)));
 }

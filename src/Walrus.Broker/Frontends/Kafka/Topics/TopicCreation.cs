@@ -16,27 +16,27 @@ internal sealed class TopicCreation(KafkaContext context)
     {
         if (!KafkaNames.IsValid(topic.Name) || !TopicName.TryParse(topic.Name, out TopicName name))
         {
-            return Refuse(topic, KafkaError.InvalidTopic, "a topic name must consist of 1 to 249 letters, digits, '.', '_' and '-'");
+            return Reject(topic, KafkaError.InvalidTopic, "a topic name must consist of 1 to 249 letters, digits, '.', '_' and '-'");
         }
 
         if (name.IsReserved)
         {
-            return Refuse(topic, KafkaError.InvalidTopic, "names that begin with '__walrus_' are reserved for internal topics");
+            return Reject(topic, KafkaError.InvalidTopic, "names that begin with '__walrus_' are reserved for internal topics");
         }
 
         if ((await context.Topics.FindAsync(name)).Topic is not null)
         {
-            return Refuse(topic, KafkaError.TopicAlreadyExists, $"topic '{name}' already exists");
+            return Reject(topic, KafkaError.TopicAlreadyExists, $"topic '{name}' already exists");
         }
 
         if (KafkaNames.IsReserved(topic.Name))
         {
-            return Refuse(topic, KafkaError.InvalidTopic, KafkaNames.ReservedReason(topic.Name));
+            return Reject(topic, KafkaError.InvalidTopic, KafkaNames.ReservedReason(topic.Name));
         }
 
         if (context.View.State.Topics.Values.FirstOrDefault(other => KafkaNames.Collide(other.Name.Value, topic.Name)) is { } twin)
         {
-            return Refuse(
+            return Reject(
                 topic,
                 KafkaError.InvalidTopic,
                 $"the name collides with topic '{twin.Name}', because metric names do not distinguish '.' from '_'");
@@ -44,14 +44,14 @@ internal sealed class TopicCreation(KafkaContext context)
 
         if (topic.Configs.FirstOrDefault(static config => config.Value is null).Name is { } empty)
         {
-            return Refuse(topic, KafkaError.InvalidConfig, $"'{empty}' has no value");
+            return Reject(topic, KafkaError.InvalidConfig, $"'{empty}' has no value");
         }
 
         ConfigOutcome outcome = context.ChangeConfigs(
             TopicConfiguration.Default,
             [.. topic.Configs.Select(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value))],
             replacesAll: false);
-        return outcome.Configuration is not { } configuration ? Refuse(topic, outcome.Error, outcome.Reason!)
+        return outcome.Configuration is not { } configuration ? Reject(topic, outcome.Error, outcome.Reason!)
             : topic.Assignments.Count > 0 ? await CreateAssignedAsync(name, topic, configuration, validateOnly)
             : await CreatePlacedAsync(name, topic, configuration, validateOnly);
     }
@@ -97,14 +97,14 @@ internal sealed class TopicCreation(KafkaContext context)
     {
         if (topic.Partitions != Unspecified || topic.Replicas != Unspecified)
         {
-            return Refuse(
+            return Reject(
                 topic, KafkaError.InvalidRequest, "with a replica assignment, the partition count and the replication factor must be -1");
         }
 
         ReplicaAssignment[] ordered = [.. topic.Assignments.OrderBy(static assignment => assignment.Partition)];
         return !ordered.Select(static assignment => assignment.Partition).SequenceEqual(Enumerable.Range(0, ordered.Length))
             || Assign([.. ordered.Select(static assignment => assignment.Nodes)]) is not { } places
-            ? Refuse(
+            ? Reject(
                 topic,
                 KafkaError.InvalidReplicaAssignment,
                 "number the partitions consecutively from 0, and assign the same number of distinct, active brokers to each")
@@ -122,13 +122,13 @@ internal sealed class TopicCreation(KafkaContext context)
         int partitions = topic.Partitions == Unspecified ? context.Options.Partitions : topic.Partitions;
         if (partitions is < 1 or > Limits.TopicPartitionsMax)
         {
-            return Refuse(topic, KafkaError.InvalidPartitions, $"the partition count must be from 1 to {Limits.TopicPartitionsMax}");
+            return Reject(topic, KafkaError.InvalidPartitions, $"the partition count must be from 1 to {Limits.TopicPartitionsMax}");
         }
 
         int nodes = context.View.State.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
         if (topic.Replicas != Unspecified && (topic.Replicas < 1 || topic.Replicas > Math.Min(nodes, Limits.ReplicationFactorMax)))
         {
-            return Refuse(
+            return Reject(
                 topic,
                 KafkaError.InvalidReplicationFactor,
                 $"replication factor {topic.Replicas} is invalid for a cluster of {nodes} active brokers");
@@ -143,13 +143,13 @@ internal sealed class TopicCreation(KafkaContext context)
         Result<TopicCreationResult> created = await context.Services.Topics.CreateAsync(definition with { AcceptsAnyCount = false });
         if (created.Error is { } error)
         {
-            return Refuse(topic, AdminErrors.Of(error), error.Message);
+            return Reject(topic, AdminErrors.Of(error), error.Message);
         }
 
         (TopicUuid uuid, ImmutableArray<SegmentAssignment> places, bool alreadyExisted) = created.Value;
         if (alreadyExisted)
         {
-            return Refuse(topic, KafkaError.TopicAlreadyExists, $"topic '{topic.Name}' already exists");
+            return Reject(topic, KafkaError.TopicAlreadyExists, $"topic '{topic.Name}' already exists");
         }
 
         return new CreatedTopic(topic.Name, KafkaError.None)
@@ -178,11 +178,11 @@ internal sealed class TopicCreation(KafkaContext context)
                 return null;
             }
 
-            places.Add(new SegmentAssignment(context.View.State.FindNode(new NodeId(wanted[0]))!.Life, replicas));
+            places.Add(new SegmentAssignment(context.View.State.FindNode(new NodeId(wanted[0]))!.CurrentIncarnation, replicas));
         }
 
         return places.ToImmutable();
     }
 
-    private static CreatedTopic Refuse(NewTopic topic, KafkaError error, string reason) => new(topic.Name, error) { Reason = reason };
+    private static CreatedTopic Reject(NewTopic topic, KafkaError error, string reason) => new(topic.Name, error) { Reason = reason };
 }

@@ -17,12 +17,12 @@ internal sealed class AuthorizingDispatcher(CommandDispatcher commands, Security
     /// <summary>Dispatches a request, or returns an authentication or authorization error.</summary>
     public ValueTask<Reply> DispatchAsync(ClientSession session, in Request request, CancellationToken left)
     {
-        BrokerError? refusal = request.Admin is { } admin
+        BrokerError? rejection = request.Admin is { } admin
             ? security.Authorizer.Authorize(session, admin, request.Topic)
             : security.Authorizer.Authorize(session, request.Kind, request.Topic, request.Group?.Group.Value);
-        if (refusal is not null)
+        if (rejection is not null)
         {
-            return new ValueTask<Reply>(Reply.Of(refusal));
+            return new ValueTask<Reply>(Reply.Of(rejection));
         }
 
         return request.Login is { } login ? LogInAsync(session, login) : commands.DispatchAsync(session, request, left);

@@ -30,7 +30,7 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
         await deliveries.ReadAsync(kind, name, group, left) switch
         {
             { Error: { } error } => Reply.Of(error),
-            { Value: (var topic, { Fate: CursorStatus.Done } read) } =>
+            { Value: (var topic, { Status: CursorStatus.Done } read) } =>
                 Reply.Delivered(Entries(topic, read.Deliveries, kind == RequestKind.Take), read),
             _ => Reply.Empty,
         };

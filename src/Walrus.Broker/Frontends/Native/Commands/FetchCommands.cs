@@ -28,7 +28,7 @@ internal sealed class FetchCommands(FetchService fetch) : ICommandHandler
         {
             { Error: { } error } => Reply.Of(error),
             { Value: (var origin, { } read) } =>
-                Reply.Batches(origin, RecordBatches.Within(read.Batches, bytesMax, hasFirst: true), read.Lent),
+                Reply.Batches(origin, RecordBatches.Within(read.Batches, bytesMax, hasFirst: true), read.Buffer),
             _ => Reply.Empty,
         };
 }

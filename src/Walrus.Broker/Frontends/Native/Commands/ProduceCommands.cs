@@ -61,12 +61,12 @@ internal sealed class ProduceCommands(ProduceService produce) : ICommandHandler
     }
 
     private static Reply EncodePut(RoutedAppend result, TopicName topic) =>
-        result.Fate == RoutingOutcome.Acknowledged ? Reply.Ok : Reply.Of(ProduceService.ErrorOf(topic, result));
+        result.Outcome == RoutingOutcome.Acknowledged ? Reply.Ok : Reply.Of(ProduceService.ErrorOf(topic, result));
 
     private static async ValueTask<Reply> EncodeAsync(TopicName topic, int? partition, ValueTask<RoutedAppend> append)
     {
         RoutedAppend result = await append;
-        if (result.Fate != RoutingOutcome.Acknowledged)
+        if (result.Outcome != RoutingOutcome.Acknowledged)
         {
             return Reply.Of(ProduceService.ErrorOf(topic, result));
         }

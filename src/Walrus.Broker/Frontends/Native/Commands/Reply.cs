@@ -60,8 +60,8 @@ internal readonly struct Reply
     public static Reply Fetched(long next, ReadOnlyMemory<byte> payload) => new(Form.Fetched, payload, number: next);
 
     /// <summary>The READ response, <c>OK base batches</c>. The pooled buffer is released after writing.</summary>
-    public static Reply Batches(Offset segmentBase, ReadOnlyMemory<byte> batches, PooledValues? lent) =>
-        new(Form.Fetched, batches, lent, segmentBase.Value);
+    public static Reply Batches(Offset segmentBase, ReadOnlyMemory<byte> batches, PooledValues? pooled) =>
+        new(Form.Fetched, batches, pooled, segmentBase.Value);
 
     /// <summary>The TAKE or RECEIVE response. <paramref name="lender"/> owns the payloads and is disposed after writing.</summary>
     public static Reply Delivered(IReadOnlyList<DeliveredEntry> entries, IDisposable lender) =>
@@ -103,7 +103,7 @@ internal readonly struct Reply
                 break;
             case Form.Fetched:
                 ResponseWriter.WriteFetched(output, _number, _bytes.Span);
-                (_more as PooledValues)?.LetGo();
+                (_more as PooledValues)?.Release();
                 break;
             case Form.Delivered:
                 using (Delivery delivery = (Delivery)_more!)

@@ -54,7 +54,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
 
     private Reply EncodeState(TopicMetadata topic, PartitionEnd?[] endOffsets)
     {
-        PartitionDocument[] partitions = [.. topic.Partitions.Select((chain, number) => Describe(number, chain, endOffsets[number]))];
+        PartitionDocument[] partitions = [.. topic.Partitions.Select((metadata, number) => Describe(number, metadata, endOffsets[number]))];
         PartitionDocument first = partitions[0];
         StateDocument document = new()
         {
@@ -71,21 +71,21 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
         return Reply.Json(document, ProtocolJson.Default.StateDocument);
     }
 
-    private static PartitionDocument Describe(int number, PartitionMetadata chain, PartitionEnd? end)
+    private static PartitionDocument Describe(int number, PartitionMetadata metadata, PartitionEnd? end)
     {
-        SegmentMetadata open = chain.Last;
+        SegmentMetadata open = metadata.Last;
         return new PartitionDocument
         {
             Partition = number,
             CurrentSegment = open.Number.Value,
             LeaderNode = open.Leader.Node.Value,
             LastSealedEntryOffset = open.Base.Value,
-            StartOffset = chain.Start.Value,
+            StartOffset = metadata.Start.Value,
             EndOffset = end?.HighWatermark.Value,
             StableOffset = end?.Stable?.Value,
-            CompactedEnd = chain.CompactedEnd?.Value,
+            CompactedEnd = metadata.CompactedEnd?.Value,
             SealedSegments = new SortedDictionary<int, long>(
-                chain.Segments.Where(segment => segment.SealedEnd > chain.Start || segment.SealedLength == 0 && segment.IsSealed)
+                metadata.Segments.Where(segment => segment.SealedEnd > metadata.Start || segment.SealedLength == 0 && segment.IsSealed)
                     .ToDictionary(segment => segment.Number.Value, segment => segment.SealedLength)),
         };
     }
@@ -99,8 +99,8 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
         }
 
         (TopicMetadata topic, PartitionEnd?[] endOffsets) = found.Value;
-        long?[] bytes = await Task.WhenAll(topic.Partitions.Select((chain, number) =>
-            sizes.MeasureAsync(topic.PartitionId(number), chain, endOffsets[number]?.HighWatermark)));
+        long?[] bytes = await Task.WhenAll(topic.Partitions.Select((metadata, number) =>
+            sizes.MeasureAsync(topic.PartitionId(number), metadata, endOffsets[number]?.HighWatermark)));
         DescriptionDocument document = new()
         {
             Name = topic.Name.Value,

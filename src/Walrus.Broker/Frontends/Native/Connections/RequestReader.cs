@@ -24,7 +24,7 @@ internal sealed class RequestReader(
     private readonly FrameReader _frames = new(Limits.DroppedFrameBytesMax);
     private readonly NativeFlowControl _flow = new(services.Flow, session, window, services.Time);
     private long _midFrameSince = IFrameIdleTarget.NotInFrame;
-    private long _bytesKept;
+    private long _bytesRetained;
     private volatile bool _isStopping;
     private volatile bool _isIdleExpired;
 
@@ -54,13 +54,13 @@ internal sealed class RequestReader(
 
                 ReadResult read = await reading;
                 Volatile.Write(ref _midFrameSince, IFrameIdleTarget.NotInFrame);
-                long received = read.Buffer.Length - _bytesKept;
+                long received = read.Buffer.Length - _bytesRetained;
                 services.Probe.BytesReceived(received);
                 keepsReading = await ConsumeAsync(read.Buffer);
                 keepsReading &= !IsAtEnd(read);
-                if (keepsReading && _bytesKept > 0)
+                if (keepsReading && _bytesRetained > 0)
                 {
-                    await _flow.AdmitFrameAsync(_bytesKept + _frames.BytesMissing);
+                    await _flow.AdmitFrameAsync(_bytesRetained + _frames.BytesMissing);
                 }
             }
         }
@@ -132,7 +132,7 @@ internal sealed class RequestReader(
             }
         }
 
-        _bytesKept = buffer.Length;
+        _bytesRetained = buffer.Length;
         input.AdvanceTo(buffer.Start, buffer.End);
         window.Added.Raise();
         return keepsReading;

@@ -9,7 +9,7 @@ namespace Walrus.Broker.Frontends.Native.Connections;
 /// </summary>
 internal sealed class RequestWindow(WindowLimits limits)
 {
-    private const int QueueKept = 64;
+    private const int RetainedQueueCapacity = 64;
 
     private readonly Lock _gate = new();
     private readonly TopicOrder _order = new();
@@ -155,7 +155,7 @@ internal sealed class RequestWindow(WindowLimits limits)
     /// <summary>Releases an oversized queue after a burst, because a node can have thousands of connections.</summary>
     private void ShrinkQueue()
     {
-        if (_queue.Capacity > QueueKept && _peak < _queue.Capacity / 4)
+        if (_queue.Capacity > RetainedQueueCapacity && _peak < _queue.Capacity / 4)
         {
             _queue = new Queue<PendingReply>();
         }

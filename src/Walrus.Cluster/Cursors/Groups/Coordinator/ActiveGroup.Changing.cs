@@ -40,7 +40,7 @@ internal sealed partial class ActiveGroup
         }
         catch (Exception e)
         {
-            _owner.Parts.Log.GroupDied(_key, e);
+            _owner.Context.Log.GroupDied(_key, e);
             _owner.Break("an internal error");
             turn.Complete(GroupRpcResponse.Unknown($"the group's coordinator failed: {e.Message}"));
         }
@@ -71,7 +71,7 @@ internal sealed partial class ActiveGroup
         }
         else
         {
-            Acknowledge(_owner.Parts.View.State, good, turn, response);
+            Acknowledge(_owner.Context.View.State, good, turn, response);
         }
     }
 
@@ -116,12 +116,12 @@ internal sealed partial class ActiveGroup
             foreach ((PartitionNumber partition, Offset at) in part.OrderByDescending(item => item.At))
             {
                 PartitionRead read = await _entries.LookAsync(partition, at, _owner.Over);
-                if (read.Fate is PartitionReadStatus.Entries or PartitionReadStatus.OutOfRange)
+                if (read.Status is PartitionReadStatus.Entries or PartitionReadStatus.OutOfRange)
                 {
                     break; // All lower offsets exist too.
                 }
 
-                if (read.Fate == PartitionReadStatus.Unavailable)
+                if (read.Status == PartitionReadStatus.Unavailable)
                 {
                     return read.Reason ?? $"partition {partition} could not be read at offset {at}";
                 }
@@ -166,7 +166,7 @@ internal sealed partial class ActiveGroup
     /// </summary>
     private async Task<bool> IsUnknownAsync(PartitionNumber partition, Offset position) =>
         position > Offset.Zero
-        && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Fate == PartitionReadStatus.AtEnd;
+        && (await _entries.LookAsync(partition, new Offset(position.Value - 1), _owner.Over)).Status == PartitionReadStatus.AtEnd;
 
     /// <summary>Executes a request that delivers no records. The caller must hold the lock.</summary>
     private void Change(QueuedGroupRequest turn, HashSet<(PartitionNumber, Offset)> missing)
@@ -181,11 +181,11 @@ internal sealed partial class ActiveGroup
                 Return(turn);
                 break;
             case GroupVerb.Place when !_deliveries.IsCreated && _owner.NoRoomFor(_key) is { } tooMany:
-                turn.Complete(GroupRpcResponse.Refused(tooMany));
+                turn.Complete(GroupRpcResponse.Rejected(tooMany));
                 break;
             case GroupVerb.Place:
                 SegmentNumber newest =
-                    _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, request.Partition))?.Last.Number ?? default;
+                    _owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, request.Partition))?.Last.Number ?? default;
                 Place(request.Partition, request.Position, newest, turn);
                 break;
             case GroupVerb.Drop when _deliveries.IsCreated:
@@ -222,14 +222,14 @@ internal sealed partial class ActiveGroup
     private GroupPartitionProgress PlaceOf(PartitionNumber partition)
     {
         Deliveries part = _deliveries.Of(partition);
-        part.TrimTo(_owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Start ?? Offset.Zero);
+        part.TrimTo(_owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Start ?? Offset.Zero);
         return new GroupPartitionProgress(partition, part.Acked.Position, part.Acked.CountAbove, part.InFlight);
     }
 
     /// <summary>Checks whether a delivery receipt is still valid. It counts as stale if the group or partition does not exist.</summary>
     private ReceiptVerdict Judge(in DeliveryReceipt receipt)
     {
-        if (!_deliveries.IsCreated || _owner.Parts.View.State.FindPartition(new PartitionId(_key.Topic, receipt.Partition)) is null)
+        if (!_deliveries.IsCreated || _owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, receipt.Partition)) is null)
         {
             return ReceiptVerdict.Late;
         }

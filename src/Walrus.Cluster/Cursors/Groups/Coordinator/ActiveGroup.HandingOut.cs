@@ -35,10 +35,10 @@ internal sealed partial class ActiveGroup
                 : Math.Min(head.Question.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
             freshRoom = isAutoAck
                 ? room
-                : Math.Min(room, Math.Min(Limits.GroupInFlightMax - _deliveries.Tracked, _owner.Parts.Groups.Room));
+                : Math.Min(room, Math.Min(Limits.GroupInFlightMax - _deliveries.Tracked, _owner.Context.Groups.Room));
         }
 
-        using GroupSearch search = new(_owner.Parts.View.State, room, freshRoom);
+        using GroupSearch search = new(_owner.Context.View.State, room, freshRoom);
         await FindAsync(search);
         if (hasExpired && search.Found.Count == 0)
         {
@@ -67,7 +67,7 @@ internal sealed partial class ActiveGroup
                 return true;
             }
 
-            ClusterMetadata now = _owner.Parts.View.State;
+            ClusterMetadata now = _owner.Context.View.State;
             int lost = search.Found.RemoveAll(item =>
                 !_deliveries.Of(item.Partition).IsAvailable(item.Entry.Offset)
                     || search.IsLost(new PartitionId(_key.Topic, item.Partition), item.Entry.Offset, now));
@@ -205,7 +205,7 @@ internal sealed partial class ActiveGroup
 
         lock (_gate)
         {
-            switch (found.Fate)
+            switch (found.Status)
             {
                 case PartitionReadStatus.Entries:
                     // A redelivery must be the record at exactly this offset. If compaction removed it, the read returns a later record,
@@ -224,7 +224,7 @@ internal sealed partial class ActiveGroup
                     _ = _deliveries.Of(partition).Reach(at, Offset.Max(at, found.Next));
                     _idle.Add(partition, Offset.Max(at, found.Next));
                     return null;
-                case PartitionReadStatus.Gone when _owner.Parts.View.State.FindTopic(_key.Topic) is null:
+                case PartitionReadStatus.Gone when _owner.Context.View.State.FindTopic(_key.Topic) is null:
                     search.IsGone = true;
                     return null;
                 default:
@@ -241,14 +241,14 @@ internal sealed partial class ActiveGroup
     {
         lock (_gate)
         {
-            Deliveries deliveries = Renew(_owner.Parts.View.State, partition, out (Offset End, SegmentNumber Newest)? cut);
+            Deliveries deliveries = Renew(_owner.Context.View.State, partition, out (Offset End, SegmentNumber Newest)? cut);
             if (cut is not var (end, newest) || _isClosed || !_deliveries.IsCreated)
             {
                 return false;
             }
 
             // Seek back, then restore the acknowledgements below the truncation point.
-            _owner.Parts.Log.WasCut(new PartitionId(_key.Topic, partition), deliveries.Reached, end);
+            _owner.Context.Log.WasCut(new PartitionId(_key.Topic, partition), deliveries.Reached, end);
             _entries.Forget(partition);
             AckedPart done = deliveries.Acked.Below(partition, end) with { Newest = newest };
             Place(partition, done.Position, newest, turn: null);
@@ -298,7 +298,7 @@ internal sealed partial class ActiveGroup
 
         if (!_deliveries.IsCreated && _owner.NoRoomFor(_key) is { } tooMany)
         {
-            turn.Complete(GroupRpcResponse.Refused(tooMany));
+            turn.Complete(GroupRpcResponse.Rejected(tooMany));
             return;
         }
 
@@ -354,7 +354,7 @@ internal sealed partial class ActiveGroup
             _waiting.Remove(turn);
             GroupRpcResponse response = search.Problem is { } problem ? GroupRpcResponse.Unmoved(problem)
                 : isFull && turn.Question.Verb == GroupVerb.Receive
-                    ? GroupRpcResponse.Refused("too many entries are in flight; acknowledge or release some")
+                    ? GroupRpcResponse.Rejected("too many entries are in flight; acknowledge or release some")
                 : GroupRpcResponse.Empty;
             _ = turn.TryBegin();
             _moves.Answer(turn, response);

@@ -28,13 +28,13 @@ internal sealed partial class ActiveGroup
         _key = key;
         _deliveries = deliveries;
         _entries = new GroupEntries(owner, key.Topic);
-        _idle = new IdlePartitions(owner.Parts, key.Topic);
+        _idle = new IdlePartitions(owner.Context, key.Topic);
         _moves = new GroupWriteQueue(owner, key);
         _touchedAt = Now;
         Account();
     }
 
-    private TimeSpan Now => _owner.Parts.Now;
+    private TimeSpan Now => _owner.Context.Now;
 
     /// <summary>The in-flight record count per partition.</summary>
     public Dictionary<PartitionNumber, int> InFlight
@@ -120,7 +120,7 @@ internal sealed partial class ActiveGroup
             ClearCaches();
             _deliveries.Expire(Now);
             bool isOver =
-                _owner.Parts.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0);
+                _owner.Context.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0);
             if (!isOver || !_moves.HasSettled)
             {
                 return false;
@@ -203,7 +203,7 @@ internal sealed partial class ActiveGroup
         }
         catch (Exception e)
         {
-            _owner.Parts.Log.GroupDied(_key, e);
+            _owner.Context.Log.GroupDied(_key, e);
             _owner.Break("an internal error");
             End(GroupRpcResponse.Unmoved($"the group's coordinator failed: {e.Message}"));
         }
@@ -233,7 +233,7 @@ internal sealed partial class ActiveGroup
 
             // At the limit on unacknowledged records, a TAKE can still be served, because it leaves no record in flight.
             _deliveries.Expire(Now);
-            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Parts.Groups.Room == 0;
+            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Context.Groups.Room == 0;
             return (isFull ? _waiting.Find(static turn => turn.Question.Verb == GroupVerb.Take) : null) ?? _waiting[0];
         }
     }
@@ -273,7 +273,7 @@ internal sealed partial class ActiveGroup
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(_owner.Over);
         Task timer = Task.Delay(
             due > TimeSpan.Zero ? TimeSpan.FromMilliseconds(Math.Ceiling(due.TotalMilliseconds)) : TimeSpan.Zero,
-            _owner.Parts.Time,
+            _owner.Context.Time,
             over.Token);
         _ = await Task.WhenAny(woken, timer, changed);
         await over.CancelAsync();
@@ -291,7 +291,7 @@ internal sealed partial class ActiveGroup
     private void Account()
     {
         int tracked = _isClosed ? 0 : _deliveries.Tracked;
-        _owner.Parts.Groups.Add(tracked - _counted);
+        _owner.Context.Groups.Add(tracked - _counted);
         _counted = tracked;
     }
 
@@ -311,5 +311,5 @@ internal sealed partial class ActiveGroup
         Retire(response);
     }
 
-    private DeliveryStamp NextStamp() => new(_owner.Segment, _owner.Parts.Groups.NextStamp());
+    private DeliveryStamp NextStamp() => new(_owner.Segment, _owner.Context.Groups.NextStamp());
 }

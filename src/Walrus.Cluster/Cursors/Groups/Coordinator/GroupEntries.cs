@@ -4,7 +4,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>The result of looking up one record.</summary>
-internal readonly record struct FoundEntry(PartitionReadStatus Fate, Entry? Entry, Offset Start, string? Reason)
+internal readonly record struct FoundEntry(PartitionReadStatus Status, Entry? Entry, Offset Start, string? Reason)
 {
     /// <inheritdoc cref="PartitionRead.Next"/>
     public Offset Next { get; init; }
@@ -19,7 +19,7 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
     private const int EntryBytes = 96; // Estimated heap overhead per record.
 
     private readonly Dictionary<PartitionNumber, (Offset From, PartitionRead Read)> _read = [];
-    private readonly TopicReads _reads = new(owner, topic, areLent: true);
+    private readonly TopicReads _reads = new(owner, topic, areBorrowed: true);
 
     /// <summary>
     /// Returns the record at <paramref name="at"/>, reading if necessary, and retains its buffer in <paramref name="holds"/>.
@@ -37,16 +37,17 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         // Drop the previously cached read, even if the new read is empty. Its remaining records are all acknowledged or in flight, so the
         // lookup of its last record, which normally evicts it, will never happen.
         Forget(partition);
-        if (read.Fate != PartitionReadStatus.Entries)
+        if (read.Status != PartitionReadStatus.Entries)
         {
             bool isTruncated =
-                owner.Parts.View.State.FindPartition(new PartitionId(topic, partition))?.FindTruncation(read.Next, read.Newest) is not null;
-            return new FoundEntry(read.Fate, null, read.Start, read.Reason) { Next = isTruncated ? at : read.Next };
+                owner.Context.View.State.FindPartition(new PartitionId(topic, partition))?.FindTruncation(read.Next, read.Newest)
+                    is not null;
+            return new FoundEntry(read.Status, null, read.Start, read.Reason) { Next = isTruncated ? at : read.Next };
         }
 
         if (!read.IsInOrderFrom(at))
         {
-            read.Lent?.LetGo();
+            read.Buffer?.Release();
             return new FoundEntry(
                 PartitionReadStatus.Unavailable,
                 null,
@@ -84,7 +85,7 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
 
         PartitionRead read = kept.Read;
         Entry found = read.Entries[EntryOrder.Find(read.Entries, at)];
-        if (owner.Parts.View.State.FindPartition(
+        if (owner.Context.View.State.FindPartition(
             new PartitionId(topic, partition))?.FindTruncation(found.Offset.Next, read.Newest) is not null)
         {
             Forget(partition); // A log truncation removed the record after it was cached.
@@ -92,7 +93,7 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         }
 
         entry = found;
-        holds.Add(read.Lent);
+        holds.Add(read.Buffer);
         if (found.Offset == read.Entries[^1].Offset)
         {
             Forget(partition);
@@ -117,14 +118,14 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
 
     /// <summary>Estimates a read's memory usage.</summary>
     private static long Size(in PartitionRead read) =>
-        (read.Entries.Count * EntryBytes) + (read.Lent?.Bytes ?? read.Entries.Sum(entry => (long)entry.Value.Length));
+        (read.Entries.Count * EntryBytes) + (read.Buffer?.Bytes ?? read.Entries.Sum(entry => (long)entry.Value.Length));
 
     public void Forget(PartitionNumber partition)
     {
         if (_read.Remove(partition, out (Offset From, PartitionRead Read) kept))
         {
             owner.ReadAhead.Add(-Size(kept.Read));
-            kept.Read.Lent?.LetGo();
+            kept.Read.Buffer?.Release();
         }
     }
 }

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 /// The response to a group request. The status is Empty if there are no records or the group does not exist. Dispose a response with
 /// records to release their pooled buffers.
 /// </summary>
-public readonly record struct GroupRpcResponse(CursorStatus Fate, string? Reason = null)
+public readonly record struct GroupRpcResponse(CursorStatus Status, string? Reason = null)
     : INativeCoordinatorResponse<GroupRpcResponse>, IDisposable
 {
     /// <summary>The delivered records, ordered per partition. Their values are valid until <see cref="Dispose"/>.</summary>
@@ -51,7 +51,7 @@ public readonly record struct GroupRpcResponse(CursorStatus Fate, string? Reason
     public static GroupRpcResponse Unknown(string reason) => new(CursorStatus.Unknown, reason);
 
     /// <summary>Creates a non-retriable failure.</summary>
-    public static GroupRpcResponse Refused(string reason) => new(CursorStatus.Refused, reason);
+    public static GroupRpcResponse Rejected(string reason) => new(CursorStatus.Refused, reason);
 
     /// <summary>Releases the value buffers, for all copies of this struct. Idempotent.</summary>
     public void Dispose() => Holds?.Dispose();

@@ -8,7 +8,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     private const int HeldPerByteMax = 4;
 
     private long _bytes;
-    private long _lentBytes;
+    private long _borrowedBytes;
     private int _own; // The number of leading records already copied out of pooled buffers.
 
     /// <summary>The cluster metadata at the time when collecting records for this response began.</summary>
@@ -52,7 +52,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     {
         Found.Add((partition, entry));
         _bytes += entry.Value.Length;
-        _lentBytes += entry.Value.Length;
+        _borrowedBytes += entry.Value.Length;
     }
 
     /// <summary>
@@ -60,7 +60,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     /// </summary>
     public void CompactBuffers()
     {
-        if (Holds.Bytes <= _lentBytes * HeldPerByteMax)
+        if (Holds.Bytes <= _borrowedBytes * HeldPerByteMax)
         {
             return;
         }
@@ -71,7 +71,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
             Found[_own] = (partition, entry with { Value = entry.Value.ToArray() });
         }
 
-        _lentBytes = 0;
+        _borrowedBytes = 0;
         PassOn().Dispose();
     }
 

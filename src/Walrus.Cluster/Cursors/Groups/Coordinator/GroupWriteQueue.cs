@@ -112,7 +112,7 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
                 return Task.FromException<AppendOutcome>(e); // Handled like an asynchronous failure.
             }
 
-            await Task.Delay(Limits.RoutePauseMin, owner.Parts.Time, CancellationToken.None);
+            await Task.Delay(Limits.RoutePauseMin, owner.Context.Time, CancellationToken.None);
         }
 
         return null;
@@ -127,7 +127,7 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
         }
         catch (Exception e)
         {
-            owner.Parts.Log.GroupDied(key, e);
+            owner.Context.Log.GroupDied(key, e);
             outcome = new AppendOutcome(AppendStatus.Unknown);
         }
 
@@ -157,7 +157,7 @@ internal sealed class GroupWriteQueue(CursorCoordinator owner, GroupKey key)
     /// because a new coordinator redelivers all unacknowledged records.
     /// </summary>
     private static bool NeedsConfirmation(in Move move) =>
-        move is { Turn.Question.Verb: not GroupVerb.Release, Answer: { Deliveries.IsEmpty: true, Fate: not CursorStatus.Unavailable } };
+        move is { Turn.Question.Verb: not GroupVerb.Release, Answer: { Deliveries.IsEmpty: true, Status: not CursorStatus.Unavailable } };
 
     /// <summary>A record to write, a response to send, or both.</summary>
     private readonly record struct Move(CursorRecord? Record, QueuedGroupRequest? Turn, GroupRpcResponse Answer);

@@ -22,5 +22,5 @@ internal sealed class ValueHolds : IDisposable
     }
 
     /// <summary>Releases all buffers, which invalidates the values. Idempotent.</summary>
-    public void Dispose() => Interlocked.Exchange(ref _held, null)?.ForEach(static values => values.LetGo());
+    public void Dispose() => Interlocked.Exchange(ref _held, null)?.ForEach(static values => values.Release());
 }

@@ -30,8 +30,8 @@ internal sealed class GroupCall(CoordinatorRoute route, GroupLongPolls waits, Gr
 
     protected override bool Repeats(GroupRpcResponse response)
     {
-        bool mayBeDone = response.Fate == CursorStatus.Unknown;
-        if (response.Fate != CursorStatus.Unavailable && !(mayBeDone && Question.IsRepeatable))
+        bool mayBeDone = response.Status == CursorStatus.Unknown;
+        if (response.Status != CursorStatus.Unavailable && !(mayBeDone && Question.IsRepeatable))
         {
             return false;
         }

@@ -13,7 +13,7 @@ internal static class GroupResponseCodec
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
         writer.Byte(Version);
-        writer.Byte((byte)response.Fate);
+        writer.Byte((byte)response.Status);
         writer.Blob(ClusterFields.ReasonBytes(response.Reason));
         writer.List(response.Deliveries, WriteDelivery);
         writer.List(response.Late, static (to, late) => to.Number(late));
@@ -27,13 +27,13 @@ internal static class GroupResponseCodec
     {
         MetadataReader reader = new(bytes);
         bool isKnown = reader.Byte() == Version;
-        CursorStatus fate = (CursorStatus)reader.Byte();
-        if (!isKnown || fate > CursorStatus.TopicGone || ClusterFields.ReasonOf(reader.Blob(int.MaxValue)) is not { } reason)
+        CursorStatus status = (CursorStatus)reader.Byte();
+        if (!isKnown || status > CursorStatus.TopicGone || ClusterFields.ReasonOf(reader.Blob(int.MaxValue)) is not { } reason)
         {
             return null;
         }
 
-        GroupRpcResponse response = new(fate, reason.Length == 0 ? null : reason)
+        GroupRpcResponse response = new(status, reason.Length == 0 ? null : reason)
         {
             Deliveries = reader.List(Limits.GroupEntriesMax, ReadDelivery),
             Late = reader.List(Limits.GroupReceiptsMax, static (ref from) => from.Number(Limits.GroupReceiptsMax - 1)),

@@ -25,7 +25,7 @@ internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerReques
         if (GroupRequestCodec.Decode(request.Payload.Span) is not { } question)
         {
             log.Malformed(request.From.Node, "a group request");
-            return PeerReply.Refuse(Malformed, "The group request is malformed.");
+            return PeerReply.Reject(Malformed, "The group request is malformed.");
         }
 
         using GroupRpcResponse response = await host.Take(new QueuedGroupRequest(question, request.From.Node, cancellationToken)).End;

@@ -4,10 +4,10 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Encodes the field types that commands, results and snapshots share.</summary>
-internal static class PartsCodec
+internal static class FieldCodec
 {
-    public static MetadataWriter Write(this MetadataWriter into, NodeIncarnation life) =>
-        into.Number(life.Node.Value).Number(life.Incarnation.Value);
+    public static MetadataWriter Write(this MetadataWriter into, NodeIncarnation incarnation) =>
+        into.Number(incarnation.Node.Value).Number(incarnation.Incarnation.Value);
 
     public static NodeIncarnation ReadNodeIncarnation(this ref MetadataReader from) =>
         new(new NodeId(from.Number()), new Incarnation(from.Number()));

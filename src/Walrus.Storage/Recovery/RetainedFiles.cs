@@ -8,7 +8,7 @@ namespace Walrus.Storage.Recovery;
 /// <summary>
 /// Identifies the journal files that are kept as long-term storage and indexed by a pack file. They must never be recycled.
 /// </summary>
-internal sealed class KeptFiles(IFileSystem files, StoreFolders folders, IReadOnlyList<ScannedFile> journal)
+internal sealed class RetainedFiles(IFileSystem files, StoreFolders folders, IReadOnlyList<ScannedFile> journal)
 {
     private readonly Dictionary<Generation, ScannedFile> _byUse =
         journal.Where(file => file.Check == HeaderCheck.Good).ToDictionary(file => file.Header.Generation);
@@ -28,10 +28,10 @@ internal sealed class KeptFiles(IFileSystem files, StoreFolders folders, IReadOn
         Span<byte> block = stackalloc byte[PackHeader.Bytes];
         return file.Read(0, block) == block.Length
             && PackHeader.TryRead(block, out PackHeader header) == HeaderCheck.Good
-            && header.KeptFile is { } number
-            && _byUse.TryGetValue(header.Source, out ScannedFile kept)
-            && Path.GetFileName(kept.File.Path) == JournalFileName.Of(number)
-                ? kept
+            && header.RetainedFile is { } number
+            && _byUse.TryGetValue(header.Source, out ScannedFile retained)
+            && Path.GetFileName(retained.File.Path) == JournalFileName.Of(number)
+                ? retained
                 : null;
     }
 }

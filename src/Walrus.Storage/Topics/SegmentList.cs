@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Topics;
 
 /// <summary>A partition's sealed segments, followed by its open segment. Updates require the journal write lock.</summary>
-internal sealed class SegmentChain(SegmentNumber first, Offset firstBase)
+internal sealed class SegmentList(SegmentNumber first, Offset firstBase)
 {
     private volatile IReadOnlyList<SegmentSpan> _segments = [new SegmentSpan(first, firstBase, null)];
 

@@ -1,7 +1,7 @@
 namespace Walrus.Client.Producing;
 
 /// <summary>The dependencies that all partition senders of a producer share.</summary>
-internal sealed class ProducerParts(WalrusProducerOptions options, ServerRing servers, CancellationToken stop)
+internal sealed class ProducerContext(WalrusProducerOptions options, ServerRing servers, CancellationToken stop)
 {
     public WalrusProducerOptions Options { get; } = options;
 

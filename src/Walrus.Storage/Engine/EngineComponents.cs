@@ -10,7 +10,7 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage;
 
 /// <summary>Owns an engine's components and their shutdown order.</summary>
-internal sealed class EngineParts : IDisposable
+internal sealed class EngineComponents : IDisposable
 {
     private readonly ArchiveWriter _history;
     private readonly JournalArchiver _archiver;
@@ -18,7 +18,7 @@ internal sealed class EngineParts : IDisposable
     private readonly BackgroundFlusher? _background;
     private IDisposable? _placeWatch;
 
-    public EngineParts(EngineContext context, LogOptions options, IFileSystem files, PackEncoding encoding)
+    public EngineComponents(EngineContext context, LogOptions options, IFileSystem files, PackEncoding encoding)
     {
         bool compresses = options.PackCompression != PackCompression.None;
         var packer = new Packer(encoding, context.Catalog, context.Packs, context.Meter);
