@@ -238,7 +238,9 @@ internal readonly record struct Verdict(
 
     public static Verdict Unauthenticated(NodeId node) => Reject(
         HandshakeError.Unauthenticated,
-        $"node {node} did not prove the cluster secret; to replace that node, start it with an empty data directory and --join");
+        $"node {node} and its peer do not share a cluster secret, and either one may be outdated. Replace only the node whose data "
+            + "directory predates a secret rotation or lacks the secret: start it with an empty data directory and --join. "
+            + "Keep the data of the nodes that still connect to each other");
 
     public static Verdict Accept(ushort version) => new(HandshakeError.None, "", Version: version);
 

@@ -118,7 +118,10 @@ public sealed class AuthenticationTests
 
         server.Network.Authenticate(Rotating with { Previous = null });
 
-        (await outdated.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Unauthenticated);
+        (_, HandshakeError error, _, string message) = await outdated.Recorder.RefusedAsync();
+        error.ShouldBe(HandshakeError.Unauthenticated);
+        message.ShouldContain("either one may be outdated");
+        message.ShouldContain("predates a secret rotation");
         using RawPeer stranger = await RawPeer.ConnectAsync(server.Address);
         byte[] nonce = (await GreetAsync(stranger))[..MembershipProof.NonceBytes];
         await stranger.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Proof), Required.Sign([.. "client"u8, .. nonce, .. Hello])));
