@@ -31,6 +31,20 @@ public sealed class RegistryToolTests
     }
 
     [Fact]
+    public async Task Import_ThatLeadsToAnEarlierVersionOfItsSubject_IsNoCycle()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { SchemaRegistry = true });
+        using RegistryClient registry = new(broker.HttpAddress!);
+        await registry.RegisterAsync("a", "message A {}", "'schemaType':'PROTOBUF'");
+        await registry.RegisterAsync("b", "import public 'a'; message B {}", Referencing("a"));
+
+        (await registry.RegisterAsync("a", "import public 'b'; message A {}", Referencing("b"))).ShouldBe("3");
+
+        static string Referencing(string name) =>
+            $"'schemaType':'PROTOBUF','references':[{{'name':'{name}','subject':'{name}','version':1}}]";
+    }
+
+    [Fact]
     public async Task CliAndConsole_RecordsWithSchemas_AreDecodedAndSearched()
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { SchemaRegistry = true });
