@@ -70,7 +70,9 @@ public sealed class ConsumerProtocolTests
 
         await admin.DeleteRecordsAsync([new(member.Consumer.Consume(Wait.Timeout).TopicPartition, 1)]);
 
-        (await WalrusCli.RunAsync("groups", "describe", Group, "--addr", broker.Address)).ShouldContain("lag 2 (from the log start");
+        string[] describe = ["groups", "describe", Group, "--addr", broker.Address];
+        (await WalrusCli.RunAsync(describe)).ShouldContain("lag 2\n");
+        (await WalrusCli.NotesAsync(describe)).ShouldContain("from the log start");
         using HttpClient http = new() { BaseAddress = broker.HttpAddress };
         await UntilAsync("api/v1/groups", "\"members\":1,\"lag\":2");
         await UntilAsync("metrics", "walrus_group_lag{group=\"billing\",topic=\"orders\"} 2\n");

@@ -49,6 +49,19 @@ internal static class GrantReview
         }
     }
 
+    /// <summary>Returns a warning if a topic grant matches none of <paramref name="topics"/>, and otherwise null.</summary>
+    public static string? FindMissingTopic(GrantDocument grant, IReadOnlyList<string> topics)
+    {
+        if (grant.Resource != "topic" || grant.Name == Any || topics.Any(topic => Matches(grant, topic)))
+        {
+            return null;
+        }
+
+        var suggestion = NearestWord.Find(grant.Name, topics) is { } nearest ? $" (did you mean '{nearest}'?)" : "";
+        return $"no topic in `topics list` matches '{grant.Name}{(grant.IsPrefix ? Any : "")}'{suggestion}: "
+            + "the grant applies when such a topic exists";
+    }
+
     /// <summary>Returns the warnings about removing a grant. <paramref name="remaining"/> is the state after the removal.</summary>
     public static IEnumerable<string> OfRemoved(GrantDocument grant, AccessDocument remaining)
     {

@@ -132,6 +132,12 @@ internal static class GrantsCommand
         {
             session.Warn(warning);
         }
+
+        if (await session.Client.TopicsAsync(cancellationToken).OrUnknownAsync() is { } topics
+            && GrantReview.FindMissingTopic(grants[0], [.. topics.Select(static topic => topic.Name)]) is { } missing)
+        {
+            session.Warn(missing);
+        }
     }
 
     private static async Task RemoveAsync(CommandSession session, IReadOnlyList<GrantDocument> typed, CancellationToken cancellationToken)

@@ -95,6 +95,10 @@ internal static class ClusterCommand
             {
                 session.NoteUnchanged("the defaults already have these values");
             }
+            else if (before is not null && change.Partitioner.IsGiven)
+            {
+                await WarnOfMovedKeysAsync(session, before.Partitioner, cancellationToken);
+            }
 
             session.Results.ClusterDone();
         }
@@ -108,6 +112,20 @@ internal static class ClusterCommand
         }
 
         return ExitCode.Done;
+    }
+
+    /// <summary>Warns about the topics that follow the default partitioner, which was <paramref name="previous"/>.</summary>
+    private static async Task WarnOfMovedKeysAsync(CommandSession session, string? previous, CancellationToken cancellationToken)
+    {
+        var topics = await session.Client.TopicsAsync(cancellationToken).OrUnknownAsync();
+        foreach (var topic in topics?.Where(static topic => topic.Partitions > 1) ?? [])
+        {
+            var description = await session.Client.DescribeAsync(topic.Name, cancellationToken).OrUnknownAsync();
+            if (description is { OwnSettings.Partitioner: null } && KeyMovement.OfPartitioner(description, previous) is { } warning)
+            {
+                session.Warn(warning);
+            }
+        }
     }
 
     private static async Task<ExitCode> PreviewAsync(CommandSession session, SettingsPatch change, CancellationToken cancellationToken)
@@ -139,6 +157,13 @@ internal static class ClusterCommand
         if (cluster.Level == 1 && (target ?? LevelText.Possible(cluster)) >= 2)
         {
             await ListCompactedTopicsAsync(session, cancellationToken);
+        }
+
+        if (target < cluster.Level)
+        {
+            session.NoteUnchanged($"the cluster is already at format level {cluster.Level}, above {target}. A level cannot be lowered");
+            session.Results.ClusterDone();
+            return ExitCode.Done;
         }
 
         if (target is { } level)

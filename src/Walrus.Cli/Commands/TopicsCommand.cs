@@ -3,6 +3,7 @@ using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Settings;
+using Walrus.Cli.Topics;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -124,6 +125,10 @@ internal static class TopicsCommand
             {
                 await session.Client.CreateTopicAsync(name, (int)(result.GetValue(partitions) ?? 1), patch, cancellationToken);
                 session.NoteSettings(patch);
+                if (patch?.Configs is not null)
+                {
+                    WarnIfIneffective(session, patch, await session.Client.DescribeAsync(name, cancellationToken).OrUnknownAsync());
+                }
             }
             catch (ServerErrorException exists) when (exists.Code == ServerErrorCode.TopicAlreadyExists && result.GetValue(ifNotExists))
             {
@@ -141,13 +146,38 @@ internal static class TopicsCommand
         var (topic, total) = (Arguments.Topic(), Arguments.Number("--total", "The new partition count", "N", 1, Limits.TopicPartitionsMax));
         total.Required = true;
         var add = new Command("add-partitions", "Raise a topic's partition count. Keys then map to other partitions") { topic, total };
-        runner.BindConnected(add, async (session, result, cancellationToken) =>
-        {
-            await session.Client.CreatePartitionsAsync(result.GetRequiredValue(topic), (int)result.GetValue(total)!, cancellationToken);
-            session.Results.Done(result.GetRequiredValue(topic));
-            return ExitCode.Done;
-        });
+        runner.BindConnected(add, (session, result, cancellationToken) =>
+            AddPartitionsAsync(session, result.GetRequiredValue(topic), (int)result.GetValue(total)!, cancellationToken));
         return add;
+    }
+
+    private static async Task<ExitCode> AddPartitionsAsync(
+        CommandSession session, string topic, int total, CancellationToken cancellationToken)
+    {
+        var before = await session.Client.DescribeAsync(topic, cancellationToken).OrUnknownAsync();
+        if (before?.Partitions.Count == total)
+        {
+            session.NoteUnchanged($"topic '{topic}' already has a partition count of {total}");
+        }
+        else
+        {
+            await session.Client.CreatePartitionsAsync(topic, total, cancellationToken);
+            if (before is not null && KeyMovement.OfAddedPartitions(before) is { } warning)
+            {
+                session.Warn(warning);
+            }
+        }
+
+        session.Results.Done(topic);
+        return ExitCode.Done;
+    }
+
+    private static void WarnIfIneffective(CommandSession session, SettingsPatch change, DescriptionDocument? topic)
+    {
+        foreach (var warning in IneffectiveSettings.Find(change, topic))
+        {
+            session.Warn(warning);
+        }
     }
 
     /// <summary>Returns the log start offset, or null if the broker does not report it.</summary>
@@ -164,11 +194,18 @@ internal static class TopicsCommand
         var before = await session.Client.DescribeAsync(topic, cancellationToken).OrUnknownAsync();
         await session.Client.ConfigureAsync(topic, change, cancellationToken);
         session.NoteSettings(change);
-        if (before is not null
-            && await session.Client.DescribeAsync(topic, cancellationToken).OrUnknownAsync() is { } after
-            && HaveSameSettings(before, after))
+        var after = before is null ? null : await session.Client.DescribeAsync(topic, cancellationToken).OrUnknownAsync();
+        WarnIfIneffective(session, change, after);
+        if (before is not null && after is not null)
         {
-            session.NoteUnchanged($"topic '{topic}' already has these settings");
+            if (HaveSameSettings(before, after))
+            {
+                session.NoteUnchanged($"topic '{topic}' already has these settings");
+            }
+            else if (KeyMovement.OfPartitioner(after, before.Settings.Partitioner) is { } warning)
+            {
+                session.Warn(warning);
+            }
         }
 
         session.Results.Done(topic);
@@ -176,5 +213,7 @@ internal static class TopicsCommand
     }
 
     private static bool HaveSameSettings(DescriptionDocument before, DescriptionDocument after) =>
-        before.OwnSettings == after.OwnSettings && (before.Configs?.ToHashSet() ?? []).SetEquals(after.Configs?.ToArray() ?? []);
+        before.OwnSettings == after.OwnSettings
+        && before.InheritedRetention == after.InheritedRetention
+        && (before.Configs?.ToHashSet() ?? []).SetEquals(after.Configs?.ToArray() ?? []);
 }

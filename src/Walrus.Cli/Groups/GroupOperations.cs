@@ -59,6 +59,10 @@ internal sealed class GroupOperations(CommandSession session)
             session.Output.Write(IsJson
                 ? JsonSerializer.Serialize(group, ProtocolJson.Default.GroupDetailDocument) + "\n"
                 : (index > 0 ? "\n" : "") + GroupTables.Of(group, session.OutputText));
+            if (!IsJson && group.Offsets.Any(static row => row is { Offset: null, Lag: > 0 }))
+            {
+                session.Note("the lag counts from the log start where no offset is committed");
+            }
         }
 
         return ExitCode.Done;

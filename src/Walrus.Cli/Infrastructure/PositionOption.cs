@@ -14,8 +14,6 @@ internal static class PositionOption
 
     private static readonly string[] TimeFormats = ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
-    private static readonly string[] CompactFormats = ["yyyyMMdd", "yyyyMMddHHmm", "yyyyMMddHHmmss"];
-
     public static Option<string?> Create(string name, string description, params string[] aliases) =>
         new(name, aliases) { Description = $"{description}: {Syntax}", HelpName = "POSITION" };
 
@@ -39,7 +37,7 @@ internal static class PositionOption
         if (position.Kind == LogPositionKind.Time)
         {
             var future = position.Value > now.ToUnixTimeMilliseconds() ? ", which is in the future" : "";
-            session.Note($"{option.Name}: {Format(position.Value)}{future}");
+            session.Note($"{option.Name}: {PositionTime.Format(position.Value)}{future}");
         }
 
         return position;
@@ -72,31 +70,11 @@ internal static class PositionOption
     /// <summary>Detects a time that is plausible only in another unit than the one that it would be read in.</summary>
     private static string? FindAmbiguity(string text)
     {
-        const int SecondsDigits = 10;
-        const int MicrosecondsDigits = 16;
         if (text is ['@', '-', .. var age])
         {
             return UnitText.FindAmbiguity(age);
         }
 
-        if (LogPosition.Parse(text) is not { Kind: LogPositionKind.Time, Value: var number })
-        {
-            return null;
-        }
-
-        var digits = text[1..];
-        var isDate = DateTime.TryParseExact(digits, CompactFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
-            && date.Year is >= 2000 and < 2100;
-        var advice = digits.Length switch
-        {
-            SecondsDigits => $"for seconds, write @{digits}000",
-            MicrosecondsDigits => $"for microseconds, write @{digits[..^3]}",
-            _ => isDate ? $"for a date, write @{date:s}Z" : null,
-        };
-        return advice is null ? null : $"'{text}' in Unix milliseconds is {Format(number)}: {advice}";
+        return LogPosition.Parse(text) is { } position ? PositionTime.FindAmbiguity(position) : null;
     }
-
-    private static string Format(long unixMilliseconds) => unixMilliseconds > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
-        ? "after the year 9999"
-        : DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds).ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
 }

@@ -127,7 +127,6 @@ internal static class GroupTables
             return lag == 0 ? "lag unknown" : $"lag at least {Quantity.Count(lag)}";
         }
 
-        var hasUncommitted = group.Offsets.Any(static row => row is { Offset: null, Lag: > 0 });
-        return $"lag {Quantity.Count(lag)}{(hasUncommitted ? " (from the log start where no offset is committed)" : "")}";
+        return $"lag {Quantity.Count(lag)}";
     }
 }

@@ -22,7 +22,7 @@ internal static class SettingsTable
         var table = render.Table("setting", "value", "from");
         foreach (var ((name, value), place) in Values(settings).Select((pair, place) => (pair, place)))
         {
-            table.AddRow(name, value, isOwn[place] ? "[cyan]topic[/]" : "[dim]default[/]");
+            table.AddRow(name, value, isOwn[place] && name != topic.InheritedRetention ? "[cyan]topic[/]" : "[dim]default[/]");
         }
 
         foreach (var (name, value) in topic.Configs ?? new Dictionary<string, string>(StringComparer.Ordinal))

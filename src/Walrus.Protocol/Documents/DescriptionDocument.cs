@@ -17,6 +17,12 @@ public sealed record DescriptionDocument
     /// <summary>The settings that override the cluster defaults.</summary>
     public required OwnSettingsDocument OwnSettings { get; init; }
 
+    /// <summary>
+    /// The name of the retention limit that follows the cluster default although <see cref="OwnSettings"/> shows it. Null if there is none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? InheritedRetention { get; init; }
+
     /// <summary>The topic's Kafka configs that have no field in <see cref="Settings"/>. Null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Configs { get; init; }

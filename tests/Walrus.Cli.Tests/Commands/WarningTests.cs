@@ -18,6 +18,8 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("groups reset g --to @1767225600", "@1767225600000")]
     [InlineData("groups reset g --to @1767225600000000", "write @1767225600000")]
     [InlineData("groups reset g --to @20260131", "@2026-01-31T00:00:00Z")]
+    [InlineData("groups reset g --to @2026", "@2026-01-01T00:00:00Z")]
+    [InlineData("groups reset g --to @202602", "@2026-02-01T00:00:00Z")]
     [InlineData("consume $ --key customer-7", "--record-key")]
     [InlineData("tail $ --key customer-7", "--record-key")]
     [InlineData("consume $ -k a --group g", "--record-key")]
@@ -69,6 +71,15 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("grants add $ all * --deny; grants add $ produce $", "overrides")]
     [InlineData("grants add $ produce orders*; grants remove $ produce orders", "no grant matches")]
     [InlineData("grants add $ all *; grants add $ produce a; grants remove $ produce a", "still applies")]
+    [InlineData("grants add $ read $x --deny", "no topic")]
+    [InlineData("grants add $ read $x*", "no topic")]
+    [InlineData("put $ v; topics configure $ partitioner=murmur2", "existing keys")]
+    [InlineData("put $ v; cluster defaults partitioner=murmur2; cluster defaults partitioner=crc32c", "existing keys")]
+    [InlineData("put $ v -k a; topics configure $ cleanup.policy=compact; topics add-partitions $ --total 4", "existing keys")]
+    [InlineData("topics configure $ min.insync.replicas=5", "no effect")]
+    [InlineData("topics create $2 compression.type=zstd", "no effect")]
+    [InlineData("topics configure $ local.retention.ms=1h", "without remote.storage.enable")]
+    [InlineData("cluster level 2", "above 2")]
     public async Task Command_WithDoubtfulInput_ReportsHowItWasRead(string commands, string report) =>
         (await SucceedAsync("topics create $ -p 3; " + commands)).Error.ShouldContain(report);
 
@@ -80,6 +91,7 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("groups delete $ g")]
     [InlineData("users limit $ --send 1000")]
     [InlineData("grants add $ consume $ --group g")]
+    [InlineData("topics add-partitions $ --total 3")]
     public async Task Command_Repeated_SucceedsAndReportsNoChange(string command)
     {
         await SucceedAsync("topics create $; users create $ --no-password; groups seek $ g start");
@@ -94,6 +106,11 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("topics create $ -p 3 partitioner=crc32c; put $ -k a --null")]
     [InlineData("topics create $; put $ -- --text")]
     [InlineData("topics create $; put $ -5; consume $ --group g")]
+    [InlineData("topics create $ -p 3; topics configure $ partitioner=murmur2")]
+    [InlineData("topics create $; put $ v; topics configure $ partitioner=murmur2")]
+    [InlineData("topics create $ -p 3; put $ v; topics configure $ partitioner=crc32c")]
+    [InlineData("topics create $ cleanup.policy=compact; topics add-partitions $ --total 2")]
+    [InlineData("topics create $ min.insync.replicas=2; topics configure $ min.insync.replicas=default")]
     public async Task Command_WithClearInput_PrintsNoWarning(string commands) => (await SucceedAsync(commands)).Error.ShouldBeEmpty();
 
     [Theory]
@@ -149,6 +166,18 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
 
         await SucceedAsync("grants remove User:$ produce $ --deny");
         (await client.AccessAsync()).Grants.ShouldNotContain(deny);
+    }
+
+    [Theory]
+    [InlineData("retention_bytes=1GiB", "default", "topic")]
+    [InlineData("retention_age=1d", "topic", "default")]
+    [InlineData("retention_age=none retention_bytes=1GiB", "topic", "topic")]
+    public async Task Describe_WithRetentionLimits_ShowsTheSourceOfEach(string settings, string ageSource, string bytesSource)
+    {
+        var result = await SucceedAsync($"topics create $ {settings}; topics describe $");
+
+        result.Out.ShouldMatch($"retention_age .* {ageSource}");
+        result.Out.ShouldMatch($"retention_bytes .* {bytesSource}");
     }
 
     [Fact]

@@ -65,6 +65,7 @@ internal sealed class ConsumerGroupService(
         }
 
         Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> targets = GroupAdminService.CheckName(name, view.State.Level)
+            ?? await CheckTimeUnitAsync(topic, request)
             ?? await offsets.ResolveAsync(topic, request.To, request.Partitions);
         Result<GroupDetailDocument[]> current = targets.Error ?? (request.Kind == GroupKind.Native
             ? await DescribeNativeAsync(topic, name)
@@ -88,6 +89,32 @@ internal sealed class ConsumerGroupService(
         static (int, Offset) MoveOf(PartitionOffsetDocument target) => (target.Partition, new Offset(target.Offset));
 
         static CommittedPosition CommitOf(PartitionOffsetDocument target) => new(target.Partition, target.Offset, -1, "");
+    }
+
+    /// <summary>
+    /// Rejects a time that does not look like Unix milliseconds. Producers can choose any timestamps, so such a time is accepted if records
+    /// have timestamps of the same magnitude.
+    /// </summary>
+    private async ValueTask<BrokerError?> CheckTimeUnitAsync(TopicName topic, ResetOffsetsRequest request)
+    {
+        const int Magnitude = 10;
+        if (PositionTime.FindAmbiguity(request.To) is not { } ambiguity)
+        {
+            return null;
+        }
+
+        // Resolve the upper bound first, so that a concurrent append does not look like a record between the bounds.
+        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> upper =
+            await offsets.ResolveAsync(topic, request.To with { Value = request.To.Value * Magnitude }, request.Partitions);
+        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> lower = upper.Error
+            ?? await offsets.ResolveAsync(topic, request.To with { Value = request.To.Value / Magnitude }, request.Partitions);
+        if (lower.Error is { } error)
+        {
+            return error;
+        }
+
+        bool hasSuchRecords = lower.Value.Offsets.Zip(upper.Value.Offsets).Any(static bounds => bounds.First.Offset < bounds.Second.Offset);
+        return hasSuchRecords ? null : BrokerError.Invalid(ambiguity);
     }
 
     public async ValueTask<BrokerError?> DeleteKafkaGroupAsync(string group) =>

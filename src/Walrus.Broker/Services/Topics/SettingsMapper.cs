@@ -52,6 +52,14 @@ internal static class SettingsMapper
     public static OwnSettingsDocument Described(TopicConfiguration own, TopicSettings defaults) =>
         Of(own.Retention is null ? own : own with { Retention = own.RetentionOver(defaults.Retention), InheritedRetention = default });
 
+    /// <summary>Names the retention limit that follows the default while the topic sets the other one.</summary>
+    public static string? InheritedRetentionOf(TopicConfiguration own) => own.InheritedRetention switch
+    {
+        RetentionLimits.Age => SettingNames.RetentionAge,
+        RetentionLimits.Bytes => SettingNames.RetentionBytes,
+        _ => null,
+    };
+
     /// <summary>Converts the cluster's default topic settings to an overrides document in which every setting is present.</summary>
     public static OwnSettingsDocument OwnOf(TopicSettings settings) => Of(settings.AsOverrides());
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Primitives;
 using Walrus.Broker.Results;
@@ -27,6 +28,9 @@ internal sealed record ApiCall
     /// <summary>Cancelled when the node begins to stop. Ends long polls.</summary>
     public CancellationToken Stopping { get; init; }
 
+    /// <summary>Describes the input that was ignored, for the response.</summary>
+    public List<string> Warnings { get; } = [];
+
     /// <summary>Returns a query parameter, or null if it is missing or empty.</summary>
     public string? Parameter(string name) =>
         Query.TryGetValue(name, out StringValues values) && values.ToString() is { Length: > 0 } word ? word : null;
@@ -39,13 +43,15 @@ internal sealed record ApiCall
             ? (int)Math.Clamp(number, min, max)
         : throw new ApiException(400, $"{name}: '{word}' is not a whole number");
 
-    /// <summary>Deserializes the JSON body.</summary>
+    /// <summary>Deserializes the JSON body, and adds its unknown fields to <see cref="Warnings"/>.</summary>
     /// <exception cref="ApiException">The body is not a valid document of this type.</exception>
     public T Read<T>(JsonTypeInfo<T> type)
     {
         try
         {
-            return JsonSerializer.Deserialize(Body.Span, type) ?? throw new ApiException(400, "the body is empty");
+            T document = JsonSerializer.Deserialize(Body.Span, type) ?? throw new ApiException(400, "the body is empty");
+            Warnings.AddRange(UnknownFields.Describe(Body, type));
+            return document;
         }
         catch (JsonException wrong)
         {
@@ -77,6 +83,19 @@ internal readonly record struct ApiResponse(int Status, ReadOnlyMemory<byte> Bod
         BrokerErrorCode.OutcomeUnknown => 504,
         _ => 400,
     };
+
+    /// <summary>Adds the field <c>warnings</c> to the body, unless there are none.</summary>
+    public ApiResponse WithWarnings(IReadOnlyList<string> warnings)
+    {
+        if (warnings.Count == 0)
+        {
+            return this;
+        }
+
+        JsonObject body = JsonNode.Parse(Body.Span)!.AsObject();
+        body["warnings"] = new JsonArray([.. warnings.Select(static warning => JsonValue.Create(warning))]);
+        return this with { Body = JsonSerializer.SerializeToUtf8Bytes(body, ApiJson.Plain.JsonObject) };
+    }
 }
 
 /// <summary>Aborts an API request with an HTTP status. The message is returned to the client.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Walrus.Protocol;
 
@@ -130,7 +131,7 @@ internal sealed record NewHeader(string Name, string? Value = null, string? Valu
 /// <summary>The partition and offset of a produced record.</summary>
 internal sealed record RecordPositionDocument(int Partition, long Offset);
 
-internal sealed record NewTopicDocument(string Name, int Partitions = 1);
+internal sealed record NewTopicDocument(string Name, int? Partitions = null);
 
 /// <summary>A seek request. <c>Place</c> is <c>start</c>, <c>end</c> or an offset. A null partition means all partitions.</summary>
 internal sealed record SeekDocument(string Place, int? Partition = null);
@@ -185,6 +186,7 @@ internal sealed record ApiEvent(long At, string Kind, string Text, long? Node, s
 [JsonSerializable(typeof(DrainDocument))]
 [JsonSerializable(typeof(ApiGroups))]
 [JsonSerializable(typeof(ApiEvents))]
+[JsonSerializable(typeof(JsonObject))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {
     /// <summary>

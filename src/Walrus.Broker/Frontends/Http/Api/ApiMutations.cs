@@ -19,7 +19,9 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     private readonly AdminRequestRouter _admin = new(services, authorizer, audit);
 
     /// <summary>Executes a request. Returns null if no route matches.</summary>
-    public async Task<ApiResponse?> HandleAsync(ApiCall call) => (call.Method, call.Path) switch
+    public async Task<ApiResponse?> HandleAsync(ApiCall call) => (await RouteAsync(call))?.WithWarnings(call.Warnings);
+
+    private async Task<ApiResponse?> RouteAsync(ApiCall call) => (call.Method, call.Path) switch
     {
         ("POST", ["topics"]) => ApiResponse.Of(await CreateTopicAsync(call)),
         ("PATCH", ["topics", var name]) => ApiResponse.Of(await ConfigureTopicAsync(call, ParseTopic(name))),
@@ -84,10 +86,17 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     {
         NewTopicDocument topic = call.Read(ApiJson.Plain.NewTopicDocument);
         TopicName name = ParseTopic(topic.Name);
-        return topic.Partitions is < 1 or > Limits.TopicPartitionsMax
+        BrokerError? error = topic.Partitions is < 1 or > Limits.TopicPartitionsMax
             ? BrokerError.Invalid(ErrorTexts.InvalidPartitionCount)
             : authorizer.Authorize(call.Session, RequestKind.Register, name)
-                ?? await services.Log.Topics.EnsureAsync(name, topic.Partitions);
+                ?? await services.Log.Topics.EnsureAsync(name, topic.Partitions ?? 1);
+        if (error is null && topic.Partitions is { } requested && view.State.FindTopic(name)?.Partitions.Length is { } count
+            && count != requested)
+        {
+            call.Warnings.Add($"topic '{name}' exists and keeps its partition count of {count}: raise it with admin/create-partitions");
+        }
+
+        return error;
     }
 
     private async ValueTask<BrokerError?> ConfigureTopicAsync(ApiCall call, TopicName topic) =>

@@ -107,6 +107,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             Id = topic.Id.Value,
             Settings = SettingsMapper.Of(view.State.SettingsOf(topic)),
             OwnSettings = SettingsMapper.Described(topic.Configuration, view.State.Configuration.TopicDefaults),
+            InheritedRetention = SettingsMapper.InheritedRetentionOf(topic.Configuration),
             Configs = SettingsMapper.ConfigsOf(topic.Configuration),
             Partitions = [.. topic.Partitions.Select((partition, number) =>
                 new DescribedPartitionDocument(
