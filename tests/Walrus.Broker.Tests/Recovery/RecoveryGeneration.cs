@@ -60,7 +60,7 @@ internal sealed class RecoveryGeneration(WalrusBroker broker, ModelTopic[] topic
         {
             await (random.Next(100) switch
             {
-                < 25 => WriteAsync(),
+                < 25 => WriteAsync(AnyPartition()),
                 < 65 => WriteInTransactionAsync(Any(Applications)),
                 < 80 => EndAsync(Any(Applications), commits: random.Next(4) > 0),
                 < 85 => DeleteRecordsAsync(Any(topics)),
@@ -135,6 +135,18 @@ internal sealed class RecoveryGeneration(WalrusBroker broker, ModelTopic[] topic
            where partition.Segments[0].Object is not null
            select partition.Segments[0].Object!,
     ];
+
+    public async Task<(TopicPartition Partition, long End)[]> StableEndsAsync() => await Task.WhenAll(
+        topics.SelectMany(static topic => topic.Partitions).Select(async one => (one, (await StateAsync(one)).StableOffset ?? 0)));
+
+    /// <summary>Writes new records until a partition reaches an end offset.</summary>
+    public async Task FillAsync(TopicPartition partition, long end)
+    {
+        for (long next = (await StateAsync(partition)).EndOffset!.Value; next < end; next++)
+        {
+            await WriteAsync(partition);
+        }
+    }
 
     public async Task RegisterSchemaAsync()
     {
@@ -227,7 +239,8 @@ internal sealed class RecoveryGeneration(WalrusBroker broker, ModelTopic[] topic
         return new ModelRecord(partition, (await producer.ProduceAsync(partition, message)).Offset, message.Key, message.Value);
     }
 
-    private async Task WriteAsync() => Model = Model with { Commits = Model.Commits.Add([await ProduceAsync(_plain, AnyPartition())]) };
+    private async Task WriteAsync(TopicPartition partition) =>
+        Model = Model with { Commits = Model.Commits.Add([await ProduceAsync(_plain, partition)]) };
 
     private async Task WriteInTransactionAsync(string application)
     {

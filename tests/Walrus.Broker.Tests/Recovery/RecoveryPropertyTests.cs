@@ -1,3 +1,4 @@
+using Confluent.Kafka;
 using Walrus.Broker.Tests.Compaction;
 using Walrus.Broker.Tests.Tiering;
 using Walrus.Testing;
@@ -40,15 +41,16 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
         [
             new("events", "delete", IsTiered: true, HasRetention: false, _random.Next(3, 9)),
             new("table", _random.Next(2) == 0 ? "compact" : "compact,delete", IsTiered: true, HasRetention: false, _random.Next(6, 30)),
-            DrawTopic("third"),
+            new("local", "delete", IsTiered: false, HasRetention: false, SegmentRecords: 1_000),
             DrawTopic("fourth"),
+            DrawTopic("fifth"),
         ];
         _cluster = await RecoveryGeneration.StartAsync(_buckets[^1], _topics, _random);
         await _cluster.CreateTopicsAsync();
         for (int generation = 0; generation < Generations; generation++)
         {
             await _cluster.RunAsync(steps: 20);
-            await WalrusCli.RunAsync("backup", _backups.Path, "--keep", "2", "--addr", _cluster.Address);
+            await BackupAsync(_cluster.Address);
             await _cluster.RunAsync(steps: 20);
 
             // The bits of the seed select the sequence, so that eight seeds cover all of them.
@@ -72,7 +74,7 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
         (RecoveryModel before, bool compacts) = (_cluster.Model, _random.Next(3) == 0);
         await using (RequestHook proxy = new(_cluster.Address, "READ ", compacts ? CompactAcrossCommitsAsync : _cluster.CommitAllAsync))
         {
-            await WalrusCli.RunAsync("backup", _backups.Path, "--keep", "2", "--addr", proxy.Address);
+            await BackupAsync(proxy.Address);
         }
 
         RecoveryModel after = _cluster.Model;
@@ -88,12 +90,15 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
     private async Task RebuildAsync()
     {
         await (_random.Next(4) > 0 ? CompactAcrossCommitsAsync() : Task.CompletedTask);
-        Dictionary<Confluent.Kafka.TopicPartition, long> safeEnds = await _cluster.WaitForUploadsAsync();
+        Dictionary<TopicPartition, long> safeEnds = await _cluster.WaitForUploadsAsync();
+        await BackupAsync(_cluster.Address);
+        (TopicPartition Partition, long End)[] backedUp = await _cluster.StableEndsAsync();
 
-        // The last requests come just before the loss.
+        // The last requests come just before the loss. The last schema never reaches the bucket.
         RecoveryGeneration lost = _cluster;
         await lost.DeleteRecordsAsync(_topics[0]);
         string[] oldest = await lost.OldestObjectsAsync();
+        _buckets[^1].IsDown = true;
         await lost.RegisterSchemaAsync();
         await ReplaceClusterAsync();
 
@@ -110,7 +115,21 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
         _cluster.Model = await _cluster.ReadAsync();
         lost.Model.CheckRebuild(_cluster.Model, _topics, safeEnds).ShouldBeEmpty();
         _cluster.UsedSchemaIds.UnionWith(lost.UsedSchemaIds);
+
+        // The rebuilt cluster gives the offsets of the last backup to other records.
+        foreach ((TopicPartition partition, long end) in backedUp)
+        {
+            await _cluster.FillAsync(partition, end);
+        }
+
+        await BackupAsync(_cluster.Address);
+        using TestStore bucket = new();
+        await using RecoveryGeneration copy = await RecoveryGeneration.StartAsync(bucket, _topics, _random);
+        await WalrusCli.RunAsync("restore", _backups.Path, "--addr", copy.Address);
+        _cluster.Model.CheckRestore(await copy.ReadAsync(), _topics).ShouldBeEmpty();
     }
+
+    private Task<string> BackupAsync(string address) => WalrusCli.RunAsync("backup", _backups.Path, "--keep", "2", "--addr", address);
 
     private async Task CompactAcrossCommitsAsync()
     {
@@ -126,6 +145,7 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
     private async Task ReplaceClusterAsync()
     {
         await _cluster.DisposeAsync();
+        _buckets[^1].IsDown = false;
         _cluster = await RecoveryGeneration.StartAsync(_buckets[^1], _topics, _random);
     }
 }
