@@ -8,6 +8,8 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>Under a fault that never heals, whatever has a healthy majority must make progress, and leaders must settle.</summary>
 internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
 {
+    public const string ProgressAfterUnflushedPowerLoss = nameof(ProgressAfterUnflushedPowerLoss);
+
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(25);
 
@@ -23,7 +25,9 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
     public async Task RunAsync()
     {
         int sick = fault.Start(world);
-        if (!PendingChecks.IsEnabled(ProgressRule(fault.Kind)) || !HasMajority([.. world.Nodes]))
+        bool hasLostWrites = world.Plan.Features is { PowerLoss: true, Fsync: not FsyncMode.Each };
+        if (!HasMajority([.. world.Nodes]) || !PendingChecks.IsEnabled(ProgressRule(fault.Kind))
+            || (hasLostWrites && !PendingChecks.IsEnabled(ProgressAfterUnflushedPowerLoss)))
         {
             return;
         }

@@ -18,6 +18,9 @@ internal static class PendingChecks
         LastingFaultCheck.ProgressRule(LastingFaultKind.HungDisk),
         LastingFaultCheck.ProgressRule(LastingFaultKind.TwoBrokenLinks),
 
+        // A follower that may have lost unflushed records does not count in a failover of that segment, even after it has caught up.
+        LastingFaultCheck.ProgressAfterUnflushedPowerLoss,
+
         // Balancing returns leaderships to a node with a broken link.
         LastingFaultCheck.SettlingRule(LastingFaultKind.BrokenLink),
         LastingFaultCheck.SettlingRule(LastingFaultKind.TwoBrokenLinks),

@@ -28,8 +28,9 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
             return new ValueTask<KafkaReply>(new KafkaReply(rejection));
         }
 
+        // A relaying node has checked the level. This node may still be loading the metadata, and must not return a fatal error.
         IReadOnlyList<string> keys = KeysOf(call.Fields);
-        if (keys.Count > 0 && CoordinatorErrors.RejectBelowLevel(call.Fields, context.View.State) is { } unsupported)
+        if (!call.IsRelayed && keys.Count > 0 && CoordinatorErrors.RejectBelowLevel(call.Fields, context.View.State) is { } unsupported)
         {
             return new ValueTask<KafkaReply>(new KafkaReply(unsupported));
         }
