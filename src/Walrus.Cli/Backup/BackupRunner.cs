@@ -20,6 +20,9 @@ internal sealed class BackupRunner(
 
     private const int CutsMax = 5;
 
+    /// <summary>From this cut on, a deletion that passes no consumer is only a warning, because retention may never pause.</summary>
+    private const int CutsForDeletions = 3;
+
     private const string TornWarning = "below format level 3, a backup can hold only a part of a transaction that ran during it: "
         + "raise the level with `cluster level 3`";
 
@@ -30,22 +33,23 @@ internal sealed class BackupRunner(
 
     private long _expected;
 
-    /// <summary>Creates a backup with the timestamp <paramref name="began"/>.</summary>
+    /// <summary>Creates a backup.</summary>
     /// <exception cref="ObjectStorage.ObjectStoreException">The store cannot be written.</exception>
     /// <exception cref="WalrusException">The cluster is unavailable or rejected a request.</exception>
-    public async Task<BackupResult> RunAsync(DateTimeOffset began, CancellationToken cancellationToken)
+    public async Task<BackupResult> RunAsync(CancellationToken cancellationToken)
     {
         for (var cuts = 1; ; cuts++)
         {
             var cut = await new ClusterCutReader(retrying, time, note).ReadAsync(cancellationToken);
             var copy = await CopyAsync(cut, cancellationToken);
-            if (copy.Conflicts.Count == 0 || cuts == CutsMax)
+            var reason = copy.Conflicts.Concat(cuts < CutsForDeletions ? copy.Deletions : []).FirstOrDefault();
+            if (reason is null || cuts == CutsMax)
             {
                 await _lease.ReleaseAsync(cancellationToken);
-                return new BackupResult(await SaveAsync(began, cut, copy, cancellationToken), copy.Conflicts.Count == 0);
+                return new BackupResult(await SaveAsync(cut, copy, cancellationToken), copy.Conflicts.Count == 0);
             }
 
-            note($"{copy.Conflicts[0]}: continuing with the current end offsets");
+            note($"{reason}: continuing with the current end offsets");
             if (cut.IsAtomic)
             {
                 await _lease.AcquireAsync(cancellationToken);
@@ -56,7 +60,7 @@ internal sealed class BackupRunner(
     private async Task<Copy> CopyAsync(ClusterCut cut, CancellationToken cancellationToken)
     {
         var context = new BackupContext(retrying, store, progress, _lease, cut);
-        var copy = new Copy([], [], []);
+        var copy = new Copy([], [], [], []);
         var planned = new List<(SavedTopicDocument Topic, PartitionBackup[] Partitions)>();
         foreach (var topic in cut.Cluster.Topics.Where(topic => cut.Topics.ContainsKey(topic.Id)))
         {
@@ -100,20 +104,20 @@ internal sealed class BackupRunner(
         var options = new ParallelOptions { MaxDegreeOfParallelism = PartitionsAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, copied.Length, options, async (at, token) => copied[at] = await partitions[at].RunAsync(token));
         copy.Topics.Add(new BackupTopic(topic with { Partitions = copied.Length }, copied));
-        foreach (var conflict in partitions.Select(static partition => partition.Conflict).OfType<string>())
+        foreach (var partition in partitions.Where(static partition => (partition.Conflict ?? partition.Deletion) is not null))
         {
             _urgent.Add(topic.Id);
-            copy.Conflicts.Add(conflict);
+            (partition.Conflict is null ? copy.Deletions : copy.Conflicts).Add(partition.Conflict ?? partition.Deletion!);
         }
     }
 
-    private async Task<BackupManifest> SaveAsync(DateTimeOffset began, ClusterCut cut, Copy copy, CancellationToken cancellationToken)
+    private async Task<BackupManifest> SaveAsync(ClusterCut cut, Copy copy, CancellationToken cancellationToken)
     {
         var ids = copy.Topics.Select(static topic => topic.Saved.Id).ToHashSet();
-        string[] warnings = [.. copy.Conflicts, .. copy.Omissions, .. cut.MayTearTransactions ? new[] { TornWarning } : []];
         var manifest = new BackupManifest(
             BackupManifest.CurrentVersion,
-            began,
+            // Milliseconds are the precision that is displayed, so that `restore --at` can match the time.
+            DateTimeOffset.FromUnixTimeMilliseconds(cut.Time.ToUnixTimeMilliseconds()),
             cut.Cluster with { Topics = [] },
             cut.Positions with
             {
@@ -127,7 +131,7 @@ internal sealed class BackupRunner(
             Registry = cut.Cluster.Level < 2
                 ? null
                 : await retrying.RetryAsync(client => RegistryTransfer.ReadAsync(client, cancellationToken), cancellationToken),
-            Warnings = warnings.Length > 0 ? warnings : null,
+            Warnings = [.. copy.Conflicts, .. copy.Deletions, .. copy.Omissions, .. cut.MayTearTransactions ? new[] { TornWarning } : []],
         };
         await store.SaveAsync(manifest, cancellationToken);
         return manifest;
@@ -136,6 +140,7 @@ internal sealed class BackupRunner(
     /// <summary>What was copied of one cut.</summary>
     /// <param name="Topics">The copied topics.</param>
     /// <param name="Conflicts">A message for each partition whose copy does not match the cut.</param>
+    /// <param name="Deletions">A message for each other partition whose oldest records were deleted.</param>
     /// <param name="Omissions">A message for each topic that was deleted.</param>
-    private sealed record Copy(List<BackupTopic> Topics, List<string> Conflicts, List<string> Omissions);
+    private sealed record Copy(List<BackupTopic> Topics, List<string> Conflicts, List<string> Deletions, List<string> Omissions);
 }

@@ -7,6 +7,9 @@ namespace Walrus.Cli.Backup;
 internal sealed record ClusterCut(
     SavedClusterDocument Cluster, PositionsDocument Positions, IReadOnlyDictionary<long, IReadOnlyList<PartitionCutDocument>> Topics)
 {
+    /// <summary>When the end offsets were requested.</summary>
+    public required DateTimeOffset Time { get; init; }
+
     /// <summary>True if all offset ranges are from one moment, which needs format level 3.</summary>
     public bool IsAtomic { get; init; }
 
@@ -41,14 +44,15 @@ internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider tim
 
         var positions = PositionsDocument.Concat(shards);
         return cluster.Level >= FormatLevel.Three.Value
-            ? await retrying.RetryAsync(client => ReadAtomicAsync(client, positions, cancellationToken), cancellationToken)
+            ? await retrying.RetryAsync(client => ReadAtomicAsync(client, cluster, positions, cancellationToken), cancellationToken)
             : await ReadByTopicAsync(positions, cancellationToken);
     }
 
     /// <summary>A failed request restarts the whole method, because the group log may no longer reach back to the cut.</summary>
-    private static async Task<ClusterCut> ReadAtomicAsync(
-        WalrusClient client, PositionsDocument earlier, CancellationToken cancellationToken)
+    private async Task<ClusterCut> ReadAtomicAsync(
+        WalrusClient client, SavedClusterDocument before, PositionsDocument earlier, CancellationToken cancellationToken)
     {
+        var began = time.GetUtcNow();
         var cut = await client.BackupCutAsync(cancellationToken);
         List<PositionsDocument> shards = [new(earlier.Cursors, earlier.Groups, [])];
         foreach (var (partition, end) in cut.GroupLogEnds.Index())
@@ -57,11 +61,16 @@ internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider tim
         }
 
         var topics = cut.Topics.ToDictionary(static topic => topic.Id, static topic => topic.Partitions);
-        return new ClusterCut(await client.SaveAsync(cancellationToken), PositionsDocument.Concat(shards), topics) { IsAtomic = true };
+        var cluster = await client.SaveAsync(cancellationToken);
+
+        // A topic that was deleted since the cut stays in the list, so that the backup reports it.
+        cluster = cluster with { Topics = [.. cluster.Topics.UnionBy(before.Topics, static topic => topic.Id)] };
+        return new ClusterCut(cluster, PositionsDocument.Concat(shards), topics) { Time = began, IsAtomic = true };
     }
 
     private async Task<ClusterCut> ReadByTopicAsync(PositionsDocument positions, CancellationToken cancellationToken)
     {
+        var began = time.GetUtcNow();
         var cluster = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
         var topics = new Dictionary<long, IReadOnlyList<PartitionCutDocument>>();
         var hasTransactions = false;
@@ -79,7 +88,7 @@ internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider tim
             }
         }
 
-        return new ClusterCut(cluster, positions, topics) { MayTearTransactions = hasTransactions };
+        return new ClusterCut(cluster, positions, topics) { Time = began, MayTearTransactions = hasTransactions };
     }
 
     /// <summary>Waits until no open transaction hides a record that the topic has now. Returns null if the topic is deleted.</summary>

@@ -26,9 +26,12 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
     public string? Conflict =>
         _truncatedAt is { } offset ? $"{Name} was truncated at offset {offset} during the backup"
         : context.Cut.IsAtomic && _layout.CompactedEnd > _cut.Stable ? $"{Name} was compacted with newer records during the backup"
-        : context.Cut.HasUnreadBelow(topic.Id, number, _layout.Start)
-            ? $"{Name} was deleted up to offset {_layout.Start} during the backup, which is past a saved consumer offset"
+        : context.Cut.HasUnreadBelow(topic.Id, number, _layout.Start) ? $"{Deletion}, which is past a saved consumer offset"
         : null;
+
+    /// <summary>After <see cref="RunAsync"/>: describes the records of the cut that were deleted before they were copied, if any.</summary>
+    public string? Deletion =>
+        Math.Min(_layout.Start, _cut.End) > _cut.Start ? $"{Name} was deleted up to offset {_layout.Start} during the backup" : null;
 
     private string Name => $"partition {number} of topic '{topic.Name}'";
 

@@ -38,7 +38,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             throw new BackupException($"the backup has no topic '{missing}': `backup list` shows what it has") { IsUsage = true };
         }
 
-        foreach (var warning in request.Backup.Warnings ?? [])
+        foreach (var warning in request.Backup.AllWarnings)
         {
             note($"warning: {warning}");
         }
@@ -46,14 +46,18 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         // Compacted topics, which need offset gaps between batches, exist only from format level 2. Older backups are restored without such
         // gaps, so that older clusters accept them.
         var maySkip = request.Backup.Cluster.Level >= 2;
+        var live = request.Resumes ? await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken) : null;
         var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)
         {
             var name = new TopicName(NameOf(topic, request));
             PartitionRestore[] partitions = [.. topic.Partitions.Select(part => new PartitionRestore(store, topic, part, name, maySkip))];
             await Task.WhenAll(partitions.Select(partition => partition.PrepareAsync(cancellationToken)));
+
+            // A restored topic has a new UUID. Resuming into the original would only rewind its consumers.
+            var isOriginal = live?.Topics.Any(other => other.Name == name.Value && other.Uuid == topic.Saved.Uuid) == true;
             targets[topic.Saved.Name] =
-                (partitions, await CheckTargetTopicAsync(partitions, name.Value, request.Resumes, cancellationToken));
+                (partitions, await CheckTargetTopicAsync(partitions, name.Value, request.Resumes, isOriginal, cancellationToken));
         }
 
         await ApplyAsync(
@@ -102,7 +106,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
 
     /// <summary>Checks the target topic without changing it, so that a conflict stops the restore before any write.</summary>
     private async Task<Present> CheckTargetTopicAsync(
-        PartitionRestore[] partitions, string name, bool resumes, CancellationToken cancellationToken)
+        PartitionRestore[] partitions, string name, bool resumes, bool isOriginal, CancellationToken cancellationToken)
     {
         TopicState state;
         try
@@ -114,7 +118,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             return default;
         }
 
-        if (resumes && state.Partitions.Count == partitions.Length
+        if (resumes && !isOriginal && state.Partitions.Count == partitions.Length
             && partitions.Zip(state.Partitions).All(pair => pair.First.CanResume(pair.Second)))
         {
             foreach (var partition in partitions)
@@ -127,8 +131,10 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
 
         return state.Partitions.All(partition => partition.EndOffset == 0)
             ? new Present(Begun: null, IsUnused: true)
-            : throw new BackupException(
-                $"topic '{name}' exists and has entries: use --as NAME, run `topics delete {name}`, "
+            : throw new BackupException(resumes
+                ? $"topic '{name}' has entries, but no restore of this backup created it: use --as NAME, or run `topics delete {name}`; "
+                    + $"nothing was changed"
+                : $"topic '{name}' exists and has entries: use --as NAME, run `topics delete {name}`, "
                     + $"or continue an interrupted restore with --resume; nothing was changed");
     }
 

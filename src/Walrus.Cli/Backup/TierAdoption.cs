@@ -17,6 +17,9 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
     /// <summary>The schema IDs to skip for each lost cluster: as many as a registry can hold.</summary>
     private const long SchemaIdsSkipped = Limits.SchemaVersionsMax;
 
+    /// <inheritdoc cref="TierInventory.Verifies"/>
+    public bool Verifies { get; init; }
+
     /// <summary>Attaches the tiered segments, and returns the manifest with each partition's resulting offset range.</summary>
     /// <param name="dropsUnknown">Whether to continue although objects are missing or unusable. The cluster deletes the latter.</param>
     /// <param name="cancellationToken">Interrupts the adoption.</param>
@@ -27,17 +30,19 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
         var target = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
         var cluster = target.Level >= 2 ? target.ClusterId
             : throw new BackupException("tiered storage needs format level 2: raise it with `cluster level 2`; nothing was changed");
-        var inventory = new TierInventory(store, note);
+        var inventory = new TierInventory(store, note) { Verifies = Verifies };
         var (manifest, savedEpoch) = await inventory.LoadNewestAsync(cancellationToken);
         if (owner.Cluster == cluster && !owner.IsAdopting)
         {
-            throw new BackupException($"{store.Location} already belongs to this cluster; nothing was changed");
+            note($"{store.Location} already belongs to this cluster; nothing was changed");
+            return manifest with { Topics = [] };
         }
 
         if (manifest.Cluster.ClusterId == cluster)
         {
             // This cluster wrote the manifest, so another cluster took over the tiered storage by mistake. Only restore the ownership.
             await store.PutAsync(TierOwner.Key, (owner with { Cluster = cluster, IsAdopting = false }).Encode(), cancellationToken);
+            note($"{store.Location} belongs to this cluster again");
             return manifest with { Topics = [] };
         }
 
@@ -81,6 +86,11 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
             CultureInfo.InvariantCulture,
             $"not restored: records that were not uploaded, transactions whose commit marker was not uploaded, "
                 + $"and changes to metadata and consumer offsets after {adopted.Time:u}"));
+        if (!Verifies)
+        {
+            note("without --verify, only the objects' trailers were checked: a read of a corrupt record will fail");
+        }
+
         string[] empty = [.. adopted.Topics.Where(static topic => topic.Entries == 0).Select(static topic => topic.Saved.Name)];
         if (empty.Length > 0)
         {

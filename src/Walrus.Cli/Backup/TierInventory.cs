@@ -10,9 +10,14 @@ internal sealed class TierInventory(IObjectStore store, Action<string> note)
     private const int RequestsAtOnce = 16;
     private const int ProblemsInErrorMax = 5;
 
+    private readonly List<string> _skippedManifests = [];
+
+    /// <summary>Whether to download and check all records, instead of only each object's trailer.</summary>
+    public bool Verifies { get; init; }
+
     /// <summary>Returns the newest readable manifest, and the <see cref="TierOwner.Epoch"/> of the cluster that wrote it.</summary>
     public async Task<(BackupManifest Manifest, int Epoch)> LoadNewestAsync(CancellationToken cancellationToken) =>
-        await LoadAllAsync(note, cancellationToken).Take(1).ToArrayAsync(cancellationToken) is [var newest]
+        await LoadAllAsync(_skippedManifests.Add, cancellationToken).Take(1).ToArrayAsync(cancellationToken) is [var newest]
             ? newest
             : throw new BackupException($"{store.Location} holds no readable manifest of the cluster's topics and settings");
 
@@ -32,7 +37,7 @@ internal sealed class TierInventory(IObjectStore store, Action<string> note)
             .. objects.Where(item => !(item.Key.Partition.Value < plans.GetValueOrDefault(item.Key.Topic)?.Length)),
             .. plans.Values.SelectMany(static partitions => partitions).SelectMany(static plan => plan.Unusable),
         ];
-        var problems = new List<string>();
+        var problems = _skippedManifests.ConvertAll(static text => $"{text}, and an older manifest can restore deleted records");
         if (unknown is [var first, ..])
         {
             problems.Add(
@@ -120,7 +125,25 @@ internal sealed class TierInventory(IObjectStore store, Action<string> note)
         return item.Length > trailer.Length
             && await store.ReadAsync($"{item.Key}", item.Length - trailer.Length, trailer, cancellationToken) == trailer.Length
             && SegmentIndex.TryReadSummary(item.Key, trailer) is { } summary && item.Length > SegmentIndex.BytesOf(summary.Chunks)
+            && (!Verifies || await AreChunksIntactAsync(item, summary.Chunks, cancellationToken))
             ? summary
             : null;
+    }
+
+    private async Task<bool> AreChunksIntactAsync(TierObject item, int count, CancellationToken cancellationToken)
+    {
+        var tail = new byte[SegmentIndex.BytesOf(count)];
+        if (await store.ReadAsync($"{item.Key}", item.Length - tail.Length, tail, cancellationToken) != tail.Length
+            || SegmentIndex.TryReadChunks(item.Key, tail, item.Length) is not { } chunks)
+        {
+            return false;
+        }
+
+        var buffer = new byte[chunks.Max(static chunk => chunk.Bytes)];
+        return await chunks.ToAsyncEnumerable().AllAsync(
+            async (chunk, token) =>
+                await store.ReadAsync($"{item.Key}", chunk.Position, buffer.AsMemory(0, chunk.Bytes), token) == chunk.Bytes
+                && Crc32C.Compute(buffer.AsSpan(0, chunk.Bytes)) == chunk.Checksum,
+            cancellationToken);
     }
 }

@@ -68,16 +68,14 @@ internal static class BackupCommand
     {
         using var objects = request.Target;
         var progress = new CopyDisplay(session.Context.Console, session.Time, "copied", request.IsQuiet);
-        // Truncate the backup's timestamp to milliseconds, the precision that is displayed, so that `restore --at` can match it.
-        var now = DateTimeOffset.FromUnixTimeMilliseconds(session.Time.GetUtcNow().ToUnixTimeMilliseconds());
         BackupManifest made;
         try
         {
             var store = new BackupStore(objects);
             await using var held = await store.LockAsync(session.Time, cancellationToken);
             var runner = new BackupRunner(WithRetries(session, request.RetryFor, progress), store, progress, session.Time, progress.Note);
-            (made, var isConsistent) = await runner.RunAsync(now, cancellationToken);
-            foreach (var warning in made.Warnings ?? [])
+            (made, var isConsistent) = await runner.RunAsync(cancellationToken);
+            foreach (var warning in made.AllWarnings)
             {
                 progress.Note($"warning: {warning}");
             }
@@ -141,7 +139,7 @@ internal static class BackupCommand
                 throw new BackupException($"{store.Location} holds no complete backup: create one with `backup {store.Location}`");
             }
 
-            foreach (var (time, warning) in manifests.SelectMany(backup => backup.Warnings ?? [], (backup, text) => (backup.Time, text)))
+            foreach (var (time, warning) in manifests.SelectMany(backup => backup.AllWarnings, (backup, text) => (backup.Time, text)))
             {
                 progress.Note($"warning: backup {TimeText(time)}: {warning}");
             }
@@ -251,7 +249,7 @@ internal static class BackupCommand
     private static void WriteWarnings(Utf8JsonWriter json, BackupManifest backup)
     {
         json.WriteStartArray("warnings"u8);
-        foreach (var warning in backup.Warnings ?? [])
+        foreach (var warning in backup.AllWarnings)
         {
             json.WriteStringValue(warning);
         }

@@ -34,6 +34,7 @@ internal static class RestoreCommand
             Description = "Rebuild a lost cluster from its tiered storage at TARGET, without copying data",
         };
         var drop = new Option<bool>("--drop-unknown") { Description = "With --adopt, delete unusable objects instead of failing" };
+        var verify = new Option<bool>("--verify") { Description = "With --adopt, first download all objects and check their records" };
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = BackupCommand.Quiet();
         var json = BackupCommand.Json();
@@ -41,7 +42,7 @@ internal static class RestoreCommand
             "restore",
             "Restore a whole backup into an empty cluster, or selected topics into any cluster")
             {
-                topics, name, groups, at, resume, adopt, drop, retryFor, quiet, json,
+                topics, name, groups, at, resume, adopt, drop, verify, retryFor, quiet, json,
             };
         target.AddTo(command);
         command.Validators.Add(result =>
@@ -53,6 +54,10 @@ internal static class RestoreCommand
             else if (result.GetValue(groups) && result.GetValue(name) is null)
             {
                 result.AddError("--with-groups requires --as");
+            }
+            else if (result.GetValue(verify) && !result.GetValue(adopt))
+            {
+                result.AddError("--verify requires --adopt; a restore from a backup always verifies its files");
             }
             else if (result.GetValue(adopt) ? result.GetValue(topics) is [_, ..] || result.GetValue(at) is not null : result.GetValue(drop))
             {
@@ -72,6 +77,7 @@ internal static class RestoreCommand
                 BackupCommand.IsJson(session, result.GetValue(json)))
             {
                 Adopts = result.GetValue(adopt), DropsUnknown = result.GetValue(drop), IncludesGroups = result.GetValue(groups),
+                Verifies = result.GetValue(verify),
             },
             cancellationToken));
         return command;
@@ -105,7 +111,8 @@ internal static class RestoreCommand
         try
         {
             backup = request.Adopts
-                ? await new TierAdoption(retrying, objects, progress, Note).RunAsync(request.DropsUnknown, cancellationToken)
+                ? await new TierAdoption(retrying, objects, progress, Note) { Verifies = request.Verifies }
+                    .RunAsync(request.DropsUnknown, cancellationToken)
                 : await FindAsync(objects, request.At, Note, cancellationToken);
             restored = request.Adopts ? backup.Topics : await new RestoreRunner(retrying, progress, Note).RunAsync(
                 objects,
@@ -135,14 +142,14 @@ internal static class RestoreCommand
                 }
             });
         }
-        else if (request.Adopts && !request.IsQuiet)
+        else if (request.Adopts && !request.IsQuiet && restored.Count > 0)
         {
             session.Output.Write(PartitionTable(session, restored));
             session.Note(
                 $"adopted {objects.Location} as this cluster's tiered storage, with the settings and consumer offsets saved at "
                     + $"{BackupCommand.TimeText(backup.Time)}");
         }
-        else if (!request.IsQuiet)
+        else if (!request.Adopts && !request.IsQuiet)
         {
             session.Note(
                 $"restored {BackupCommand.TopicsText(restored.Count)} with {BackupCommand.EntriesText(progress.Entries)}, "
@@ -210,5 +217,7 @@ internal static class RestoreCommand
         public bool DropsUnknown { get; init; }
 
         public bool IncludesGroups { get; init; }
+
+        public bool Verifies { get; init; }
     }
 }

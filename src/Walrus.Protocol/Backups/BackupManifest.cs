@@ -20,9 +20,15 @@ internal sealed record BackupManifest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RegistryCopy? Registry { get; init; }
 
-    /// <summary>What the backup lacks or cannot guarantee. A restore repeats these messages. Null if there are none.</summary>
+    /// <summary>What the backup lacks or cannot guarantee. Null in backups of releases up to f129492a.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>The messages that a restore prints. Transactions exist from format level 2.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> AllWarnings => Warnings ?? (Cluster.Level < 2
+        ? []
+        : ["an older walrus-cli wrote this backup, so it can hold only a part of a transaction: upgrade the backup job's walrus-cli"]);
 
     /// <summary>The approximate number of records in all topics of the backup.</summary>
     [JsonIgnore]

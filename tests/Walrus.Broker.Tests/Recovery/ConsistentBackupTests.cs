@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Confluent.Kafka;
 using Walrus.Broker.Tests.Compaction;
 using Walrus.Broker.Tests.Transactions;
@@ -64,15 +65,19 @@ public sealed class ConsistentBackupTests : IAsyncLifetime, IDisposable
         await _client.CompactAsync();
     }
 
-    [Fact]
-    public async Task Backup_WhoseUnreadRecordsAreProcessedAndDeleted_TakesANewCut()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Backup_WhoseReadOrUnreadRecordsAreDeleted_TakesANewCutAndHasItsTime(int committed)
     {
         await _client.CreateTopicAsync(Topic);
         await _client.WriteAsync("in=1", "in=2");
-        await CommitOffsetAsync(1);
+        await CommitOffsetAsync(committed);
+        long changedAt = 0;
 
-        await BackupAsync(duringCopy: async () =>
+        string report = await BackupAsync(duringCopy: async () =>
         {
+            changedAt = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
             await _client.WriteAsync("out=2");
             await CommitOffsetAsync(2);
             using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = _broker.Address }).Build();
@@ -80,15 +85,19 @@ public sealed class ConsistentBackupTests : IAsyncLifetime, IDisposable
         });
 
         (await RestoreElsewhereAsync()).ShouldBe(["2:out=2"]);
+        JsonElement.Parse(report).GetProperty("time").GetDateTimeOffset().ToUnixTimeMilliseconds().ShouldBeGreaterThanOrEqualTo(changedAt);
     }
 
-    [Fact]
-    public async Task Restore_OfABackupThatLostATopic_NamesTheTopic()
+    [Theory]
+    [InlineData("BACKUP-OFFSETS")]
+    [InlineData("READ ")]
+    public async Task Restore_OfABackupThatLostATopic_NamesTheTopic(string deletedBefore)
     {
         await _client.CreateTopicAsync(Topic);
         await _client.WriteAsync("a=1");
+        await CommitOffsetAsync(0);
 
-        (await BackupAsync(duringCopy: async () => await _client.DeleteAsync(Topic))).ShouldMention(Topic, "deleted");
+        (await BackupAsync(duringCopy: async () => await _client.DeleteAsync(Topic), deletedBefore)).ShouldMention(Topic, "deleted");
 
         (await WalrusCli.RunAsync("restore", Target, "--json", "--addr", _broker.Address)).ShouldMention(Topic, "deleted");
     }
@@ -135,11 +144,12 @@ public sealed class ConsistentBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Resume_IntoATopicWithOtherRecords_ChangesNothing()
+    public async Task Resume_IntoTheOriginalOrAnUnrelatedTopic_ChangesNothing()
     {
         await _client.CreateTopicAsync(Topic);
         await _client.WriteAsync("a=1", "b=1");
         await BackupAsync();
+        (await WalrusCli.FailAsync("restore", Target, Topic, "--resume", "--addr", _broker.Address)).ShouldMention(Topic, "no restore");
         await _client.DeleteAsync(Topic);
         await _client.CreateTopicAsync(Topic);
         await _client.WriteAsync("other=1");
@@ -175,9 +185,9 @@ public sealed class ConsistentBackupTests : IAsyncLifetime, IDisposable
     private async Task CommitOffsetAsync(long offset) =>
         await _client.ResetOffsetsAsync(new("app", GroupKind.Kafka, Topic, new LogPosition(LogPositionKind.Offset, offset)));
 
-    private async Task<string> BackupAsync(Func<Task>? duringCopy = null)
+    private async Task<string> BackupAsync(Func<Task>? duringCopy = null, string request = "READ ")
     {
-        await using RequestHook proxy = new(_broker.Address, "READ ", duringCopy ?? (static () => Task.CompletedTask));
+        await using RequestHook proxy = new(_broker.Address, request, duringCopy ?? (static () => Task.CompletedTask));
         return await WalrusCli.RunAsync("backup", Target, "--json", "--addr", proxy.Address);
     }
 

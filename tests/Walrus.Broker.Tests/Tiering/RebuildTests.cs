@@ -59,7 +59,7 @@ public sealed class RebuildTests : IDisposable
         await client.ConfigureAsync(Topic, Tiered.Patch("cleanup.policy=compact"));
         await client.CompactAsync();
         (await client.ScanAsync()).ShouldBe(expected);
-        (await WalrusCli.FailAsync("restore", _store.Location, "--adopt", "--addr", broker.Address)).ShouldContain("already belongs");
+        (await AdoptAsync(broker.Address, "--json")).ShouldContain("already belongs");
     }
 
     [Fact]
@@ -105,6 +105,34 @@ public sealed class RebuildTests : IDisposable
         await stale.UntilProblemAsync("belongs to cluster");
         await Wait.UntilAsync(() => _store.Segments.Length == 1);
         _store.Segments.ShouldBe([objects[2]]);
+    }
+
+    [Fact]
+    public async Task Adoption_WithACorruptRecordOrManifest_Stops()
+    {
+        await using (WalrusBroker lost = await WalrusBroker.StartAsync(Options))
+        {
+            await using WalrusClient writer = Connect(lost.Address);
+            await writer.CreateTieredAsync();
+            await writer.WriteAsync("k=value");
+            await writer.UntilRemoteAsync(1);
+            await writer.CreateTopicAsync("later");
+            await Wait.UntilAsync(() => Manifests().Length > 1);
+        }
+
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);
+        foreach (string file in new[] { _store.PathOf(_store.Segments[0]), Manifests()[^1] })
+        {
+            byte[] intact = await File.ReadAllBytesAsync(file);
+            await File.WriteAllBytesAsync(file, [.. intact[..66], (byte)~intact[66], .. intact[67..]]);
+            (await WalrusCli.FailAsync("restore", _store.Location, "--adopt", "--verify", "--addr", broker.Address))
+                .ShouldMention(file, "--drop-unknown");
+            await File.WriteAllBytesAsync(file, intact);
+        }
+
+        await AdoptAsync(broker.Address, "--verify");
+
+        string[] Manifests() => [.. Directory.GetFiles(_store.PathOf("manifests"), "*.json").Order(StringComparer.Ordinal)];
     }
 
     private Task<string> AdoptAsync(string address, params string[] flags) =>
