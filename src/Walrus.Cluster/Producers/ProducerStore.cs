@@ -17,7 +17,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     /// <summary>Loads all snapshots. An undecodable snapshot counts as missing, and recovery then queries peers.</summary>
     public void Load()
     {
-        foreach (Topic topic in engine.EnumerateTopics())
+        foreach (Topic topic in engine.EnumerateTopics().OrderBy(topic => topic.Name.Value, StringComparer.Ordinal))
         {
             if (TryParse(topic.Name, out PartitionId partition) && topic.Partitions[0] is { } log && Read(log) is { } stored)
             {

@@ -26,7 +26,8 @@ internal sealed class ReplicaTable(HostContext context, SegmentWork work, Cancel
     /// <exception cref="InvalidDataException">The fence log has an unknown format.</exception>
     public async Task LoadAsync(BootMark now, CancellationToken cancellationToken)
     {
-        foreach (Topic topic in context.Engine.EnumerateTopics())
+        // The order of string hashes differs between processes, so a simulator seed would not repeat.
+        foreach (Topic topic in context.Engine.EnumerateTopics().OrderBy(topic => topic.Name.Value, StringComparer.Ordinal))
         {
             if (SegmentNames.TryParse(topic.Name, out SegmentId id, out int replaced))
             {
