@@ -20,7 +20,7 @@ public sealed class OptionsTests
         Refused(Options() with { Tick = Limits.RaftTickMax + TimeSpan.FromTicks(1) }).ShouldContain("Tick");
         Refused(Options() with { Snapshots = new SnapshotPolicy { Entries = 0 } }).ShouldContain("Entries");
         Refused(Options() with { Snapshots = new SnapshotPolicy { Bytes = 0 } }).ShouldContain("Bytes");
-        Refused(Options() with { Snapshots = new SnapshotPolicy { RetainedEntries = -1 } }).ShouldContain("EntriesKept");
+        Refused(Options() with { Snapshots = new SnapshotPolicy { RetainedEntries = -1 } }).ShouldContain("RetainedEntries");
     }
 
     [Fact]
