@@ -93,21 +93,25 @@ internal sealed partial class BackupStore(IObjectStore objects)
             .ToListAsync(cancellationToken);
 
     /// <summary>
-    /// Commits a backup by writing its manifest. First checks that the backup's files still exist: in a bucket, the lock is only a lease,
-    /// so another backup may have deleted them.
+    /// Commits a backup by writing its manifest. Checks before and afterwards that the backup's files exist: in a bucket, the lock is only
+    /// a lease, so another backup can delete them while the manifest is in flight.
     /// </summary>
     public async Task SaveAsync(BackupManifest manifest, CancellationToken cancellationToken)
     {
-        var present = await objects.ListAsync(Topics, cancellationToken).ToHashSetAsync(cancellationToken: cancellationToken);
-        foreach (var (topic, partition, run) in manifest.Files)
+        var missing = await FindMissingFileAsync(manifest, cancellationToken);
+        if (missing is null)
         {
-            if (KeyOf(topic, partition, run) is var key && !present.Contains(new ObjectInfo(key, run.Bytes)))
+            await objects.PutAsync(KeyOf(manifest), ManifestFile.Encode(manifest), cancellationToken);
+            missing = await FindMissingFileAsync(manifest, cancellationToken);
+            if (missing is null)
             {
-                throw new BackupException($"{objects.NameOf(key)} was deleted or changed during the backup: run the backup again");
+                return;
             }
+
+            await objects.DeleteAsync(KeyOf(manifest), cancellationToken);
         }
 
-        await objects.PutAsync(KeyOf(manifest), ManifestFile.Encode(manifest), cancellationToken);
+        throw new BackupException($"{objects.NameOf(missing)} was deleted or changed during the backup: run the backup again");
     }
 
     /// <summary>
@@ -171,6 +175,15 @@ internal sealed partial class BackupStore(IObjectStore objects)
         var key = KeyOf(run.Of(topic, partition), new Offset(run.End));
         await objects.PutAsync(key, content.ToAsyncEnumerable(), cancellationToken);
         _identified[new ObjectInfo(key, run.Bytes)] = (partition, run);
+    }
+
+    private async Task<string?> FindMissingFileAsync(BackupManifest manifest, CancellationToken cancellationToken)
+    {
+        var present = await objects.ListAsync(Topics, cancellationToken).ToHashSetAsync(cancellationToken: cancellationToken);
+        return manifest.Files.Select(static file => new ObjectInfo(KeyOf(file.Topic, file.Partition, file.Run), file.Run.Bytes))
+            .Where(file => !present.Contains(file))
+            .Select(static file => file.Key)
+            .FirstOrDefault();
     }
 
     /// <summary>True if the prefix has no backup, but has objects that no interrupted backup can have left.</summary>

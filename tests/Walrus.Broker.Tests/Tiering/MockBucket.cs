@@ -26,6 +26,9 @@ public abstract class MockBucket : IAsyncDisposable
         _server.Run(ServeAsync);
     }
 
+    /// <summary>Runs before each PUT request, with its key and the stored objects.</summary>
+    internal Action<string, Dictionary<string, byte[]>>? BeforePut { get; set; }
+
     /// <summary>The URL of the bucket, which is named <c>box</c>.</summary>
     protected abstract string Location { get; }
 
@@ -91,6 +94,11 @@ public abstract class MockBucket : IAsyncDisposable
         Response response;
         lock (_gate)
         {
+            if (HttpMethods.IsPut(context.Request.Method))
+            {
+                BeforePut?.Invoke(key, Objects);
+            }
+
             bool isDenied = key.StartsWith(Denied, StringComparison.Ordinal);
             response = isDenied ? Error(403, "AccessDenied") : Handle(context.Request, key, body.ToArray());
         }

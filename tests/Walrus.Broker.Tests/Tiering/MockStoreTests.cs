@@ -45,6 +45,26 @@ public sealed class AmazonMockTests() : MockStoreTests(new MockS3())
         (PartSizes.Default.ObjectBytesMax >> 30).ShouldBe(523);
     }
 
+    [Fact]
+    public async Task Backup_WhoseFileIsDeletedWhileTheManifestIsInFlight_FailsAndLeavesNoManifest()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync();
+        await WalrusCli.RunAsync(["register", "orders", "--addr", broker.Address]);
+        await WalrusCli.RunAsync(["put", "orders", "one", "--addr", broker.Address]);
+        Bucket.BeforePut = static (key, objects) =>
+        {
+            if (key.StartsWith("p/backups/", StringComparison.Ordinal))
+            {
+                objects.Remove(objects.Keys.Single(static other => other.EndsWith(".segment", StringComparison.Ordinal)));
+            }
+        };
+
+        (await WalrusCli.FailAsync(Backup("p", broker))).ShouldMention("was deleted or changed during the backup");
+
+        using IObjectStore store = Open("p");
+        (await KeysAsync(store, "backups")).ShouldBeEmpty();
+    }
+
     [Theory]
     [InlineData("src/Walrus.Cli", "walrus-cli")]
     [InlineData("src/Walrus.Node", "walrus")]
