@@ -72,19 +72,16 @@ internal sealed class Snapshotter(HostContext context, RaftNode core)
             return;
         }
 
-        _writing = WriteAsync(new Snapshot(applied, members, bytes.Length, Crc32C.Compute(bytes.Span)), bytes);
+        Snapshot snapshot = new(applied, members, bytes.Length, Crc32C.Compute(bytes.Span));
+        _writing = BackgroundWork.Start(() => context.Store.WriteSnapshotAsync(snapshot, bytes));
+        _ = WakeAfterAsync(_writing);
     }
 
-    private async Task<IWrittenSnapshot> WriteAsync(Snapshot snapshot, ReadOnlyMemory<byte> bytes)
+    /// <summary>A loop that woke before the task completed would not see the result until its next tick.</summary>
+    private async Task WakeAfterAsync(Task writing)
     {
-        try
-        {
-            return await BackgroundWork.Start(() => context.Store.WriteSnapshotAsync(snapshot, bytes));
-        }
-        finally
-        {
-            context.Inbox.Wake();
-        }
+        await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        context.Inbox.Wake();
     }
 
     private async ValueTask EndAsync(Task<IWrittenSnapshot> writing)
