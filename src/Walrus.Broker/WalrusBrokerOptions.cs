@@ -28,6 +28,9 @@ public sealed record WalrusBrokerOptions
     /// </summary>
     public string? Join { get; init; }
 
+    /// <summary>The broker's zone, like Kafka's <c>broker.rack</c>. A cluster spreads replicas over its zones.</summary>
+    public string? Rack { get; init; }
+
     /// <summary>The peer port. The default, 0, selects a free port.</summary>
     public int NodePort { get; init; }
 
@@ -93,6 +96,12 @@ public sealed record WalrusBrokerOptions
             throw new ArgumentException($"Join: '{Join}' is not a valid address; use HOST:PORT, such as 127.0.0.1:6000.");
         }
 
+        if (Rack is not null && !Cluster.NodeMetadata.IsName(Rack))
+        {
+            throw new ArgumentException(
+                $"Rack: '{Rack}' is not a valid rack; use 1 to {Limits.NodeNameCharsMax} printable ASCII characters without spaces.");
+        }
+
         PeerTlsFiles? files = CertificatesDirectory is null ? null : PeerTlsFiles.In(CertificatesDirectory);
         return new NodeOptions
         {
@@ -101,6 +110,7 @@ public sealed record WalrusBrokerOptions
             Client = new ListenAddress("127.0.0.1", Port),
             Raft = new ListenAddress("127.0.0.1", NodePort),
             Http = EffectiveHttpPort is { } http ? new ListenAddress("127.0.0.1", http) : null,
+            Rack = Rack,
             Join = Join is null ? null : member,
             JournalFileBytes = ownDirectory is null ? Limits.JournalFileBytesDefault : SmallJournalFileBytes,
             JournalFiles = ownDirectory is null ? Limits.JournalFilesDefault : Limits.JournalFilesMin,

@@ -47,6 +47,18 @@ internal sealed class Scene : IMetadataListener
         return scene;
     }
 
+    /// <summary>A cluster with one node for each letter, which is the node's rack. A hyphen means no rack.</summary>
+    public static Scene InZones(string racks)
+    {
+        Scene scene = Of(racks.Length, level: 3);
+        foreach ((int index, char rack) in racks.Index())
+        {
+            scene.Do(new SetRack(Life(index + 1), rack == '-' ? null : $"{rack}"));
+        }
+
+        return scene;
+    }
+
     public static NodeIncarnation Life(int node, int incarnation = 1) => new(new NodeId(node), new Incarnation(incarnation));
 
     public static ReplicaSet Nodes(params int[] nodes) => ReplicaSet.Of([.. nodes.Select(node => new NodeId(node))]);

@@ -86,6 +86,9 @@ internal sealed record NodeOptions
     /// <summary>The display name. Null means <c>node-ID</c>.</summary>
     public string? NodeName { get; init; }
 
+    /// <summary>The node's zone, or null.</summary>
+    public string? Rack { get; init; }
+
     /// <summary>The peer address of an existing member through which this node joins the cluster.</summary>
     public PeerAddress? Join { get; init; }
 

@@ -40,7 +40,7 @@ public sealed record DescribeClusterResponse(
             at.Int32(broker.Id);
             at.Text(broker.Host);
             at.Int32(broker.Port);
-            at.Text(null);
+            at.Text(broker.Rack);
         });
         to.Int32(Rights);
         to.EndStruct();

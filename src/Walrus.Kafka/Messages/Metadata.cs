@@ -30,7 +30,11 @@ public sealed record MetadataRequest(IReadOnlyList<TopicReference>? Topics, bool
 }
 
 /// <summary>A broker's ID and advertised address.</summary>
-public sealed record KafkaBroker(int Id, string Host, int Port);
+public sealed record KafkaBroker(int Id, string Host, int Port)
+{
+    /// <summary>The broker's rack, or null.</summary>
+    public string? Rack { get; init; }
+}
 
 /// <summary>A partition in a Metadata response. Reachable replicas are reported as in sync, and the others as offline.</summary>
 public sealed record MetadataPartition(
@@ -71,7 +75,7 @@ public sealed record MetadataResponse(
             at.Int32(broker.Port);
             if (at.Version >= 1)
             {
-                at.Text(null);
+                at.Text(broker.Rack);
             }
         });
         if (to.Version >= 2)

@@ -104,6 +104,7 @@ internal static class CommandLine
         Raft = new ListenAddress(parsed.GetValue(flags.RaftHost)!, parsed.GetValue(flags.RaftPort)),
         RaftAdvertisedHost = parsed.GetValue(flags.RaftAdvertiseHost),
         NodeName = parsed.GetValue(flags.NodeName),
+        Rack = parsed.GetValue(flags.Rack),
         Join = parsed.GetValue(flags.Join),
         InitialPeers = [.. parsed.GetValue(flags.InitialPeers) ?? []],
         PeerTls = parsed.GetValue(flags.PeerCertificate) is { } certificate

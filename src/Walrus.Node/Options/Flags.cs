@@ -58,6 +58,10 @@ internal sealed class Flags
         "--node-name", "NAME", "Display name of this node (default: node-N).", null,
         $"1 to {Limits.NodeNameCharsMax} printable characters without spaces", TryNodeName);
 
+    public Option<string?> Rack { get; } = Flag<string?>(
+        "--rack", "ZONE", "Zone of this node. Replicas and Raft voters are spread over the zones.", null,
+        $"1 to {Limits.NodeNameCharsMax} printable ASCII characters without spaces", TryNodeName);
+
     public Option<string?> ClientAdvertiseHost { get; } =
         Flag<string?>(
             "--client-advertise-host",
@@ -300,7 +304,7 @@ internal sealed class Flags
         ConfigFile,
         NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, NoHttp, Console, SchemaRegistry,
         Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
-        JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, RaftHost, RaftPort,
+        JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, Rack, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
         Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
         ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,

@@ -93,6 +93,7 @@ public sealed class GoldenTests
     [
         new RotateSecret(5, ClusterSecret.From([.. Enumerable.Repeat((byte)'s', ClusterSecret.Length)])!),
         new ConfirmSecret(new NodeId(2), Generation: 5),
+        new SetRack(Life(2), "eu"),
     ];
 
     private static Grant Write =>

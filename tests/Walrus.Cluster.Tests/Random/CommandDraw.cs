@@ -37,6 +37,7 @@ internal sealed class CommandDraw(System.Random random)
                 state.SecretGeneration + 1, ClusterSecret.From(random.GetItems<byte>([0, 7, 255], ClusterSecret.Length))!),
             0 => new CreateSecret(ClusterSecret.From(random.GetItems<byte>([0, 7, 255], ClusterSecret.Length))!),
             1 => new ConfirmSecret(AnyNode(), state.SecretGeneration),
+            _ when Chance(50) => new SetRack(AnyLife(state), Chance(20) ? null : $"zone-{random.Next(3)}"),
             _ => new SetListeners(
                 AnyLife(state), new([.. Names.Take(random.Next(3)).Select(name => new AdvertisedListener(name, new(name, 1)))])),
         },

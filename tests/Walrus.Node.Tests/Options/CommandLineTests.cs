@@ -220,6 +220,8 @@ public sealed class CommandLineTests
     [InlineData("--join", "127.0.0.1")]
     [InlineData("--join", "127.0.0.1:0")]
     [InlineData("--initial-peer", ":6001")]
+    [InlineData("--rack", "two words")]
+    [InlineData("--rack", "zürich")]
     [InlineData("--node-name", "two words")]
     [InlineData("--acks", "most")]
     public void Parse_ClusterFlagThatMakesNoSense_IsAUsageErrorThatNamesIt(string flag, string value)

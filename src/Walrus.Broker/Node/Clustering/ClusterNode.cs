@@ -340,8 +340,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _loops.Run("the store format upgrade", new StoreFormatUpgrader(View, _context.Engine).RunAsync);
         _loops.Run("disk-full reporting", _disks.RunAsync);
         _loops.Run("Raft membership reconciliation", members.RunAsync);
-        ListenerPublisher listeners = new(View, Proposer, Advertised.Listeners, _context.Logging.CreateLogger<ListenerPublisher>());
-        _loops.Run("publishing the listeners", listeners.RunAsync);
+        NodeSettingsPublisher publisher = new(View, Proposer, _context.Logging.CreateLogger<NodeSettingsPublisher>());
+        _loops.Run("publishing the listeners", stop => publisher.PublishListenersAsync(Advertised.Listeners, stop));
+        _loops.Run("publishing the rack", stop => publisher.PublishRackAsync(_context.Options.Rack, stop));
         Data.RunIn(_loops, Liveness, _disks, Group);
     }
 

@@ -28,6 +28,7 @@ internal enum CommandKind : byte
     DeleteTopic = 17,
     ConfigureTopic = 18,
     AddPartitions = 19,
+    SetRack = 20,
     BeginSeal = 32,
     CompleteSeal = 33,
     SetReplicas = 34,

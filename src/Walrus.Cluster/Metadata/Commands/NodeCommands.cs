@@ -57,6 +57,9 @@ public sealed record RemoveNode(NodeId Node, bool IsForced) : MetadataCommand;
 /// <param name="Listeners">All its named listeners.</param>
 public sealed record SetListeners(NodeIncarnation Incarnation, AdvertisedListeners Listeners) : MetadataCommand;
 
+/// <summary>Sets a node's rack, or clears it if <paramref name="Rack"/> is null. A stale incarnation is rejected.</summary>
+public sealed record SetRack(NodeIncarnation Incarnation, string? Rack) : MetadataCommand;
+
 /// <summary>
 /// Sets the cluster secret, with which nodes authenticate each other, unless one exists. Each node that is registered at that moment must
 /// then propose <see cref="ConfirmSecret"/>.

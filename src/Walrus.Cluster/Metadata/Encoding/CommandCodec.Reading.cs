@@ -16,6 +16,7 @@ public static partial class CommandCodec
         CommandKind.RegisterNode => ReadRegister(ref from),
         CommandKind.ActivateNode => new ActivateNode(from.ReadNodeIncarnation()),
         CommandKind.SetListeners => new SetListeners(from.ReadNodeIncarnation(), from.ReadListeners()),
+        CommandKind.SetRack => new SetRack(from.ReadNodeIncarnation(), from.ReadRack()),
         CommandKind.CreateSecret => from.ReadSecret() is { } secret ? new CreateSecret(secret) : null,
         CommandKind.ConfirmSecret => ReadConfirmSecret(version, ref from),
         CommandKind.RotateSecret =>

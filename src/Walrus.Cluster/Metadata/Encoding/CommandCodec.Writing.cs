@@ -14,6 +14,7 @@ public static partial class CommandCodec
         RegisterNode register => WriteRegister(register, into),
         ActivateNode activate => into.Begin(CommandKind.ActivateNode).Write(activate.Incarnation),
         SetListeners set => into.Begin(CommandKind.SetListeners).Write(set.Incarnation).Write(set.Listeners),
+        SetRack set => into.Begin(CommandKind.SetRack).Write(set.Incarnation).WriteRack(set.Rack),
         CreateSecret create => into.Begin(CommandKind.CreateSecret).Write(create.Secret),
         RotateSecret rotate => into.Begin(CommandKind.RotateSecret).Number(rotate.Generation).Write(rotate.Secret),
         ConfirmSecret { Generation: > 0 } confirm =>

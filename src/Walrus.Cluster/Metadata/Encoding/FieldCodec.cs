@@ -59,6 +59,14 @@ internal static class FieldCodec
         return from.Checked(name, NodeMetadata.IsName(name));
     }
 
+    public static MetadataWriter WriteRack(this MetadataWriter into, string? rack) => into.Text(rack ?? "");
+
+    public static string? ReadRack(this ref MetadataReader from)
+    {
+        string rack = from.Text(Limits.NodeNameCharsMax);
+        return rack.Length == 0 ? null : from.Checked(rack, NodeMetadata.IsName(rack));
+    }
+
     public static TopicName ReadTopicName(this ref MetadataReader from)
     {
         from.Require(TopicName.TryParse(from.Name(), out TopicName name));

@@ -100,6 +100,7 @@ public static partial class SnapshotCodec
             PeerAddress = from.ReadAddress(),
             Listeners = level >= FormatLevel.Two ? from.ReadListeners() : AdvertisedListeners.None,
             LacksSecret = level >= FormatLevel.Two && from.Flag(),
+            Rack = level >= FormatLevel.Three ? from.ReadRack() : null,
         };
     }
 

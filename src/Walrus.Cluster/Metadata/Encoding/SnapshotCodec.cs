@@ -108,7 +108,12 @@ public static partial class SnapshotCodec
             .Text(node.Name)
             .Write(node.ClientAddress)
             .Write(node.PeerAddress);
-        return level >= FormatLevel.Two ? into.Write(node.Listeners).Flag(node.LacksSecret) : into;
+        if (level >= FormatLevel.Two)
+        {
+            into.Write(node.Listeners).Flag(node.LacksSecret);
+        }
+
+        return level >= FormatLevel.Three ? into.WriteRack(node.Rack) : into;
     }
 
     private static MetadataWriter Write(MetadataWriter into, TopicMetadata topic, FormatLevel level)

@@ -48,6 +48,9 @@ public sealed record NodeMetadata
     /// <summary>The node's client listeners other than <see cref="ClientAddress"/>. Stored from format level 2.</summary>
     public AdvertisedListeners Listeners { get; init; } = AdvertisedListeners.None;
 
+    /// <summary>The node's zone (<c>--rack</c>), or null. It has the syntax of <see cref="Name"/>. Stored from format level 3.</summary>
+    public string? Rack { get; init; }
+
     /// <summary>
     /// True if the node registered before the cluster secret was created, and has not yet confirmed that it has stored the secret.
     /// </summary>

@@ -30,6 +30,7 @@ public static class MetadataRules
             ChangeSchemas change => SchemaTransition.Change(state, change),
             RegisterNode register => RegisterTransition.Register(state, register, bounds),
             ActivateNode activate => NodeTransitions.Activate(state, activate),
+            SetRack set => NodeTransitions.SetRack(state, set),
             SetListeners set => NodeTransitions.SetListeners(state, set),
             CreateSecret create => SecretTransitions.Create(state, create),
             RotateSecret rotate => SecretTransitions.Rotate(state, rotate),

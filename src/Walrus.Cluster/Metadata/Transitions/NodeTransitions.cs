@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>Applies status and listener changes to registered nodes.</summary>
+/// <summary>Applies status, listener and rack changes to registered nodes.</summary>
 internal static class NodeTransitions
 {
     public static MetadataTransition Activate(ClusterMetadata state, ActivateNode command)
@@ -16,20 +16,11 @@ internal static class NodeTransitions
             : Change(state, node, NodeStatus.Alive, new NodeActivated(node.Id));
     }
 
-    public static MetadataTransition SetListeners(ClusterMetadata state, SetListeners command)
-    {
-        if (AssignmentRules.CheckIncarnation(state, command.Incarnation) is { } rejection)
-        {
-            return MetadataTransition.Unchanged(state, rejection);
-        }
+    public static MetadataTransition SetListeners(ClusterMetadata state, SetListeners command) =>
+        Configure(state, command.Incarnation, command.Listeners.IsValid, node => node with { Listeners = command.Listeners });
 
-        NodeMetadata node = state.Nodes[command.Incarnation.Node];
-        return !command.Listeners.IsValid ? MetadataTransition.Rejected(state, MetadataError.InvalidValue)
-            : node.Listeners == command.Listeners ? AlreadyApplied(state, node)
-            : MetadataTransition.Done(
-                state.With(node with { Listeners = command.Listeners }),
-                new MetadataResult(MetadataOutcome.Done) { Node = node.CurrentIncarnation });
-    }
+    public static MetadataTransition SetRack(ClusterMetadata state, SetRack command) => Configure(
+        state, command.Incarnation, command.Rack is null || NodeMetadata.IsName(command.Rack), node => node with { Rack = command.Rack });
 
     public static MetadataTransition Drain(ClusterMetadata state, DrainNode command)
     {
@@ -67,6 +58,21 @@ internal static class NodeTransitions
             ? MetadataTransition.Unchanged(
                 state, MetadataResult.Reject(MetadataError.NodeInUse, node.CurrentIncarnation) with { Count = uses })
             : Change(state, node, NodeStatus.Removed, new NodeRemoved(node.Id));
+    }
+
+    private static MetadataTransition Configure(
+        ClusterMetadata state, NodeIncarnation incarnation, bool isValid, Func<NodeMetadata, NodeMetadata> change)
+    {
+        if (AssignmentRules.CheckIncarnation(state, incarnation) is { } rejection)
+        {
+            return MetadataTransition.Unchanged(state, rejection);
+        }
+
+        NodeMetadata node = state.Nodes[incarnation.Node];
+        NodeMetadata changed = change(node);
+        return !isValid ? MetadataTransition.Rejected(state, MetadataError.InvalidValue)
+            : changed == node ? AlreadyApplied(state, node)
+            : MetadataTransition.Done(state.With(changed), new MetadataResult(MetadataOutcome.Done) { Node = incarnation });
     }
 
     private static MetadataTransition Change(ClusterMetadata state, NodeMetadata node, NodeStatus status, MetadataEvent happened) =>

@@ -60,6 +60,7 @@ internal static class RegisterTransition
         NodeMetadata node = Describe(known.Id, status, hasNewStore ? known.StoreNumber + 1 : known.StoreNumber, command) with
         {
             Listeners = known.Listeners,
+            Rack = known.Rack,
             LacksSecret = known.LacksSecret,
         };
         if (node == known)

@@ -8,9 +8,14 @@ namespace Walrus.Broker.Frontends.Kafka.Configs;
 internal static class BrokerConfigs
 {
     /// <summary>Returns the read-only broker configs, sorted by name.</summary>
-    public static IEnumerable<DescribedConfig> Describe(TopicSettings defaults, KafkaOptions options)
+    public static IEnumerable<DescribedConfig> Describe(TopicSettings defaults, KafkaOptions options, string? rack)
     {
         yield return Of("auto.create.topics.enable", options.CreatesTopics ? "true" : "false", ConfigType.Boolean);
+        if (rack is not null)
+        {
+            yield return Of("broker.rack", rack, ConfigType.Text);
+        }
+
         yield return Of("compression.type", "producer", ConfigType.Text);
         yield return Of("default.replication.factor", Text(defaults.ReplicationFactor), ConfigType.Int);
         yield return Of("delete.topic.enable", "true", ConfigType.Boolean);

@@ -87,12 +87,14 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
                     KafkaError.None, query.Type, query.Name, Wanted(query, context.Configs.Describe(topic.Configuration)));
         }
 
+        // An empty name requests the defaults of all brokers.
+        string? rack = query.Name.Length == 0 ? null : context.View.State.FindNode(context.View.Own.Node)?.Rack;
         return IsOwn(query)
             ? new DescribedResource(
                 KafkaError.None,
                 query.Type,
                 query.Name,
-                Wanted(query, BrokerConfigs.Describe(context.View.State.Configuration.TopicDefaults, context.Options)))
+                Wanted(query, BrokerConfigs.Describe(context.View.State.Configuration.TopicDefaults, context.Options, rack)))
             : new DescribedResource(KafkaError.InvalidRequest, query.Type, query.Name, [], NotMine(query.Type, query.Name));
     }
 

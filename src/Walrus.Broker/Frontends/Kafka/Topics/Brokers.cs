@@ -31,7 +31,7 @@ internal sealed class Brokers(KafkaContext context)
         NodeAddress address = context.Options.Advertised is not { } advertised || client.Local is not { } local ? node.ClientAddress
             : node.Id == context.View.Own.Node ? advertised.OwnAddress(local)
             : advertised.AddressOf(node, local);
-        return new KafkaBroker((int)node.Id.Value, address.Host, address.Port);
+        return new KafkaBroker((int)node.Id.Value, address.Host, address.Port) { Rack = node.Rack };
     }
 
     public static int IdOf(NodeId node) => (int)Math.Min(node.Value, int.MaxValue);
