@@ -55,6 +55,8 @@ internal sealed class FailingFileSystem(IFileSystem inner, DiskFaults faults) : 
     /// <inheritdoc/>
     public long FreeBytes(string directory) => faults.IsFull ? 0 : inner.FreeBytes(directory);
 
+    public long? TotalBytes(string directory) => inner.TotalBytes(directory);
+
     /// <inheritdoc/>
     public IDisposable Lock(string path) => inner.Lock(path);
 

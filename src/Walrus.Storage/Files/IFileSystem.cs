@@ -35,6 +35,9 @@ internal interface IFileSystem
     /// <summary>Returns the free bytes that an unprivileged process can use on the directory's volume.</summary>
     long FreeBytes(string directory);
 
+    /// <summary>Returns the size of the directory's volume, or null if it is unknown.</summary>
+    long? TotalBytes(string directory) => null;
+
     /// <summary>
     /// Locks the store's lock file, or throws <see cref="DirectoryInUseException"/> with the holder's process ID. Disposing the result
     /// releases the lock. The kernel also releases it when the process exits, so a crash leaves no stale lock.

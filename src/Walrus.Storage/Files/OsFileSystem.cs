@@ -95,6 +95,10 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
         Guard("read the free space of", directory, () => new DriveInfo(Path.GetFullPath(directory)).AvailableFreeSpace);
 
     /// <inheritdoc/>
+    public long? TotalBytes(string directory) =>
+        Guard("read the volume size of", directory, () => new DriveInfo(Path.GetFullPath(directory)).TotalSize);
+
+    /// <inheritdoc/>
     public IDisposable Lock(string path) => OsLockFile.Take(path);
 
     /// <inheritdoc/>

@@ -46,6 +46,21 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
         }
     }
 
+    /// <summary>Returns the volume's size and free space, or null if they cannot be read.</summary>
+    public DiskSpace? Measure()
+    {
+        try
+        {
+            return files.TotalBytes(directory) is { } total and > 0
+                ? new DiskSpace(total, Math.Clamp(files.FreeBytes(directory), 0, total))
+                : null;
+        }
+        catch (StorageException)
+        {
+            return null;
+        }
+    }
+
     private bool Set(DiskFullException? rejection)
     {
         bool hasChanged = _rejection is null != rejection is null;

@@ -16,6 +16,14 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     private long _appendedBytes;
     private long _appendedBytesAtFlush;
     private long _durableBytes;
+    private long _startedAt = time.GetTimestamp();
+    private volatile bool _isRunning;
+
+    /// <summary>How long the current flush has been running, or zero.</summary>
+    public TimeSpan RunningTime => _isRunning ? time.GetElapsedTime(Volatile.Read(ref _startedAt)) : TimeSpan.Zero;
+
+    /// <summary>The time since the last flush began, or zero while any append is not durable.</summary>
+    public TimeSpan IdleTime => VolatileBytes > 0 ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref _startedAt));
 
     /// <summary>Bytes appended since the last flush began.</summary>
     public long UnflushedBytes => Volatile.Read(ref _appendedBytes) - Volatile.Read(ref _appendedBytesAtFlush);
@@ -125,7 +133,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
 
             // Read the journal's end after the partitions' end offsets, so that it includes all entries below those offsets.
             JournalPosition target = writer.End;
-            long started = time.GetTimestamp();
+            long started = Begin();
             long bytes = UnflushedBytes;
             using Activity? activity = meter.Activities.Flush(bytes);
             Volatile.Write(ref _appendedBytesAtFlush, _appendedBytesAtFlush + bytes);
@@ -166,7 +174,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         try
         {
             health.ThrowIfFailed();
-            long started = time.GetTimestamp();
+            long started = Begin();
             long bytes = UnflushedBytes;
             using Activity? activity = meter.Activities.Flush(bytes);
             WriteOutAndFlush(activity);
@@ -184,8 +192,17 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
         }
     }
 
+    private long Begin()
+    {
+        long now = time.GetTimestamp();
+        Volatile.Write(ref _startedAt, now);
+        _isRunning = true;
+        return now;
+    }
+
     private void PublishDurable(JournalPosition target, long bytes, TimeSpan took)
     {
+        _isRunning = false;
         meter.Flushed(took);
         if (target > writer.FlushedTo)
         {

@@ -202,6 +202,8 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         }
     }
 
+    public long? TotalBytes(string directory) => capacityBytes;
+
     /// <inheritdoc/>
     public IDisposable Lock(string path)
     {

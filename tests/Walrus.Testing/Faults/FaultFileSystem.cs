@@ -138,6 +138,8 @@ internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
         return inner.FreeBytes(directory);
     }
 
+    public long? TotalBytes(string directory) => inner.TotalBytes(directory);
+
     /// <inheritdoc/>
     public IDisposable Lock(string path)
     {

@@ -22,6 +22,8 @@ internal abstract class FilesInFront(IFileSystem disk) : IFileSystem
 
     public long FreeBytes(string directory) => disk.FreeBytes(directory);
 
+    public long? TotalBytes(string directory) => disk.TotalBytes(directory);
+
     public IDisposable Lock(string path) => disk.Lock(path);
 
     public IJournalFile OpenJournalFile(string path, long length) => new PositionedJournalFile(Open(path, FileOpening.Existing), length);
