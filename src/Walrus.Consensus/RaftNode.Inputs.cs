@@ -28,6 +28,14 @@ public sealed partial class RaftNode
         Leave();
     }
 
+    /// <summary>Like <see cref="Tick"/>, but does not advance the election timer. A leader still sends its heartbeats.</summary>
+    public void TickWithoutElectionTimer()
+    {
+        Enter();
+        _leadership?.Tick();
+        Leave();
+    }
+
     /// <summary>Starts an election immediately if this node is eligible. Used for the first node of a new cluster.</summary>
     public void Campaign()
     {

@@ -24,6 +24,9 @@ public sealed record RaftHostOptions
     /// <summary>The duration of one Raft tick.</summary>
     public TimeSpan Tick { get; init; } = Limits.RaftTickDefault;
 
+    /// <summary>Returns the factor by which the election timeout is extended at the moment. Called on the event loop.</summary>
+    public Func<int> ElectionSlowdown { get; init; } = static () => 1;
+
     /// <summary>When snapshots are taken and the log is compacted.</summary>
     public SnapshotPolicy Snapshots { get; init; } = new();
 

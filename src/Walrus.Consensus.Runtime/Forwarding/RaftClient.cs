@@ -13,6 +13,9 @@ namespace Walrus.Consensus.Runtime;
 /// <param name="time">The clock for retry delays.</param>
 public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProvider time)
 {
+    /// <summary>How long a former leader may still take to respond.</summary>
+    private static readonly TimeSpan FormerLeaderTimeout = TimeSpan.FromSeconds(1);
+
     private readonly ForwardService _service = new(codec);
     private readonly ChangeSignal _news = new();
     private PeerNetwork? _network;
@@ -102,7 +105,7 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
             NodeId to = course.Next(host.Status);
             RaftResult response = to == host.Status.Id
                 ? await AskHereAsync(host, kind, command, cancellationToken)
-                : await AskAsync(to, kind, command, cancellationToken);
+                : await AskUntilReplacedAsync(host, to, kind, command, cancellationToken);
             RedirectStep step = course.After(to, response);
             if (step == RedirectStep.End)
             {
@@ -126,6 +129,29 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
     private static ValueTask<RaftResult> AskHereAsync(
         RaftHost host, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken) =>
         kind == ReadKind ? host.ReadIndexAsync(cancellationToken) : host.ProposeAsync(command, cancellationToken);
+
+    /// <summary>
+    /// Forwards a request, and stops waiting soon after another leader is elected. A leader whose disk hangs keeps its connections open,
+    /// but never responds.
+    /// </summary>
+    private async ValueTask<RaftResult> AskUntilReplacedAsync(
+        RaftHost host, NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    {
+        Task news = _news.Next();
+        Task<RaftResult> request = AskAsync(to, kind, command, cancellationToken).AsTask();
+        while (await Task.WhenAny(request, news) != request)
+        {
+            news = _news.Next();
+            if (host.Status.Leader is { IsNone: false } leader && leader != to)
+            {
+                await ((Task)request).WaitAsync(FormerLeaderTimeout, time, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                break;
+            }
+        }
+
+        return request.IsCompleted ? await request : new RaftResult(RaftOutcome.Unknown);
+    }
 
     private async ValueTask<RaftResult> AskAsync(
         NodeId to, Peers.MessageKind kind, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)

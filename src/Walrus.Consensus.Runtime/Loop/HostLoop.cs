@@ -10,6 +10,7 @@ internal sealed class HostLoop(HostContext context, RaftNode core, Action roleCh
 {
     private readonly PendingRequests _requests = new(context, core);
     private readonly Snapshotter _snapshots = new(context, core);
+    private int _skippedTicks;
 
     /// <summary>Runs until the inbox closes. Returns the exception that stopped the loop, or null. Never throws.</summary>
     public async Task<Exception?> RunAsync()
@@ -72,8 +73,7 @@ internal sealed class HostLoop(HostContext context, RaftNode core, Action roleCh
         int ticks = Math.Min(inbox.TakeTicks(), Limits.RaftTicksAtOnceMax);
         for (int i = 0; i < ticks; i++)
         {
-            core.Tick();
-            _requests.Tick();
+            Tick();
         }
 
         NodeId[] unreachable = inbox.TakeUnreachable();
@@ -89,6 +89,19 @@ internal sealed class HostLoop(HostContext context, RaftNode core, Action roleCh
         }
 
         return taken + ticks + unreachable.Length > 0;
+    }
+
+    private void Tick()
+    {
+        if (++_skippedTicks < context.Options.ElectionSlowdown())
+        {
+            core.TickWithoutElectionTimer();
+            return;
+        }
+
+        _skippedTicks = 0;
+        core.Tick();
+        _requests.Tick();
     }
 
     private void Step(Message message)
