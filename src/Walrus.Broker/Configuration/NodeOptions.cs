@@ -183,6 +183,9 @@ internal sealed record NodeOptions
     /// <summary>The interval between checks for segments that must roll over.</summary>
     public TimeSpan MonitorInterval { get; init; } = Limits.MonitorIntervalDefault;
 
+    /// <summary>The failure timeout and the timeouts that follow it.</summary>
+    public ClusterTimeouts Timeouts { get; init; } = ClusterTimeouts.Default;
+
     /// <summary>An optional file that receives the log in addition to the console.</summary>
     public string? LogFile { get; init; }
 

@@ -9,13 +9,22 @@ public interface IClusterView
     /// <summary>An immutable snapshot of the latest locally applied metadata.</summary>
     ClusterMetadata State { get; }
 
-    /// <summary>Whether this node reaches a majority of the metadata voters. Without one, <see cref="State"/> may be stale.</summary>
+    /// <summary>An immutable snapshot of the health of all nodes.</summary>
+    ClusterHealth Health => ClusterHealth.AllHealthy;
+
+    /// <summary>This node's failure timeout and the timeouts that follow it.</summary>
+    ClusterTimeouts Timeouts => ClusterTimeouts.Default;
+
+    /// <summary>
+    /// Whether this node works with a majority of the metadata voters. False if it cannot reach them, or its own disk is hung.
+    /// <see cref="State"/> may then be stale.
+    /// </summary>
     bool HasMajority => true;
 
     /// <summary>Creates this node's meters.</summary>
     internal NodeMeters Meters => new(Own.Node);
 
-    /// <summary>True if the node is reachable from here. Always true for this node.</summary>
+    /// <summary>True if the node is reachable from here and its disk is not hung. Always true for this node.</summary>
     bool IsLive(NodeId node);
 
     /// <summary>

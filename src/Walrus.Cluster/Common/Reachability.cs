@@ -13,11 +13,16 @@ internal static class Reachability
     /// <summary>
     /// True if this node cannot serve writes to the partition. It reaches neither the leader plus enough replicas to acknowledge a write,
     /// nor the cluster majority that a failover needs. The other nodes may already have chosen a new leader, so clients should retry on
-    /// those nodes.
+    /// those nodes. That is also the case for a leader with a disk fault, which learns of its failover late or never.
     /// </summary>
     public static bool IsCutOffFrom(this IClusterView view, PartitionMetadata partition)
     {
         SegmentMetadata last = partition.Last;
+        if (view.Health.HasDiskFault(view.Own.Node) && IsBeingReplaced(view, last))
+        {
+            return true;
+        }
+
         int live = 0;
         foreach (NodeId node in last.Replicas.Nodes)
         {
@@ -27,4 +32,8 @@ internal static class Reachability
         bool isWritable = last.Status == SegmentStatus.Open && live >= last.Replicas.AckQuorum && view.IsLive(last.Leader.Node);
         return !isWritable && !view.HasMajority;
     }
+
+    private static bool IsBeingReplaced(IClusterView view, SegmentMetadata segment) =>
+        segment.Leader.Node == view.Own.Node
+        && (!view.HasMajority || segment.Replicas.Nodes.Count(node => !view.Health.HasFault(node)) >= segment.Replicas.AckQuorum);
 }

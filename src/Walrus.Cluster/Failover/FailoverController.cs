@@ -5,7 +5,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Seals the open segments of failed, removed or restarted leaders, and finishes interrupted seals. Runs failovers only on the Raft leader.
+/// Seals the open segments of failed, unhealthy, removed or restarted leaders, and finishes interrupted seals. Acts only on the Raft leader.
 /// It is safe if two controllers briefly overlap: each seal attempt has its own epoch, and only the first to commit takes effect.
 /// </summary>
 internal sealed class FailoverController : IDisposable
@@ -75,7 +75,6 @@ internal sealed class FailoverController : IDisposable
                 await _runs.StopAsync();
             }
 
-            RequestFailovers(state);
             return;
         }
 
@@ -94,7 +93,7 @@ internal sealed class FailoverController : IDisposable
             _placement.Forget();
         }
 
-        _ = _backlog.Update(state, unreachable);
+        _ = _backlog.Update(state, unreachable, PlacementFacts.Uncounted(state, _view.CanLead, _view.IsFull).Considering(_view.Health));
         foreach (SegmentToSeal wanted in _backlog.Segments.TakeWhile(_ => _runs.HasRoom))
         {
             _runs.TryBegin(wanted.Id, stop => _run.RunAsync(wanted, stop));
@@ -104,32 +103,8 @@ internal sealed class FailoverController : IDisposable
         {
             _log.Rest(
                 state.Nodes.Values.Where(
-                    node => node.Status is NodeStatus.Alive or NodeStatus.Draining && _silence.Of(node.Id) >= Limits.LeaderSilenceMax)
+                    node => node.Status is NodeStatus.Alive or NodeStatus.Draining && _silence.Of(node.Id) >= _view.Timeouts.Reconnect)
                         .Select(node => node.Id));
-        }
-    }
-
-    /// <summary>
-    /// Requests a failover of each segment that this node leads and that cannot commit for lack of followers. The Raft leader does not
-    /// notice a broken link between two other nodes.
-    /// </summary>
-    private void RequestFailovers(ClusterMetadata state)
-    {
-        UnreachableNode[] unreachable = FindUnreachable(state);
-        if (!unreachable.Any(static node => node.IsOverdue))
-        {
-            _backlog.Clear();
-            return;
-        }
-
-        _ = _backlog.Update(state, unreachable);
-        foreach (SegmentToSeal wanted in _backlog.Segments.TakeWhile(_ => _runs.HasRoom))
-        {
-            if (wanted is { Reason: SealReason.FollowersUnreachable, Segment.Status: SegmentStatus.Open }
-                && wanted.Segment.Leader == _view.Own)
-            {
-                _runs.TryBegin(wanted.Id, stop => _run.RequestAsync(wanted, stop));
-            }
         }
     }
 
@@ -138,6 +113,6 @@ internal sealed class FailoverController : IDisposable
         .. from node in state.Nodes.Values
            let silence = _silence.Of(node.Id)
            where silence > TimeSpan.Zero
-           select new UnreachableNode(node.Id, silence >= Limits.LeaderSilenceMax, _silence.IsOverdue(node.Id)),
+           select new UnreachableNode(node.Id, silence >= _view.Timeouts.Reconnect, _silence.IsOverdue(node.Id)),
     ];
 }

@@ -152,6 +152,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         SealReason.LeaderSilent => "leader_silent",
         SealReason.ReplicasRemoved => "replicas_removed",
         SealReason.FollowersUnreachable => "followers_unreachable",
+        SealReason.LeaderDiskFault => "leader_disk_fault",
         _ => "unfinished",
     };
 

@@ -15,13 +15,18 @@ public static class FailoverPolicy
     /// <param name="state">The metadata.</param>
     /// <param name="silence">Returns how long a node has been unreachable, or zero if it is reachable.</param>
     /// <param name="isOverdue">Returns true for a follower that has been unreachable for so long that it should be replaced.</param>
+    /// <param name="placement">The nodes that could take over, with their health. If null, slow disks and broken links are ignored.</param>
     public static IEnumerable<SegmentToSeal> Decide(
-        ClusterMetadata state, Func<NodeId, TimeSpan> silence, Func<NodeId, bool>? isOverdue = null) =>
-        Decide(state, state.Partitions().Select(static item => item.Id), silence, isOverdue);
+        ClusterMetadata state, Func<NodeId, TimeSpan> silence, Func<NodeId, bool>? isOverdue = null, PlacementFacts? placement = null) =>
+        Decide(state, state.Partitions().Select(static item => item.Id), silence, isOverdue, placement);
 
     /// <summary>Checks only <paramref name="partitions"/>, and skips those that were deleted.</summary>
     internal static IEnumerable<SegmentToSeal> Decide(
-        ClusterMetadata state, IEnumerable<PartitionId> partitions, Func<NodeId, TimeSpan> silence, Func<NodeId, bool>? isOverdue)
+        ClusterMetadata state,
+        IEnumerable<PartitionId> partitions,
+        Func<NodeId, TimeSpan> silence,
+        Func<NodeId, bool>? isOverdue,
+        PlacementFacts? placement)
     {
         HashSet<NodeId> live =
         [
@@ -38,6 +43,7 @@ public static class FailoverPolicy
             int left = last.Replicas.Nodes.Count(node => state.FindNode(node) is { Status: not NodeStatus.Removed });
             SealReason? why = Reason(state, last, silence) ?? (left < last.Replicas.AckQuorum ? SealReason.ReplicasRemoved : null);
             why ??= isOverdue is not null && NeedsOtherFollowers(state, last, live, isOverdue) ? SealReason.FollowersUnreachable : null;
+            why ??= placement is null ? null : HealthReason(state, id, last, live, placement);
             if (why is { } reason && last.Replicas.Nodes.Count(live.Contains) >= Math.Min(last.Replicas.SealQuorum, left))
             {
                 yield return new SegmentToSeal(id, last, reason);
@@ -55,11 +61,43 @@ public static class FailoverPolicy
         segment.Replicas.Count - segment.Replicas.Nodes.Count(isOverdue) < segment.Replicas.AckQuorum
         && live.Any(node => !segment.Replicas.Contains(node) && state.FindNode(node) is { Status: NodeStatus.Alive });
 
+    /// <summary>
+    /// Finds a leader that is running but cannot commit in time, if a new segment on other nodes could. An unhealthy leader that still
+    /// commits hands over by a rollover, which aborts no appends.
+    /// </summary>
+    private static SealReason? HealthReason(
+        ClusterMetadata state, PartitionId id, SegmentMetadata segment, HashSet<NodeId> live, PlacementFacts placement)
+    {
+        (ClusterHealth health, NodeId leader, ReplicaSet replicas) = (placement.Health, segment.Leader.Node, segment.Replicas);
+        if (!replicas.Nodes.Any(node => health.HasDiskFault(node) || health.IsLinkBroken(leader, node)))
+        {
+            return null;
+        }
+
+        NodeId[] responsive = [.. replicas.Nodes.Where(node => live.Contains(node) && !health.HasDiskFault(node))];
+        bool canCommit = responsive.Count(node => !health.IsLinkBroken(leader, node)) >= replicas.AckQuorum;
+        if (responsive.Length < replicas.SealQuorum || (canCommit && !health.HasDiskFault(leader)))
+        {
+            return null;
+        }
+
+        int factor = state.SettingsOf(state.FindTopic(id.Topic)!).ReplicationFactor;
+        int quorum = (Math.Min(factor, placement.Candidates.Length) / 2) + 1;
+        bool wouldHelp = placement.AreEnough(factor) && placement.Leaders.All(next =>
+            placement.Candidates.Count(candidate => placement.CanFollow(candidate, next.Incarnation.Node)) >= quorum);
+        if (!wouldHelp)
+        {
+            return null;
+        }
+
+        return health.HasDiskFault(leader) ? SealReason.LeaderDiskFault : SealReason.FollowersUnreachable;
+    }
+
     private static SealReason? Reason(ClusterMetadata state, SegmentMetadata segment, Func<NodeId, TimeSpan> silence)
     {
         if (segment.Status == SegmentStatus.Sealing)
         {
-            // A leader starts the seal of its own segment when it cannot reach its followers.
+            // A leader of an older release starts the seal of its own segment when it cannot reach its followers.
             return segment.Coordinator == segment.Leader ? SealReason.FollowersUnreachable : SealReason.Unfinished;
         }
 

@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Tracks how long each node has been unreachable. A node is marked dead immediately if reconnecting to it fails. It is also marked dead if
-/// its connection times out as idle, because that timeout is longer than <see cref="Limits.LeaderSilenceMax"/>.
+/// its connection times out as idle, because that timeout is longer than <see cref="ClusterTimeouts.Reconnect"/>.
 /// </summary>
 internal sealed class FailureDetector(IClusterView view, TimeProvider time) : IPeerObserver
 {

@@ -39,24 +39,6 @@ internal sealed class SealOperation(
         return isDone;
     }
 
-    /// <summary>
-    /// Starts the seal of a segment that this node leads, and leaves the rest to the metadata leader. Returns false if nothing was started.
-    /// </summary>
-    public async Task<bool> RequestAsync(SegmentToSeal wanted, CancellationToken cancellationToken)
-    {
-        // If the followers are down, the metadata leader starts the failover itself during this delay. The delay also limits the rate of
-        // failovers when every replica set has a broken link.
-        await Task.Delay(Limits.FailoverRestInterval, time, cancellationToken);
-        bool isBegun = false;
-        if (view.State.FindPartition(wanted.Partition)?.Last == wanted.Segment && !wanted.Segment.Replicas.Nodes.All(view.IsLive))
-        {
-            await time.WithinAsync(
-                Limits.SealAttemptMax, async bound => isBegun = await BeginAsync(wanted, bound) is not null, cancellationToken);
-        }
-
-        return isBegun;
-    }
-
     /// <summary>Starts the seal and returns the segment with its new epoch, or null if the proposal fails.</summary>
     private async ValueTask<SegmentMetadata?> BeginAsync(SegmentToSeal wanted, CancellationToken cancellationToken)
     {

@@ -16,9 +16,9 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
         ClusterMetadata state = view.State;
         lock (_gate)
         {
-            if (_facts is null || time.GetElapsedTime(_counted) >= Limits.PlacementFactsAge)
+            if (_facts is null || time.GetElapsedTime(_counted) >= Limits.PlacementFactsAge || !_facts.Health.HasSameFaults(view.Health))
             {
-                _facts = PlacementFacts.From(state, view.CanLead, view.IsFull);
+                _facts = PlacementFacts.From(view);
                 _counted = time.GetTimestamp();
             }
 
@@ -49,7 +49,9 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     /// </summary>
     public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Candidates
         .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Incarnation.Node))
-        .Min(candidate => (NodeId?)candidate.Incarnation.Node);
+        .OrderBy(candidate => view.Health.HasFault(candidate.Incarnation.Node))
+        .Select(candidate => (NodeId?)candidate.Incarnation.Node)
+        .FirstOrDefault();
 
     /// <summary>Invalidates the cached load after a change of membership or liveness.</summary>
     public void Forget()

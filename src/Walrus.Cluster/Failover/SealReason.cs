@@ -18,8 +18,11 @@ public enum SealReason
     /// <summary>Node removals have left too few replicas to acknowledge a write.</summary>
     ReplicasRemoved = 4,
 
-    /// <summary>The leader is running, but too few of its followers are reachable to commit, and another node can replace them.</summary>
+    /// <summary>The leader is running, but too few of its followers can acknowledge writes, and other nodes can take over.</summary>
     FollowersUnreachable = 5,
+
+    /// <summary>The leader's disk is slow or hung.</summary>
+    LeaderDiskFault = 6,
 }
 
 /// <summary>A partition's last segment that needs sealing, and the reason.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
@@ -12,11 +13,44 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     private const int AvoidedLoad = int.MaxValue / 2;
 
     /// <summary>
-    /// The nodes that may lead a new segment: the candidates with free disk space. If all disks are full, every candidate qualifies,
-    /// because a leader is needed to report the full disk to clients.
+    /// The nodes that may lead a new segment: the healthy candidates with free disk space. If there are none, the least impaired
+    /// candidates qualify. Even if all disks are full, a leader is needed to report that to clients.
     /// </summary>
-    public IEnumerable<PlacementCandidate> Leaders =>
-        Candidates.All(static candidate => candidate.IsFull) ? Candidates : Candidates.Where(static candidate => !candidate.IsFull);
+    public IEnumerable<PlacementCandidate> Leaders
+    {
+        get
+        {
+            int least = Candidates.IsEmpty ? 0 : Candidates.Min(static candidate => candidate.Impairment);
+            return Candidates.Where(candidate => candidate.Impairment == least);
+        }
+    }
+
+    /// <summary>The health that <see cref="Considering"/> has applied.</summary>
+    internal ClusterHealth Health { get; private init; } = ClusterHealth.AllHealthy;
+
+    /// <summary>Collects the facts from this node's view of the cluster.</summary>
+    public static PlacementFacts From(IClusterView view) => From(view.State, view.CanLead, view.IsFull).Considering(view.Health);
+
+    /// <summary>Returns a copy with the nodes' conditions, disk space and broken links.</summary>
+    public PlacementFacts Considering(ClusterHealth health) => this with
+    {
+        Health = health,
+        Candidates =
+        [
+            .. Candidates.Select(candidate => candidate with
+            {
+                Condition = health.ConditionOf(candidate.Incarnation.Node),
+                Disk = health.DiskOf(candidate.Incarnation.Node),
+            }),
+        ],
+    };
+
+    /// <summary>
+    /// True if the candidate can acknowledge the writes of <paramref name="leader"/> without delay. Placement must prefer such followers
+    /// above all else. Otherwise a failover could open a segment that needs the next failover at once.
+    /// </summary>
+    internal bool CanFollow(PlacementCandidate candidate, NodeId leader) =>
+        !candidate.IsFull && !Health.HasDiskFault(candidate.Incarnation.Node) && !Health.IsLinkBroken(leader, candidate.Incarnation.Node);
 
     /// <summary>
     /// True if the reachable nodes form a majority of the intended replica count. Otherwise no segment is opened, because one disk failure
@@ -58,7 +92,7 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     }
 
     /// <summary>
-    /// Like <see cref="From"/>, but reports every node's load as zero. For callers that only check whether a placement is possible.
+    /// Like <c>From</c>, but reports every node's load as zero. For callers that only check whether a placement is possible.
     /// </summary>
     internal static PlacementFacts Uncounted(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull)
     {
@@ -107,4 +141,16 @@ public readonly record struct PlacementCandidate(NodeIncarnation Incarnation, in
 {
     /// <summary>True if the node's disk is full. It can be a follower and catch up later, but should not lead.</summary>
     public bool IsFull { get; init; }
+
+    /// <summary>Whether the node can do its work.</summary>
+    public NodeCondition Condition { get; init; }
+
+    /// <summary>True if the node has a fault or is recovering from one.</summary>
+    public bool IsUnhealthy => Condition != NodeCondition.Healthy;
+
+    /// <summary>The node's disk space, or null if it is unknown.</summary>
+    public DiskSpace? Disk { get; init; }
+
+    /// <summary>Ranks the candidates for leadership. 0 is the best.</summary>
+    internal int Impairment => IsFull ? (int)NodeCondition.DiskHung : (int)Condition;
 }

@@ -90,7 +90,7 @@ public static class SegmentPlacement
 
         NodeId[] further =
         [
-            .. facts.Candidates.OrderBy(candidate => candidate.IsFull)
+            .. facts.Candidates.OrderBy(candidate => candidate.Impairment)
             .ThenBy(candidate => candidate.Replicas)
             .Select(candidate => candidate.Incarnation.Node)
             .Where(node => !kept.Contains(node)),
@@ -100,12 +100,13 @@ public static class SegmentPlacement
         return ReplicaSet.TryCreate(kept) ?? present;
     }
 
-    /// <summary>Selects the least loaded followers for a leader. Nodes with full disks come last.</summary>
+    /// <summary>Selects the least loaded followers for a leader. Nodes that cannot follow it come last.</summary>
     private static ReplicaSet Around(PlacementFacts facts, NodeId leader, int replicationFactor)
     {
         IEnumerable<NodeId> followers = Rotation(facts.Candidates, leader)
             .Where(candidate => candidate.Incarnation.Node != leader)
-            .OrderBy(candidate => candidate.IsFull)
+            .OrderBy(candidate => !facts.CanFollow(candidate, leader))
+            .ThenBy(candidate => candidate.Impairment)
             .ThenBy(candidate => candidate.Replicas)
             .Select(candidate => candidate.Incarnation.Node)
             .Take(Math.Min(replicationFactor, Limits.ReplicationFactorMax) - 1);

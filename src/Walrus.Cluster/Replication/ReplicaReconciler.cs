@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 
 namespace Walrus.Cluster.Replication;
 
@@ -260,7 +259,7 @@ internal sealed class ReplicaReconciler(
         TopicMetadata topic = state.FindTopic(lease.Partition.Topic)!;
         SegmentLeader leader = new(catalog.Own.Node, copy, lease, state.SettingsOf(topic).Acks, running.Context)
         {
-            Stores = StoresOf(lease, state),
+            Nodes = [.. lease.Replicas.Nodes.Select(state.FindNode).OfType<NodeMetadata>()],
         };
         if (!copy.TryLead(leader))
         {
@@ -287,9 +286,6 @@ internal sealed class ReplicaReconciler(
             leader.FailToOpen(failure);
         }
     }
-
-    private static ImmutableArray<(NodeId Node, long Store)> StoresOf(Lease lease, ClusterMetadata state) =>
-        [.. lease.Replicas.Nodes.Select(node => (node, state.FindNode(node)?.StoreNumber ?? 0))];
 
     private void SetPolicies(ClusterMetadata state, TopicMetadata topic)
     {

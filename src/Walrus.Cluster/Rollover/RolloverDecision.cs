@@ -29,6 +29,9 @@ public enum RolloverReason
 
     /// <summary>The segment of a tiered topic has reached <c>segment.ms</c>.</summary>
     Age = 8,
+
+    /// <summary>The leader has a slow disk or broken links, and a healthier node can take over.</summary>
+    LeaderUnhealthy = 9,
 }
 
 /// <summary>A segment that its leader should roll over now, with the reason and the next segment's placement.</summary>

@@ -54,10 +54,11 @@ internal sealed partial class RolloverMonitor(
     /// <summary>Runs one check and waits for the resulting rollovers.</summary>
     public Task LookAsync(CancellationToken cancellationToken)
     {
-        // Check more often on a full disk, because producers wait for the leadership to move.
-        _loop.Interval = view.IsFull(view.Own.Node) && interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : interval;
+        // Check more often while this node cannot do its work, because producers wait for the leadership to move.
+        bool isUrgent = view.IsFull(view.Own.Node) || view.Health.HasFault(view.Own.Node);
+        _loop.Interval = isUrgent && interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : interval;
         return RollAsync(
-            RolloverPolicy.Decide(view.State, view.Own, led.Open, view.CanLead, EntriesMaxHere, view.IsFull),
+            RolloverPolicy.Decide(view.State, view.Own, led.Open, view.CanLead, EntriesMaxHere, view.IsFull, view.Health),
             view.CanLead,
             cancellationToken);
     }
@@ -70,7 +71,7 @@ internal sealed partial class RolloverMonitor(
     {
         ClusterMetadata state = view.State;
         bool IsOther(NodeId node) => node != view.Own.Node && view.CanLead(node);
-        PlacementFacts placement = PlacementFacts.From(state, IsOther, view.IsFull);
+        PlacementFacts placement = PlacementFacts.From(state, IsOther, view.IsFull).Considering(view.Health);
         if (placement.Candidates.IsEmpty)
         {
             return Task.CompletedTask;
@@ -78,7 +79,7 @@ internal sealed partial class RolloverMonitor(
 
         if (only is not null)
         {
-            placement = PlacementFacts.From(state, view.CanLead, view.IsFull).Avoiding(ReplicaSet.Of([view.Own.Node]));
+            placement = PlacementFacts.From(view).Avoiding(ReplicaSet.Of([view.Own.Node]));
         }
 
         ImmutableArray<RolloverDecision>.Builder decisions = ImmutableArray.CreateBuilder<RolloverDecision>();
@@ -102,7 +103,7 @@ internal sealed partial class RolloverMonitor(
         }
 
         ClusterMetadata state = view.State;
-        PlacementFacts placement = PlacementFacts.From(state, view.CanLead, view.IsFull);
+        PlacementFacts placement = PlacementFacts.From(view);
         ImmutableArray<RolloverDecision>.Builder decisions = ImmutableArray.CreateBuilder<RolloverDecision>();
         foreach (OpenSegmentFacts facts in segments)
         {
@@ -181,6 +182,7 @@ internal sealed partial class RolloverMonitor(
     {
         RolloverReason.LeaderDrains => "is transferring its leaderships",
         RolloverReason.LeaderFull => "has a full disk",
+        RolloverReason.LeaderUnhealthy => "has a slow disk or broken links",
         RolloverReason.FollowerFull => "has followers with full disks",
         RolloverReason.Balance => "leads too many partitions compared with other nodes",
         _ => "leads segments whose replica set must change",
@@ -257,7 +259,7 @@ internal sealed partial class RolloverMonitor(
                     return null;
                 }
 
-                PlacementFacts placement = PlacementFacts.From(view.State, mayLead, view.IsFull);
+                PlacementFacts placement = PlacementFacts.From(view.State, mayLead, view.IsFull).Considering(view.Health);
                 SegmentAssignment? other = Next(view.State, decision.Partition, decision.Segment, ref placement);
                 if (!mayBeInFlight && (other is null || !IsAboutPlacement(rejected.Rejection)))
                 {

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Decides which open segments to roll over. Rollovers for size limits and full disks happen immediately. Rollovers to drain a node, change
+/// Decides which open segments to roll over. Rollovers for size limits and faults happen immediately. Rollovers to drain a node, change
 /// replicas or balance leadership are limited to <see cref="Limits.TidyRolloversPerLookMax"/> per check.
 /// </summary>
 public static class RolloverPolicy
@@ -15,17 +15,20 @@ public static class RolloverPolicy
     /// <param name="isLive">Identifies reachable nodes.</param>
     /// <param name="entriesMaxHere">Overrides the cluster's default record limit, but not a topic's own.</param>
     /// <param name="isFull">Identifies nodes with full disks.</param>
+    /// <param name="health">Null if no node has a fault.</param>
     public static ImmutableArray<RolloverDecision> Decide(
         ClusterMetadata state,
         NodeIncarnation own,
         IEnumerable<OpenSegmentFacts> open,
         Func<NodeId, bool> isLive,
         long? entriesMaxHere = null,
-        Func<NodeId, bool>? isFull = null)
+        Func<NodeId, bool>? isFull = null,
+        ClusterHealth? health = null)
     {
-        PlacementFacts placement = PlacementFacts.From(state, isLive, isFull);
+        PlacementFacts placement = PlacementFacts.From(state, isLive, isFull).Considering(health ?? ClusterHealth.AllHealthy);
         bool cannotWrite = isFull?.Invoke(own.Node) == true;
         ImmutableArray<RolloverDecision>.Builder decisions = ImmutableArray.CreateBuilder<RolloverDecision>();
+        bool mustResign = placement.Health.HasFault(own.Node) && placement.Leaders.All(candidate => candidate.Incarnation.Node != own.Node);
         int tidied = 0;
         foreach (OpenSegmentFacts facts in open.OrderBy(item => item.Partition))
         {
@@ -36,17 +39,17 @@ public static class RolloverPolicy
                 continue;
             }
 
-            RolloverReason? reason = Length(facts, settings)
+            RolloverReason? urgent = Length(facts, settings)
                 ?? Room(segment, settings, placement, cannotWrite)
+                ?? (mustResign ? RolloverReason.LeaderUnhealthy : null);
+            RolloverReason? reason = urgent
                 ?? (tidied < Limits.TidyRolloversPerLookMax ? Tidy(state, own.Node, (facts, segment), settings, placement) : null);
             bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // Only a size limit was reached.
             bool keepsLeader = isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true });
             if (reason is { } why
                 && SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader) is { } next)
             {
-                tidied += why is RolloverReason.Entries or RolloverReason.Bytes or RolloverReason.LeaderFull or RolloverReason.FollowerFull
-                    ? 0
-                    : 1;
+                tidied += urgent is null ? 1 : 0;
                 placement = placement.Without(segment).With(next);
                 decisions.Add(new RolloverDecision(facts.Partition, facts.Segment, facts.Epoch, why, next));
             }
@@ -162,7 +165,7 @@ public static class RolloverPolicy
 /// <summary>A leader's statistics of an open segment: its epoch, record count and stored size.</summary>
 public readonly record struct OpenSegmentFacts(PartitionId Partition, SegmentNumber Segment, SegmentEpoch Epoch, long Entries, long Bytes)
 {
-    /// <summary>True if a replica's disk was replaced since the segment opened.</summary>
+    /// <summary>True if a replica may have lost records since the segment opened, with its disk or in a power failure.</summary>
     public bool HasReplicaLostItsStore { get; init; }
 
     /// <summary>

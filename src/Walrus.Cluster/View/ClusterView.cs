@@ -6,6 +6,17 @@ namespace Walrus.Cluster;
 public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLiveness liveness, Func<NodeIncarnation, bool>? isFull = null)
     : IClusterView
 {
+    private readonly HealthMonitor? _monitor;
+
+    internal ClusterView(NodeIncarnation own, MetadataFeed feed, HealthMonitor monitor)
+        : this(own, feed, monitor.Liveness, monitor.FullDisks.IsFull) => _monitor = monitor;
+
+    /// <inheritdoc/>
+    public ClusterHealth Health => _monitor?.Current ?? ClusterHealth.AllHealthy;
+
+    /// <inheritdoc/>
+    public ClusterTimeouts Timeouts => _monitor?.Timeouts ?? ClusterTimeouts.Default;
+
     /// <inheritdoc/>
     public NodeIncarnation Own => own;
 
@@ -13,7 +24,7 @@ public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLive
     public ClusterMetadata State => feed.State;
 
     /// <inheritdoc/>
-    public bool HasMajority => MajorityCheck?.Invoke() ?? true;
+    public bool HasMajority => !IsHung(own.Node) && (MajorityCheck?.Invoke() ?? true);
 
     /// <summary>
     /// A callback that computes <see cref="HasMajority"/>. It is injected because this assembly has no access to the Raft membership.
@@ -27,15 +38,17 @@ public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLive
     NodeMeters IClusterView.Meters => new(own.Node, StoreDirectory);
 
     /// <inheritdoc/>
-    public bool IsLive(NodeId node) => node == own.Node || liveness.IsLive(node);
+    public bool IsLive(NodeId node) => node == own.Node || (liveness.IsLive(node) && !IsHung(node));
 
     /// <inheritdoc/>
     public bool CanLead(NodeId node) =>
-        node == own.Node || (State.FindNode(node) is { } known && liveness.IsLive(known.CurrentIncarnation));
+        node == own.Node || (State.FindNode(node) is { } known && liveness.IsLive(known.CurrentIncarnation) && !IsHung(node));
 
     /// <inheritdoc/>
     public bool IsFull(NodeId node) => isFull is not null && State.FindNode(node) is { } known && isFull(known.CurrentIncarnation);
 
     /// <inheritdoc/>
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) => feed.ChangedAsync(seen, cancellationToken);
+
+    private bool IsHung(NodeId node) => Health.ConditionOf(node) == NodeCondition.DiskHung;
 }

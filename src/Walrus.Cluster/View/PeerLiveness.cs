@@ -18,6 +18,9 @@ public sealed class PeerLiveness : IPeerObserver
     public bool IsLive(NodeIncarnation peer) =>
         Volatile.Read(ref _live).TryGetValue(peer.Node, out Incarnation incarnation) && incarnation <= peer.Incarnation;
 
+    /// <summary>Returns the incarnation of a connected peer, or null if the peer is not connected.</summary>
+    internal Incarnation? IncarnationOf(NodeId node) => Volatile.Read(ref _live).TryGetValue(node, out Incarnation known) ? known : null;
+
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)
     {

@@ -120,6 +120,7 @@ internal static class CommandLine
             : null,
         ReplicationFactor = (int)parsed.GetValue(flags.ReplicationFactor),
         Acks = parsed.GetValue(flags.Acks),
+        Timeouts = new ClusterTimeouts(parsed.GetValue(flags.FailureTimeout)),
         Scrub = new ScrubOptions(parsed.GetValue(flags.ScrubRate), parsed.GetValue(flags.ScrubEvery)),
         Fsync = parsed.GetValue(flags.Fsync)!,
         FrameBytesMax = (int)parsed.GetValue(flags.FrameBytesMax),

@@ -277,6 +277,14 @@ internal sealed class Flags
         CustomParser = ParseAddresses,
     };
 
+    public Option<TimeSpan> FailureTimeout { get; } = Flag(
+        "--failure-timeout",
+        "TIME",
+        "How long a node may be silent before its partitions fail over. The election and disk timeouts scale with it.",
+        ClusterTimeouts.Default.Failure,
+        "a time from 1s to 60s such as 5s",
+        TryFailureTimeout);
+
     public Option<long> ScrubRate { get; } = Number(
         "--scrub-rate", "BYTES", "Rate of background checksum verification of sealed segments, in bytes per second. 0 disables it.",
         Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
@@ -307,7 +315,7 @@ internal sealed class Flags
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, Rack, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
         Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
-        ReplicationFactor, Acks, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
+        ReplicationFactor, Acks, FailureTimeout, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
         TokenKeys, .. Tier.All, RecoverAccess, Version,
     ];
@@ -341,6 +349,9 @@ internal sealed class Flags
         port = parsed;
         return isPort;
     }
+
+    private static bool TryFailureTimeout(string text, out TimeSpan timeout) =>
+        FlagParsers.TryDuration(text, ClusterTimeouts.FailureMin, ClusterTimeouts.FailureMax, out timeout);
 
     private static bool TryScrubEvery(string text, out TimeSpan every) =>
         FlagParsers.TryDuration(text, Limits.ScrubEveryMin, Limits.ScrubEveryMax, out every);

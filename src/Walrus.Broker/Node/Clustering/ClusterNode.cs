@@ -26,7 +26,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     private readonly MetadataFeed _feed = new();
     private readonly RaftClient _raft;
     private readonly EvictionMonitor _eviction;
-    private readonly FullDisks _disks;
+    private readonly HealthMonitor _health;
     private NodeRecordUpdater? _records;
     private RaftHost? _group;
     private PeerNetwork? _network;
@@ -37,10 +37,9 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _context = context;
         _log = context.Logging.CreateLogger<ClusterNode>();
         _loops = new TaskSupervisor(context.Logging.CreateLogger<TaskSupervisor>());
-        Liveness = new PeerLiveness();
         _eviction = new EvictionMonitor(own);
-        _disks = new FullDisks(context.Engine, own.Node, context.Time);
-        View = new ClusterView(own, _feed, Liveness, _disks.IsFull)
+        _health = new HealthMonitor(own, _feed, context.Engine, context.Options.Timeouts, context.Time, context.Logging);
+        View = new ClusterView(own, _feed, _health)
         {
             MajorityCheck = () => _group is null || Isolation is null,
             StoreDirectory = context.Directory,
@@ -53,7 +52,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Figures = new NodeStatsService(View, Data, context.Directory, context.Time);
         PeerPortWarning = new PeerPortWarning(View, context.Options, context.Logging.CreateLogger<PeerPortWarning>());
         Timeline = new Timeline(_feed, context.Time);
-        Liveness.Changed += (_, _) => Timeline.Look(View);
+        _health.Changed += (_, _) => Timeline.Look(View);
     }
 
     /// <summary>This node's view of the cluster metadata and of peer liveness.</summary>
@@ -63,7 +62,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     public IMetadataProposer Proposer { get; }
 
     /// <summary>Tracks which peers are reachable.</summary>
-    public PeerLiveness Liveness { get; }
+    public PeerLiveness Liveness => _health.Liveness;
 
     /// <summary>The local replicas and coordinators, and the routing to remote ones.</summary>
     public DataPlane Data { get; }
@@ -198,7 +197,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
             records, plan.Record, () => Group.Status.Members, _context.Logging.CreateLogger<NodeRecordUpdater>());
         SecretDistributor secret = new(View, Proposer, _records, _network, _context.Logging.CreateLogger<SecretDistributor>());
         transport.Join(_network, Group);
-        _disks.Join(_network);
+        _health.Join(_network);
         Figures.Join(_network);
         _raft.Join(_network, Group);
         PeerDirectory directory = new(View.Own.Node, _network, node => GroupMembers.Contain(Group.Status.Members, node));
@@ -298,10 +297,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         PeerServices services = new();
         transport.RegisterWith(services);
         _raft.RegisterWith(services);
-        _disks.RegisterWith(services);
         Figures.RegisterWith(services);
         Data.RegisterWith(services);
-        services.Observe(Liveness).Observe(_eviction).OnGuestRequest(
+        _health.RegisterWith(services);
+        services.Observe(_eviction).OnGuestRequest(
             ClusterChannels.Joining,
             JoinClient.Kind,
             new JoinService(
@@ -321,8 +320,10 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         {
             Id = RaftMember.Of(View.Own.Node, plan.Record.StoreNumber),
             HeartbeatTicks = Limits.NodeHeartbeatTicks,
+            ElectionTicks = View.Timeouts.ElectionTicks,
             IsBarrier = static command => CommandLevels.IsBarrier(command.Span),
         },
+        ElectionSlowdown = _health.GetElectionSlowdown,
         Start = plan.RaftStart,
         InitialMembers = plan.Record.Phase == NodePhase.Founding ? MemberSet.OfVoters(View.Own.Node) : MemberSet.Empty,
         Jitter = CreateJitter().Next,
@@ -338,12 +339,11 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     {
         _loops.Run("metadata reconciliation", reconciler.RunAsync);
         _loops.Run("the store format upgrade", new StoreFormatUpgrader(View, _context.Engine).RunAsync);
-        _loops.Run("disk-full reporting", _disks.RunAsync);
         _loops.Run("Raft membership reconciliation", members.RunAsync);
         NodeSettingsPublisher publisher = new(View, Proposer, _context.Logging.CreateLogger<NodeSettingsPublisher>());
         _loops.Run("publishing the listeners", stop => publisher.PublishListenersAsync(Advertised.Listeners, stop));
         _loops.Run("publishing the rack", stop => publisher.PublishRackAsync(_context.Options.Rack, stop));
-        Data.RunIn(_loops, Liveness, _disks, Group);
+        Data.RunIn(_loops, _health, Group);
     }
 
     [LoggerMessage(

@@ -12,6 +12,8 @@ namespace Walrus.Broker.Node.Clustering;
 /// <summary>Wires together the components that store, replicate, route and read records, and the coordinators.</summary>
 internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 {
+    private readonly IClusterView _view;
+    private readonly TimeProvider _time;
     private readonly CursorHost _cursorHost;
     private readonly SegmentPeers _peers;
     private readonly SegmentMaintenance _maintenance;
@@ -27,6 +29,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     public DataPlane(NodeDependencies context, MetadataAccess metadata, bool replacesStore, DataPlaneHooks hooks)
     {
         (IClusterView view, IMetadataProposer proposer, TimeProvider time) = (metadata.View, metadata.Proposer, context.Time);
+        (_view, _time) = (view, time);
         Segments = new SegmentHost(context.Engine, view.Own, new SegmentHostOptions
         {
             Fsync = context.Options.Fsync,
@@ -186,14 +189,18 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Rollover.Reconcile(state);
     }
 
-    /// <summary>Starts the maintenance loops, and triggers them when peer liveness, disk space or the metadata leader changes.</summary>
-    public void RunIn(TaskSupervisor loops, PeerLiveness liveness, FullDisks disks, RaftHost group)
+    /// <summary>Starts the maintenance loops, and triggers them when the health of a node or the metadata leader changes.</summary>
+    public void RunIn(TaskSupervisor loops, HealthMonitor health, RaftHost group)
     {
-        liveness.Changed += (_, _) => _maintenance.Trigger();
-        liveness.Changed += (_, _) => Rollover.Trigger();
-        disks.Changed += (_, _) => Rollover.Trigger();
+        MetadataLeaderTransfer transfer = new(group, _view, _time);
+        health.Changed += (_, _) => transfer.Trigger();
+        health.Changed += (_, _) => _maintenance.Trigger();
+        health.Changed += (_, _) => Rollover.Trigger();
         group.RoleChanged += (_, _) => _maintenance.Trigger();
         _maintenance.RunIn(loops);
+        loops.Run("health reporting", health.RunAsync);
+        loops.Run("disk-full reporting", health.FullDisks.RunAsync);
+        loops.Run("transferring the metadata leadership", transfer.RunAsync);
         loops.Run("the rollover monitor", Rollover.RunAsync);
         loops.Run("log compaction", _compactor.RunAsync);
         loops.Run("aborting abandoned transactions", _abandoned.RunAsync);

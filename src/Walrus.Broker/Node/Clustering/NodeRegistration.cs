@@ -104,7 +104,7 @@ internal sealed partial class NodeRegistration(
         while (view.State.FindTopic(name) is null)
         {
             if (SegmentPlacement.ForTopic(
-                PlacementFacts.From(view.State, view.CanLead, view.IsFull),
+                PlacementFacts.From(view),
                 partitions,
                 view.State.Configuration.TopicDefaults.ReplicationFactor) is { } places)
             {

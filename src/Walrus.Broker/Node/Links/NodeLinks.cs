@@ -17,6 +17,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
     private readonly IConnectionFactory _connections;
     private readonly PeerListener _listener;
     private readonly NodeCertificates? _certificates;
+    private readonly ClusterTimeouts _timeouts;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _logging;
     private PeerNetwork? _network;
@@ -28,6 +29,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
         options.Faults?.Links.Listens(options.Faults.Node, listener.EndPoint.Port);
         _listener = listener;
         _certificates = certificates;
+        _timeouts = options.Timeouts;
         _time = time;
         _logging = logging;
     }
@@ -110,6 +112,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
         Tls = _certificates?.Tls,
         TakesGuests = true,
         KeepAlive = Limits.NodeKeepAlive,
-        IdleTimeout = Limits.NodeSilenceMax,
+        IdleTimeout = _timeouts.Failure,
+        HandshakeTimeout = _timeouts.Handshake,
     };
 }

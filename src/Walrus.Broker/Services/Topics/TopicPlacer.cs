@@ -50,7 +50,7 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
         lock (_gate)
         {
             ClusterMetadata state = view.State;
-            PlacementFacts facts = PlacementFacts.From(state, view.CanLead, view.IsFull);
+            PlacementFacts facts = PlacementFacts.From(view);
             foreach (SegmentAssignment assignment in _pending.SelectMany(places => places))
             {
                 facts = facts.With(assignment);

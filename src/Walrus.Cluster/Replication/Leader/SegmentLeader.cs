@@ -42,11 +42,8 @@ internal sealed partial class SegmentLeader
         _lanes = _step is null ? [] : [.. _step.Followers.Select((follower, index) => new FollowerLane(this, index, follower.Node))];
     }
 
-    /// <summary>
-    /// How often each replica node's data directory had been replaced when this leadership began. A higher count later means that the node
-    /// lost its disk.
-    /// </summary>
-    public ImmutableArray<(NodeId Node, long Store)> Stores { get; init; } = [];
+    /// <summary>The nodes of the replicas, as they were registered when this leadership began.</summary>
+    public ImmutableArray<NodeMetadata> Nodes { get; init; } = [];
 
     public Lease Lease { get; }
 
@@ -86,9 +83,7 @@ internal sealed partial class SegmentLeader
             IsStuck = IsStuck && Committed < end,
             NeedsStableLeader = _needsStableLeader,
             FirstAppend = _copy.Times?.First,
-
-            // A replica whose disk was replaced may have lost records, so a failover could not rely on it.
-            HasReplicaLostItsStore = Stores.Any(had => now.FindNode(had.Node)?.StoreNumber > had.Store),
+            HasReplicaLostItsStore = Nodes.Any(before => MayHaveLostRecords(before, now.FindNode(before.Id))),
         };
 
     /// <summary>Changes the ack policy for later appends.</summary>
@@ -185,4 +180,11 @@ internal sealed partial class SegmentLeader
 
     /// <summary>Accepts appends again after an aborted rollover.</summary>
     public void Reopen() => _fence.Reopen();
+
+    /// <summary>
+    /// True if a node has replaced its disk, or has restarted while acknowledged records may have been unflushed. A failover of this
+    /// segment could not rely on its replica, even after it has caught up.
+    /// </summary>
+    private bool MayHaveLostRecords(NodeMetadata before, NodeMetadata? now) =>
+        now?.StoreNumber > before.StoreNumber || (!_context.Options.Fsync.IsEach && now?.CurrentIncarnation != before.CurrentIncarnation);
 }

@@ -8,8 +8,6 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>Under a fault that never heals, whatever has a healthy majority must make progress, and leaders must settle.</summary>
 internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
 {
-    public const string ProgressAfterUnflushedPowerLoss = nameof(ProgressAfterUnflushedPowerLoss);
-
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(25);
 
@@ -25,9 +23,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
     public async Task RunAsync()
     {
         int sick = fault.Start(world);
-        bool hasLostWrites = world.Plan.Features is { PowerLoss: true, Fsync: not FsyncMode.Each };
-        if (!HasMajority([.. world.Nodes]) || !PendingChecks.IsEnabled(ProgressRule(fault.Kind))
-            || (hasLostWrites && !PendingChecks.IsEnabled(ProgressAfterUnflushedPowerLoss)))
+        if (!HasMajority([.. world.Nodes]))
         {
             return;
         }
@@ -39,10 +35,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
                 && item.Partition.Segments.Where(static segment => segment is { IsRemote: false, IsSlot: false })
                     .All(segment => HasMajority([.. segment.Replicas.Nodes.Select(static node => (int)node.Value)]))
             select DemandProgressAsync(item.Id, item.Topic.IsInternal, sick));
-        if (PendingChecks.IsEnabled(SettlingRule(fault.Kind)))
-        {
-            await DemandSettledAsync();
-        }
+        await DemandSettledAsync();
 
         bool HasMajority(int[] nodes) => 2 * nodes.Count(node => node != sick) > nodes.Length;
     }

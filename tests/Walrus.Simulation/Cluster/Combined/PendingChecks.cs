@@ -13,17 +13,6 @@ internal static class PendingChecks
         // Restarts and rollovers reset the expiry time.
         WeeksCheck.GroupsExpire,
         WeeksCheck.TransactionalIdsExpire,
-
-        // A node keeps its leaderships as long as the metadata leader reaches it.
-        LastingFaultCheck.ProgressRule(LastingFaultKind.HungDisk),
-        LastingFaultCheck.ProgressRule(LastingFaultKind.TwoBrokenLinks),
-
-        // A follower that may have lost unflushed records does not count in a failover of that segment, even after it has caught up.
-        LastingFaultCheck.ProgressAfterUnflushedPowerLoss,
-
-        // Balancing returns leaderships to a node with a broken link.
-        LastingFaultCheck.SettlingRule(LastingFaultKind.BrokenLink),
-        LastingFaultCheck.SettlingRule(LastingFaultKind.TwoBrokenLinks),
     ];
 
     public static bool IsEnabled(string rule) => RunsAll || !Rules.Contains(rule);

@@ -26,8 +26,7 @@ internal sealed class SimNode
     private readonly SimLinks _links;
     private readonly RaftClient _raft;
     private readonly MetadataFeed _feed = new();
-    private readonly PeerLiveness _liveness = new();
-    private readonly FullDisks _disks;
+    private readonly HealthMonitor _health;
     private readonly CancellationTokenSource _stop = new();
     private RaftHost? _group;
     private PeerNetwork? _network;
@@ -44,8 +43,8 @@ internal sealed class SimNode
             ? new ChangingMembership(this, setting, _links)
             : new FixedMembership(this, setting);
         _setting = setting = setting with { Life = Membership.Life };
-        _disks = new FullDisks(Engine, Life.Node, Clock);
-        View = new ClusterView(Life, _feed, _liveness, _disks.IsFull)
+        _health = new HealthMonitor(Life, _feed, Engine, ClusterTimeouts.Default, Clock, logs);
+        View = new ClusterView(Life, _feed, _health)
         {
             MajorityCheck = () => _group is null || GroupMembers.DescribeIsolation(_group.Status.Members, View!.IsLive) is null,
         };
@@ -210,7 +209,7 @@ internal sealed class SimNode
         _group = await RaftHost.StartAsync(GroupOptions(), Engine, machine, transport, CancellationToken.None);
         transport.Join(_network, _group);
         _raft.Join(_network, _group);
-        _disks.Join(_network);
+        _health.Join(_network);
         Membership.Join(_network, _group);
         await _data.StartAsync(_network, CancellationToken.None);
         _links.Start();
@@ -220,10 +219,9 @@ internal sealed class SimNode
             Clock,
             Logs.CreateLogger<Reconciler>());
         TaskSupervisor loops = new(Logs.CreateLogger<TaskSupervisor>());
-        _data.RunIn(loops, _liveness, _disks, _group);
+        _data.RunIn(loops, _health, _group);
         _ = WatchLoopsAsync(loops);
         Watch(reconciler.RunAsync(_stop.Token));
-        Watch(_disks.RunAsync(_stop.Token));
         foreach (Task loop in Membership.Run(_stop.Token))
         {
             Watch(loop);
@@ -239,9 +237,8 @@ internal sealed class SimNode
         PeerServices services = new();
         transport.RegisterWith(services);
         _raft.RegisterWith(services);
-        _disks.RegisterWith(services);
         _data.RegisterWith(services);
-        _ = services.Observe(_liveness);
+        _health.RegisterWith(services);
         Membership.RegisterWith(services);
         return _links.Open(
             new PeerIdentity(NodeEntrance.Home, Life.Node, Life.Incarnation, SimNetwork.Address(Number)),
@@ -252,6 +249,7 @@ internal sealed class SimNode
     private RaftHostOptions GroupOptions() => new()
     {
         Raft = new RaftOptions { Id = Membership.Member, HeartbeatTicks = Limits.NodeHeartbeatTicks },
+        ElectionSlowdown = _health.GetElectionSlowdown,
         Start = Membership.RaftStart,
         InitialMembers = Membership.Founders,
         Jitter = new Random(_setting.Draw()).Next,

@@ -33,11 +33,14 @@ internal static class ClientRouting
 
     /// <summary>
     /// Chooses a peer to which an isolated node redirects its clients, because that peer may be part of the majority. Reporting "no leader"
-    /// would not help: clients keep requesting metadata on the connection that they already have.
+    /// would not help: clients keep requesting metadata on the connection that they already have. A node with a disk fault chooses a
+    /// peer without faults.
     /// </summary>
     public static NodeId FindUnreachable(IClusterView view, DateTimeOffset now)
     {
-        NodeMetadata[] nodes = [.. view.State.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && !view.IsLive(node.Id))];
+        ClusterHealth health = view.Health;
+        Func<NodeId, bool> mayWork = health.HasDiskFault(view.Own.Node) ? node => !health.HasFault(node) : node => !view.IsLive(node);
+        NodeMetadata[] nodes = [.. view.State.Nodes.Values.Where(node => node.Status != NodeStatus.Removed && mayWork(node.Id))];
         return nodes.Length == 0 ? view.Own.Node : nodes[now.ToUnixTimeSeconds() / RotationSeconds % nodes.Length].Id;
     }
 }

@@ -1,0 +1,154 @@
+using System.Collections.Immutable;
+
+namespace Walrus.Cluster;
+
+/// <summary>
+/// Derives the health of the cluster from the nodes' reports. Each node assesses itself, by comparison with the others, and the others
+/// adopt its result. All nodes therefore agree without Raft, which a hung disk would block. No I/O; not thread-safe.
+/// </summary>
+internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeouts)
+{
+    /// <summary>How many times faster the other disks must be for a disk to count as slow.</summary>
+    private const int SlowFactor = 4;
+
+    private readonly Dictionary<NodeId, (HealthReport Report, TimeSpan At)> _reports = [];
+    private readonly RecoveryTimer _recovery = new(timeouts.Recovery);
+    private Dictionary<NodeLink, TimeSpan> _downSince = [];
+    private ImmutableArray<NodeLink> _brokenLinks = [];
+    private TimeSpan? _slowSince;
+    private TimeSpan? _assessedAt;
+    private long _sequence;
+
+    /// <summary>Stores a peer's report. Returns false if it is outdated.</summary>
+    public bool Receive(HealthReport report, TimeSpan now)
+    {
+        NodeId node = report.From.Node;
+        if (node == own.Node || (_reports.TryGetValue(node, out (HealthReport Report, TimeSpan) last) && !report.IsNewerThan(last.Report)))
+        {
+            return false;
+        }
+
+        _reports[node] = (report, now);
+        return true;
+    }
+
+    /// <summary>Assesses this node and returns its next report. Call once per <see cref="ClusterTimeouts.ReportInterval"/>.</summary>
+    public HealthReport Assess(IReadOnlyList<MemberConnection> members, DiskHealth disk, TimeSpan now)
+    {
+        DiscardObsoleteReports(members);
+        ImmutableArray<NodeId> unreachable = [.. members.Where(static member => member.Incarnation is null).Select(member => member.Node)];
+        HealthReport report = new(own, ++_sequence, NodeCondition.Healthy, disk, unreachable);
+        HealthReport[] peers = [.. ValidReports(now).Where(peer => peer.From != own)];
+        TrackLinks([report, .. peers], now);
+
+        NodeCondition? fault = FindDiskFault(disk.Delay, peers, now) ?? (IsCauseOfBrokenLink() ? NodeCondition.BrokenLinks : null);
+        if (members.Count > 1 && (fault is not null || WasAbsent(members.Count, now)))
+        {
+            _recovery.Restart(now);
+        }
+
+        report = report with { Condition = fault ?? (_recovery.IsRunning(now) ? NodeCondition.Recovering : NodeCondition.Healthy) };
+        _reports[own.Node] = (report, now);
+        _assessedAt = now;
+        return report;
+    }
+
+    public ClusterHealth Describe(IReadOnlyList<MemberConnection> members, TimeSpan now)
+    {
+        DiscardObsoleteReports(members);
+        HealthReport[] reports = [.. ValidReports(now).OrderBy(static report => report.Disk.Delay)];
+        return new ClusterHealth
+        {
+            Conditions = members.Select(member => KeyValuePair.Create(member.Node, ConditionOf(member, now)))
+                .Where(static pair => pair.Value != NodeCondition.Healthy)
+                .ToImmutableSortedDictionary(),
+            BrokenLinks = _brokenLinks,
+            Disks = reports.ToImmutableSortedDictionary(static report => report.From.Node, static report => report.Disk),
+            MajorityDiskDelay = reports.ElementAtOrDefault(members.Count / 2)?.Disk.Delay ?? TimeSpan.Zero,
+        };
+    }
+
+    private bool HasExpired(TimeSpan? at, TimeSpan now) => now - at >= timeouts.ReportExpiry;
+
+    private IEnumerable<HealthReport> ValidReports(TimeSpan now) =>
+        _reports.Values.Where(last => !HasExpired(last.At, now)).Select(static last => last.Report);
+
+    /// <summary>Discards the reports of nodes that have restarted or were removed.</summary>
+    private void DiscardObsoleteReports(IReadOnlyList<MemberConnection> members)
+    {
+        Dictionary<NodeId, Incarnation?> connected = members.ToDictionary(static member => member.Node, member => member.Incarnation);
+        foreach ((NodeId node, (HealthReport report, _)) in _reports)
+        {
+            if (!connected.TryGetValue(node, out Incarnation? incarnation) || incarnation > report.From.Incarnation)
+            {
+                _ = _reports.Remove(node);
+            }
+        }
+    }
+
+    private NodeCondition ConditionOf(MemberConnection member, TimeSpan now)
+    {
+        if (member.Incarnation is null && !_brokenLinks.Contains(NodeLink.Between(own.Node, member.Node)))
+        {
+            return NodeCondition.Unreachable;
+        }
+
+        if (!_reports.TryGetValue(member.Node, out (HealthReport Report, TimeSpan At) last))
+        {
+            return NodeCondition.Healthy;
+        }
+
+        // A node that has just reconnected must not get leaderships before its next report arrives.
+        return last.Report.Condition == NodeCondition.Healthy && member.Node != own.Node && HasExpired(last.At, now)
+            ? NodeCondition.Recovering
+            : last.Report.Condition;
+    }
+
+    /// <summary>True if this process was paused, or no longer hears from a majority that it heard from before.</summary>
+    private bool WasAbsent(int members, TimeSpan now) =>
+        HasExpired(_assessedAt, now) || 2 * _reports.Values.Count(last => HasExpired(last.At, now)) > members;
+
+    private NodeCondition? FindDiskFault(TimeSpan delay, HealthReport[] peers, TimeSpan now)
+    {
+        int faster = peers.Count(peer => peer.Disk.Delay * SlowFactor <= delay);
+        bool isSlow = delay >= timeouts.SlowDisk && 2 * faster > peers.Length;
+        _slowSince = isSlow ? _slowSince ?? now : null;
+        if (now - _slowSince >= timeouts.Confirmation)
+        {
+            return delay >= timeouts.HungDisk ? NodeCondition.DiskHung : NodeCondition.DiskSlow;
+        }
+
+        return delay >= timeouts.HungDiskInAnyCase ? NodeCondition.DiskHung : null;
+    }
+
+    /// <summary>A link is down if both of its nodes report, and one of them cannot reach the other.</summary>
+    private void TrackLinks(HealthReport[] reports, TimeSpan now)
+    {
+        HashSet<NodeId> running = [.. reports.Select(static report => report.From.Node)];
+        _downSince = reports
+            .SelectMany(report => report.Unreachable.Where(running.Contains).Select(peer => NodeLink.Between(report.From.Node, peer)))
+            .Distinct()
+            .ToDictionary(static link => link, link => _downSince.GetValueOrDefault(link, now));
+        _brokenLinks =
+        [
+            .. from down in _downSince
+               where now - down.Value >= timeouts.Confirmation
+               orderby down.Key.First, down.Key.Second
+               select down.Key,
+        ];
+    }
+
+    /// <summary>
+    /// Blames a broken link on the end that has lost more links, or on both ends if they are equal. The nodes that stay healthy then all
+    /// reach each other, which coordinators and forwarded requests need.
+    /// </summary>
+    private bool IsCauseOfBrokenLink()
+    {
+        return _brokenLinks.Any(link => link.Contains(own.Node) && LostLinks(own.Node) >= LostLinks(link.PeerOf(own.Node)));
+
+        int LostLinks(NodeId node) => _downSince.Keys.Count(link => link.Contains(node));
+    }
+}
+
+/// <summary>A member of the cluster, and the incarnation to which this node is connected, or null. A node is connected to itself.</summary>
+internal readonly record struct MemberConnection(NodeId Node, Incarnation? Incarnation);
