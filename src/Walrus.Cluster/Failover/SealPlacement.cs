@@ -50,6 +50,7 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Candidates
         .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Incarnation.Node))
         .OrderBy(candidate => view.Health.HasFault(candidate.Incarnation.Node))
+        .ThenBy(candidate => new ZoneSpread(view.State.Nodes).Neighbors(candidate.Incarnation.Node, replicas.Nodes))
         .Select(candidate => (NodeId?)candidate.Incarnation.Node)
         .FirstOrDefault();
 

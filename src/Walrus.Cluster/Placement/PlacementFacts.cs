@@ -28,6 +28,8 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     /// <summary>The health that <see cref="Considering"/> has applied.</summary>
     internal ClusterHealth Health { get; private init; } = ClusterHealth.AllHealthy;
 
+    internal ZoneSpread Zones { get; private init; } = ZoneSpread.None;
+
     /// <summary>Collects the facts from this node's view of the cluster.</summary>
     public static PlacementFacts From(IClusterView view) => From(view.State, view.CanLead, view.IsFull).Considering(view.Health);
 
@@ -103,7 +105,10 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
             [.. eligible.Select(node =>
                 new PlacementCandidate(node.CurrentIncarnation, 0, 0) { IsFull = isFull?.Invoke(node.Id) ?? false })],
             [.. nodes[(NodeStatus.Alive, false)].Select(node => node.Id)],
-            areDraining);
+            areDraining)
+        {
+            Zones = new ZoneSpread(state.Nodes),
+        };
     }
 
     /// <summary>Returns a copy that includes the load of a newly placed segment.</summary>
@@ -114,6 +119,9 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
 
     /// <summary>Returns a copy in which <paramref name="nodes"/> are the last choice, both as leader and as follower.</summary>
     internal PlacementFacts Avoiding(ReplicaSet nodes) => Loaded(node => nodes.Contains(node) ? (AvoidedLoad, AvoidedLoad) : (0, 0));
+
+    /// <summary>True for a node that was passed to <see cref="Avoiding"/>.</summary>
+    internal static bool IsAvoided(PlacementCandidate candidate) => candidate.Replicas > AvoidedLoad / 2;
 
     private PlacementFacts Changed(NodeId leader, ReplicaSet replicas, int change) =>
         Loaded(node => replicas.Contains(node) ? (node == leader ? change : 0, change) : (0, 0));

@@ -77,10 +77,11 @@ public static class SegmentPlacement
 
     /// <summary>
     /// Chooses the replica set that repair should give a sealed segment. In order of preference, it uses the current replicas on eligible
-    /// nodes, the least loaded other nodes, and the current replicas that are unreachable. Draining and removed nodes are left out. Returns
-    /// the current set if no eligible node has a replica to copy from.
+    /// nodes, other nodes, and the current replicas that are unreachable. Draining and removed nodes are left out. Returns the current set
+    /// if no eligible node has a replica to copy from. The replicas in <paramref name="returning"/> are kept although they are ineligible.
     /// </summary>
-    public static ReplicaSet ForRepair(PlacementFacts facts, ReplicaSet present, int replicationFactor)
+    public static ReplicaSet ForRepair(
+        PlacementFacts facts, ReplicaSet present, int replicationFactor, IEnumerable<NodeId>? returning = null)
     {
         List<NodeId> kept = [.. present.Nodes.Where(node => facts.Candidates.Any(candidate => candidate.Incarnation.Node == node))];
         if (kept.Count == 0 || facts.AreDraining)
@@ -88,29 +89,33 @@ public static class SegmentPlacement
             return present;
         }
 
-        NodeId[] further =
-        [
-            .. facts.Candidates.OrderBy(candidate => candidate.Impairment)
-            .ThenBy(candidate => candidate.Replicas)
-            .Select(candidate => candidate.Incarnation.Node)
-            .Where(node => !kept.Contains(node)),
-            .. present.Nodes.Where(facts.Away.Contains),
-        ];
-        kept.AddRange(further.Take(Math.Max(0, Math.Min(replicationFactor, Limits.ReplicationFactorMax) - kept.Count)));
-        return ReplicaSet.TryCreate(kept) ?? present;
+        kept.AddRange(returning ?? []);
+        IEnumerable<NodeId> further = ReplicaSelector.Additions(facts, kept).Concat(present.Nodes.Except(kept).Where(facts.Away.Contains));
+        int missing = Math.Min(replicationFactor, Limits.ReplicationFactorMax) - kept.Count;
+        return ReplicaSet.TryCreate([.. kept, .. further.Take(missing)]) ?? present;
     }
 
-    /// <summary>Selects the least loaded followers for a leader. Nodes that cannot follow it come last.</summary>
+    /// <summary>True if a rollover that keeps the leader would spread the replicas over zones more evenly, on healthy nodes.</summary>
+    internal static bool CanImproveSpread(PlacementFacts facts, SegmentMetadata current, int replicationFactor)
+    {
+        int sharedPairs = facts.Zones.SharedPairs(current.Replicas.Nodes);
+        if (sharedPairs == 0 || AfterRollover(facts, current, replicationFactor, keepsLeader: true) is not { } next)
+        {
+            return false;
+        }
+
+        IEnumerable<PlacementCandidate> added =
+            facts.Candidates.IntersectBy(next.Replicas.Nodes.Except(current.Replicas.Nodes), static one => one.Incarnation.Node);
+        return next.Replicas.Count >= Math.Min(current.Replicas.Count, replicationFactor)
+            && facts.Zones.SharedPairs(next.Replicas.Nodes) < sharedPairs
+            && added.All(candidate => ReplicaSelector.AcceptsMoves(candidate) && facts.CanFollow(candidate, next.Leader.Node));
+    }
+
+    /// <summary>Selects the followers for a leader.</summary>
     private static ReplicaSet Around(PlacementFacts facts, NodeId leader, int replicationFactor)
     {
-        IEnumerable<NodeId> followers = Rotation(facts.Candidates, leader)
-            .Where(candidate => candidate.Incarnation.Node != leader)
-            .OrderBy(candidate => !facts.CanFollow(candidate, leader))
-            .ThenBy(candidate => candidate.Impairment)
-            .ThenBy(candidate => candidate.Replicas)
-            .Select(candidate => candidate.Incarnation.Node)
-            .Take(Math.Min(replicationFactor, Limits.ReplicationFactorMax) - 1);
-        return ReplicaSet.Of([leader, .. followers]);
+        int followers = Math.Min(replicationFactor, Limits.ReplicationFactorMax) - 1;
+        return ReplicaSet.Of([leader, .. ReplicaSelector.Additions(facts, [leader], leader).Take(followers)]);
     }
 
     /// <summary>Orders the candidates cyclically by ID, starting after <paramref name="node"/>.</summary>

@@ -2,19 +2,46 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>Plans reassignments of sealed segments that are under-replicated or stored on draining or removed nodes.</summary>
+/// <summary>
+/// Plans reassignments of sealed segments that are under-replicated, stored on draining or removed nodes, or not spread over zones.
+/// </summary>
 public static class RepairPolicy
 {
+    /// <summary>Keeps a plan short, because the repair of a newly lost replica waits for the next plan.</summary>
+    private const int ZoneMovesMax = 32;
+
     /// <summary>Plans reassignments, oldest topics first, accounting for the load that each adds.</summary>
     /// <param name="state">The metadata.</param>
     /// <param name="silence">How long a node has been unreachable, or zero.</param>
     /// <param name="awayMax">The grace period before an unreachable node's replicas are replaced.</param>
     /// <param name="movesMax">The maximum number of reassignments.</param>
     /// <param name="isFull">Identifies nodes with full disks, which are chosen last.</param>
+    /// <param name="health">Null if no node has a fault.</param>
     public static ImmutableArray<ReplicaMove> Decide(
-        ClusterMetadata state, Func<NodeId, TimeSpan> silence, TimeSpan awayMax, int movesMax, Func<NodeId, bool>? isFull = null)
+        ClusterMetadata state,
+        Func<NodeId, TimeSpan> silence,
+        TimeSpan awayMax,
+        int movesMax,
+        Func<NodeId, bool>? isFull = null,
+        ClusterHealth? health = null)
     {
-        Nodes nodes = new(PlacementFacts.From(state, node => silence(node) == TimeSpan.Zero, isFull), state, silence, awayMax);
+        PlacementFacts facts = PlacementFacts.From(state, node => silence(node) == TimeSpan.Zero, isFull);
+        Nodes nodes = new(facts.Considering(health ?? ClusterHealth.AllHealthy), state, silence, awayMax);
+        ImmutableArray<ReplicaMove> repairs = Plan(state, nodes, movesMax, (present, factor) => Wanted(nodes, present, factor));
+        if (repairs.Length >= movesMax || state.Nodes.Values.All(static node => node.Rack is null))
+        {
+            return repairs;
+        }
+
+        return repairs.AddRange(Plan(state, nodes, Math.Min(movesMax - repairs.Length, ZoneMovesMax), SpreadUnlessRepaired));
+
+        ReplicaSet SpreadUnlessRepaired(ReplicaSet present, int factor) =>
+            Wanted(nodes, present, factor).Equals(present) ? ReplicaSelector.Spread(nodes.Facts, present) : present;
+    }
+
+    private static ImmutableArray<ReplicaMove> Plan(
+        ClusterMetadata state, Nodes nodes, int movesMax, Func<ReplicaSet, int, ReplicaSet> chooseReplicas)
+    {
         ImmutableArray<ReplicaMove>.Builder moves = ImmutableArray.CreateBuilder<ReplicaMove>();
         HashSet<(ReplicaSet Replicas, int Factor)> sound = [];
         foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
@@ -27,7 +54,7 @@ public static class RepairPolicy
                     continue; // Most segments share a few replica sets, so check each set once.
                 }
 
-                ReplicaSet wanted = Wanted(nodes, segment.Replicas, factor);
+                ReplicaSet wanted = chooseReplicas(segment.Replicas, factor);
                 if (wanted.Equals(segment.Replicas))
                 {
                     sound.Add((segment.Replicas, factor));
@@ -61,8 +88,8 @@ public static class RepairPolicy
         NodeId[] answering = [.. present.Nodes.Where(nodes.IsCandidate)];
         if (answering.Length == 0)
         {
-            NodeId[] joined =
-                [.. present.Nodes, .. nodes.Further(present).Take(Math.Min(factor, Limits.ReplicationFactorMax - present.Count))];
+            int count = Math.Min(factor, Limits.ReplicationFactorMax - present.Count);
+            NodeId[] joined = [.. present.Nodes, .. ReplicaSelector.Additions(nodes.Facts, away).Take(count)];
             return present.Nodes.Any(nodes.Answers) ? ReplicaSet.TryCreate(joined) ?? present : present;
         }
 
@@ -73,11 +100,7 @@ public static class RepairPolicy
         }
 
         // A replica whose node is expected to return soon is kept, and still counts towards the replication factor.
-        ReplicaSet others = SegmentPlacement.ForRepair(
-            nodes.Facts,
-            ReplicaSet.Of([.. present.Nodes.Where(node => !away.Contains(node))]),
-            Math.Max(factor - away.Length, answering.Length));
-        return ReplicaSet.TryCreate([.. others.Nodes, .. away]) ?? present;
+        return SegmentPlacement.ForRepair(nodes.Facts, present, factor, away);
     }
 
     private sealed class Nodes(PlacementFacts facts, ClusterMetadata state, Func<NodeId, TimeSpan> silence, TimeSpan awayMax)
@@ -103,16 +126,6 @@ public static class RepairPolicy
 
         /// <summary>True for any reachable node that was not removed.</summary>
         public bool Answers(NodeId node) => state.FindNode(node) is { Status: not NodeStatus.Removed } && silence(node) == TimeSpan.Zero;
-
-        /// <summary>
-        /// Returns the active, reachable nodes that could take another replica because they are not in <paramref name="present"/>: least
-        /// loaded first, and those with full disks last.
-        /// </summary>
-        public IEnumerable<NodeId> Further(ReplicaSet present) =>
-            Facts.Candidates.OrderBy(candidate => candidate.IsFull)
-                .ThenBy(candidate => candidate.Replicas)
-                .Select(candidate => candidate.Incarnation.Node)
-                .Where(node => !present.Contains(node));
     }
 }
 

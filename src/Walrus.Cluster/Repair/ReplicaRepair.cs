@@ -71,7 +71,7 @@ internal sealed class ReplicaRepair(
             _looked = time.GetTimestamp();
             _hasBegun = false;
             foreach (ReplicaMove move in RepairPolicy.Decide(
-                state, _silence.Of, Limits.ReplicaAwayMax, Limits.RepairMovesPerLookMax, view.IsFull))
+                state, _silence.Of, Limits.ReplicaAwayMax, Limits.RepairMovesPerLookMax, view.IsFull, view.Health))
             {
                 _waiting.Enqueue(move);
             }

@@ -32,6 +32,9 @@ public enum RolloverReason
 
     /// <summary>The leader has a slow disk or broken links, and a healthier node can take over.</summary>
     LeaderUnhealthy = 9,
+
+    /// <summary>The replicas can be spread over zones more evenly.</summary>
+    Zones = 10,
 }
 
 /// <summary>A segment that its leader should roll over now, with the reason and the next segment's placement.</summary>

@@ -184,6 +184,7 @@ internal sealed partial class RolloverMonitor(
         RolloverReason.LeaderFull => "has a full disk",
         RolloverReason.LeaderUnhealthy => "has a slow disk or broken links",
         RolloverReason.FollowerFull => "has followers with full disks",
+        RolloverReason.Zones => "is spreading replicas over zones",
         RolloverReason.Balance => "leads too many partitions compared with other nodes",
         _ => "leads segments whose replica set must change",
     };

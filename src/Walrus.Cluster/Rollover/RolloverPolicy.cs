@@ -45,7 +45,8 @@ public static class RolloverPolicy
             RolloverReason? reason = urgent
                 ?? (tidied < Limits.TidyRolloversPerLookMax ? Tidy(state, own.Node, (facts, segment), settings, placement) : null);
             bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // Only a size limit was reached.
-            bool keepsLeader = isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true });
+            bool keepsLeader = reason == RolloverReason.Zones
+                || (isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true }));
             if (reason is { } why
                 && SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader) is { } next)
             {
@@ -154,6 +155,11 @@ public static class RolloverPolicy
         {
             // This node's disk is full, but no other node can take over. Keep leading, so that appends fail with a disk-full error.
             return null;
+        }
+
+        if (SegmentPlacement.CanImproveSpread(placement, segment, settings.ReplicationFactor))
+        {
+            return RolloverReason.Zones;
         }
 
         // Rebalance only if this node leads clearly more partitions than the least loaded node, so that leadership does not oscillate.
