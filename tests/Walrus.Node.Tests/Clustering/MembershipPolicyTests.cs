@@ -28,6 +28,35 @@ public sealed class MembershipPolicyTests
             .ShouldBeLessThan(changes.IndexOf(new MembershipChange(MembershipChangeKind.Promote, new NodeId(2))));
     }
 
+    [Theory]
+    [InlineData("aabbcc", 0, "aabbc")]
+    [InlineData("aaabbbccc", 0, "aabbc")]
+    [InlineData("aaaaabbc", 0, "aabbc")]
+    [InlineData("aaaaabb", 0, "aaabb")]
+    [InlineData("aaaaabcd", 0, "aabcd")]
+    [InlineData("aabc", 0, "abc")]
+    [InlineData("aaaaabc", 0, "abc")]
+    [InlineData("aaaaabc", 7, "aaaab")]
+    [InlineData("aaabbbccc", 4, "aaabb")]
+    [InlineData("aaabc", 4, "aaabc")]
+    public void Next_AfterRacksAreSet_SpreadsTheVotersAndStops(string racks, int unhealthy, string expected)
+    {
+        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Cluster.Tests.Scene.InZones(racks).State.Nodes;
+        MemberSet members = MemberSet.OfVoters([.. nodes.Keys.Take(Limits.ClusterVotersMax)]);
+        NodeId leader = new(1);
+
+        int steps = 0;
+        while (MembershipPolicy.Next(nodes, members, _ => true, null, node => node.Value != unhealthy, leader) is { } change)
+        {
+            members = change.ApplyTo(members)!;
+            members.Voters.ShouldContain(leader);
+            members.Voters.Length.ShouldBeInRange(expected.Length, Limits.ClusterVotersMax + 1);
+            (++steps).ShouldBeLessThan(20);
+        }
+
+        string.Concat(members.Voters.Select(voter => nodes[voter].Rack)).ShouldBe(expected);
+    }
+
     [Fact]
     public void Next_ALearnerThatIsAwayOrJoining_GetsNoVote()
     {

@@ -14,13 +14,15 @@ internal static class MembershipPolicy
 {
     /// <summary>
     /// Returns the next change, or null if none is needed. Only learners that are reachable and caught up are promoted. A null
-    /// <paramref name="hasCaughtUp"/> treats all as caught up.
+    /// <paramref name="hasCaughtUp"/> treats all as caught up, and a null <paramref name="isHealthy"/> all reachable nodes as healthy.
     /// </summary>
     public static MembershipChange? Next(
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes,
         MemberSet members,
         Func<NodeId, bool> isLive,
-        Func<NodeId, bool>? hasCaughtUp = null)
+        Func<NodeId, bool>? hasCaughtUp = null,
+        Func<NodeId, bool>? isHealthy = null,
+        NodeId leader = default)
     {
         foreach (NodeId member in members.Voters.AddRange(members.Learners))
         {
@@ -38,7 +40,7 @@ internal static class MembershipPolicy
             }
         }
 
-        return members.Voters.Length < Limits.ClusterVotersMax ? NextVoter(nodes, members, isLive, hasCaughtUp) : null;
+        return new VoterPolicy(nodes, members, isLive, isHealthy ?? isLive).Next(hasCaughtUp, leader);
     }
 
     /// <summary>Returns the demotion or removal of a departing member, or null if the member must stay.</summary>
@@ -67,26 +69,5 @@ internal static class MembershipPolicy
         return !isLive(known.Id) ? new MembershipChange(MembershipChangeKind.Remove, member)
             : isVoter ? new MembershipChange(MembershipChangeKind.Demote, member)
             : null;
-    }
-
-    private static MembershipChange? NextVoter(
-        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes,
-        MemberSet members,
-        Func<NodeId, bool> isLive,
-        Func<NodeId, bool>? hasCaughtUp)
-    {
-        foreach (NodeId learner in members.Learners)
-        {
-            NodeId node = RaftMember.NodeOf(learner);
-            if (nodes.GetValueOrDefault(node) is { Status: NodeStatus.Alive } known
-                && GroupMembers.MemberOf(known) == learner
-                && isLive(node)
-                && hasCaughtUp?.Invoke(learner) != false)
-            {
-                return new MembershipChange(MembershipChangeKind.Promote, learner);
-            }
-        }
-
-        return null;
     }
 }

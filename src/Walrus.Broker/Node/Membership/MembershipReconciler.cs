@@ -19,7 +19,7 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
     /// </summary>
     public void Reconcile(ClusterMetadata state)
     {
-        if (Next(raft.Status, state.Nodes, view.IsLive) != default)
+        if (Next(raft.Status, state.Nodes, view.IsLive, view.IsHealthy) != default)
         {
             _ = _due.Writer.TryWrite(true);
         }
@@ -44,7 +44,10 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
 
     /// <summary>Returns the leader's next action: a leadership transfer to the node <c>Heir</c>, a membership change, or neither.</summary>
     internal static (NodeId Heir, MembershipChange? Change) Next(
-        RaftStatus status, ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, Func<NodeId, bool> isLive)
+        RaftStatus status,
+        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes,
+        Func<NodeId, bool> isLive,
+        Func<NodeId, bool>? isHealthy = null)
     {
         if (!status.IsLeader)
         {
@@ -60,7 +63,8 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
         }
 
         // The leader does not change its own membership. It transfers leadership first.
-        MembershipChange? change = MembershipPolicy.Next(nodes, status.Members, isLive, learner => HasCaughtUp(status, learner));
+        MembershipChange? change =
+            MembershipPolicy.Next(nodes, status.Members, isLive, learner => HasCaughtUp(status, learner), isHealthy, status.Id);
         return change?.Node == status.Id ? (heir, null) : (NodeId.None, change);
     }
 
@@ -72,7 +76,7 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        (NodeId heir, MembershipChange? next) = Next(raft.Status, view.State.Nodes, view.IsLive);
+        (NodeId heir, MembershipChange? next) = Next(raft.Status, view.State.Nodes, view.IsLive, view.IsHealthy);
         if (!heir.IsNone)
         {
             _ = await raft.TransferLeadershipAsync(heir, cancellationToken);
