@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Reads committed records from any node. Tries the local replica, then the leader of an unsealed segment, then the other replicas
-/// round-robin, then the object store. Skips unreadable or incomplete replicas. Only the leader can report the log end.
+/// Reads committed records from any node. Tries the local replica, a replica in this node's zone, the leader of an unsealed segment, the
+/// other replicas round-robin, and then the object store. Skips unreadable or incomplete replicas. Only the leader can report the log end.
 /// </summary>
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time)
     : IPartitionReader
@@ -12,6 +12,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     public const string StaleMetadata = "this node cannot reach the metadata leader, which reads of a compacted topic require";
 
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
+    private readonly NearbyReplicas _nearby = new(view, peers);
     private uint _turn;
 
     public HighWatermarks Watermarks { get; } = new(view, peers, replicas, time);
@@ -232,7 +233,8 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         bool isLed = _leadership.IsLed(segment);
         string? problem = null;
         string reason = segment.IsSealed ? "no replica is reachable" : "the segment is being sealed, or its leader is unreachable";
-        foreach (NodeId node in Sources(segment, view.Own.Node))
+        NodeId nearby = await _nearby.FindAsync(partition, segment, place.From, Watermarks, cancellationToken);
+        foreach (NodeId node in Sources(segment, view.Own.Node, nearby))
         {
             using SegmentChunk? piece = await peers.ReadAsync(node, request, cancellationToken);
             if (piece is { Header.Status: ReplicaReadStatus.Batches } && Unpack(node, request, piece, place) is { } read)
@@ -273,7 +275,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     }
 
     /// <summary>Returns the replicas to try, in order.</summary>
-    private IEnumerable<NodeId> Sources(SegmentMetadata segment, NodeId own)
+    private IEnumerable<NodeId> Sources(SegmentMetadata segment, NodeId own, NodeId nearby = default)
     {
         if (segment.IsRemote)
         {
@@ -282,6 +284,11 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
         // Try this node even if it is not a listed replica, because it may still have the data.
         yield return own;
+        if (!nearby.IsNone)
+        {
+            yield return nearby;
+        }
+
         if (!segment.IsSealed && segment.Leader.Node != own && view.IsLive(segment.Leader.Node))
         {
             yield return segment.Leader.Node;
@@ -291,7 +298,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         for (int i = 0; i < segment.Replicas.Count; i++)
         {
             NodeId node = segment.Replicas.Nodes[(int)((first + (uint)i) % (uint)segment.Replicas.Count)];
-            if (node != own && (segment.IsSealed || node != segment.Leader.Node) && view.IsLive(node))
+            if (node != own && node != nearby && (segment.IsSealed || node != segment.Leader.Node) && view.IsLive(node))
             {
                 yield return node;
             }

@@ -29,6 +29,9 @@ public sealed record FetchRequest(
     /// <summary>True from version 13, which identifies topics by ID.</summary>
     public bool UsesTopicIds { get; init; }
 
+    /// <summary>The consumer's <c>client.rack</c>, or null.</summary>
+    public string? Rack { get; init; }
+
     /// <summary>True for an incremental fetch, which lists only the partitions that changed since the session's last request.</summary>
     public bool IsIncremental => Session != 0 && SessionEpoch > 0;
 
@@ -53,12 +56,8 @@ public sealed record FetchRequest(
         {
             Forgotten = from.Version >= 7 ? from.Structs(ReadForgotten) : [],
             UsesTopicIds = from.Version >= 13,
+            Rack = from.Version >= 11 && from.NullableText() is { Length: > 0 } rack ? rack : null,
         };
-        if (from.Version >= 11)
-        {
-            _ = from.NullableText();
-        }
-
         from.EndStruct();
         return request;
     }
@@ -107,6 +106,9 @@ public sealed record FetchedPartition(int Partition, KafkaError Error)
     /// The epoch and end offset at which the client's position diverges from the log. Null if no truncation was detected.
     /// </summary>
     public (int Epoch, long End)? Diverging { get; init; }
+
+    /// <summary>The broker that the consumer should fetch this partition from (KIP-392), or -1.</summary>
+    public int PreferredReadReplica { get; init; } = -1;
 
     /// <summary>Complete record batches. Never encoded as null, because some clients fail on that.</summary>
     public ReadOnlyMemory<byte> Records { get; init; }
@@ -171,7 +173,7 @@ public sealed record FetchResponse(KafkaError Error, IReadOnlyList<FetchedTopic>
         });
         if (to.Version >= 11)
         {
-            to.Int32(-1);
+            to.Int32(partition.PreferredReadReplica);
         }
 
         to.Borrowed(partition.Records);

@@ -73,9 +73,10 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
     CoordinatorRelay IDataPlane.KafkaRelay => null!;
 
     /// <summary>Creates a topic with a partition for each assignment, and serves it on <paramref name="node"/>.</summary>
-    public static async Task<FetchRig> StartAsync(int node, IEnumerable<SegmentAssignment> partitions, int keptPartitionsMax = 10_000)
+    public static async Task<FetchRig> StartAsync(
+        int node, IEnumerable<SegmentAssignment> partitions, int keptPartitionsMax = 10_000, string? racks = null)
     {
-        Scene scene = Scene.Of(3, level: 2);
+        Scene scene = racks is null ? Scene.Of(3, level: 2) : Scene.InZones(racks);
         scene.Does(Scene.Create(Topic.Name!, [.. partitions]));
         ManualTime time = new();
         FetchRig rig = new(await TestNodes.StartAsync(new FakeCluster(scene), 3, time), node, time, keptPartitionsMax);

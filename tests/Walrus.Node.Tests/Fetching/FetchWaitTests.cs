@@ -87,7 +87,7 @@ public sealed class FetchWaitTests
         rig.Commit(1, end: 1);
         Task<FetchResponse> first = rig.FetchAsync(Full(LongWait, 0, 0));
         await Wait.UntilAsync(() => rig.Peers.EndResponses == 1);
-        await AdvanceUntilResponseAsync(rig, first, TimeSpan.FromMilliseconds(250));
+        await AdvanceUntilResponseAsync(rig, first, ((IClusterView)rig.View).Timeouts.Failure);
         (await first).Partitions()[0].Error.ShouldBe(KafkaError.NotLeader);
         rig.Commit(0, end: 1, nodes: [1]);
         await Wait.UntilAsync(() => rig.Reader.Watermarks.Find(Partition(1))?.HighWatermark.Value == 1);
@@ -99,6 +99,23 @@ public sealed class FetchWaitTests
     }
 
     [Fact]
+    public async Task Fetch_BesideALeaderThatRespondsWithinTheFailureTimeout_HasNoError()
+    {
+        await using FetchRig rig = await StartAsync(1, [On(2), On(1)]);
+        TaskCompletionSource gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        rig.Peers.EndGate = gate.Task;
+        rig.Commit(1, end: 1);
+        Task<FetchResponse> fetching = rig.FetchAsync(Full(LongWait, 0, 0));
+
+        int sleeps = rig.Timers.Created;
+        rig.Time.Advance(TimeSpan.FromSeconds(1));
+        await Wait.UntilAsync(() => fetching.IsCompleted || rig.Timers.Created > sleeps);
+        gate.SetResult();
+
+        (await fetching).Partitions().ShouldAllBe(partition => partition.Error == KafkaError.None);
+    }
+
+    [Fact]
     public async Task Fetch_BesideASilentLeader_IsDelayedOnlyOnce()
     {
         await using FetchRig rig = await StartAsync(1, [On(2), On(1)]);
@@ -106,7 +123,7 @@ public sealed class FetchWaitTests
         rig.Commit(1, end: 1);
 
         Task<FetchResponse> first = rig.FetchAsync(Full(LongWait, 0, 0));
-        await AdvanceUntilResponseAsync(rig, first, TimeSpan.FromMilliseconds(250));
+        await AdvanceUntilResponseAsync(rig, first, ((IClusterView)rig.View).Timeouts.Failure);
         (await first).WithRecords().ShouldBe([1]);
         rig.Commit(1, end: 2);
         FetchResponse second = await rig.FetchAsync(Full(LongWait, 0, 1));

@@ -16,9 +16,6 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
     /// </summary>
     private static readonly TimeSpan UnavailableWaitMax = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long a response with records waits for the I/O of other partitions.</summary>
-    private static readonly TimeSpan StragglersWaitMax = TimeSpan.FromMilliseconds(250);
-
     /// <summary>
     /// A long poll wakes up this often to check that this node's metadata is still recent enough (<see cref="MetadataLease"/>).
     /// </summary>
@@ -45,6 +42,7 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
                 if (partition.Rejection is null && Resolve(partition) is { } id)
                 {
                     partition.Validate(id, session.Watch, confirm);
+                    RedirectIfPreferred(partition, id);
                 }
             }
 
@@ -104,9 +102,28 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
             return WaitSliceMax;
         }
 
-        TimeSpan grace = StragglersWaitMax - context.Time.GetElapsedTime(_readyAt ??= context.Time.GetTimestamp());
-        grace = hasUnconfirmed || grace < _reads.Grace ? grace : _reads.Grace;
+        // A partition that is still unconfirmed gets an error. A leader that is merely busy therefore gets the whole failure timeout.
+        TimeSpan grace = context.View.Timeouts.Failure - context.Time.GetElapsedTime(_readyAt ??= context.Time.GetTimestamp());
+        grace = grace < _reads.Grace || (hasUnconfirmed && session.Active.Any(ExpectsConfirmation)) ? grace : _reads.Grace;
         return grace > TimeSpan.Zero ? grace : null;
+    }
+
+    /// <summary>True if the partition waits for a topic lookup or for a reachable leader.</summary>
+    private bool ExpectsConfirmation(SessionPartition partition) => partition is { Rejection: null, Tail: null, HasFailed: false }
+        && (partition.Id is not { } id || context.View.State.FindPartition(id) is not { Last: var last }
+            || context.View.IsLive(last.Leader.Node));
+
+    /// <summary>Redirects only a validated position, so that a consumer never moves between nodes to get the same error.</summary>
+    private void RedirectIfPreferred(SessionPartition partition, PartitionId id)
+    {
+        IClusterView view = context.View;
+        if (_request.Rack is { } rack
+            && partition is { Rejection: null, Tail.Metadata.Last: var open }
+            && ReadReplicaSelector.Select(view.State, view.Own.Node, open, rack, view.IsHealthy) is { Value: <= int.MaxValue } replica
+            && call.FetchSession?.Redirects.TryAdd(id, replica, partition.Request.LeaderEpoch, context.Time) == true)
+        {
+            partition.Redirect(replica);
+        }
     }
 
     /// <summary>Returns the partition's ID. Returns null if it is rejected, or while this node catches up with the metadata.</summary>

@@ -14,6 +14,9 @@ internal sealed class FetchSessionHolder
     private long _lastUsedAt;
     private (AccessTable? Table, string? User, string? Subject) _authorizedBy;
 
+    /// <summary>Outlives the sessions, because a consumer closes its session when all its partitions are redirected.</summary>
+    public RecentRedirects Redirects { get; } = new();
+
     /// <summary>Transfers the session, if any, to a request.</summary>
     public FetchSession? Take()
     {

@@ -59,7 +59,7 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>The partition's segments and high watermark. Null until the fetch offset has been validated.</summary>
     public PartitionTail? Tail { get; private set; }
 
-    /// <summary>The partition's response if the current request gets an error or a diverging epoch for it. Otherwise null.</summary>
+    /// <summary>The partition's response if the current request gets an error, a diverging epoch or a redirect for it.</summary>
     public FetchedPartition? Rejection { get; private set; }
 
     /// <summary>The partition's read that is in flight, or a finished read whose records the current request holds.</summary>
@@ -150,6 +150,19 @@ internal sealed class SessionPartition(TopicReference topic)
     {
         Reject(error);
         HasFailed = false;
+    }
+
+    /// <summary>Sends the consumer to another node. <see cref="Tail"/> must be set.</summary>
+    public void Redirect(NodeId replica)
+    {
+        Rewind();
+        (HasFailed, _isConfirmed, _isConfirmingTooOld) = (false, false, true);
+        Rejection = new FetchedPartition(Request.Partition, KafkaError.None)
+        {
+            HighWatermark = Tail!.Value.HighWatermark.Value,
+            LogStart = Tail.Value.Metadata.Start.Value,
+            PreferredReadReplica = (int)replica.Value,
+        };
     }
 
     /// <summary>
