@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -14,6 +15,10 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
     /// </summary>
     private const int AttemptsMax = 5;
 
+    /// <summary>How long a failed upload waits for the deletion of its file. The deletion then continues in the background.</summary>
+    private static readonly TimeSpan DiscardTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly BlockingCalls _calls = new();
     private readonly string _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
 
     /// <inheritdoc/>
@@ -23,85 +28,60 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
     public async Task PutAsync(string key, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
         string path = PathOf(key);
-        FileStream file = await RunAsync("write", key, () => Create(path + PartSuffix, FileMode.Create));
+        Task<FileStream> creation = StartAsync("write", key, () => Create(path + PartSuffix, FileMode.Create), cancellationToken);
+        Task lastCall = creation;
         try
         {
+            FileStream file = await creation.WaitAsync(cancellationToken);
             await foreach (ReadOnlyMemory<byte> buffer in content.WithCancellation(cancellationToken))
             {
-                await RunAsync("write", key, () => file.Write(buffer.Span));
+                lastCall = StartAsync("write", key, () => file.Write(buffer.Span), cancellationToken);
+                await lastCall.WaitAsync(cancellationToken);
             }
 
-            await RunAsync("write", key, () =>
-            {
-                DiskFlush.File(file);
-                file.Dispose();
-                File.Move(path + PartSuffix, path, overwrite: true);
-                FlushDirectories(path);
-            });
+            lastCall = StartAsync("write", key, () => Publish(file, path, cancellationToken), cancellationToken);
+            await lastCall.WaitAsync(cancellationToken);
         }
         catch
         {
-            await file.DisposeAsync();
-            await AbortAsync(new IncompleteUpload(key, ""), CancellationToken.None);
+            using CancellationTokenSource timeout = new(DiscardTimeout);
+            await DiscardAsync(key, creation, lastCall).WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
 
     /// <inheritdoc/>
-    public Task<bool> TryCreateAsync(string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
-        RunAsync("write", key, () =>
-        {
-            string path = PathOf(key);
-            string temporary = $"{path}.{Path.GetRandomFileName()}{PartSuffix}";
-            try
-            {
-                using (FileStream file = Create(temporary, FileMode.CreateNew))
-                {
-                    file.Write(content.Span);
-                    DiskFlush.File(file);
-                }
-
-                File.Move(temporary, path, overwrite: false);
-                FlushDirectories(path);
-                return true;
-            }
-            catch (IOException) when (File.Exists(path) && File.Exists(temporary))
-            {
-                return false;
-            }
-            finally
-            {
-                File.Delete(temporary);
-            }
-        });
-
-    /// <inheritdoc/>
-    public Task<int?> ReadAsync(string key, long position, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        RunAsync<int?>("read", key, () =>
-        {
-            using SafeFileHandle? file = TryOpen(key);
-            int filled = 0;
-            while (file is not null && RandomAccess.Read(file, buffer.Span[filled..], position + filled) is > 0 and var count)
-            {
-                filled += count;
-            }
-
-            return file is null ? null : filled;
-        });
-
-    /// <inheritdoc/>
-    public Task<long?> GetLengthAsync(string key, CancellationToken cancellationToken) => RunAsync<long?>("read", key, () =>
+    public Task<bool> TryCreateAsync(string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
-        using SafeFileHandle? file = TryOpen(key);
-        return file is null ? null : RandomAccess.GetLength(file);
-    });
+        byte[] copy = content.ToArray(); // The call can outlive a cancellation.
+        return RunAsync("write", key, () => TryCreate(PathOf(key), copy), cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async Task<int?> ReadAsync(string key, long position, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        // The call can outlive a cancellation, so it must not write to the caller's buffer.
+        if (await RunAsync("read", key, () => ReadPooled(key, position, buffer.Length), cancellationToken) is not var (bytes, length))
+        {
+            return null;
+        }
+
+        bytes.AsSpan(0, length).CopyTo(buffer.Span);
+        ArrayPool<byte>.Shared.Return(bytes);
+        return length;
+    }
+
+    /// <inheritdoc/>
+    public Task<long?> GetLengthAsync(string key, CancellationToken cancellationToken) =>
+        RunAsync("read", key, () => GetLength(key), cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<ObjectInfo> ListAsync(string prefix, CancellationToken cancellationToken) =>
         ListFilesAsync(prefix, cancellationToken).Where(static file => !file.Key.EndsWith(PartSuffix, StringComparison.Ordinal));
 
     /// <inheritdoc/>
-    public Task DeleteAsync(string key, CancellationToken cancellationToken) => RunAsync("delete", key, () => Delete(PathOf(key)));
+    public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
+        StartAsync("delete", key, () => Delete(PathOf(key)), cancellationToken).WaitAsync(cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<IncompleteUpload> ListUploadsAsync(string prefix, CancellationToken cancellationToken) =>
@@ -166,13 +146,83 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         DiskFlush.ParentOf(path);
     }
 
+    private void Publish(FileStream file, string path, CancellationToken cancellationToken)
+    {
+        DiskFlush.File(file);
+        cancellationToken.ThrowIfCancellationRequested();
+        file.Dispose();
+        File.Move(path + PartSuffix, path, overwrite: true);
+        FlushDirectories(path);
+    }
+
+    /// <summary>Closes and deletes the file of a failed upload, once the upload's last call has returned.</summary>
+    private async Task DiscardAsync(string key, Task<FileStream> creation, Task lastCall)
+    {
+        await lastCall.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (creation.IsCompletedSuccessfully)
+        {
+            FileStream file = await creation;
+            await StartAsync("delete", key, file.Dispose, CancellationToken.None);
+            await AbortAsync(new IncompleteUpload(key, ""), CancellationToken.None);
+        }
+    }
+
+    private bool TryCreate(string path, byte[] content)
+    {
+        string temporary = $"{path}.{Path.GetRandomFileName()}{PartSuffix}";
+        try
+        {
+            using (FileStream file = Create(temporary, FileMode.CreateNew))
+            {
+                file.Write(content);
+                DiskFlush.File(file);
+            }
+
+            File.Move(temporary, path, overwrite: false);
+            FlushDirectories(path);
+            return true;
+        }
+        catch (IOException) when (File.Exists(path) && File.Exists(temporary))
+        {
+            return false;
+        }
+        finally
+        {
+            File.Delete(temporary);
+        }
+    }
+
+    /// <summary>Reads into an array of the shared pool. Returns null if the object does not exist.</summary>
+    private (byte[] Bytes, int Length)? ReadPooled(string key, long position, int lengthMax)
+    {
+        using SafeFileHandle? file = TryOpen(key);
+        if (file is null)
+        {
+            return null;
+        }
+
+        byte[] bytes = ArrayPool<byte>.Shared.Rent(lengthMax);
+        int filled = 0;
+        while (RandomAccess.Read(file, bytes.AsSpan(filled..lengthMax), position + filled) is > 0 and var count)
+        {
+            filled += count;
+        }
+
+        return (bytes, filled);
+    }
+
+    private long? GetLength(string key)
+    {
+        using SafeFileHandle? file = TryOpen(key);
+        return file is null ? null : RandomAccess.GetLength(file);
+    }
+
     private async IAsyncEnumerable<ObjectInfo> ListFilesAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Stack<string> pending = new([prefix[..(prefix.LastIndexOf('/') + 1)]]);
         while (pending.TryPop(out string? folder))
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            foreach (ObjectInfo entry in await RunAsync("list", folder, () => EntriesOf(folder, prefix)))
+            foreach (ObjectInfo entry in await RunAsync("list", folder, () => EntriesOf(folder, prefix), cancellationToken))
             {
                 if (entry.Key.EndsWith('/'))
                 {
@@ -264,18 +314,27 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         ? throw new ArgumentException($"'{key}' is not a valid object key.", nameof(key))
         : Path.GetFullPath(Path.Join(_root, key));
 
-    private async Task RunAsync(string verb, string key, Action work) => await RunAsync(verb, key, () =>
-    {
-        work();
-        return true;
-    });
+    /// <summary>Runs a blocking call. A cancellation ends the wait, and leaves a call that has started running.</summary>
+    private Task<T> RunAsync<T>(string verb, string key, Func<T> call, CancellationToken cancellationToken) =>
+        StartAsync(verb, key, call, cancellationToken).WaitAsync(cancellationToken);
 
-    /// <summary>Runs blocking I/O on another thread, so that a slow network mount does not block the caller.</summary>
-    private async Task<T> RunAsync<T>(string verb, string key, Func<T> work)
+    private async Task StartAsync(string verb, string key, Action call, CancellationToken cancellationToken)
+    {
+        await StartAsync(verb, key, Call, cancellationToken);
+
+        bool Call()
+        {
+            call();
+            return true;
+        }
+    }
+
+    /// <inheritdoc cref="BlockingCalls.RunAsync"/>
+    private async Task<T> StartAsync<T>(string verb, string key, Func<T> call, CancellationToken cancellationToken)
     {
         try
         {
-            return await Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
+            return await _calls.RunAsync(call, cancellationToken);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -2,6 +2,7 @@ using System.Text;
 using Walrus.ObjectStorage;
 using Walrus.ObjectStorage.S3;
 using Walrus.Testing;
+using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests.Tiering;
 
@@ -32,6 +33,45 @@ public sealed class FolderStoreTests : ObjectStoreContract, IDisposable
         (await Should.ThrowAsync<ObjectStoreException>(store.PutAsync("a", new byte[1], default))).Message.ShouldContain("cannot flush");
 
         Directory.GetFileSystemEntries(_folder.Path).ShouldBeEmpty();
+    }
+
+    [SkippableFact]
+    public async Task Requests_ToAHungFolder_CanBeCancelled()
+    {
+        Skip.IfNot(OperatingSystem.IsLinux());
+        string[] pipes = [_folder.File("a"), _folder.File("b.part")]; // Opening a named pipe blocks until its other end is open.
+        await using ChildProcess mkfifo = ChildProcess.Start("mkfifo", pipes, _folder.Path);
+        (await mkfifo.WaitForExitAsync()).ShouldBe(0);
+        using FolderObjectStore store = new(_folder.Path);
+        using CancellationTokenSource stop = new();
+        List<Task> requests = [store.PutAsync("b", new byte[1], stop.Token), store.GetLengthAsync("a", stop.Token)];
+        (await store.GetLengthAsync("other", default).Soon()).ShouldBeNull();
+        requests.AddRange(Enumerable.Range(0, 100).Select(_ => store.ReadAsync("a", 0, new byte[1], stop.Token)));
+        requests.AddRange(store.DeleteAsync("c", stop.Token), store.TryCreateAsync("c", new byte[1], stop.Token));
+
+        await stop.CancelAsync();
+
+        await Wait.UntilAsync(() => requests.TrueForAll(static request => request.IsCanceled));
+        await using ChildProcess release = ChildProcess.Start("sh", ["-c", ": <>a <>b.part"], _folder.Path);
+        await release.WaitForExitAsync();
+    }
+
+    [Fact]
+    public async Task Calls_ThatBlock_UseABoundedNumberOfThreadsOutsideThePool()
+    {
+        BlockingCalls calls = new();
+        using ManualResetEventSlim mount = new();
+        using CancellationTokenSource stop = new();
+        Task<bool>[] running = [.. Enumerable.Range(0, BlockingCalls.ThreadsMax).Select(_ => calls.RunAsync(BlockOutsideThePool, default))];
+        Task<bool> queued = calls.RunAsync(BlockOutsideThePool, stop.Token);
+
+        await stop.CancelAsync();
+        await Wait.UntilAsync(() => queued.IsCanceled);
+        mount.Set();
+
+        (await Task.WhenAll(running)).ShouldNotContain(false);
+
+        bool BlockOutsideThePool() => mount.Wait(Wait.Timeout) && Thread.CurrentThread is { IsThreadPoolThread: false, IsBackground: true };
     }
 
     [Theory]
