@@ -51,6 +51,12 @@ public sealed record WalrusBrokerOptions
     /// </summary>
     public TimeSpan FirstRebalanceDelay { get; init; } = TimeSpan.Zero;
 
+    /// <summary>
+    /// The default heartbeat interval of groups with <c>group.protocol=consumer</c>, from 100 ms to 15 s. It is 500 ms, to keep tests fast.
+    /// Use a server's 5 s if flushes can be slow, because librdkafka's heartbeats time out after one interval.
+    /// </summary>
+    public TimeSpan ConsumerHeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The partition count of topics that Kafka clients create without one (<c>num.partitions</c>).</summary>
     public int DefaultPartitions { get; init; } = 1;
 
@@ -119,6 +125,7 @@ public sealed record WalrusBrokerOptions
             ClientTls = files,
             PeerTls = files,
             FirstRebalanceDelay = FirstRebalanceDelay,
+            ConsumerHeartbeatInterval = ConsumerHeartbeatInterval,
             KafkaPartitions = DefaultPartitions,
             CreatesTopics = AutoCreateTopics,
             CreatesLogsTopic = CreateLogsTopic,
@@ -140,6 +147,7 @@ public sealed record WalrusBrokerOptions
 
     private string? FindProblem() =>
         CheckRange(nameof(DefaultPartitions), DefaultPartitions, 1, Limits.TopicPartitionsMax)
+        ?? CheckRange($"{nameof(ConsumerHeartbeatInterval)} in ms", (int)ConsumerHeartbeatInterval.TotalMilliseconds, 100, 15_000)
         ?? CheckRange(nameof(MessageBytesMax), MessageBytesMax, Limits.FrameBytesMin, Limits.FrameBytesMax)
         ?? CheckRange(nameof(HttpPort), HttpPort ?? 0, 0, ushort.MaxValue)
         ?? Topics.Select(CheckTopic).FirstOrDefault(static problem => problem is not null)

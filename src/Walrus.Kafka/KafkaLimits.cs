@@ -52,15 +52,12 @@ public static class KafkaLimits
     public static readonly TimeSpan ConsumerSessionTimeout = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// The default of <c>group.consumer.heartbeat.interval.ms</c>. It is shorter than Kafka's 5 s, which is cheap because a heartbeat that
-    /// changes nothing writes no log record.
+    /// Kafka's <c>group.consumer.heartbeat.interval.ms</c>. librdkafka also uses the interval as the timeout of its next heartbeat, so it
+    /// must exceed the time of a slow commit, above all during a rebalance.
     /// </summary>
-    public static readonly TimeSpan ConsumerHeartbeatInterval = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan ConsumerHeartbeatInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// The minimum time between two computations of a group's target assignment. It is also the heartbeat interval of a member whose
-    /// assignment is changing.
-    /// </summary>
+    /// <summary>The minimum time between two computations of a group's target assignment.</summary>
     public static readonly TimeSpan AssignmentInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The maximum number of partitions and groups in one transaction.</summary>

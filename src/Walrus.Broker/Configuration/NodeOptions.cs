@@ -67,6 +67,9 @@ internal sealed record NodeOptions
 
     public static TimeSpan FirstRebalanceDelayDefault => Walrus.Kafka.KafkaLimits.FirstRebalanceDelay;
 
+    /// <summary>Kafka's <c>group.consumer.heartbeat.interval.ms</c>.</summary>
+    public TimeSpan ConsumerHeartbeatInterval { get; init; } = Walrus.Kafka.KafkaLimits.ConsumerHeartbeatInterval;
+
     /// <summary>Whether the node handles SIGTERM, SIGINT, SIGQUIT (graceful shutdown) and SIGHUP.</summary>
     public bool HandlesSignals { get; init; } = true;
 

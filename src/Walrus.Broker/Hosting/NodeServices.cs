@@ -100,6 +100,7 @@ internal static class NodeServices
             Partitions = options.KafkaPartitions,
             BatchBytesMax = options.BatchBytesMax,
             FirstRebalanceDelay = options.FirstRebalanceDelay,
+            ConsumerHeartbeatInterval = options.ConsumerHeartbeatInterval,
             Directory = Path.GetFullPath(store.Directory),
             Advertised = provider.GetRequiredService<ClusterNodeHandle>().Part!.Advertised,
         };

@@ -37,12 +37,11 @@ internal sealed partial class ConsumerGroup
         // because a client resends all its fields after a lost response.
         bool isKnown = assigned == member.Assigned && request.Epoch == member.Epoch && request.Epoch != JoinEpoch
             && request.RebalanceTimeout is null && owned?.SetEquals(assigned.Keys) != false;
-        bool isWaiting = NeedsTarget || slot.State.Revoking.Count > 0 || assigned.Count != slot.Target!.Count;
         return new ConsumerGroupHeartbeatResponse(KafkaError.None)
         {
             MemberId = member.Id,
             Epoch = slot.State.Epoch,
-            Interval = isWaiting ? KafkaLimits.AssignmentInterval : Settings.HeartbeatInterval,
+            Interval = Settings.HeartbeatIntervalOr(defaultHeartbeatInterval),
             Assignment = isKnown ? null : topics().TopicsOf(assigned.Keys),
         };
     }

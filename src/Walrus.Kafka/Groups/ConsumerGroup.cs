@@ -7,7 +7,8 @@ namespace Walrus.Kafka.Groups;
 /// (docs/internals/decisions/0034-consumer-groups.md). Each change to a member is stored as one log record. Replaying any prefix of the log
 /// therefore never gives a partition to two members.
 /// </summary>
-internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topics, Func<Guid> newId) : IGroupMembership
+internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topics, Func<Guid> newId, TimeSpan defaultHeartbeatInterval)
+    : IGroupMembership
 {
     private const int RemovedMembersMax = 64;
 

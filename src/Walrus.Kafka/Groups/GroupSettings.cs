@@ -8,18 +8,37 @@ public readonly record struct GroupSettings(int SessionTimeoutMs, int HeartbeatI
     private const string SessionName = "consumer.session.timeout.ms";
     private const string HeartbeatName = "consumer.heartbeat.interval.ms";
     private const int HeartbeatMsMin = 100;
+    private const int ShortenedHeartbeatMsMin = 1_000;
+    private const int HeartbeatsPerSession = 3;
 
     /// <summary>The time without a heartbeat after which a member is removed.</summary>
     public TimeSpan SessionTimeout =>
         SessionTimeoutMs == 0 ? KafkaLimits.ConsumerSessionTimeout : TimeSpan.FromMilliseconds(SessionTimeoutMs);
 
-    /// <summary>The heartbeat interval of a member whose assignment is not changing.</summary>
-    public TimeSpan HeartbeatInterval =>
-        HeartbeatIntervalMs == 0 ? KafkaLimits.ConsumerHeartbeatInterval : TimeSpan.FromMilliseconds(HeartbeatIntervalMs);
+    /// <summary>The heartbeat interval on a broker with the standard default.</summary>
+    public TimeSpan HeartbeatInterval => HeartbeatIntervalOr(KafkaLimits.ConsumerHeartbeatInterval);
+
+    /// <summary>Returns the group's own heartbeat interval, or the broker's default, shortened to fit a short session timeout.</summary>
+    public TimeSpan HeartbeatIntervalOr(TimeSpan brokerDefault)
+    {
+        if (HeartbeatIntervalMs != 0)
+        {
+            return TimeSpan.FromMilliseconds(HeartbeatIntervalMs);
+        }
+
+        long fitting = Math.Max((long)SessionTimeout.TotalMilliseconds / HeartbeatsPerSession, ShortenedHeartbeatMsMin);
+        return TimeSpan.FromMilliseconds(Math.Min(fitting, (long)brokerDefault.TotalMilliseconds));
+    }
+
+    /// <summary>Returns the configs on a broker with the standard defaults.</summary>
+    public DescribedConfig[] Describe() => Describe(KafkaLimits.ConsumerHeartbeatInterval);
 
     /// <summary>Returns the configs for DescribeConfigs.</summary>
-    public DescribedConfig[] Describe() =>
-        [Describe(HeartbeatName, HeartbeatInterval, HeartbeatIntervalMs), Describe(SessionName, SessionTimeout, SessionTimeoutMs)];
+    public DescribedConfig[] Describe(TimeSpan defaultHeartbeatInterval) =>
+    [
+        Describe(HeartbeatName, HeartbeatIntervalOr(defaultHeartbeatInterval), HeartbeatIntervalMs),
+        Describe(SessionName, SessionTimeout, SessionTimeoutMs),
+    ];
 
     /// <summary>Returns the changed settings, or the reason why a change is invalid.</summary>
     public (GroupSettings Settings, string? Problem) With(IEnumerable<ConfigChange> changes)

@@ -98,7 +98,7 @@ public sealed partial class GroupTable
         if (entry.Consumer is null)
         {
             entry.Group = new ClassicGroup(entry.Name, firstDelay, newId);
-            entry.Consumer = new ConsumerGroup(entry.Name, Topics, newId) { Settings = entry.Settings };
+            entry.Consumer = new ConsumerGroup(entry.Name, Topics, newId, HeartbeatInterval) { Settings = entry.Settings };
         }
 
         return entry.Consumer;

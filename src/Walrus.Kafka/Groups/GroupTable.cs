@@ -16,6 +16,9 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
     /// <summary>Returns the cluster's current topics, from which KIP-848 groups compute their assignments.</summary>
     public Func<TopicCatalog> Topics { get; init; } = static () => TopicCatalog.Empty;
 
+    /// <summary>The heartbeat interval of KIP-848 groups that do not configure their own.</summary>
+    public TimeSpan HeartbeatInterval { get; init; } = KafkaLimits.ConsumerHeartbeatInterval;
+
     /// <summary>The number of groups.</summary>
     public int Count => _groups.Count;
 

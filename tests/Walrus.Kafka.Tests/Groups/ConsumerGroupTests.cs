@@ -79,6 +79,27 @@ public sealed class ConsumerGroupTests
     }
 
     [Fact]
+    public void HeartbeatInterval_DuringARebalance_StaysFiveSeconds()
+    {
+        int epoch = Join("a").Epoch;
+
+        Join("b").Interval.ShouldBe(TimeSpan.FromSeconds(5));
+        Send(new("g", "a", epoch)).Interval.ShouldBe(TimeSpan.FromSeconds(5));
+    }
+
+    [Theory]
+    [InlineData(2_000, 0, 1_000)]
+    [InlineData(6_000, 0, 2_000)]
+    [InlineData(60_000, 0, 5_000)]
+    [InlineData(9_000, 8_000, 8_000)]
+    public void HeartbeatInterval_OfAConfiguredGroup_FitsItsSessionTimeout(int sessionMs, int heartbeatMs, int expectedMs)
+    {
+        _table.TryConfigure("g", new GroupSettings(sessionMs, heartbeatMs), _now, _effects).ShouldBeTrue();
+
+        Join("a").Interval.ShouldBe(TimeSpan.FromMilliseconds(expectedMs));
+    }
+
+    [Fact]
     public void Pattern_OfAUser_MatchesOnlyTopicsThatItMayDescribe()
     {
         GroupPrincipal shop = new("shop", null, "10.0.0.1");

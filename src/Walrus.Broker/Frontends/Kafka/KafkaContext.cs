@@ -85,6 +85,9 @@ internal sealed record KafkaOptions
     /// <summary>Kafka's <c>group.initial.rebalance.delay.ms</c>.</summary>
     public TimeSpan FirstRebalanceDelay { get; init; } = KafkaLimits.FirstRebalanceDelay;
 
+    /// <summary>Kafka's <c>group.consumer.heartbeat.interval.ms</c>.</summary>
+    public TimeSpan ConsumerHeartbeatInterval { get; init; } = KafkaLimits.ConsumerHeartbeatInterval;
+
     /// <summary>The data directory that DescribeLogDirs reports.</summary>
     public string Directory { get; init; } = "";
 

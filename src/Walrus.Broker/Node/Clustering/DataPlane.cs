@@ -89,7 +89,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         KafkaRelay = new CoordinatorRelay(view, _calls);
         CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, time, context.Logging.CreateLogger<GroupHost>());
         LeadershipCheck isLed = hooks.ForCoordinators(Ends.IsLedAsync);
-        KafkaGroups = new GroupHost(coordinators, hooks.ForGroups(_calls), isLed, context.Options.FirstRebalanceDelay);
+        KafkaGroups = new GroupHost(
+            coordinators, hooks.ForGroups(_calls), isLed, context.Options.FirstRebalanceDelay, context.Options.ConsumerHeartbeatInterval);
         ILogger log = context.Logging.CreateLogger<TransactionHost>();
         Transactions = new TransactionService(coordinators with { Log = log }, _calls, isLed, Router, KafkaGroups, hooks.ForTransactions);
         _abandoned = new AbandonedTransactions(view, Segments, KafkaGroups, Transactions, time, log);

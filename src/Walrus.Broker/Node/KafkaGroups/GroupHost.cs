@@ -9,13 +9,16 @@ namespace Walrus.Broker.Node.KafkaGroups;
 internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
 {
     private readonly TimeSpan _firstDelay;
+    private readonly TimeSpan _heartbeatInterval;
     private readonly SessionTransfer _sessions;
     private readonly TopicCatalogs _catalogs;
 
-    public GroupHost(CoordinatorDependencies context, INodeRpcClient calls, LeadershipCheck isLed, TimeSpan firstDelay)
+    public GroupHost(
+        CoordinatorDependencies context, INodeRpcClient calls, LeadershipCheck isLed, TimeSpan firstDelay, TimeSpan heartbeatInterval)
         : base(GroupTopic.Name, context, isLed)
     {
         _firstDelay = firstDelay;
+        _heartbeatInterval = heartbeatInterval;
         _sessions = new SessionTransfer(context.View, calls, partition => Find(partition)?.PublishSessions());
         _catalogs = new TopicCatalogs(context.View);
         Configs = new GroupConfigService(context.View, calls, this, context.Time);
@@ -30,7 +33,8 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
     }
 
     /// <inheritdoc/>
-    protected override GroupTable CreateTable() => new(_firstDelay, Guid.NewGuid) { Topics = _catalogs.Current };
+    protected override GroupTable CreateTable() =>
+        new(_firstDelay, Guid.NewGuid) { Topics = _catalogs.Current, HeartbeatInterval = _heartbeatInterval };
 
     /// <inheritdoc/>
     protected override GroupCoordinator CreateCoordinator(OwnedSegment segment, CoordinatorLog<GroupTable> log) =>

@@ -20,7 +20,7 @@ internal static class BrokerConfigs
         yield return Of("default.replication.factor", Text(defaults.ReplicationFactor), ConfigType.Int);
         yield return Of("delete.topic.enable", "true", ConfigType.Boolean);
         yield return Of(
-            "group.consumer.heartbeat.interval.ms", Text((long)KafkaLimits.ConsumerHeartbeatInterval.TotalMilliseconds), ConfigType.Int);
+            "group.consumer.heartbeat.interval.ms", Text((long)options.ConsumerHeartbeatInterval.TotalMilliseconds), ConfigType.Int);
         yield return Of(
             "group.consumer.session.timeout.ms", Text((long)KafkaLimits.ConsumerSessionTimeout.TotalMilliseconds), ConfigType.Int);
         yield return Of("group.initial.rebalance.delay.ms", Text((long)options.FirstRebalanceDelay.TotalMilliseconds), ConfigType.Int);

@@ -74,7 +74,8 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
         {
             GroupConfigResult group = await SendAsync(new GroupConfigRequest(query.Name, []));
             return new DescribedResource(
-                group.Error, query.Type, query.Name, group.Error == KafkaError.None ? Wanted(query, group.Settings.Describe()) : [],
+                group.Error, query.Type, query.Name,
+                group.Error == KafkaError.None ? Wanted(query, group.Settings.Describe(context.Options.ConsumerHeartbeatInterval)) : [],
                 group.Reason);
         }
 
