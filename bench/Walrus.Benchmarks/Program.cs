@@ -4,6 +4,7 @@ using Walrus.Benchmarks.Broker.Load;
 using Walrus.Benchmarks.Consensus;
 using Walrus.Benchmarks.Kafka.Comparison;
 using Walrus.Benchmarks.Kafka.Comparison.Clients;
+using Walrus.Benchmarks.Kafka.Comparison.Faults;
 using Walrus.Benchmarks.Sustained;
 
 return args switch
@@ -14,8 +15,9 @@ return args switch
     [EchoLine.Kestrel] => await KestrelEcho.RunAsync(),
     [EchoLine.Bulk] => BulkServer.Run(),
     [LibrdkafkaClient.Command, string port] => LibrdkafkaClient.Run(int.Parse(port)),
+    [LibrdkafkaFaultClient.Command, ..] => await LibrdkafkaFaultClient.RunAsync(FaultLoad.Parse(args[1..])),
     [ComparisonCommand.Workloads or ComparisonCommand.Partitions or ComparisonCommand.Compaction
-        or ComparisonCommand.Transactions or ComparisonCommand.Groups or ComparisonCommand.Tier, ..] =>
+        or ComparisonCommand.Transactions or ComparisonCommand.Groups or ComparisonCommand.Tier or ComparisonCommand.Faults, ..] =>
         await ComparisonCommand.RunAsync(args[0], args[1..]),
     _ => await BenchCommand.RunAsync(args),
 };

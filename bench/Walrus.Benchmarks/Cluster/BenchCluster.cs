@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Walrus.Client;
+using Walrus.Testing.Assertions;
 using Walrus.Testing.Processes;
 
 namespace Walrus.Benchmarks.Cluster;
@@ -11,7 +12,7 @@ namespace Walrus.Benchmarks.Cluster;
 /// </summary>
 internal sealed class BenchCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);
+    private const int VotersMax = 5;
     private readonly Dictionary<int, NodeProcess> _nodes = [];
     private readonly Dictionary<int, NodeSettings> _settings = [];
 
@@ -32,30 +33,20 @@ internal sealed class BenchCluster : IAsyncDisposable
         return sum + process.TotalProcessorTime;
     });
 
-    /// <summary>Starts the nodes; all vote when this returns.</summary>
+    /// <summary>Starts the nodes; up to five vote when this returns.</summary>
     public static async Task<BenchCluster> StartAsync(string directory, int count, Func<NodeSettings, NodeSettings>? configure = null)
     {
         BenchCluster cluster = new();
-        for (int node = 1; node <= count; node++)
+        try
         {
-            NodeSettings settings = new(Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"node-{node}")))
-            {
-                NodeId = node,
-                ClientPort = FreePorts.Next(),
-                RaftPort = FreePorts.Next(),
-                Join = node == 1 ? null : cluster[1].Raft.ToString(),
-            };
-            cluster._settings[node] = configure?.Invoke(settings) ?? settings;
-            await cluster.StartAsync(node);
+            await cluster.FormAsync(directory, count, configure);
+            return cluster;
         }
-
-        await using WalrusClient client = cluster[1].Connect();
-        while ((await client.MetricsAsync()).VoterConfigs is not [{ } voters] || voters.Count < count)
+        catch
         {
-            await Task.Delay(Look);
+            await cluster.DisposeAsync();
+            throw;
         }
-
-        return cluster;
     }
 
     /// <summary>Starts a node that does not run; it is ready when this returns.</summary>
@@ -91,5 +82,25 @@ internal sealed class BenchCluster : IAsyncDisposable
         {
             await node.DisposeAsync();
         }
+    }
+
+    private async Task FormAsync(string directory, int count, Func<NodeSettings, NodeSettings>? configure)
+    {
+        for (int node = 1; node <= count; node++)
+        {
+            NodeSettings settings = new(Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"node-{node}")))
+            {
+                NodeId = node,
+                ClientPort = FreePorts.Next(),
+                RaftPort = FreePorts.Next(),
+                Join = node == 1 ? null : this[1].Raft.ToString(),
+            };
+            _settings[node] = configure?.Invoke(settings) ?? settings;
+            await StartAsync(node);
+        }
+
+        await using WalrusClient client = this[1].Connect();
+        await Wait.UntilAsync(
+            async () => (await client.MetricsAsync()).VoterConfigs is [{ } voters] && voters.Count >= Math.Min(count, VotersMax));
     }
 }

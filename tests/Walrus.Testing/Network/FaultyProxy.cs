@@ -47,6 +47,9 @@ public sealed class FaultyProxy : IAsyncDisposable
     /// <summary>Where to connect instead of the target.</summary>
     public IPEndPoint EndPoint { get; }
 
+    /// <summary>The delay in each direction. It does not limit the throughput, so the bytes in flight are kept in memory.</summary>
+    public TimeSpan Latency { get; set; }
+
     /// <summary>Connections that exist now.</summary>
     public int Connections
     {
@@ -179,6 +182,16 @@ public sealed class FaultyProxy : IAsyncDisposable
         return bytes;
     }
 
+    private async Task SendAsync(Socket to, ReadOnlyMemory<byte> bytes, TimeSpan latency, Task previous)
+    {
+        await Task.Delay(latency, _stopping.Token);
+        await previous;
+        for (int sent = 0; sent < bytes.Length;)
+        {
+            sent += await to.SendAsync(bytes[sent..], _stopping.Token);
+        }
+    }
+
     /// <summary>Copies one direction; towards the target when there is an introduction, which goes first.</summary>
     private async Task CopyAsync(Socket from, Socket to, ProxyRoad road, ReadOnlyMemory<byte>? introduction)
     {
@@ -187,13 +200,16 @@ public sealed class FaultyProxy : IAsyncDisposable
         try
         {
             ReadOnlyMemory<byte> bytes = introduction ?? default;
+            Task sent = Task.CompletedTask;
             do
             {
                 if (await road.PassesAsync(toTarget, _stopping.Token))
                 {
-                    for (int sent = 0; sent < bytes.Length;)
+                    TimeSpan latency = Latency;
+                    sent = SendAsync(to, latency > TimeSpan.Zero ? bytes.ToArray() : bytes, latency, sent);
+                    if (latency == TimeSpan.Zero)
                     {
-                        sent += await to.SendAsync(bytes[sent..], _stopping.Token);
+                        await sent;
                     }
                 }
 
@@ -201,6 +217,7 @@ public sealed class FaultyProxy : IAsyncDisposable
             }
             while (!bytes.IsEmpty);
 
+            await sent;
             await road.PassesAsync(toTarget, _stopping.Token); // The end of a stream is held, too.
             to.Shutdown(SocketShutdown.Send);
         }

@@ -39,6 +39,15 @@ public sealed class PeerRoads : IAsyncDisposable
     /// <summary>Whatever <paramref name="from"/> sends, and has sent meanwhile, reaches <paramref name="to"/>.</summary>
     public void Heal(long from, long to) => Set(from, to, ProxyFault.None);
 
+    /// <summary>Delays each direction between the nodes that have been added.</summary>
+    public void SetLatency(TimeSpan latency)
+    {
+        foreach (FaultyProxy proxy in _proxies.Values)
+        {
+            proxy.Latency = latency;
+        }
+    }
+
     /// <summary>Everything reaches everybody.</summary>
     public void Heal()
     {

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Confluent.Kafka;
 using Walrus.Benchmarks.Kafka.Comparison.Clients;
+using Walrus.Benchmarks.Kafka.Comparison.Faults;
 
 namespace Walrus.Benchmarks.Kafka.Comparison;
 
@@ -15,6 +16,7 @@ internal static class ComparisonCommand
     public const string Transactions = "kafka-transactions";
     public const string Groups = "kafka-groups";
     public const string Tier = "kafka-tier";
+    public const string Faults = "kafka-faults";
 
     /// <summary>Returns 1 if a run or a message failed, and 2 for invalid options.</summary>
     public static async Task<int> RunAsync(string command, string[] arguments)
@@ -69,7 +71,7 @@ internal static class ComparisonCommand
         string?[] missing =
         [
             options.OlderProgram is null || command is Transactions or Groups ? ComparisonOptions.OlderBuild : null,
-            options.KafkaLibs is null ? ComparisonOptions.ApacheKafka : null,
+            options.KafkaLibs is null || command == Faults ? ComparisonOptions.ApacheKafka : null,
             options.KafkaLibs is null ? ComparisonOptions.Java : null,
         ];
         if (options.KafkaLibs is null)
@@ -82,7 +84,7 @@ internal static class ComparisonCommand
             Brokers = [.. options.Brokers.Where(broker => !missing.Contains(broker))],
             Clients = [.. options.Clients.Where(client => !missing.Contains(client))],
         };
-        return options.Brokers.Count > 0 && (command != Workloads || options.Clients.Count > 0)
+        return options.Brokers.Count > 0 && (command is not (Workloads or Faults) || options.Clients.Count > 0)
             ? options
             : throw new FormatException("No selected broker or client is available. Set KAFKA_LIBS or --older.");
     }
@@ -91,10 +93,12 @@ internal static class ComparisonCommand
     {
         Console.WriteLine(
             $"# {Environment.ProcessorCount} cores, {Environment.OSVersion}, Walrus with --fsync {options.Fsync}, "
-                + $"{options.WarmUp.TotalSeconds} s of warm-up, {options.Time.TotalSeconds} s for each measurement");
-        if (command == Workloads && options.Clients.Contains(ComparisonOptions.Java))
+                + $"{options.WarmUp.TotalSeconds} s of warm-up"
+                + (command == Faults ? "" : $", {options.Time.TotalSeconds} s for each measurement"));
+        if (command is Workloads or Faults && options.Clients.Contains(ComparisonOptions.Java))
         {
-            await ClientProcess.CompileJavaAsync(options, token);
+            await ClientProcess.CompileJavaAsync(
+                command == Faults ? FaultClientProcess.JavaClass : ClientProcess.JavaClass, options, token);
         }
 
         for (int run = 1; run <= options.Runs; run++)
@@ -109,6 +113,7 @@ internal static class ComparisonCommand
                         : command == Transactions ? TransactionBench.MeasureAsync(broker, options, results, token)
                         : command == Groups ? GroupBench.MeasureAsync(broker, options, results, token)
                         : command == Tier ? TierBench.MeasureAsync(broker, options, results, token)
+                        : command == Faults ? FaultBench.MeasureAsync(broker, options, results, token)
                         : PartitionBench.MeasureAsync(broker, options, results, token));
                 }
                 catch (Exception error) when (IsRunFailure(error) && !token.IsCancellationRequested)

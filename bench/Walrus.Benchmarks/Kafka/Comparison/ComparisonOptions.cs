@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Benchmarks.Kafka.Comparison.Faults;
 
 namespace Walrus.Benchmarks.Kafka.Comparison;
 
@@ -9,6 +10,8 @@ internal sealed record ComparisonOptions
         usage: bench kafka-workloads [--workloads steady,spread,idle,backlog,backlog-one-node] [--clients librdkafka,java]
                                      [--ramp-up SECONDS] [OPTIONS]
                bench kafka-partitions [--partitions N] [OPTIONS]
+               bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
+                                  [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
                bench kafka-compaction|kafka-transactions|kafka-groups|kafka-tier [OPTIONS]
         OPTIONS: [--brokers walrus,older,kafka] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
                  [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
@@ -23,6 +26,7 @@ internal sealed record ComparisonOptions
     private const int SecondsMax = 3_600;
     private static readonly string[] AllBrokers = [ThisBuild, OlderBuild, ApacheKafka];
     private static readonly string[] AllClients = [Librdkafka, Java];
+    private static readonly string[] AllScenarios = [.. FaultScenario.All.Select(static scenario => scenario.Name)];
 
     public IReadOnlyList<string> Brokers { get; init; } = AllBrokers;
 
@@ -30,6 +34,17 @@ internal sealed record ComparisonOptions
 
     public IReadOnlyList<string> Workloads { get; init; } =
         [.. Workload.All.Where(static workload => workload.Nodes > 1).Select(static workload => workload.Name)];
+
+    public IReadOnlyList<string> Scenarios { get; init; } = AllScenarios;
+
+    /// <summary>How long a fault lasts.</summary>
+    public TimeSpan FaultTime { get; init; } = TimeSpan.FromSeconds(35);
+
+    /// <summary>The length of the scenarios that must cause no failover.</summary>
+    public TimeSpan HealthyTime { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>The folder that keeps the logs of each fault scenario's last run.</summary>
+    public string? LogDirectory { get; init; }
 
     /// <summary>The executable of this build. Null selects the one in the node project's output folder.</summary>
     public string? Program { get; init; }
@@ -84,6 +99,10 @@ internal sealed record ComparisonOptions
         "--brokers" => this with { Brokers = Subset(name, value, AllBrokers) },
         "--clients" => this with { Clients = Subset(name, value, AllClients) },
         "--workloads" => this with { Workloads = Subset(name, value, [.. Workload.All.Select(static workload => workload.Name)]) },
+        "--scenarios" => this with { Scenarios = Subset(name, value, AllScenarios) },
+        "--fault-seconds" => this with { FaultTime = Seconds(name, value, 20) },
+        "--healthy-seconds" => this with { HealthyTime = Seconds(name, value, 10) },
+        "--logs" => this with { LogDirectory = Path.GetFullPath(value) },
         "--walrus" => this with { Program = Existing(name, value) },
         "--older" => this with { OlderProgram = Existing(name, value) },
         "--dir" => this with { Directory = Existing(name, value) },

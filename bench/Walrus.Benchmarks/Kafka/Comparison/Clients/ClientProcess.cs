@@ -18,16 +18,16 @@ internal sealed class ClientProcess(string name, ChildProcess process, TcpClient
 {
     public const string Ready = "ready";
     public const string Mark = "mark";
-    private const string JavaClass = "WorkloadClient";
+    public const string JavaClass = "WorkloadClient";
 
     private readonly StreamReader _reader = new(connection.GetStream());
     private readonly StreamWriter _writer = new(connection.GetStream()) { AutoFlush = true };
 
     public string Name => name;
 
-    public static async Task CompileJavaAsync(ComparisonOptions options, CancellationToken token)
+    public static async Task CompileJavaAsync(string javaClass, ComparisonOptions options, CancellationToken token)
     {
-        string source = Path.Combine(AppContext.BaseDirectory, $"{JavaClass}.java");
+        string source = Path.Combine(AppContext.BaseDirectory, $"{javaClass}.java");
         await using ChildProcess compiler = ChildProcess.Start(
             "javac", ["-proc:none", "-cp", JavaProcess.ClassPath(options), "-d", options.Directory, source], options.Directory);
         Finished end = await compiler.FinishAsync().WaitAsync(token);
