@@ -43,6 +43,8 @@ internal sealed record Features
 
     public bool Weeks { get; private init; }
 
+    public ZonePlan? Zones { get; private init; }
+
     public FsyncMode Fsync { get; private init; }
 
     public int Nodes { get; private init; }
@@ -61,6 +63,7 @@ internal sealed record Features
         (nameof(MemberChanges), MemberChanges),
         (nameof(LastingFault), LastingFault),
         (nameof(Weeks), Weeks),
+        (nameof(Zones), Zones is not null),
         .. Enum.GetValues<FsyncMode>().Select(mode => ($"Fsync={mode}", Fsync == mode)),
         ("Nodes=1", Nodes == 1), ("Nodes=3", Nodes == 3), ("Nodes=5", Nodes == 5),
         .. Enumerable.Range(1, 3).Select(factor => ($"Replicas={factor}", ReplicationFactor == factor)),
@@ -69,7 +72,7 @@ internal sealed record Features
     public static Features Of(int seed)
     {
         SimRandom random = new((ulong)seed * 0xFF51AFD7ED558CCD);
-        return new Features
+        Features features = new()
         {
             Workloads = AllWorkloads.Where(_ => random.Chance(300)).Aggregate(random.Pick(AllWorkloads), (all, one) => all | one),
             Tiering = random.Chance(400),
@@ -83,6 +86,7 @@ internal sealed record Features
             Nodes = random.PickWeighted([(1, 1), (3, 3), (5, 1)]),
             ReplicationFactor = random.PickWeighted([(1, 1), (2, 1), (3, 3)]),
         };
+        return ZonePlan.Draw(seed, features) is { } zones ? features with { Zones = zones, Nodes = zones.Racks.Length } : features;
     }
 
     public override string ToString() => string.Join(' ', Flags.Where(static flag => flag.IsOn).Select(static flag => flag.Name));

@@ -8,7 +8,8 @@ namespace Walrus.Simulation.Cluster;
 /// After everything was healed: every partition takes entries through every node, has all its copies, and is the same for everybody; then
 /// it is judged.
 /// </summary>
-internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, GroupClients? groups, CompactionWorkload? compaction)
+internal sealed class ClusterEnding(
+    ClusterWorld world, ClusterClients clients, GroupClients? groups, CompactionWorkload? compaction, ZoneCheck? zones)
 {
     private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(60);
 
@@ -37,6 +38,7 @@ internal sealed class ClusterEnding(ClusterWorld world, ClusterClients clients, 
         }
 
         await (world.Bucket?.WaitForIdleAndStopAsync(StepTimeout) ?? Task.CompletedTask);
+        await (zones?.DemandSpreadAsync() ?? Task.CompletedTask);
         await (members?.DemandCopiesAsync() ?? Task.CompletedTask);
         await world.UntilAsync(() => world.AreAllUp && world.Partitions.All(_copies.AreWhole), "all copies to be whole", StepTimeout);
         if (world.Plan.Disks.AreDisksStruck)

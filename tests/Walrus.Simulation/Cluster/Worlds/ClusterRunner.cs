@@ -33,7 +33,7 @@ internal static class ClusterRunner
             CultureInfo.InvariantCulture,
             $"""
             seed {plan.Seed}, {mistake.Name}: {plan.NodeCount} nodes, segments of {plan.SegmentEntries}, {plan.Lasts.TotalMilliseconds:F0} ms
-            {plan.Features} {plan.LastingFault}
+            {plan.Features} {plan.LastingFault} {plan.Features?.Zones}
             {string.Join('\n', plan.Faults)}
             {string.Join('\n', world.Trace!.Lines)}
             {result.Steps} steps, {result.Acknowledged} acknowledged, {result.HandedOut} handed out, {result.Hash:x16}

@@ -17,6 +17,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         ClusterClients clients = new(world);
         GroupClients? groups = plan.HasGroups ? new GroupClients(world) : null;
         CompactionWorkload? compaction = plan.Workloads.HasFlag(Workloads.Compaction) ? new CompactionWorkload(world) : null;
+        ZoneCheck? zones = plan.Features?.Zones is { } zonePlan ? new ZoneCheck(world, zonePlan) : null;
         IWorkload[] workloads =
         [
             .. plan.Workloads.HasFlag(Workloads.Native) ? new[] { clients } : [],
@@ -25,6 +26,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         ];
         Array.ForEach(workloads, static workload => workload.Start());
         compaction?.Start();
+        zones?.Start();
         faults.Start();
         world.Bucket?.StartFaults();
         await Task.Delay(plan.Lasts, world.Clock);
@@ -34,7 +36,8 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         compaction?.StopClients();
         await Task.WhenAll(workloads.Select(workload => world.WatchAsync(workload.StopAsync())));
         await faults.ChangesEnded;
-        await new ClusterEnding(world, clients, groups, compaction).DemandAsync();
+        await new ClusterEnding(world, clients, groups, compaction, zones).DemandAsync();
+        await (zones?.DemandSurvivalAsync(clients) ?? Task.CompletedTask);
 
         if (plan.Features is { Weeks: true })
         {

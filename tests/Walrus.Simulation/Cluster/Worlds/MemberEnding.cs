@@ -33,6 +33,6 @@ internal sealed class MemberEnding(ClusterWorld world)
     private bool IsGroupAsItShouldBe() => world.Up.Values.FirstOrDefault(node => node.LeadsGroup) is { } leader
         && leader.Members is { } members
         && MembershipPolicy.Next(leader.View.State.Nodes, members, leader.View.IsLive) is null
-        && members.Voters.Length == Math.Min(Limits.ClusterVotersMax, world.Nodes.Count)
+        && members.Voters.Length == Math.Min(VoterPolicy.TargetCount(leader.View.State.Nodes), world.Nodes.Count)
         && members.Voters.Concat(members.Learners).All(member => world.Nodes.Contains((int)RaftMember.NodeOf(member).Value));
 }

@@ -28,7 +28,7 @@ internal sealed class FixedMembership(SimNode node, NodeSetting setting) : NodeM
 
     public override void Join(PeerNetwork network, RaftHost group)
     {
-        _members = setting.World.Plan.Disks.AreDisksStruck
+        _members = setting.World.Plan.Disks.AreDisksStruck || setting.World.Plan.Features?.Zones is not null
             ? new MembershipReconciler(group, node.View, node.Logs.CreateLogger<MembershipReconciler>())
             : null;
         foreach (int other in setting.World.Plan.Founders.Where(other => other != node.Number))

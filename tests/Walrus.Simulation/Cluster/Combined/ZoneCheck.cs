@@ -1,0 +1,114 @@
+using Walrus.Cluster;
+using Walrus.Consensus.Runtime;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>Sets the racks on the running cluster. Replicas and voters must spread, stay where they are, and survive a lost zone.</summary>
+internal sealed class ZoneCheck(ClusterWorld world, ZonePlan plan)
+{
+    private static readonly TimeSpan SpreadTime = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(3);
+
+    private ClusterMetadata Newest => world.Oracle.Metadata.Newest;
+
+    private IEnumerable<NodeMetadata> Members => Newest.Nodes.Values.Where(static node => node.Status != NodeStatus.Removed);
+
+    private NodeId[] Voters =>
+        [.. world.Up.Values.FirstOrDefault(static node => node.LeadsGroup)?.Members?.Voters.Select(RaftMember.NodeOf) ?? []];
+
+    private IEnumerable<int> Survivors => world.Nodes.Where(node => plan.RackOf(node) != plan.Lost);
+
+    public void Start()
+    {
+        _ = world.WatchAsync(SetRacksAsync());
+        _ = world.WatchAsync(LoseZoneUnderLoadAsync());
+    }
+
+    public async Task DemandSpreadAsync()
+    {
+        await world.UntilAsync(() => Members.All(node => node.Rack == plan.RackOf(node.Id.Value)), "the racks to be set", SpreadTime);
+        await world.UntilAsync(() => Voters is { Length: > 0 } voters && IsSpread(voters), "the voters to spread over zones", SpreadTime);
+        await world.UntilAsync(
+            () => Newest.Partitions().SelectMany(static item => item.Partition.Segments)
+                .All(segment => segment.IsSlot || IsSpread(segment.Replicas.Nodes)),
+            "the replicas to spread over zones",
+            SpreadTime);
+    }
+
+    /// <summary>Three replicas in three zones must stay writable without any one zone, and must spread again when it returns.</summary>
+    public async Task DemandSurvivalAsync(ClusterClients clients)
+    {
+        if (plan.Lost is null || world.Plan.ReplicationFactor < 3 || Members.DistinctBy(static node => node.Rack).Count() < 3)
+        {
+            return;
+        }
+
+        await DemandSpreadAsync();
+        await world.UntilAsync(
+            () => ZoneReport.Of(Newest, Voters, static _ => true).Zones.All(static zone => zone.CanBeLost), "safe zones", SpreadTime);
+        IsolateZone();
+        await Task.WhenAll(
+            from partition in world.Partitions from node in Survivors select clients.AppendUntilTakenAsync(node, partition, RecoveryTime));
+        await world.UntilAsync(
+            () => Newest.Partitions().All(item => plan.RackOf(item.Partition.Last.Leader.Node.Value) != plan.Lost),
+            "all leaders to leave the lost zone",
+            RecoveryTime);
+
+        await world.HealAsync();
+        await DemandSpreadAsync();
+        NodeId[] voters = Voters;
+        await Task.Delay(QuietTime, world.Clock);
+        await world.UntilAsync(() => Voters.SequenceEqual(voters), "the voters to stay the same", QuietTime);
+    }
+
+    /// <summary>No zone with an unused node may have two members fewer than another zone. Independent of the product's rule.</summary>
+    private bool IsSpread(IReadOnlyCollection<NodeId> set)
+    {
+        Dictionary<string, int> counts = set.CountBy(node => plan.RackOf(node.Value)).ToDictionary();
+        int largest = counts.Values.DefaultIfEmpty().Max();
+        return Members.All(node => set.Contains(node.Id) || counts.GetValueOrDefault(plan.RackOf(node.Id.Value)) + 1 >= largest);
+    }
+
+    /// <summary>Runs until the seed ends, because nodes can join at any time.</summary>
+    private async Task SetRacksAsync()
+    {
+        long began = world.Clock.GetTimestamp();
+        while (true)
+        {
+            bool isDue = world.Clock.GetElapsedTime(began) >= plan.SetAt;
+            foreach (NodeMetadata member in Members)
+            {
+                string? rack = isDue ? plan.RackOf(member.Id.Value) : plan.AreChanged ? plan.RackOf(member.Id.Value + 1) : null;
+                if (member.Rack != rack && world.Any() is { } node)
+                {
+                    SetRack command = new(member.CurrentIncarnation, rack);
+                    await node.AskAsync(
+                        asked => asked.Proposer.ProposeAsync(command, CancellationToken.None), world.Clock, TimeSpan.FromSeconds(1));
+                }
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(200), world.Clock);
+        }
+    }
+
+    private async Task LoseZoneUnderLoadAsync()
+    {
+        await Task.Delay(plan.LostAt, world.Clock);
+        IsolateZone();
+    }
+
+    /// <summary>The zone's nodes keep running and still reach each other.</summary>
+    private void IsolateZone()
+    {
+        foreach (int lost in world.Nodes.Except(Survivors))
+        {
+            world.Note($"node {lost} is lost with zone {plan.Lost}");
+            foreach (int other in Survivors)
+            {
+                world.Network.Block(lost, other);
+                world.Network.Block(other, lost);
+            }
+        }
+    }
+}
