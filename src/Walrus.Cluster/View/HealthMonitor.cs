@@ -12,7 +12,7 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
 
     private readonly Lock _gate = new();
     private readonly NodeIncarnation _own;
-    private readonly MetadataFeed _feed;
+    private readonly Func<ClusterMetadata> _metadata;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly HealthTracker _tracker;
@@ -23,10 +23,15 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
     private bool _hadDiskFault;
 
     public HealthMonitor(
-        NodeIncarnation own, MetadataFeed feed, LogEngine engine, ClusterTimeouts timeouts, TimeProvider time, ILoggerFactory loggers)
+        NodeIncarnation own,
+        Func<ClusterMetadata> metadata,
+        LogEngine engine,
+        ClusterTimeouts timeouts,
+        TimeProvider time,
+        ILoggerFactory loggers)
     {
         _own = own;
-        _feed = feed;
+        _metadata = metadata;
         _time = time;
         _log = loggers.CreateLogger<HealthMonitor>();
         _tracker = new HealthTracker(own, timeouts);
@@ -90,7 +95,7 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
         bool isNew;
         lock (_gate)
         {
-            isNew = _feed.State.Nodes.ContainsKey(report.From.Node) && _tracker.Receive(report, Now);
+            isNew = _metadata().Nodes.ContainsKey(report.From.Node) && _tracker.Receive(report, Now);
         }
 
         if (isNew && report.Condition != Current.ConditionOf(report.From.Node))
@@ -113,14 +118,14 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
             report = _tracker.Assess(Members(), disk, Now);
         }
 
-        Send(report.Encode(), _feed.State.Nodes.Keys);
+        Send(report.Encode(), _metadata().Nodes.Keys);
         Publish();
     }
 
     private MemberConnection[] Members() =>
     [
         new(_own.Node, _own.Incarnation),
-        .. from node in _feed.State.Nodes.Values
+        .. from node in _metadata().Nodes.Values
            where node.Status != NodeStatus.Removed && node.Id != _own.Node
            select new MemberConnection(node.Id, Liveness.IncarnationOf(node.Id)),
     ];
@@ -155,7 +160,7 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
 
     private void LogChanges(ClusterHealth before, ClusterHealth after)
     {
-        foreach (NodeId node in _feed.State.Nodes.Keys.Where(node => after.ConditionOf(node) != before.ConditionOf(node)))
+        foreach (NodeId node in _metadata().Nodes.Keys.Where(node => after.ConditionOf(node) != before.ConditionOf(node)))
         {
             long delay = (long)after.Disks.GetValueOrDefault(node).Delay.TotalMilliseconds;
             switch (after.ConditionOf(node))

@@ -14,6 +14,7 @@ internal sealed class WorldNode : IAsyncDisposable
     private readonly WorldNetwork _wires;
     private readonly PeerNetwork _network;
     private readonly LogEngine _engine;
+    private readonly HealthMonitor _health;
     private readonly SegmentPeers _peers;
     private readonly FailoverController _failover;
     private readonly GapFiller _gaps;
@@ -26,9 +27,7 @@ internal sealed class WorldNode : IAsyncDisposable
         int node = (int)own.Node.Value;
         Disk = disk;
         _wires = plan.Wires;
-        PeerLiveness liveness = new();
         Clock = new SkewedClock(plan.Time);
-        View = new WorldView(own, plan.Metadata, liveness, Clock, plan.Draw());
         LogOptions options = new()
         {
             Directory = "/data",
@@ -39,6 +38,8 @@ internal sealed class WorldNode : IAsyncDisposable
         };
         _engine = new EngineOpener(options, disk, EngineOpener.CreateStoreIdentity).Open();
         NullLoggerFactory logs = NullLoggerFactory.Instance;
+        _health = new HealthMonitor(own, () => View!.State, _engine, ClusterTimeouts.Default, Clock, logs);
+        View = new WorldView(own, plan.Metadata, _health, Clock, plan.Draw());
         Segments = new SegmentHost(
             _engine, own, new SegmentHostOptions { Fsync = FsyncSchedule.SyncEach, BootId = $"boot-{own}", Time = Clock });
         Router = new PartitionRouter(View, Segments, _engine.WaitForRoomAsync, _calls, Clock, logs);
@@ -49,12 +50,12 @@ internal sealed class WorldNode : IAsyncDisposable
         _rollover = new RolloverMonitor(
             View, View, Segments, Look, Clock, NullLogger<RolloverMonitor>.Instance) { EntriesMaxHere = plan.SegmentEntries };
         PeerServices services = new();
-        services.Observe(liveness);
+        _health.RegisterWith(services);
         Segments.RegisterWith(services);
         Router.RegisterWith(services);
         _peers.RegisterWith(services);
         _failover.RegisterWith(services);
-        liveness.Changed += (_, _) => _failover.Trigger();
+        _health.Changed += (_, _) => _failover.Trigger();
         PeerIdentity identity = new(Scene.Home, own.Node, own.Incarnation, WorldNetwork.Address(node));
         _network = new PeerNetwork(
             new PeerOptions { Identity = identity }, services, _wires.Of(node), new System.Random(plan.Draw()), Clock, logs);
@@ -81,6 +82,7 @@ internal sealed class WorldNode : IAsyncDisposable
         WorldNode node = new(plan, own, disk, leads);
         await node.Segments.StartAsync(node._network, CancellationToken.None);
         node._calls.Join(node._network);
+        node._health.Join(node._network);
         node._peers.Join(node._network);
         node._wires.Listen((int)own.Node.Value, node._network.AcceptAsync);
         foreach (int other in plan.Nodes.Where(other => other != own.Node.Value))
@@ -99,6 +101,7 @@ internal sealed class WorldNode : IAsyncDisposable
         node._running = Task.WhenAll(
             Task.Run(() => reconciler.RunAsync(stop), CancellationToken.None),
             Task.Run(() => node._failover.RunAsync(stop), CancellationToken.None),
+            Task.Run(() => node._health.RunAsync(stop), CancellationToken.None),
             Task.Run(() => node._gaps.RunAsync(stop), CancellationToken.None),
             Task.Run(() => node._rollover.RunAsync(stop), CancellationToken.None));
         return node;

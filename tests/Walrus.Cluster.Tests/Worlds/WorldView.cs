@@ -1,7 +1,7 @@
 namespace Walrus.Cluster.Tests.Worlds;
 
 /// <summary>What a node knows, and its way to propose: neither while it is cut off.</summary>
-internal sealed class WorldView(NodeIncarnation own, WorldMetadata metadata, PeerLiveness liveness, TimeProvider time, int seed)
+internal sealed class WorldView(NodeIncarnation own, WorldMetadata metadata, HealthMonitor health, TimeProvider time, int seed)
     : IClusterView, IMetadataProposer
 {
     private readonly Lock _gate = new();
@@ -13,6 +13,8 @@ internal sealed class WorldView(NodeIncarnation own, WorldMetadata metadata, Pee
 
     public ClusterMetadata State { get; private set; } = ClusterMetadata.Empty;
 
+    public ClusterHealth Health => health.Current;
+
     /// <summary>Cut off from the majority.</summary>
     public bool IsCutOff
     {
@@ -20,10 +22,10 @@ internal sealed class WorldView(NodeIncarnation own, WorldMetadata metadata, Pee
         set => _isCutOff = value;
     }
 
-    public bool IsLive(NodeId node) => node == own.Node || liveness.IsLive(node);
+    public bool IsLive(NodeId node) => node == own.Node || health.Liveness.IsLive(node);
 
     public bool CanLead(NodeId node) =>
-        node == own.Node || (State.FindNode(node) is { } known && liveness.IsLive(known.CurrentIncarnation));
+        node == own.Node || (State.FindNode(node) is { } known && health.Liveness.IsLive(known.CurrentIncarnation));
 
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken)
     {

@@ -38,6 +38,8 @@ public sealed class FlagBoundTests
         { "--node-id", Text(Limits.NodeIdMax + 1) },
         { "--scrub-rate", Text(Limits.ScrubBytesPerSecondMax + 1) },
         { "--scrub-every", Milliseconds(Limits.ScrubEveryMin, -1) },
+        { "--failure-timeout", "999ms" },
+        { "--failure-timeout", "61s" },
         { "--scrub-every", "367d" },
         { "--scrub-every", "2147483647d" },
         { "--idle-frame-timeout", Milliseconds(Limits.FrameIdleMin, -1) },

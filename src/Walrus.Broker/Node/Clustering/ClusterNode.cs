@@ -38,7 +38,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _log = context.Logging.CreateLogger<ClusterNode>();
         _loops = new TaskSupervisor(context.Logging.CreateLogger<TaskSupervisor>());
         _eviction = new EvictionMonitor(own);
-        _health = new HealthMonitor(own, _feed, context.Engine, context.Options.Timeouts, context.Time, context.Logging);
+        _health = new HealthMonitor(own, () => _feed.State, context.Engine, context.Options.Timeouts, context.Time, context.Logging);
         View = new ClusterView(own, _feed, _health)
         {
             MajorityCheck = () => _group is null || Isolation is null,

@@ -43,7 +43,7 @@ internal sealed class SimNode
             ? new ChangingMembership(this, setting, _links)
             : new FixedMembership(this, setting);
         _setting = setting = setting with { Life = Membership.Life };
-        _health = new HealthMonitor(Life, _feed, Engine, ClusterTimeouts.Default, Clock, logs);
+        _health = new HealthMonitor(Life, () => _feed.State, Engine, ClusterTimeouts.Default, Clock, logs);
         View = new ClusterView(Life, _feed, _health)
         {
             MajorityCheck = () => _group is null || GroupMembers.DescribeIsolation(_group.Status.Members, View!.IsLive) is null,
