@@ -15,9 +15,9 @@ internal sealed record ZoneReport(ImmutableArray<ZoneLoss> Zones, ImmutableArray
     public static ZoneReport Of(ClusterMetadata state, IReadOnlyCollection<NodeId> voters, Func<NodeId, bool> isAvailable)
     {
         NodeMetadata[] members = [.. state.Nodes.Values.Where(static node => node.Status != NodeStatus.Removed)];
-        string[] racks = [.. members.Select(static node => node.Rack).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
+        SortedSet<string> racks = new(members.Select(static node => node.Rack).OfType<string>(), StringComparer.Ordinal);
         ImmutableArray<NodeId> withoutRack = NodesIn(null);
-        SegmentGroup[] groups = racks.Length == 0 ? [] : GroupSegments(state);
+        SegmentGroup[] groups = racks.Count == 0 ? [] : GroupSegments(state);
         ZoneSpread spread = new(state.Nodes);
         return new ZoneReport([.. racks.Select(LossOf)], withoutRack, Count(group => spread.IsMisplaced(group.Replicas.Nodes)));
 

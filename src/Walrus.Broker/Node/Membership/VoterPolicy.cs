@@ -24,8 +24,9 @@ internal sealed class VoterPolicy(
     /// </summary>
     public static int TargetCount(ImmutableSortedDictionary<NodeId, NodeMetadata> nodes)
     {
-        ILookup<string?, NodeMetadata> zones =
-            nodes.Values.Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining).ToLookup(static node => node.Rack);
+        ILookup<string?, NodeMetadata> zones = nodes.Values
+            .Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining)
+            .ToLookup(static node => node.Rack, StringComparer.Ordinal);
         bool hasOneLargeZone = zones.Count == ZonesMin && !zones.Contains(null) && zones.Count(static zone => zone.Count() > 1) == 1;
         return hasOneLargeZone ? ZonesMin : Limits.ClusterVotersMax;
     }
@@ -51,7 +52,7 @@ internal sealed class VoterPolicy(
             return null;
         }
 
-        bool hasSurplus = _voters.Length > target && _voters.DistinctBy(_zones.RackOf).Count() >= ZonesMin;
+        bool hasSurplus = _voters.Length > target && _voters.DistinctBy(_zones.RackOf, StringComparer.Ordinal).Count() >= ZonesMin;
         return hasSurplus ? Demote(leader) : Promote(learners.Where(ImprovesSpread));
     }
 

@@ -39,7 +39,8 @@ internal sealed class ZoneCheck(ClusterWorld world, ZonePlan plan)
     /// <summary>Three replicas in three zones must stay writable without any one zone, and must spread again when it returns.</summary>
     public async Task DemandSurvivalAsync(ClusterClients clients)
     {
-        if (plan.Lost is null || world.Plan.ReplicationFactor < 3 || Members.DistinctBy(static node => node.Rack).Count() < 3)
+        int zones = Members.DistinctBy(static node => node.Rack, StringComparer.Ordinal).Count();
+        if (plan.Lost is null || world.Plan.ReplicationFactor < 3 || zones < 3)
         {
             return;
         }
@@ -65,7 +66,8 @@ internal sealed class ZoneCheck(ClusterWorld world, ZonePlan plan)
     /// <summary>No zone with an unused node may have two members fewer than another zone. Independent of the product's rule.</summary>
     private bool IsSpread(IReadOnlyCollection<NodeId> set)
     {
-        Dictionary<string, int> counts = set.CountBy(node => plan.RackOf(node.Value)).ToDictionary();
+        Dictionary<string, int> counts =
+            set.CountBy(node => plan.RackOf(node.Value), StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
         int largest = counts.Values.DefaultIfEmpty().Max();
         return Members.All(node => set.Contains(node.Id) || counts.GetValueOrDefault(plan.RackOf(node.Id.Value)) + 1 >= largest);
     }
