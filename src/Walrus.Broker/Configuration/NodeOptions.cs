@@ -9,6 +9,8 @@ namespace Walrus.Broker.Configuration;
 /// <summary>The validated configuration of a node, from the command line and the environment.</summary>
 internal sealed record NodeOptions
 {
+    public const long BalanceBytesPerSecondDefault = Limits.RepairBytesPerSecond / 2;
+
     public NodeId NodeId { get; init; } = new(1);
 
     /// <summary>The data directory. If <see cref="InstanceKey"/> is set, the node stores its data in a subdirectory of it.</summary>
@@ -136,6 +138,9 @@ internal sealed record NodeOptions
 
     /// <summary>Configures the background checksum verification of sealed replicas.</summary>
     public ScrubOptions Scrub { get; init; } = ScrubOptions.Default;
+
+    /// <summary>The rate of disk balancing while this node is the metadata leader. Zero disables it.</summary>
+    public long BalanceBytesPerSecond { get; init; } = BalanceBytesPerSecondDefault;
 
     /// <summary>
     /// Configures tiered storage. The caller owns its object store. Null disables uploads to the object store and reads from it.

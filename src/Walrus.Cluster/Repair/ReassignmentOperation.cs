@@ -4,6 +4,9 @@ namespace Walrus.Cluster;
 internal sealed class ReassignmentOperation(
     IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, RepairLog log, TimeProvider time)
 {
+    /// <summary>Whether all of the new replica set, and not only a majority, must be complete before a replica is dropped.</summary>
+    public bool RequiresAllReplicas { get; init; }
+
     /// <summary>Runs the reassignment. Returns true if it was committed or is no longer needed, and false if it failed.</summary>
     public async Task<bool> RunAsync(ReplicaMove move, CancellationToken cancellationToken)
     {
@@ -42,7 +45,7 @@ internal sealed class ReassignmentOperation(
     }
 
     /// <summary>
-    /// Returns null if the reassignment may drop the old replicas, and otherwise an error message. A majority of the new replica set must
+    /// Returns null if the reassignment may drop the old replicas, and otherwise an error message. The nodes of the new replica set must
     /// confirm again that their replicas are complete, because a disk may have failed during the copy.
     /// </summary>
     private async ValueTask<string?> LacksAsync(ReplicaMove move, CancellationToken cancellationToken)
@@ -60,9 +63,10 @@ internal sealed class ReassignmentOperation(
             whole += response is { Progress: CopyProgress.Whole } ? 1 : 0;
         }
 
-        return whole >= move.Wanted.AckQuorum
+        int required = RequiresAllReplicas ? move.Wanted.Count : move.Wanted.AckQuorum;
+        return whole >= required
             ? null
-            : $"the old replicas are kept until {move.Wanted.AckQuorum} of the {move.Wanted.Count} target replicas are known to be "
+            : $"the old replicas are kept until {required} of the {move.Wanted.Count} target replicas are known to be "
                 + $"complete; so far {whole} {(whole == 1 ? "is" : "are")}";
     }
 

@@ -8,6 +8,9 @@ internal sealed class SegmentFill(
 {
     public RepairProgress Progress { get; init; } = new();
 
+    /// <summary>The maximum size of a chunk of several batches. A chunk is stored with one append.</summary>
+    public int ChunkBytesMax { get; set; } = Limits.SegmentPieceBytesMax;
+
     /// <summary>
     /// Extends the local replica from <paramref name="from"/> to <paramref name="sealedEnd"/>, stopping after the duration
     /// <paramref name="turn"/>. Records already copied are kept if the call is cancelled.
@@ -40,7 +43,7 @@ internal sealed class SegmentFill(
 
             using SegmentChunk? piece = await peers.ReadAsync(
                 source,
-                new ReadRequest(segment, end, sealedEnd, Limits.SegmentPieceBytesMax) { AreStored = view.State.Level > FormatLevel.First },
+                new ReadRequest(segment, end, sealedEnd, ChunkBytesMax) { AreStored = view.State.Level > FormatLevel.First },
                 cancellationToken);
             if (piece is not { Header.Status: ReplicaReadStatus.Batches } || !IsSound(source, segment, end, piece))
             {

@@ -121,6 +121,7 @@ internal static class CommandLine
         ReplicationFactor = (int)parsed.GetValue(flags.ReplicationFactor),
         Acks = parsed.GetValue(flags.Acks),
         Timeouts = new ClusterTimeouts(parsed.GetValue(flags.FailureTimeout)),
+        BalanceBytesPerSecond = parsed.GetValue(flags.BalanceRate),
         Scrub = new ScrubOptions(parsed.GetValue(flags.ScrubRate), parsed.GetValue(flags.ScrubEvery)),
         Fsync = parsed.GetValue(flags.Fsync)!,
         FrameBytesMax = (int)parsed.GetValue(flags.FrameBytesMax),

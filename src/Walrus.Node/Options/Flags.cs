@@ -285,6 +285,10 @@ internal sealed class Flags
         "a time from 1s to 60s such as 5s",
         TryFailureTimeout);
 
+    public Option<long> BalanceRate { get; } = Number(
+        "--balance-rate", "BYTES", "Rate at which sealed replicas move from fuller to emptier disks, in bytes per second. 0 disables it.",
+        NodeOptions.BalanceBytesPerSecondDefault, 0, Limits.RepairBytesPerSecond);
+
     public Option<long> ScrubRate { get; } = Number(
         "--scrub-rate", "BYTES", "Rate of background checksum verification of sealed segments, in bytes per second. 0 disables it.",
         Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
@@ -315,7 +319,8 @@ internal sealed class Flags
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, Rack, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
         Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes,
-        ReplicationFactor, Acks, FailureTimeout, ScrubRate, ScrubEvery, PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
+        ReplicationFactor, Acks, FailureTimeout, BalanceRate, ScrubRate, ScrubEvery,
+        PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
         TokenKeys, .. Tier.All, RecoverAccess, Version,
     ];

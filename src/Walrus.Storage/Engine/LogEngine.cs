@@ -56,6 +56,9 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <summary>The number of bytes that can be written before the store rejects appends for lack of disk space.</summary>
     public long SpareBytes => Math.Max(_context.Reserve.SpareBytes, 0);
 
+    /// <summary>The free disk space below which appends are rejected.</summary>
+    public long ReservedBytes => _context.Reserve.Bytes;
+
     /// <summary>A snapshot of the list of all topics, ordered by name.</summary>
     public IReadOnlyList<Topic> Topics => _context.Catalog.Topics;
 

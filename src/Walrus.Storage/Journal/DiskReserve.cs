@@ -19,6 +19,8 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     /// <summary>Raised synchronously when the disk-full state changes.</summary>
     public event EventHandler? Changed;
 
+    public long Bytes => bytes;
+
     /// <summary>The error with which appends are rejected, or null.</summary>
     public DiskFullException? Rejection => _rejection;
 

@@ -228,6 +228,31 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public async Task Move_ThatRequiresAllReplicas_KeepsTheSourceWhileOneIsUnreachable()
+    {
+        Scene scene = Of(4);
+        scene.Does(Create("logs", On(1, 2, 3)));
+        scene.Does(Complete(Logs, 1, 1, Life(1), 60, On(1, 2, 3)));
+        FakeCluster cluster = new(scene);
+        await using TestNodes nodes = await TestNodes.StartAsync(cluster, 4);
+        for (int node = 1; node <= 4; node++)
+        {
+            nodes[node].Replicas.Make(Id, Offset.Zero, new Offset(60));
+        }
+
+        using RepairLog log = new(NullLogger.Instance, new NodeMeters(new NodeId(1)), "test.moves", "");
+        ReassignmentOperation run = new(nodes[1].View, cluster, nodes[1].Peers, log, TimeProvider.System) { RequiresAllReplicas = true };
+        ReplicaMove move = new(Id, new Offset(60), Nodes(1, 2, 3), Nodes(1, 2, 4));
+
+        cluster.SetAway(2);
+        (await run.RunAsync(move, CancellationToken.None).Soon()).ShouldBeFalse();
+        cluster.State.FindPartition(Logs)!.First.Replicas.ShouldBe(Nodes(1, 2, 3));
+
+        cluster.SetAway(2, false);
+        (await run.RunAsync(move, CancellationToken.None).Soon()).ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task Move_WhileAReplicaThatStaysIsAwayWithAGap_KeepsTheCopyThatIsToGo()
     {
         Scene scene = Of(3);

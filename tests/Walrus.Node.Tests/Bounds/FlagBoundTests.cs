@@ -21,6 +21,8 @@ public sealed class FlagBoundTests
         { "--journal-file-bytes", Limits.JournalFileBytesMax },
         { "--node-id", 1 },
         { "--node-id", Limits.NodeIdMax },
+        { "--balance-rate", 0 },
+        { "--balance-rate", Limits.RepairBytesPerSecond },
         { "--scrub-rate", 0 },
         { "--scrub-rate", Limits.ScrubBytesPerSecondMax },
     };
@@ -36,6 +38,7 @@ public sealed class FlagBoundTests
         { "--journal-file-bytes", Text(Limits.JournalFileBytesMin - 4096) },
         { "--journal-file-bytes", Text(Limits.JournalFileBytesMax + 4096) },
         { "--node-id", Text(Limits.NodeIdMax + 1) },
+        { "--balance-rate", Text(Limits.RepairBytesPerSecond + 1) },
         { "--scrub-rate", Text(Limits.ScrubBytesPerSecondMax + 1) },
         { "--scrub-every", Milliseconds(Limits.ScrubEveryMin, -1) },
         { "--failure-timeout", "999ms" },
@@ -60,6 +63,7 @@ public sealed class FlagBoundTests
             "--max-connections" => options.ConnectionsMax,
             "--journal-files" => options.JournalFiles,
             "--node-id" => options.NodeId.Value,
+            "--balance-rate" => options.BalanceBytesPerSecond,
             "--scrub-rate" => options.Scrub.BytesPerSecond,
             _ => options.JournalFileBytes,
         };

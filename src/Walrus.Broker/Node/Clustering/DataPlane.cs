@@ -49,6 +49,9 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             time,
             context.Logging);
         _peers = new SegmentPeers(view, hooks.ForPeers(Segments), time, context.Logging);
+
+        // An append and its framing must fit in half of a journal file.
+        _peers.Fill.ChunkBytesMax = (int)Math.Min(Limits.SegmentPieceBytesMax, context.Options.JournalFileBytes / 4);
         Clock = new ClusterClock(view, _calls, () => context.Engine.DoubtsClock, time);
         Tier = context.Options.Tier is { } tier ? new TieredStorage(tier, view, context) : null;
         Reader = new PartitionReader(view, _peers, hooks.ForReader(Segments), _peers.Log, time)
@@ -68,6 +71,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             Contents = Contents,
             EntriesMaxHere = context.Options.IsSegmentEntriesSet ? context.Options.SegmentEntriesMax : null,
         };
+        Balancer = CreateBalancer(context, metadata, peers, hooks);
         CompactionPause = new CompactionPause(view, _calls, time);
         CompactionOptions compaction = hooks.ForCompaction(new CompactionOptions
         {
@@ -112,6 +116,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     public TierController? Tiering { get; }
 
     public RolloverMonitor Rollover { get; }
+
+    public DiskBalancer Balancer { get; }
 
     public ClusterClock Clock { get; }
 
@@ -203,6 +209,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         loops.Run("disk-full reporting", health.FullDisks.RunAsync);
         loops.Run("transferring the metadata leadership", transfer.RunAsync);
         loops.Run("the rollover monitor", Rollover.RunAsync);
+        loops.Run("disk balancing", Balancer.RunAsync);
         loops.Run("log compaction", _compactor.RunAsync);
         loops.Run("aborting abandoned transactions", _abandoned.RunAsync);
         if (Tiering is not null)
@@ -215,6 +222,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     {
         _compactor.Dispose();
         _maintenance.Dispose();
+        Balancer.Dispose();
         Tier?.Dispose();
         _peers.StopWaiting();
         _peers.Dispose();
@@ -226,5 +234,17 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         await Router.DisposeAsync();
         await _producers.DisposeAsync();
         await Segments.DisposeAsync();
+    }
+
+    private DiskBalancer CreateBalancer(NodeDependencies context, MetadataAccess metadata, ISegmentPeers peers, DataPlaneHooks hooks)
+    {
+        BalanceOptions options = hooks.ForBalancing(new BalanceOptions
+        {
+            BytesPerSecond = context.Options.BalanceBytesPerSecond,
+            ReservedBytes = context.Engine.ReservedBytes,
+            DiskOf = node => metadata.View.Health.DiskOf(node),
+        });
+        BalanceDependencies dependencies = new(metadata.View, metadata.IsLeader, ReportAsync, Segments, Rollover, options, context.Time);
+        return new DiskBalancer(dependencies, metadata.Proposer, peers, context.Logging);
     }
 }

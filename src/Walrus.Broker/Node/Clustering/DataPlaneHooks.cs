@@ -22,6 +22,8 @@ internal class DataPlaneHooks
 
     public virtual CompactionOptions ForCompaction(CompactionOptions options) => options;
 
+    public virtual BalanceOptions ForBalancing(BalanceOptions options) => options;
+
     public virtual IClusterView ForProducers(IClusterView view) => view;
 
     public virtual IPartitionAppender ForRouter(IPartitionAppender appender) => appender;

@@ -20,6 +20,8 @@ internal sealed class SimHooks(NodeSetting node, SimClock clock) : DataPlaneHook
 
     public override CompactionOptions ForCompaction(CompactionOptions options) => _plan.Compaction?.ApplyTo(options) ?? options;
 
+    public override BalanceOptions ForBalancing(BalanceOptions options) => node.World.DiskUsage.ApplyTo(options);
+
     public override IClusterView ForProducers(IClusterView view) => _bug.ProducerView(view);
 
     public override IPartitionAppender ForRouter(IPartitionAppender appender) =>

@@ -28,10 +28,12 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         compaction?.Start();
         zones?.Start();
         faults.Start();
+        world.DiskUsage.Start();
         world.Bucket?.StartFaults();
         await Task.Delay(plan.Lasts, world.Clock);
 
         faults.Stop();
+        world.DiskUsage.Stop();
         await world.HealAsync();
         compaction?.StopClients();
         await Task.WhenAll(workloads.Select(workload => world.WatchAsync(workload.StopAsync())));

@@ -28,6 +28,7 @@ internal sealed class ClusterWorld : IDisposable
     public ClusterWorld(ClusterPlan plan, Mistake mistake, bool isTraced)
     {
         Plan = plan;
+        DiskUsage = new ShiftingDiskUsage(this);
         Mistake = mistake;
         Loop = new SimLoop(new SimRandom((ulong)plan.Seed), plan.Features is null ? StepsMax : CombinedStepsMax);
         Trace = isTraced ? new ClusterTrace(Loop) : null;
@@ -46,6 +47,8 @@ internal sealed class ClusterWorld : IDisposable
 
     /// <summary>Null in a world without tiered topics.</summary>
     public SimBucket? Bucket { get; }
+
+    public ShiftingDiskUsage DiskUsage { get; }
 
     public ClusterPlan Plan { get; }
 
