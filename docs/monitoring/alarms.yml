@@ -20,6 +20,12 @@ groups:
         annotations:
           summary: '{{ $value }} nodes are not responding to their peers'
           description: '`walrus-cli cluster status` lists them. Restart them, or remove them with `walrus-cli node remove`.'
+      - alert: WalrusNodeUnhealthy
+        expr: 'max by (node_id, cause) (walrus_cluster_node_unhealthy{cause!="unreachable"}) > 0'
+        for: 1m
+        annotations:
+          summary: 'Node {{ $labels.node_id }} is unhealthy: {{ $labels.cause }}'
+          description: 'Check the disk or the network of that node. `walrus-cli cluster status` has the details.'
       - alert: WalrusCopiesMissing
         expr: 'sum(walrus_node_copies_lacking) > 0'
         for: 30m

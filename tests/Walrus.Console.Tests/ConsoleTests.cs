@@ -33,6 +33,33 @@ public sealed class ConsoleTests(Scene scene)
     }
 
     [SkippableFact]
+    public async Task Cluster_WithAHungDiskZonesAndBalancing_ShowsEach()
+    {
+        Skip.If(Browser.Missing is not null, Browser.Missing);
+        await using Visitor visitor = await scene.VisitAsync("/");
+        await visitor.Page.EvaluateExpressionOnNewDocumentAsync("""
+            const parse = JSON.parse;
+            JSON.parse = text => {
+                const status = parse(text);
+                if (status?.cluster?.nodes) {
+                    const hung = { is_live: false, condition: "disk_hung", problem: "has a hung disk", rack: "east" };
+                    Object.assign(status.cluster.nodes[2], hung);
+                    status.cluster.zones = [{ rack: "west", can_be_lost: false, reasons: ["no majority"] }];
+                    status.cluster.balancing = { moved_replicas: 12, moved_bytes: 12, pending_replicas: 28, pending_bytes: 28 };
+                }
+                return status;
+            };
+            """);
+
+        await visitor.GoAsync("/");
+
+        await visitor.SeesAsync("node-3 is unhealthy");
+        (await visitor.TextAsync()).ShouldMention(
+            "node-3 has a hung disk", "rack east", "Zone west cannot be lost: no majority", "12 replicas moved, 28 to go");
+        (await visitor.FindBarriersAsync()).ShouldBeEmpty();
+    }
+
+    [SkippableFact]
     public async Task Cluster_WhenANodeIsKilled_SaysSo_AndWhenItIsBackThatAllIsWell()
     {
         Skip.If(Browser.Missing is not null, Browser.Missing);

@@ -13,7 +13,8 @@ internal sealed class LifecycleState(NodeStore store, ClusterNodeHandle cluster)
         cluster.Part is not null,
         _isStopping,
         store.Engine?.Failure?.Message ?? cluster.Failure,
-        cluster.Part?.Isolation);
+        cluster.Part?.Isolation,
+        cluster.Part?.View is { } view ? view.Health.ConditionOf(view.Own.Node) : null);
 
     /// <summary>Returns the earliest expiry time of the node's certificates, or null without TLS.</summary>
     public Func<DateTimeOffset?> CertificateExpires { get; set; } = static () => null;

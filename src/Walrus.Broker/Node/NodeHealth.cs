@@ -1,3 +1,4 @@
+using Walrus.Cluster;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Node;
@@ -10,9 +11,10 @@ internal readonly record struct NodeHealth(bool IsAlive, bool IsReady, string Re
 {
     /// <summary>
     /// Derives liveness and readiness. <paramref name="engine"/> is null until the store is open. <paramref name="takesPart"/> is true once
-    /// the node has joined. <paramref name="isolation"/> is set while the node has no majority.
+    /// the node has joined. <paramref name="isolation"/> is set while the node has no majority. A slow disk leaves the node ready.
     /// </summary>
-    public static NodeHealth Of(EngineState? engine, bool takesPart, bool isStopping, string? failure, string? isolation = null) =>
+    public static NodeHealth Of(
+        EngineState? engine, bool takesPart, bool isStopping, string? failure, string? isolation = null, NodeCondition? condition = null) =>
         engine switch
         {
             EngineState.Failed => new NodeHealth(false, false, $"failed: {failure ?? "the store rejects writes"}"),
@@ -21,6 +23,7 @@ internal readonly record struct NodeHealth(bool IsAlive, bool IsReady, string Re
             null => new NodeHealth(true, false, "opening the store"),
             EngineState.Closed => new NodeHealth(true, false, "stopped"),
             _ when !takesPart => new NodeHealth(true, false, "entering the cluster"),
+            _ when condition == NodeCondition.DiskHung => new NodeHealth(true, false, "the disk is hung"),
             _ when isolation is not null => new NodeHealth(true, false, isolation),
             _ => new NodeHealth(true, true, "ok"),
         };

@@ -29,7 +29,8 @@ internal sealed class BrokerServices
             node.Group, view, data.ReportAsync, node.LevelOf)
         {
             Warning = () => node.PeerPortWarning.Current ?? Secret.Warning,
-            Tier = new TierStatus(view, data.Tier, time),
+            Tier = new TierStatus(view, data.Tier, data.Tiering?.Ownership, time),
+            Stats = node.Figures,
         };
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using Walrus.Broker.Node;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Cluster;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Telemetry;
@@ -18,7 +19,8 @@ internal sealed class NodeProbe
         meter.CreateObservableGauge("process.start.time", () => startedAt, "s", "When the node started, in seconds since 1970.");
         meter.CreateObservableGauge(
             "walrus.node.ready", () => lifecycle.Health.IsReady ? 1 : 0, null, "1 while the node is ready to serve clients.");
-        meter.CreateObservableGauge("walrus.node.disk.free", DiskFree, "By", "Free bytes on the volume of the data directory.");
+        meter.CreateObservableGauge(
+            "walrus.node.disk.free", () => DiskFree(cluster.Part?.View), "By", "Free bytes on the volume of the data directory.");
         meter.CreateObservableGauge(
             "walrus.node.memory.anonymous",
             AnonymousMemory,
@@ -58,6 +60,21 @@ internal sealed class NodeProbe
             () => lifecycle.CertificateExpires()?.ToUnixTimeSeconds() ?? double.PositiveInfinity,
             "s",
             "Earliest expiry of the node's TLS certificates, in Unix seconds; +Inf without TLS.");
+        meter.CreateObservableGauge(
+            "walrus.cluster.node.unhealthy",
+            () => cluster.Part is { } runtime ? Faults(runtime.View.State, runtime.View.Health) : [],
+            null,
+            "1 while a node has a fault, by node and cause.");
+        meter.CreateObservableGauge(
+            "walrus.balance.pending",
+            () => InCluster(cluster, static runtime => runtime.Data.Balancer.Progress?.PendingBytes ?? 0),
+            "By",
+            "Bytes that the current round of disk balancing has yet to move. 0 except on the metadata leader.");
+        CreateRecoveryGauges(meter);
+    }
+
+    private void CreateRecoveryGauges(Meter meter)
+    {
         Recovery("clean", null, "1 if the store was closed cleanly before this start, otherwise 0.", recovery => recovery.WasClean ? 1 : 0);
         Recovery(
             "duration", "s", "Time to open the store at startup, including recovery.", recovery => recovery.Duration.TotalSeconds);
@@ -76,6 +93,13 @@ internal sealed class NodeProbe
             meter.CreateObservableGauge($"walrus.node.recovery.{name}", () => Observe(engine => value(engine.Recovery)), unit, description);
     }
 
+    private static IEnumerable<Measurement<long>> Faults(ClusterMetadata state, ClusterHealth health) =>
+        from node in state.Nodes.Keys
+        from fault in Enum.GetValues<NodeCondition>()
+        where fault > NodeCondition.Recovering
+        select new Measurement<long>(
+            health.ConditionOf(node) == fault ? 1 : 0, new("cause", NodeConditionText.NameOf(fault)), new("node_id", node.Value));
+
     /// <summary>Reports no measurement until the node has joined its cluster.</summary>
     private static IEnumerable<Measurement<long>> InCluster(ClusterNodeHandle cluster, Func<ClusterNode, long> value) =>
         cluster.Part is { } runtime ? [new Measurement<long>(value(runtime))] : [];
@@ -84,8 +108,14 @@ internal sealed class NodeProbe
     private IEnumerable<Measurement<double>> Observe(Func<LogEngine, double> value) =>
         _store.Engine is { } engine ? [new Measurement<double>(value(engine))] : [];
 
-    private IEnumerable<Measurement<long>> DiskFree()
+    private IEnumerable<Measurement<long>> DiskFree(ClusterView? view)
     {
+        // Prefer the last measurement, because querying a hung volume can block the scrape.
+        if (view?.Health.DiskOf(view.Own.Node) is { } measured)
+        {
+            return [new Measurement<long>(measured.FreeBytes)];
+        }
+
         try
         {
             return [new Measurement<long>(new DriveInfo(Path.GetFullPath(_store.Directory)).AvailableFreeSpace)];

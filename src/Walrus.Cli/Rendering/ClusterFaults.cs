@@ -12,6 +12,8 @@ internal static class ClusterFaults
         .. cluster.Raft.Leader is null
             ? ["no leader is known: topics and settings cannot be changed, and partitions cannot fail over"]
             : Array.Empty<string>(),
+        .. cluster.Nodes.Where(static node => node.Problem is not null).Select(static node =>
+            Line($"node {node.Id} ({node.Name}) {node.Problem}")),
         .. cluster.Nodes.Where(IsSilent).Select(static node =>
             Line($"node {node.Id} ({node.Name}) does not respond: restart it, or remove it with `node remove {node.Id}`")),
         .. cluster.Nodes.Where(node => LacksVote(cluster, node)).Select(static node => Line(
@@ -21,10 +23,11 @@ internal static class ClusterFaults
         .. cluster.UnderReplicatedSegments > 0
             ? [Line($"{cluster.UnderReplicatedSegments} of {cluster.Segments} segments are under-replicated")]
             : Array.Empty<string>(),
+        .. cluster.Tier?.OwnershipConflict is { } conflict ? [$"tiered storage is stopped: {conflict}"] : Array.Empty<string>(),
     ];
 
-    /// <summary>Whether a node with the status <c>alive</c> or <c>draining</c> is unreachable.</summary>
-    public static bool IsSilent(ClusterNodeDocument node) => !node.IsLive && node.Status is ("alive" or "draining");
+    /// <summary>Whether a node with the status <c>alive</c> or <c>draining</c> is unreachable for no known reason.</summary>
+    public static bool IsSilent(ClusterNodeDocument node) => node is { IsLive: false, Problem: null, Status: "alive" or "draining" };
 
     /// <summary>
     /// Whether a node should be a Raft voter but is not yet. A new or wiped node starts as a learner. Once the cluster has the maximum

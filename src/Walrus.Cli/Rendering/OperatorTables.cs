@@ -24,14 +24,18 @@ internal static class OperatorTables
             .. LevelText.Reminder(cluster) is { } reminder ? [$"[yellow]{reminder.EscapeMarkup()}[/]"] : Array.Empty<string>(),
             .. (cluster.Warnings ?? []).Select(static warning => $"[red]warning: {warning.EscapeMarkup()}[/]"),
             .. RepairLine(cluster.Repair),
+            .. BalancingLine(cluster.Balancing),
+            .. ZoneLines(cluster),
             .. TierLines(cluster.Tier),
             .. cluster.Nodes.Where(node => node is { IsLive: true, Lacking: > 0 }).Select(LackingLine),
         ];
         var removed = cluster.Nodes.Where(node => node.Status == "removed").Select(node => node.Id).ToArray();
-        var table = render.Table("node", "name", "status", "live", "raft", "leads", "replicas", "clients", "peers", "incarnation");
+        string[] columns = ["node", "name", "status", "live", "raft", "leads", "replicas", "clients", "peers", "incarnation"];
+        var table = render.Table(cluster.Zones is null ? columns : [.. columns, "rack"]);
         foreach (var node in cluster.Nodes.Where(node => node.Status != "removed"))
         {
-            table.AddRow(
+            string[] cells =
+            [
                 Cell(node.Id),
                 node.Name.EscapeMarkup(),
                 StatusOf(node),
@@ -41,7 +45,9 @@ internal static class OperatorTables
                 Quantity.Count(node.Replicas),
                 node.ClientAddress.EscapeMarkup(),
                 node.PeerAddress.EscapeMarkup(),
-                Cell(node.Incarnation));
+                Cell(node.Incarnation),
+            ];
+            table.AddRow(cluster.Zones is null ? cells : [.. cells, (node.Rack ?? "-").EscapeMarkup()]);
         }
 
         var last = removed.Length == 0 ? string.Empty : render.Markup($"[dim]removed: {List(removed)}[/]") + "\n";
@@ -113,6 +119,29 @@ internal static class OperatorTables
                 + $"({Quantity.Bytes(repair.BytesCopied)} copied)",
         ];
 
+    private static string[] BalancingLine(ClusterBalancingDocument? round) => round is null
+        ? []
+        :
+        [
+            $"balancing: {Quantity.Count(round.MovedReplicas)} of {Quantity.Count(round.MovedReplicas + round.PendingReplicas)} replicas "
+                + $"moved ({Quantity.Bytes(round.MovedBytes)}), {Quantity.Bytes(round.PendingBytes)} to go",
+        ];
+
+    private static IEnumerable<string> ZoneLines(ClusterDocument cluster)
+    {
+        foreach (var zone in cluster.Zones ?? [])
+        {
+            yield return zone.CanBeLost
+                ? $"zone {zone.Rack.EscapeMarkup()} [green]can be lost[/]"
+                : $"zone {zone.Rack.EscapeMarkup()} [yellow]cannot be lost[/]: {string.Join("; ", zone.Reasons).EscapeMarkup()}";
+        }
+
+        if (cluster.MisplacedSegments is { } misplaced and > 0)
+        {
+            yield return $"segments not yet spread over the zones: [yellow]{Quantity.Count(misplaced)}[/]";
+        }
+    }
+
     private static string[] TierLines(ClusterTierDocument? tier) => tier is null
         ? []
         :
@@ -134,6 +163,8 @@ internal static class OperatorTables
     private static string StatusOf(ClusterNodeDocument node) => node.Status switch
     {
         _ when ClusterFaults.IsSilent(node) => "[red]silent[/]",
+        "alive" when node.Condition is { } condition =>
+            $"[{(node.Problem is null ? "yellow" : "red")}]{condition.EscapeMarkup()}[/]",
         "alive" => "[green]alive[/]",
         "draining" => "[yellow]draining[/]",
         _ => node.Status.EscapeMarkup(),

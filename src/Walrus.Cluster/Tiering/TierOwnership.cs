@@ -11,6 +11,11 @@ internal sealed class TierOwnership(TierDependencies context)
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    private volatile string? _conflict;
+
+    /// <summary>Why the object store was not this cluster's when it last responded, or null.</summary>
+    public string? Conflict => _conflict;
+
     private string Location => context.Store.Location;
 
     /// <summary>
@@ -27,10 +32,14 @@ internal sealed class TierOwnership(TierDependencies context)
         bool isOwn = await context.TryAsync(Operation, async () =>
         {
             WorkResult result = WorkResult.Success;
-            return await context.Time.WithinAsync(
-                Timeout, async token => (owner, result) = await ReadAsync(mayClaim, token).WaitAsync(token), cancellationToken)
-                ? result
-                : WorkResult.Failure($"{Location} did not respond within {Timeout.TotalSeconds} s");
+            if (!await context.Time.WithinAsync(
+                Timeout, async token => (owner, result) = await ReadAsync(mayClaim, token).WaitAsync(token), cancellationToken))
+            {
+                return WorkResult.Failure($"{Location} did not respond within {Timeout.TotalSeconds} s");
+            }
+
+            _conflict = result.IsSuccess ? null : result.Reason;
+            return result;
         });
         return isOwn ? owner : null;
     }

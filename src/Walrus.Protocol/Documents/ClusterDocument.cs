@@ -41,7 +41,33 @@ public sealed record ClusterDocument
     /// <summary>The state of tiered storage. Null, and absent from the JSON, if the cluster does not use it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClusterTierDocument? Tier { get; init; }
+
+    /// <summary>The zones, sorted by name. Null, and absent from the JSON, if no node has a rack.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ClusterZoneDocument>? Zones { get; init; }
+
+    /// <summary>The number of segments whose replicas could be spread better over the zones. Null if no node has a rack.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? MisplacedSegments { get; init; }
+
+    /// <summary>The progress of disk balancing. Null, and absent from the JSON, unless the metadata leader reports a round.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClusterBalancingDocument? Balancing { get; init; }
 }
+
+/// <summary>One zone of the cluster.</summary>
+/// <param name="Rack">The zone's name.</param>
+/// <param name="Nodes">The IDs of the nodes in the zone.</param>
+/// <param name="CanBeLost">Whether the cluster would stay readable and writable if the zone failed now.</param>
+/// <param name="Reasons">Why the zone cannot be lost. Empty if it can.</param>
+public sealed record ClusterZoneDocument(string Rack, IReadOnlyList<long> Nodes, bool CanBeLost, IReadOnlyList<string> Reasons);
+
+/// <summary>The progress of the current round of disk balancing.</summary>
+/// <param name="MovedReplicas">The number of replicas that have moved.</param>
+/// <param name="MovedBytes">The size of the replicas that have moved.</param>
+/// <param name="PendingReplicas">The number of replicas that are moving or waiting.</param>
+/// <param name="PendingBytes">The size of the replicas that are moving or waiting.</param>
+public sealed record ClusterBalancingDocument(long MovedReplicas, long MovedBytes, long PendingReplicas, long PendingBytes);
 
 /// <summary>The state of tiered storage.</summary>
 /// <param name="Location">The responding node's object store, or null if it has none.</param>
@@ -52,7 +78,12 @@ public sealed record ClusterDocument
 /// <param name="PendingMs">The age of the oldest waiting segment, in milliseconds.</param>
 /// <param name="Problems">The tiered storage errors on the responding node, each with its fix if there is one.</param>
 public sealed record ClusterTierDocument(
-    string? Location, long Objects, long Bytes, long PendingSegments, long PendingBytes, long PendingMs, IReadOnlyList<string> Problems);
+    string? Location, long Objects, long Bytes, long PendingSegments, long PendingBytes, long PendingMs, IReadOnlyList<string> Problems)
+{
+    /// <summary>Why the object store is not this cluster's, with the fix. Null, and absent from the JSON, without a conflict.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? OwnershipConflict { get; init; }
+}
 
 /// <summary>The Raft group that agrees on metadata.</summary>
 /// <param name="Leader">The leader's node ID, or null while no leader is known.</param>

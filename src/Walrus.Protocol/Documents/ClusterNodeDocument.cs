@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>One node in the response to CLUSTER.</summary>
@@ -21,7 +23,7 @@ public sealed record ClusterNodeDocument
     /// <summary>The address for connections from other nodes.</summary>
     public required string PeerAddress { get; init; }
 
-    /// <summary>Whether the responding node considers this node reachable.</summary>
+    /// <summary>Whether the responding node can reach this node, and this node's disk is not hung.</summary>
     public required bool IsLive { get; init; }
 
     /// <summary>The number of open segments that the node leads.</summary>
@@ -41,4 +43,19 @@ public sealed record ClusterNodeDocument
 
     /// <summary>The highest format level that the node supports. Null while it is unreachable.</summary>
     public int? Level { get; init; }
+
+    /// <summary>The node's zone. Null, and absent from the JSON, if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Rack { get; init; }
+
+    /// <summary>
+    /// <c>unreachable</c>, <c>disk_hung</c>, <c>disk_slow</c>, <c>broken_links</c> or <c>recovering</c>. Null, and absent from the JSON,
+    /// for a healthy node.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Condition { get; init; }
+
+    /// <summary>The disk or network problem of a running node and its fix, as a phrase that follows the node's name, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Problem { get; init; }
 }

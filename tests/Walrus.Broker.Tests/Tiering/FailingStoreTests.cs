@@ -111,6 +111,8 @@ public sealed class FailingStoreTests : IAsyncLifetime, IDisposable
 
         await intruder.CreateTieredAsync();
         await intruder.UntilProblemAsync($"belongs to cluster {(await _client.ClusterAsync()).ClusterId}");
+        (await WalrusCli.FailAsync("cluster", "status", "--addr", second.Address)).ShouldContain("belongs to cluster");
+        (await _client.ClusterAsync()).Tier!.OwnershipConflict.ShouldBeNull();
         File.Delete(_store.PathOf("owner"));
         await intruder.UntilProblemAsync("contains other objects");
         await _client.UntilProblemAsync("set the same --tier on all nodes");

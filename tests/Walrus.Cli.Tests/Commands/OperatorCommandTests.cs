@@ -77,6 +77,30 @@ public sealed class OperatorCommandTests
     }
 
     [Theory]
+    [InlineData("disk_hung", "false,\"problem\":\"has a hung disk\"", 4, "walrus-cli: node 1 (a) has a hung disk\n")]
+    [InlineData("disk_slow", "true,\"problem\":\"has a slow disk\"", 4, "walrus-cli: node 1 (a) has a slow disk\n")]
+    [InlineData("recovering", "true", 0, "")]
+    public async Task ClusterStatus_WithZonesAndBalancing_FailsOnlyForANodeProblem(string condition, string live, int code, string error)
+    {
+        var state = $$"""
+            {"cluster_id":"c","answered_by":1,"raft":{"leader":1,"term":4,"voters":[1],"learners":[]},"nodes":[
+            {"id":1,"name":"a","status":"alive","incarnation":3,"client_address":"a:1","peer_address":"a:2","is_live":{{live}},
+             "segments_led":1,"replicas":1,"raft_role":"voter","rack":"[east]","condition":"{{condition}}"}],
+            "zones":[{"rack":"[east]","nodes":[1],"can_be_lost":false,"reasons":["one","two"]},
+                     {"rack":"west","nodes":[],"can_be_lost":true,"reasons":[]}],"misplaced_segments":7,
+            "balancing":{"moved_replicas":12,"moved_bytes":1024,"pending_replicas":28,"pending_bytes":2048},
+            "topics":5,"segments":60,"under_replicated_segments":0}
+            """;
+        await using var broker = new FakeBroker { Answers = _ => state };
+
+        var (exit, text, notes) = await Run(broker, "cluster", "status");
+
+        (exit, notes).ShouldBe((code, error));
+        text.ShouldMention(condition, "zone [east] cannot be lost: one; two", "zone west can be lost", "zones: 7", "12 of 40 replicas");
+        text.TrimEnd().ShouldEndWith("[east]");
+    }
+
+    [Theory]
     [InlineData(2, "joining", "none", 4)]
     [InlineData(2, "alive", "learner", 4)]
     [InlineData(2, "alive", "voter", 0)]

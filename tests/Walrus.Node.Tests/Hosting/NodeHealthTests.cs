@@ -1,5 +1,6 @@
 using Walrus.Broker.Node;
 using Walrus.Broker.Node.Membership;
+using Walrus.Cluster;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
 using Walrus.Storage;
@@ -23,6 +24,17 @@ public sealed class NodeHealthTests
         health.IsAlive.ShouldBe(isAlive);
         health.IsReady.ShouldBe(isReady);
         health.Reason.ShouldNotBeNullOrWhiteSpace();
+    }
+
+    [Fact]
+    public void Of_EachCondition_FailsOnlyReadinessForAHungDisk()
+    {
+        foreach (NodeCondition condition in Enum.GetValues<NodeCondition>())
+        {
+            NodeHealth health = NodeHealth.Of(EngineState.Open, takesPart: true, isStopping: false, null, null, condition);
+
+            (health.IsAlive, health.IsReady).ShouldBe((true, condition != NodeCondition.DiskHung));
+        }
     }
 
     [Fact]

@@ -49,7 +49,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Proposer = new RaftProposer(_raft, _feed);
         MetadataAccess metadata = new(View, Proposer, CatchUpAsync, () => _group is { Status.IsLeader: true });
         Data = new DataPlane(context, metadata, replacesStore: record.StoreNumber > 0, DataPlaneHooks.None);
-        Figures = new NodeStatsService(View, Data, context.Directory, context.Time);
+        Figures = new NodeStatsService(View, Data, context.Time);
         PeerPortWarning = new PeerPortWarning(View, context.Options, context.Logging.CreateLogger<PeerPortWarning>());
         Timeline = new Timeline(_feed, context.Time);
         _health.Changed += (_, _) => Timeline.Look(View);

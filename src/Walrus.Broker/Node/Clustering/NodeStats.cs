@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Walrus.Cluster;
 
 namespace Walrus.Broker.Node.Clustering;
 
@@ -26,6 +27,9 @@ internal sealed record NodeStats
     public long Uptime { get; init; }
 
     public string? Version { get; init; }
+
+    /// <summary>The round of disk balancing that the node is running, or null.</summary>
+    public BalanceProgress? Balancing { get; init; }
 }
 
 /// <summary>

@@ -3,11 +3,12 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
 using Walrus.Peers;
+using Walrus.Storage;
 
 namespace Walrus.Broker.Node.Clustering;
 
-/// <summary>Serves and queries <see cref="NodeStats"/> over peer connections. Offsets come from memory, without reading the log.</summary>
-internal sealed class NodeStatsService(IClusterView view, DataPlane data, string directory, TimeProvider time) : IPeerRequestHandler
+/// <summary>Serves and queries <see cref="NodeStats"/> over peer connections. Never waits for the disk, which may hang.</summary>
+internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimeProvider time) : IPeerRequestHandler
 {
     private static readonly MessageKind Kind = new(1);
 
@@ -61,7 +62,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
             }
         }
 
-        DriveInfo? disk = DiskOf(directory);
+        DiskSpace? disk = view.Health.DiskOf(view.Own.Node);
         return new NodeStats
         {
             Ends = ends,
@@ -71,10 +72,11 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
                 .. data.OwnedGroups.Where(group => state.FindTopic(group.Topic) is not null).Select(Describe),
                 .. data.KafkaGroups.Serving.SelectMany(groups => KafkaGroupProgress.Of(groups.Records(), state)).Select(DescribeKafka),
             ],
-            DiskFree = disk?.AvailableFreeSpace,
-            DiskSize = disk?.TotalSize,
+            DiskFree = disk?.FreeBytes,
+            DiskSize = disk?.TotalBytes,
             Uptime = (long)time.GetElapsedTime(_began).TotalMilliseconds,
             Version = NodeVersion.Text,
+            Balancing = data.Balancer.Progress,
         };
     }
 
@@ -94,17 +96,4 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, string
         IsKafka: true,
         group.Members,
         [.. group.Partitions.SelectMany(static place => new[] { place.Partition.Value, place.Position.Value, 0, 0 })]);
-
-    private static DriveInfo? DiskOf(string directory)
-    {
-        try
-        {
-            DriveInfo disk = new(Path.GetFullPath(directory));
-            return disk.IsReady ? disk : null;
-        }
-        catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return null; // The disk space is reported as unknown.
-        }
-    }
 }

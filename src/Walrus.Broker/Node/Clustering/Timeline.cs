@@ -81,7 +81,7 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
             foreach (NodeMetadata node in view.State.Nodes.Values.Where(node =>
                 node.Id != view.Own.Node && node.Status != NodeStatus.Removed))
             {
-                bool answers = view.IsLive(node.Id);
+                bool answers = view.IsLive(node.Id) || view.Health.HasDiskFault(node.Id);
                 if (answers != _answers.GetValueOrDefault(node.Id))
                 {
                     if (!answers || _answers.ContainsKey(node.Id)) // The first contact with a node is not an event.

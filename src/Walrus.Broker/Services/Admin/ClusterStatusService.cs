@@ -1,3 +1,4 @@
+using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Membership;
 using Walrus.Cluster;
 using Walrus.Consensus;
@@ -19,9 +20,12 @@ internal sealed class ClusterStatusService(
 
     public TierStatus? Tier { get; init; }
 
+    public required NodeStatsService Stats { get; init; }
+
     /// <summary>Queries every reachable node for its missing replicas, and builds the status document.</summary>
     public async Task<ClusterDocument> DescribeAsync()
     {
+        Task<ClusterBalancingDocument?> balancing = GetBalancingAsync();
         IEnumerable<Task<(NodeId Node, ReplicaRepairReport? Report)>> asked = view.State.Nodes.Values
             .Where(node => node.Status != NodeStatus.Removed && view.IsLive(node.Id))
             .Select(node => AskAsync(node.Id));
@@ -38,6 +42,7 @@ internal sealed class ClusterStatusService(
         {
             Warnings = Warning?.Invoke() is { } warning ? [warning] : null,
             Tier = Tier?.Describe(),
+            Balancing = await balancing,
         };
     }
 
@@ -67,6 +72,9 @@ internal sealed class ClusterStatusService(
             }
         }
 
+        ClusterHealth conditions = view.Health;
+        ZoneReport zones = ZoneReport.Of(
+            state, [.. status.Members.Voters.Select(RaftMember.NodeOf)], node => view.IsLive(node) && !conditions.HasDiskFault(node));
         return new ClusterDocument
         {
             ClusterId = state.Cluster.ToString(),
@@ -85,14 +93,29 @@ internal sealed class ClusterStatusService(
                         view.IsLive(node.Id),
                         status.Members,
                         (led.GetValueOrDefault(node.Id), held.GetValueOrDefault(node.Id)),
-                        reports.GetValueOrDefault(node.Id)) with { Level = levelOf(node.Id)?.Value }),
+                        reports.GetValueOrDefault(node.Id)) with
+                    {
+                        Level = levelOf(node.Id)?.Value,
+                        Condition = NodeConditionText.NameOf(conditions.ConditionOf(node.Id)),
+                        Problem = NodeConditionText.ProblemOf(conditions, node.Id, view.Own.Node),
+                    }),
             ],
             Topics = state.Topics.Values.LongCount(topic => !topic.IsInternal),
             Segments = state.SegmentCount,
             UnderReplicatedSegments = health.Lacking,
             Repair = health.Repair,
+            Zones = zones.Zones.IsEmpty ? null : [.. zones.Zones.Select(Describe)],
+            MisplacedSegments = zones.Zones.IsEmpty ? null : zones.MisplacedSegments,
         };
     }
+
+    private static ClusterZoneDocument Describe(ZoneLoss zone) =>
+        new(zone.Rack, [.. zone.Nodes.Select(static node => node.Value)], zone.CanBeLost, [.. zone.Reasons()]);
+
+    private async Task<ClusterBalancingDocument?> GetBalancingAsync() =>
+        group.Status.Leader is { IsNone: false } leader && await Stats.AskAsync(RaftMember.NodeOf(leader)) is { Balancing: { } round }
+            ? new ClusterBalancingDocument(round.MovedReplicas, round.MovedBytes, round.PendingReplicas, round.PendingBytes)
+            : null;
 
     private async Task<(NodeId Node, ReplicaRepairReport? Report)> AskAsync(NodeId node) =>
         (node, await report(node, CancellationToken.None));
@@ -102,6 +125,7 @@ internal sealed class ClusterStatusService(
     {
         Id = node.Id.Value,
         Name = node.Name,
+        Rack = node.Rack,
         Status = StatusOf(node.Status),
         Incarnation = node.Incarnation.Value,
         ClientAddress = node.ClientAddress.ToString(),

@@ -7,7 +7,7 @@ namespace Walrus.Broker.Services;
 /// <summary>
 /// Describes tiered storage for <c>cluster status</c>. <paramref name="tier"/> is null on a node without an object store.
 /// </summary>
-internal sealed class TierStatus(IClusterView view, TieredStorage? tier, TimeProvider time)
+internal sealed class TierStatus(IClusterView view, TieredStorage? tier, TierOwnership? ownership, TimeProvider time)
 {
     /// <summary>Returns null if the cluster does not use tiered storage.</summary>
     public ClusterTierDocument? Describe()
@@ -21,7 +21,10 @@ internal sealed class TierStatus(IClusterView view, TieredStorage? tier, TimePro
         TierTotals totals = TierTotals.Of(state, time.GetUtcNow());
         return new ClusterTierDocument(
             tier?.Options.Store.Location, totals.Objects, totals.ObjectBytes, totals.Pending, totals.PendingBytes,
-            (long)totals.PendingAge.TotalMilliseconds, [.. ProblemsOf(state, totals)]);
+            (long)totals.PendingAge.TotalMilliseconds, [.. ProblemsOf(state, totals)])
+        {
+            OwnershipConflict = ownership?.Conflict,
+        };
     }
 
     private IEnumerable<string> ProblemsOf(ClusterMetadata state, TierTotals totals)

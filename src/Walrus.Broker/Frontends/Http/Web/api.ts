@@ -23,6 +23,9 @@ export interface Node {
     lacking: number | null;
     damaged: number | null;
     raft_role: string;
+    rack?: string;
+    condition?: string;
+    problem?: string;
 }
 export interface Tier {
     objects: number;
@@ -30,6 +33,7 @@ export interface Tier {
     pending_segments: number;
     pending_bytes: number;
     problems: string[];
+    ownership_conflict?: string;
 }
 
 export interface Repair {
@@ -37,6 +41,17 @@ export interface Repair {
     under_way: number;
     done: number;
     bytes_copied: number;
+}
+export interface Zone {
+    rack: string;
+    can_be_lost: boolean;
+    reasons: string[];
+}
+export interface Balancing {
+    moved_replicas: number;
+    moved_bytes: number;
+    pending_replicas: number;
+    pending_bytes: number;
 }
 export interface Cluster {
     cluster: {
@@ -48,6 +63,9 @@ export interface Cluster {
         under_replicated_segments: number;
         repair: Repair | null;
         tier?: Tier;
+        zones?: Zone[];
+        misplaced_segments?: number;
+        balancing?: Balancing;
     };
     figures: { node: Id; disk_free: number | null; disk_size: number | null; uptime: number; version: string | null }[];
     rate: number | null;

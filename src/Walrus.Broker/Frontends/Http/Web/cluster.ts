@@ -1,4 +1,4 @@
-import { ask, path, type Cluster, type Events, type Failure, type Id, type Node, type Topics } from "./api.js";
+import { ask, path, type Balancing, type Cluster, type Events, type Failure, type Id, type Node, type Topics, type Zone } from "./api.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, duration, number, rate, time } from "./format.js";
 import { badge, colour, form, link, ribbon, topicLink, type Frame, type Page } from "./page.js";
@@ -49,13 +49,7 @@ export class ClusterPage implements Page {
     #card(cluster: Cluster, node: Node): Piece {
         const figures = cluster.figures.find(one => one.node === node.id);
         const isChosen = this.#chosen === node.id;
-        const [state, kind] = !node.is_live
-            ? ["unreachable", "bad"]
-            : (node.damaged ?? 0) > 0
-              ? [`${node.damaged} corrupt`, "bad"]
-              : node.status === "alive"
-                ? ["alive", "good"]
-                : [node.status, "fair"];
+        const [state, kind] = stateOf(node);
         const used = figures?.disk_free != null && figures.disk_size ? 1 - figures.disk_free / figures.disk_size : null;
         return h(
             "button",
@@ -76,6 +70,7 @@ export class ClusterPage implements Page {
                 "span",
                 { class: "node-facts" },
                 `leads ${number(node.segments_led)} · ${count(node.replicas, "replica")}` +
+                    `${node.rack === undefined ? "" : ` · rack ${node.rack}`}` +
                     `${cluster.cluster.raft.leader === node.id ? " · metadata leader" : ""}`,
             ),
             figures &&
@@ -270,25 +265,66 @@ const tone = (kind: string): string =>
             ? "good"
             : "";
 
-/** Renders the summary of the cluster's health and the progress of replica repair. */
-function verdict({ cluster, rate: entries, isolation }: Cluster, nodes: Node[]): Piece {
+function stateOf(node: Node): [text: string, kind: string] {
+    if (node.problem !== undefined && node.condition !== undefined) {
+        return [node.condition.replace("_", " "), "bad"];
+    }
+
+    if (!node.is_live) {
+        return ["unreachable", "bad"];
+    }
+
+    if ((node.damaged ?? 0) > 0) {
+        return [`${node.damaged} corrupt`, "bad"];
+    }
+
+    const state = node.status === "alive" ? (node.condition ?? "alive") : node.status;
+    return [state, state === "alive" ? "good" : "fair"];
+}
+
+/** Returns the cluster's most serious problem, if it has any. */
+function worstProblem({ cluster, isolation }: Cluster, nodes: Node[]): string | undefined {
     const lacking = cluster.under_replicated_segments;
+    const unhealthy = nodes.filter(node => node.problem !== undefined);
     const silent = nodes.filter(node => !node.is_live);
-    const [text, kind] =
-        isolation !== null
-            ? ["This node cannot reach a majority", "bad"]
-            : lacking > 0
-              ? [`${count(lacking, "segment")} ${lacking === 1 ? "is" : "are"} under-replicated`, "bad"]
-              : silent.length > 0
-                ? [`${silent.map(node => node.name).join(", ")} ${silent.length === 1 ? "is" : "are"} unreachable`, "bad"]
-                : nodes.length === 1
-                  ? ["Healthy, with one node and no replication", "good"]
-                  : ["All segments are fully replicated", "good"];
+    const subject = (some: Node[]): string => `${some.map(node => node.name).join(", ")} ${some.length === 1 ? "is" : "are"}`;
+    return [
+        isolation !== null && "This node cannot reach a majority",
+        unhealthy.length > 0 && `${subject(unhealthy)} unhealthy`,
+        lacking > 0 && `${count(lacking, "segment")} ${lacking === 1 ? "is" : "are"} under-replicated`,
+        silent.length > 0 && `${subject(silent)} unreachable`,
+        cluster.tier?.ownership_conflict !== undefined && "Tiered storage is stopped",
+    ].find((problem): problem is string => problem !== false);
+}
+
+function zoneLines(zones: Zone[], misplaced: number): Child {
+    const needed = zones.filter(zone => !zone.can_be_lost);
+    return [
+        needed.length === 0 && h("p", null, `Any one of the ${count(zones.length, "zone")} can be lost`),
+        ...needed.map(zone => h("p", { class: "line fair" }, `Zone ${zone.rack} cannot be lost: ${zone.reasons.join("; ")}`)),
+        misplaced > 0 && h("p", { class: "line" }, `${count(misplaced, "segment")} not yet spread over the zones`),
+    ];
+}
+
+const balancingLine = (round: Balancing): Piece =>
+    h(
+        "p",
+        { class: "repair" },
+        h("progress", { max: round.moved_bytes + round.pending_bytes, value: round.moved_bytes, "aria-label": "Disk balancing" }),
+        `Balancing disks: ${count(round.moved_replicas, "replica")} moved, ` +
+            `${number(round.pending_replicas)} to go (${bytes(round.pending_bytes)})`,
+    );
+
+/** Renders the summary of the cluster's health, and the progress of replica repair and disk balancing. */
+function verdict(status: Cluster, nodes: Node[]): Piece {
+    const { cluster, rate: entries } = status;
+    const worst = worstProblem(status, nodes);
+    const healthy = nodes.length === 1 ? "Healthy, with one node and no replication" : "All segments are fully replicated";
     const { repair, tier } = cluster;
     return h(
         "div",
         { class: "verdict" },
-        h("h1", { class: kind, "aria-live": "polite" }, text),
+        h("h1", { class: worst === undefined ? "good" : "bad", "aria-live": "polite" }, worst ?? healthy),
         h(
             "p",
             null,
@@ -301,6 +337,8 @@ function verdict({ cluster, rate: entries, isolation }: Cluster, nodes: Node[]):
                 .filter(Boolean)
                 .join(", "),
         ),
+        nodes.map(node => node.problem !== undefined && h("p", { class: "line" }, `${node.name} ${node.problem}`)),
+        cluster.zones && zoneLines(cluster.zones, cluster.misplaced_segments ?? 0),
         tier !== undefined &&
             h(
                 "p",
@@ -309,6 +347,7 @@ function verdict({ cluster, rate: entries, isolation }: Cluster, nodes: Node[]):
                     `${number(tier.pending_segments)} waiting (${bytes(tier.pending_bytes)})`,
             ),
         ...(tier?.problems ?? []).map(problem => h("p", { class: "bad" }, `Object storage: ${problem}`)),
+        cluster.balancing && balancingLine(cluster.balancing),
         repair &&
             h(
                 "p",
