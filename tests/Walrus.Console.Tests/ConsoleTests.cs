@@ -55,7 +55,7 @@ public sealed class ConsoleTests(Scene scene)
 
         await visitor.SeesAsync("node-3 is unhealthy");
         (await visitor.TextAsync()).ShouldMention(
-            "node-3 has a hung disk", "rack east", "Zone west cannot be lost: no majority", "12 replicas moved, 28 to go");
+            "node-3 has a hung disk", "Zone west cannot be lost: no majority", "12 replicas moved, 28 to go", "rack east");
         (await visitor.FindBarriersAsync()).ShouldBeEmpty();
     }
 

@@ -105,6 +105,7 @@ internal sealed class DiskBalancer : IDisposable
         _progress = null;
         if (progress.MovedReplicas > 0)
         {
+            _log.Balanced(progress.MovedReplicas, moves.Length, progress.MovedBytes);
             _roundEndedAt = _context.Time.GetTimestamp();
         }
     }

@@ -102,6 +102,9 @@ internal sealed partial class RepairLog(ILogger log, NodeMeters meters, string i
             + "reads of the corrupt part fail, and the repair will be retried")]
     private static partial void LogNotHealed(ILogger logger, SegmentId segment, string reason);
 
+    [LoggerMessage(2250, LogLevel.Information, "Disk balancing moved {Moved} of {Planned} planned replicas ({Bytes} bytes)")]
+    public partial void Balanced(long moved, int planned, long bytes);
+
     [LoggerMessage(2236, LogLevel.Critical, "{What} stopped because of an unexpected exception")]
     public partial void Died(string what, Exception exception);
 }

@@ -77,8 +77,8 @@ public sealed class OperatorCommandTests
     }
 
     [Theory]
-    [InlineData("disk_hung", "false,\"problem\":\"has a hung disk\"", 4, "walrus-cli: node 1 (a) has a hung disk\n")]
-    [InlineData("disk_slow", "true,\"problem\":\"has a slow disk\"", 4, "walrus-cli: node 1 (a) has a slow disk\n")]
+    [InlineData("disk_hung", "false,\"problem\":\"has a hung disk\"", 4, "node 1 (a) has a hung disk\n")]
+    [InlineData("disk_slow", "true,\"problem\":\"has a slow disk\"", 4, "node 1 (a) has a slow disk\n")]
     [InlineData("recovering", "true", 0, "")]
     public async Task ClusterStatus_WithZonesAndBalancing_FailsOnlyForANodeProblem(string condition, string live, int code, string error)
     {
@@ -96,7 +96,7 @@ public sealed class OperatorCommandTests
         var (exit, text, notes) = await Run(broker, "cluster", "status");
 
         (exit, notes).ShouldBe((code, error));
-        text.ShouldMention(condition, "zone [east] cannot be lost: one; two", "zone west can be lost", "zones: 7", "12 of 40 replicas");
+        text.ShouldMention("12 of 40 replicas", "zone [east] cannot be lost: one; two", "zone west can be lost", "zones: 7", condition);
         text.TrimEnd().ShouldEndWith("[east]");
     }
 

@@ -227,6 +227,43 @@ public sealed class RepairTests
         nodes[2].Replicas.Find(Id)!.Value.End.ShouldBe(new Offset(60));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Balancer_WhileTheLeaderOrTheTargetRepairs_WaitsBeforeItMovesTheOnlyReplica(int repairing)
+    {
+        Scene scene = Of(2, level: 3);
+        scene.Does(Create("logs", On(1)) with { Configuration = new TopicConfiguration { ReplicationFactor = 1 } });
+        scene.Does(Complete(Logs, 1, 1, Life(1), 60, On(1)) with { Facts = new SealedSegmentStats(100, times: null) });
+        FakeCluster cluster = new(scene);
+        await using TestNodes nodes = await TestNodes.StartAsync(cluster, 2);
+        nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60));
+        BalanceOptions options = new()
+        {
+            BytesPerSecond = 1_000,
+            ReservedBytes = 0,
+            DiskOf = static node => new DiskSpace(1_000, node.Value == 1 ? 0 : 1_000),
+            Interval = TimeSpan.FromMilliseconds(5),
+            SettleTime = TimeSpan.Zero,
+        };
+        int busyReports = 10;
+        BalanceDependencies context =
+            new(nodes[1].View, () => true, (node, _) => new(Report(node)), null!, null!, options, TimeProvider.System);
+        using DiskBalancer balancer = new(context, cluster, nodes[1].Peers, NullLoggerFactory.Instance);
+
+        await RunUntilAsync(balancer.RunAsync, () => cluster.State.FindPartition(Logs)!.First.Replicas.Equals(Nodes(2)));
+
+        nodes[2].Replicas.Find(Id)!.Value.End.ShouldBe(new Offset(60));
+        busyReports.ShouldBe(0);
+
+        ReplicaRepairReport Report(NodeId node)
+        {
+            int underWay = node.Value == repairing && busyReports > 0 && nodes[2].Replicas.Find(Id) is null ? 1 : 0;
+            busyReports -= underWay;
+            return new ReplicaRepairReport(true, 0, 0, underWay, 0, 0, 0, []);
+        }
+    }
+
     [Fact]
     public async Task Move_ThatRequiresAllReplicas_KeepsTheSourceWhileOneIsUnreachable()
     {

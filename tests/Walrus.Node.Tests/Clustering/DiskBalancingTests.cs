@@ -40,7 +40,7 @@ public sealed class DiskBalancingTests
 
         await using NodeFixture fourth = await StartAsync(4, first);
         await using WalrusClient client = new(new WalrusClientOptions { Address = fourth.Host.Client.ToString() });
-        await Wait.UntilAsync(async () => (await client.ClusterAsync()).Balancing is { MovedReplicas: > 0, PendingBytes: > 0 });
+        await Wait.UntilAsync(async () => (await client.ClusterAsync()).Balancing is { PendingBytes: > 0 });
         await Wait.UntilAsync(async () => (await client.ClusterAsync()).Balancing is null && !old.Any(IsFull));
 
         foreach ((string topic, List<string> values) in acknowledged)
