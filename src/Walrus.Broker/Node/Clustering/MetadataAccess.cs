@@ -6,6 +6,10 @@ namespace Walrus.Broker.Node.Clustering;
 /// <param name="View">This node's view of the metadata.</param>
 /// <param name="Proposer">Proposes changes.</param>
 /// <param name="CatchUp">Waits until this node has applied all committed changes. Returns false if that fails.</param>
-/// <param name="IsLeader">Reports whether this node is the metadata leader.</param>
+/// <param name="HasLeaderRole">Reports whether this node's Raft member has the leader role.</param>
 internal sealed record MetadataAccess(
-    IClusterView View, IMetadataProposer Proposer, Func<CancellationToken, ValueTask<bool>> CatchUp, Func<bool> IsLeader);
+    IClusterView View, IMetadataProposer Proposer, Func<CancellationToken, ValueTask<bool>> CatchUp, Func<bool> HasLeaderRole)
+{
+    /// <summary>True if this node is the metadata leader. A Raft member that waits for a hung disk never learns of its successor.</summary>
+    public bool IsLeader() => HasLeaderRole() && View.Health.ConditionOf(View.Own.Node) != NodeCondition.DiskHung;
+}

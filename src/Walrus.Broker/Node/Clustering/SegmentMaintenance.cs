@@ -21,7 +21,7 @@ internal sealed class SegmentMaintenance : IDisposable
         ClusterClock clock,
         DataPlaneHooks hooks)
     {
-        (IClusterView view, IMetadataProposer proposer, _, Func<bool> leads) = metadata;
+        (IClusterView view, IMetadataProposer proposer, Func<bool> leads) = (metadata.View, metadata.Proposer, metadata.IsLeader);
         ISealedReplicas sealedReplicas = hooks.ForMaintenance(copies.Own.SealedReplicas);
         _failover = new FailoverController(view, proposer, peers, leads, context.Time, context.Logging);
         _gaps = new GapFiller(view, copies.Own, sealedReplicas, copies.Others.Fill, context.Time, context.Logging);
