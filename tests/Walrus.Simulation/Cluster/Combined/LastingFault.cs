@@ -10,6 +10,7 @@ internal enum LastingFaultKind
     HungDisk,
     SlowDisk,
     HungStore,
+    AllDisksSlow,
 }
 
 /// <summary>
@@ -20,12 +21,16 @@ internal sealed record LastingFault(LastingFaultKind Kind, int Dice, TimeSpan At
 {
     private static readonly TimeSpan SlowFlush = TimeSpan.FromSeconds(2);
 
+    /// <summary>The nodes need about 5 s to confirm a fault. In half of the seeds, the load lasts until they have reacted.</summary>
+    public TimeSpan LoadUntil => Dice < 50 ? At + TimeSpan.FromSeconds(6.5) : At;
+
     public static LastingFault Draw(SimRandom random, Features features, TimeSpan lasts)
     {
         LastingFaultKind[] possible = [.. Enum.GetValues<LastingFaultKind>().Where(kind => kind switch
         {
             LastingFaultKind.HungStore => features.Tiering,
             LastingFaultKind.TwoBrokenLinks => features.Nodes == 5,
+            LastingFaultKind.AllDisksSlow => features is { Fsync: FsyncMode.Each, Nodes: > 1 },
             LastingFaultKind.IsolatedNode or LastingFaultKind.BrokenLink => features.Nodes > 1,
             _ => true,
         })];
@@ -42,6 +47,9 @@ internal sealed record LastingFault(LastingFaultKind Kind, int Dice, TimeSpan At
             case LastingFaultKind.HungStore:
                 world.Bucket!.Hang();
                 return 0;
+            case LastingFaultKind.AllDisksSlow:
+                Array.ForEach(nodes, node => world.MachineOf(node).DiskDelay = SlowFlush);
+                return 0;
             case LastingFaultKind.HungDisk or LastingFaultKind.SlowDisk:
                 world.MachineOf(nodes[0]).DiskDelay = Kind == LastingFaultKind.SlowDisk ? SlowFlush : TimeSpan.MaxValue;
                 break;
@@ -50,7 +58,10 @@ internal sealed record LastingFault(LastingFaultKind Kind, int Dice, TimeSpan At
                 foreach (int other in nodes.Skip(1).Take(links))
                 {
                     world.Network.Block(nodes[0], other);
-                    world.Network.Block(other, nodes[0]);
+                    if (Dice % 4 != 0)
+                    {
+                        world.Network.Block(other, nodes[0]);
+                    }
                 }
 
                 break;

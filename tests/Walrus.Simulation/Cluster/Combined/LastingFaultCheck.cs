@@ -28,14 +28,30 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
             return;
         }
 
+        if (fault.Kind == LastingFaultKind.AllDisksSlow)
+        {
+            await DemandEqualTreatmentAsync();
+            return;
+        }
+
         await (fault.Kind == LastingFaultKind.HungStore ? world.Bucket!.SetTieringAsync(isEnabled: true, QuietTime) : Task.CompletedTask);
-        await Task.WhenAll(
-            from item in Newest.Partitions()
-            where item.Id.Number.Value == 0 && (!item.Topic.IsInternal || item.Topic.Name == GroupTopic.Name)
-                && item.Partition.Segments.Where(static segment => segment is { IsRemote: false, IsSlot: false })
-                    .All(segment => HasMajority([.. segment.Replicas.Nodes.Select(static node => (int)node.Value)]))
-            select DemandProgressAsync(item.Id, item.Topic.IsInternal, sick));
+        (PartitionId Id, bool IsGroupLog)[] partitions =
+        [
+            .. from item in Newest.Partitions()
+               where item.Id.Number.Value == 0 && (!item.Topic.IsInternal || item.Topic.Name == GroupTopic.Name)
+                   && item.Partition.Segments.Where(static segment => segment is { IsRemote: false, IsSlot: false })
+                       .All(segment => HasMajority([.. segment.Replicas.Nodes.Select(static node => (int)node.Value)]))
+               select (item.Id, item.Topic.IsInternal),
+        ];
+        await Task.WhenAll(partitions.Select(partition => DemandProgressAsync(partition.Id, partition.IsGroupLog, sick)));
         await DemandSettledAsync();
+        if (partitions.Any(partition => Newest.FindPartition(partition.Id)!.Last.Leader.Node.Value == sick)
+            || !world.Up.Values.Any(node => node.LeadsGroup && node.Number != sick))
+        {
+            throw new ClusterViolationException(SettlingRule(fault.Kind), $"Node {sick} still leads. {world.Describe()}");
+        }
+
+        await Task.WhenAll(partitions.Select(partition => DemandProgressAsync(partition.Id, partition.IsGroupLog, sick)));
 
         bool HasMajority(int[] nodes) => 2 * nodes.Count(node => node != sick) > nodes.Length;
     }
@@ -49,6 +65,30 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
             ["topics"] = KafkaMessages.Topics(ClusterPlan.PlainTopics[0], new JsonObject { ["offset"] = 0 }),
         };
         return (await new SimKafkaConnection(node, null).HandleAsync(new(ApiKey.OffsetCommit, 8, commit))).Error() == KafkaError.None;
+    }
+
+    /// <summary>With equally slow disks, no node may count as faulty, and Raft must still be able to elect a leader.</summary>
+    private async Task DemandEqualTreatmentAsync()
+    {
+        for (long began = world.Clock.GetTimestamp(); world.Clock.GetElapsedTime(began) < RecoveryTime;)
+        {
+            if (world.Up.Values.FirstOrDefault(static node => node.View.Health.HasDiskFault(node.Life.Node)) is { } blamed)
+            {
+                throw new ClusterViolationException(SettlingRule(fault.Kind), $"Node {blamed.Number} counts as slower than the others.");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(250), world.Clock);
+        }
+
+        if (world.Nodes.Count >= 3 && world.Up.Values.FirstOrDefault(static node => node.LeadsGroup) is { } leader)
+        {
+            leader.IsPaused = true;
+        }
+
+        await world.UntilAsync(
+            () => world.Up.Values.Any(static node => node is { LeadsGroup: true, IsPaused: false }),
+            "an election with slow disks",
+            TimeSpan.FromMinutes(5));
     }
 
     /// <summary>A write must succeed through one of the healthy nodes.</summary>

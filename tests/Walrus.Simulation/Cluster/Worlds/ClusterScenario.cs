@@ -30,7 +30,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         faults.Start();
         world.DiskUsage.Start();
         world.Bucket?.StartFaults();
-        await Task.Delay(plan.Lasts, world.Clock);
+        await Task.Delay(plan.LastingFault?.LoadUntil > plan.Lasts ? plan.LastingFault.LoadUntil : plan.Lasts, world.Clock);
 
         faults.Stop();
         world.DiskUsage.Stop();
