@@ -248,6 +248,14 @@ public sealed class CommandLineTests
         options.NodeName.ShouldBe("left");
     }
 
+    [Fact]
+    public void Parse_FailureTimeout_ScalesTheRelatedTimeouts()
+    {
+        ClusterTimeouts timeouts = Run(["--failure-timeout", "7s"]).Timeouts;
+
+        (timeouts.Failure.TotalSeconds, timeouts.Election.TotalSeconds, timeouts.Reconnect.TotalSeconds).ShouldBe((7, 2.5, 5));
+    }
+
     [Theory]
     [InlineData("36h", 36)]
     [InlineData("3d", 72)]
