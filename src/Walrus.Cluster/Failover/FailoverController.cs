@@ -5,8 +5,8 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Seals the open segments of failed, unhealthy, removed or restarted leaders, and finishes interrupted seals. Acts only on the Raft leader.
-/// It is safe if two controllers briefly overlap: each seal attempt has its own epoch, and only the first to commit takes effect.
+/// Seals the open segments of failed, unhealthy, removed or restarted leaders, and finishes interrupted seals. Acts only on the Raft
+/// leader. Two controllers may briefly overlap: each seal attempt has its own epoch, and only the first to commit takes effect.
 /// </summary>
 internal sealed class FailoverController : IDisposable
 {

@@ -17,13 +17,17 @@ public sealed class ChangingLeadersTests(ITestOutputHelper output)
     private const string KafkaJs = "kafkajs";
     private const int SegmentEntries = 10;
 
+    /// <summary>A round with kafkajs takes about half a minute, so 100 rounds would exceed the timeout of a test.</summary>
+    private const int KafkaJsKillsMax = 15;
+
     public static TheoryData<string> Clients => ["Confluent.Kafka", KafkaJs];
 
     [SkippableTheory]
     [MemberData(nameof(Clients))]
     public Task Traffic_WhileLeadersAreKilled_LosesAndRepeatsNothing(string client) => RunAsync(client, async (cluster, traffic) =>
     {
-        for (int kill = 0; kill < ClusterSizes.LeaderKills; kill++)
+        int kills = client == KafkaJs ? Math.Min(ClusterSizes.LeaderKills, KafkaJsKillsMax) : ClusterSizes.LeaderKills;
+        for (int kill = 0; kill < kills; kill++)
         {
             int leader = await LeaderAsync(cluster);
             await cluster.KillAsync(leader);
