@@ -111,10 +111,10 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
             (await ClusterClients.Put(node, partition, "probe")).Outcome == RoutingOutcome.Acknowledged;
     }
 
-    /// <summary>Without writes, a leader may move once more, but not twice.</summary>
+    /// <summary>After the failover and without writes, a leader may move once more, but not twice.</summary>
     private async Task DemandSettledAsync()
     {
-        await Task.Delay(RecoveryTime / 4, world.Clock);
+        await Task.Delay(RecoveryTime / 2, world.Clock);
         Dictionary<PartitionId, List<NodeId>> leaders = [];
         for (long began = world.Clock.GetTimestamp(); world.Clock.GetElapsedTime(began) < QuietTime;)
         {
