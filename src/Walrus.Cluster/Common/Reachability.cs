@@ -27,14 +27,23 @@ internal static class Reachability
             return true;
         }
 
+        bool isWritable = last.Status == SegmentStatus.Open && view.ReachesAckQuorum(last) && view.IsLive(last.Leader.Node);
+        return !isWritable && !view.HasMajority;
+    }
+
+    /// <summary>True if this node's own disk is hung.</summary>
+    public static bool HasHungDisk(this IClusterView view) => view.Health.ConditionOf(view.Own.Node) == NodeCondition.DiskHung;
+
+    /// <summary>True if this node reaches enough of a segment's replicas to acknowledge a write.</summary>
+    public static bool ReachesAckQuorum(this IClusterView view, SegmentMetadata segment)
+    {
         int live = 0;
-        foreach (NodeId node in last.Replicas.Nodes)
+        foreach (NodeId node in segment.Replicas.Nodes)
         {
             live += view.IsLive(node) ? 1 : 0;
         }
 
-        bool isWritable = last.Status == SegmentStatus.Open && live >= last.Replicas.AckQuorum && view.IsLive(last.Leader.Node);
-        return !isWritable && !view.HasMajority;
+        return live >= segment.Replicas.AckQuorum;
     }
 
     private static bool IsBeingReplaced(IClusterView view, SegmentMetadata segment) =>

@@ -107,10 +107,10 @@ internal sealed class AppendService(
 
     /// <summary>
     /// True if the requested segment is the partition's last segment and this node leads it. Otherwise the metadata on the sender or on
-    /// this node is stale.
+    /// this node is stale. A node with a hung disk leads nothing, although it cannot apply its own failover.
     /// </summary>
     private bool IsOpenHere(SegmentMetadata? last, SegmentNumber segment) =>
-        last is not null && last.Number == segment && last.Leader == view.Own;
+        last is not null && last.Number == segment && last.Leader == view.Own && !view.HasHungDisk();
 
     private PeerReply Unreadable(PeerMessage request)
     {

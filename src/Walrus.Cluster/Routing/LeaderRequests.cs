@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>Forwards appends to a remote leader and interprets the responses.</summary>
-internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, CancellationToken stopping)
+internal sealed class LeaderRequests(INodeRpcClient calls, FailoverTokens failovers, RoutingLog log, CancellationToken stopping)
 {
     /// <summary>
     /// Forwards the append to the segment's leader once. Appends are sent in call order, even if the caller does not await each one.
@@ -12,13 +12,12 @@ internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, Cance
     {
         NodeId leader = open.Leader.Node;
         bool mayOvertake = append.MayOvertake;
-        using NodeResponse answer = await calls.AskAsync(
-            leader, ClusterChannels.Appends, append.Kind, append.RequestFor(open.Number, run), timeout, stopping);
+        using NodeResponse answer = await SendAsync(open, append, run, timeout);
         switch (answer.Status)
         {
             case NodeResponseStatus.Unlinked:
                 return new RetryReason(
-                    state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader);
+                    state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader) { IsOutage = true };
             case NodeResponseStatus.NotTaken:
                 return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, rejected the append: {answer.Text}");
             case NodeResponseStatus.Lost:
@@ -37,12 +36,26 @@ internal sealed class LeaderRequests(INodeRpcClient calls, RoutingLog log, Cance
 
         if (FindRejection(leader, open.Number, read) is { } reason)
         {
-            return new RetryReason(state, reason);
+            return new RetryReason(state, reason) { IsOutage = read.Status == AppendStatus.Busy };
         }
 
         RoutedAppend end =
             RoutedAppend.Of(new AppendOutcome(read.Status, read.Offset) { Number = (int)Math.Min(read.Offset.Value, int.MaxValue) });
         return append.TryComplete(state, mayOvertake, read.Reason.Length > 0 ? end with { Reason = $"node {leader}: {read.Reason}" } : end);
+    }
+
+    private async ValueTask<NodeResponse> SendAsync(SegmentMetadata open, PendingCall append, long run, TimeSpan timeout)
+    {
+        CancellationToken failedOver = failovers.For(append.Partition, open);
+        try
+        {
+            return await calls.AskAsync(
+                open.Leader.Node, ClusterChannels.Appends, append.Kind, append.RequestFor(open.Number, run), timeout, failedOver);
+        }
+        catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+        {
+            return new NodeResponse(NodeResponseStatus.Lost, default, $"it no longer leads segment {open.Number}");
+        }
     }
 
     /// <summary>Returns the error message for a retriable rejection, or null for a final result.</summary>

@@ -35,7 +35,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
         TimeProvider time,
         ILoggerFactory loggers)
     {
-        Room = new AppendBackpressure(engineRoom, time);
+        Room = new AppendBackpressure(engineRoom, view, time);
+        Outages = new PartitionOutages(view, time);
         _view = view;
         _appender = appender;
         _runs = new AppendRuns(time);
@@ -43,7 +44,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         _gates = new(view, calls, ClusterChannels.Appends.Lane, time, _log, Room) { RouteChanged = RouteChangedAsync };
         _sequencedGates = new(view, calls, ClusterChannels.Appends.Lane, time, _log, Room) { RouteChanged = RouteChangedAsync };
         _watcher = new PartitionWatcher(view, _gates.Stopping);
-        _leaders = new LeaderRequests(calls, _log, _gates.Stopping);
+        _leaders = new LeaderRequests(calls, new FailoverTokens(view, _watcher, time, _gates.Stopping), _log, _gates.Stopping);
         Service = new AppendService(view, appender, Room, time, _log);
     }
 
@@ -52,6 +53,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     /// <summary>The in-flight batches of idempotent producers.</summary>
     public ProducerOrder Producers { get; } = new();
+
+    public PartitionOutages Outages { get; }
 
     public IPeerRequestHandler Service { get; }
 
@@ -69,7 +72,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     {
         // Check for in-flight appends before checking the retry queue. A rejected append is queued before it stops counting as in flight,
         // so this order cannot miss it.
-        if (_runs.IsUnderWay(partition) || _gates.IsClosed(partition))
+        if (_runs.IsUnderWay(partition) || _gates.IsClosed(partition) || _view.HasHungDisk())
         {
             return Submit(_gates, new PendingAppend(this, partition, value));
         }
@@ -105,7 +108,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     {
         bool isSequenced = append.Batch.Producer is not null || append.Batch.Kind == BatchKind.Marker;
         RetryQueues<PartitionId> gates = isSequenced ? _sequencedGates : _gates;
-        if ((isSequenced || !_runs.IsUnderWay(partition)) && !gates.IsClosed(partition))
+        if ((isSequenced || !_runs.IsUnderWay(partition)) && !gates.IsClosed(partition) && !_view.HasHungDisk())
         {
             // If the producer's previous batch is still in flight to another leader, this batch must not be accepted as its first.
             bool mayOvertake =
@@ -144,17 +147,30 @@ internal sealed class PartitionRouter : IAsyncDisposable
             return null;
         }
 
+        if (open.Leader.Node == _view.Own.Node && _view.HasHungDisk())
+        {
+            append.GiveUp("this node's disk is hung; retry on another node");
+            return null;
+        }
+
         if (open.Status != SegmentStatus.Open)
         {
+            Outages.OnRejected(append.Partition, open.Number);
             string reason = $"segment {open.Number} of {state.NameOf(append.Partition)} is being sealed";
             return new RetryReason(state, reason) { IsSignalled = true };
         }
 
         try
         {
-            return open.Leader.Node == _view.Own.Node
+            RetryReason? retry = open.Leader.Node == _view.Own.Node
                 ? await TryHereAsync(state, open, append)
                 : await TryThereAsync(state, open, append, timeout);
+            if (retry is { IsOutage: true })
+            {
+                Outages.OnRejected(append.Partition, open.Number);
+            }
+
+            return retry;
         }
         catch (OperationCanceledException)
         {
@@ -204,7 +220,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         }
 
         return outcome.Status.IsRejection()
-            ? Here(state, outcome.Status)
+            ? Here(state, outcome.Status) with { IsOutage = outcome.Status == AppendStatus.Busy }
             : append.TryComplete(state, mayOvertake, RoutedAppend.Of(outcome));
     }
 

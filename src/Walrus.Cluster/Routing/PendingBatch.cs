@@ -29,6 +29,9 @@ internal sealed class PendingBatch : PendingCall
     /// <inheritdoc cref="BatchAppend.IsFromKafka"/>
     public bool IsFromKafka => _append.IsFromKafka;
 
+    /// <summary>Kafka's responses are ordered, so a waiting batch also delays the connection's other partitions.</summary>
+    public override bool MustNotWait => IsFromKafka && IsOutageLasting;
+
     public override MessageKind Kind => AppendService.BatchKind;
 
     /// <summary>

@@ -44,6 +44,9 @@ internal abstract class PendingCall : RoutedCall
     /// <summary>The peer message kind for forwarding.</summary>
     public abstract MessageKind Kind { get; }
 
+    /// <inheritdoc cref="PartitionOutages.IsLasting"/>
+    protected bool IsOutageLasting => _router.Outages.IsLasting(Partition);
+
     /// <summary>The payload. Valid until <see cref="Complete"/>.</summary>
     protected Memory<byte> Values => _request.AsMemory(_headBytes, _length - _headBytes);
 
@@ -93,6 +96,11 @@ internal abstract class PendingCall : RoutedCall
         if (_producer is { } id)
         {
             _router.Producers.Remove(Partition, id, End);
+        }
+
+        if (end.Outcome == RoutingOutcome.Acknowledged)
+        {
+            _router.Outages.OnAccepted(Partition);
         }
 
         _end.SetResult(end);

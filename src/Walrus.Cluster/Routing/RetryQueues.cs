@@ -168,12 +168,17 @@ internal sealed partial class RetryQueues<TKey>(
         }
     }
 
-    /// <summary>Returns an error message if the request is cancelled or has timed out; otherwise null.</summary>
+    /// <summary>Returns an error message if the request is cancelled, must not wait or has timed out; otherwise null.</summary>
     private string? FindEnd(RoutedCall call, RetryReason? last)
     {
         if (call.IsAbandoned)
         {
             return Abandoned;
+        }
+
+        if (call.MustNotWait)
+        {
+            return last?.Reason ?? "the partition has no leader that can commit; check for nodes that are down";
         }
 
         return call.TimeLeft(time) > TimeSpan.Zero ? null

@@ -33,6 +33,9 @@ internal abstract class RoutedCall
     /// <summary>True if the caller has cancelled.</summary>
     public abstract bool IsAbandoned { get; }
 
+    /// <summary>True if the request must fail now instead of waiting in a retry queue.</summary>
+    public virtual bool MustNotWait => false;
+
     /// <summary>
     /// Tries once to deliver the request. Requests are sent in call order, even if the caller does not await each one. Returns null if the
     /// request is complete, or the reason to retry. Must not throw.
@@ -56,6 +59,9 @@ internal sealed record RetryReason(ClusterMetadata Seen, string Reason, NodeId U
     /// True if an event will signal when a retry can succeed. The request then uses the longest backoff instead of retrying frequently.
     /// </summary>
     public bool IsSignalled { get; init; }
+
+    /// <summary>True if the partition lacks a leader or followers, in contrast to a planned pause such as a rollover.</summary>
+    public bool IsOutage { get; init; }
 
     /// <summary>The pipeline of forwarded appends that counts this request as in flight until its retry is queued.</summary>
     public AppendRun? Run { get; init; }

@@ -315,8 +315,73 @@ public sealed class PartitionRouterTests
         };
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(2, true)]
+    public void KafkaBatch_DuringALastingOutage_FailsWithoutWaiting(int node, bool isLeaderDown) => Run(async cluster =>
+    {
+        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.Busy);
+        cluster[2].Calls.Fault = _ => isLeaderDown ? LinkFault.Down : LinkFault.None;
+        Task<RoutedAppend> native = Put(cluster[node], 7);
+        (await Produce(cluster[node], 0, isReady: true, isFromKafka: true)).Outcome.ShouldBe(RoutingOutcome.Unavailable);
+
+        Task<RoutedAppend> retry = Produce(cluster[node], 0, isReady: true, isFromKafka: true);
+
+        (retry.IsCompleted, native.IsCompleted).ShouldBe((true, false));
+        (await retry).Outcome.ShouldBe(RoutingOutcome.Unavailable);
+        (cluster[1].Appender.Refuse, cluster[2].Calls.Fault) = (_ => null, _ => LinkFault.None);
+        (await native).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
+        (await Produce(cluster[node], 0, isReady: true, isFromKafka: true)).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
+    });
+
+    [Fact]
+    public void KafkaBatch_DuringASlowRollover_Waits() => Run(async cluster =>
+    {
+        cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
+        Task<RoutedAppend> batch = Produce(cluster[1], 0, isReady: true, isFromKafka: true);
+
+        await Pause(cluster, 2 * PartitionOutages.LastingAfter);
+        cluster[1].Appender.Refuse = _ => null;
+
+        (await batch).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
+    });
+
+    [Theory]
+    [InlineData(true, RoutingOutcome.Unknown)]
+    [InlineData(false, RoutingOutcome.Acknowledged)]
+    public void ForwardedAppend_WithoutAResponse_StopsWaitingOnlyAfterAFailover(bool isFailover, RoutingOutcome end) => Run(async cluster =>
+    {
+        cluster[2].Calls.Answering = Pause(cluster, 4 * FailoverTokens.Grace);
+        Task<RoutedAppend> append = Put(cluster[2], 7);
+
+        cluster.Roll(Logs, leader: 3, cut: isFailover ? 1 : 0);
+        cluster.TellAll();
+
+        (await append).Outcome.ShouldBe(end);
+    });
+
+    [Fact]
+    public void Leader_WithAHungDiskAndAFullBuffer_RejectsAppends() => Run(async cluster =>
+    {
+        FakeNode leader = cluster[1];
+        leader.EngineRoom = () => new TaskCompletionSource().Task;
+        ValueTask room = leader.Router.Room.WaitAsync(CancellationToken.None);
+
+        leader.View.Health = new() { Conditions = ClusterHealth.AllHealthy.Conditions.Add(new NodeId(1), NodeCondition.DiskHung) };
+
+        await room;
+        (await Put(leader, 1)).Outcome.ShouldBe(RoutingOutcome.Unavailable);
+        (await Produce(leader, 0, isReady: true)).Outcome.ShouldBe(RoutingOutcome.Unavailable);
+        Task<RoutedAppend> forwarded = Put(cluster[2], 2);
+        cluster.Roll(Logs, leader: 3, cut: 1);
+        cluster.TellAll();
+        (await forwarded).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
+        leader.Appender.Calls.ShouldBe(0);
+    });
+
     /// <summary>A batch of one entry: of PRODUCE, or a ready one, as Kafka's clients send them.</summary>
-    private static Task<RoutedAppend> Produce(FakeNode node, int number, bool isReady)
+    private static Task<RoutedAppend> Produce(FakeNode node, int number, bool isReady, bool isFromKafka = false)
     {
         ProducerStamp stamp = new(new ProducerId(1), new ProducerEpoch(0), new SequenceNumber(number));
         if (!isReady)
@@ -335,7 +400,8 @@ public sealed class PartitionRouterTests
         }.Write(bytes);
         bytes[^1] = (byte)number;
         ReadyBatch.TryTrust(bytes, out ReadyBatch batch).ShouldBeTrue();
-        return node.Router.AppendAsync(Logs, new BatchAppend(batch, AckPolicy.Quorum) { TakesUnknownProducers = true }).AsTask();
+        BatchAppend append = new(batch, AckPolicy.Quorum) { TakesUnknownProducers = true, IsFromKafka = isFromKafka };
+        return node.Router.AppendAsync(Logs, append).AsTask();
     }
 
     private static void Run(Func<FakeCluster, Task> test, int level = 0) => FakeCluster.Run(

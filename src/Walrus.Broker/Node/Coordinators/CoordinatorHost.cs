@@ -61,7 +61,7 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
     public ValueTask DisposeAsync() => _owners.DisposeAsync();
 
     /// <inheritdoc/>
-    public bool IsServing(string key) => Find(key) is { IsBroken: false, Segment.IsLast: true };
+    public bool IsServing(string key) => Find(key) is { IsBroken: false, Segment.IsLast: true } && !_view.HasHungDisk();
 
     /// <inheritdoc/>
     public async Task<KafkaError> ConfirmAsync(IReadOnlyList<string> keys, CancellationToken stopWaiting)

@@ -26,8 +26,18 @@ internal static class CoordinatorTopics
     public static PartitionId? PartitionOf(IClusterView view, TopicName topic, string key) =>
         view.State.FindTopic(topic) is { } known ? known.PartitionId(PartitionOf(key, known.Partitions.Length).Value) : null;
 
-    /// <summary>Returns the node that coordinates a partition, or null while no reachable node does.</summary>
-    public static NodeIncarnation? LeaderOf(IClusterView view, PartitionId? partition) =>
-        partition is { } id && CoordinatorRouter.Find(view.State.FindPartition(id)) is { } leader && view.IsLive(leader.Node)
-            ? leader : null;
+    /// <summary>
+    /// Returns the node that coordinates a partition, or null while no reachable node does. A node with a disk fault learns of its
+    /// failover late or never, so it stops naming itself at once.
+    /// </summary>
+    public static NodeIncarnation? LeaderOf(IClusterView view, PartitionId? partition)
+    {
+        if (partition is not { } id || view.State.FindPartition(id) is not { } metadata
+            || (view.Health.HasDiskFault(view.Own.Node) && view.IsCutOffFrom(metadata)))
+        {
+            return null;
+        }
+
+        return CoordinatorRouter.Find(metadata) is { } leader && view.IsLive(leader.Node) ? leader : null;
+    }
 }

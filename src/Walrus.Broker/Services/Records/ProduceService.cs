@@ -19,6 +19,8 @@ internal sealed class ProduceService(
     /// </summary>
     private const long MaxGap = 1L << 40;
 
+    private const string NoQuorumReason = "the leader cannot reach enough followers to commit; check for nodes or links that are down";
+
     private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly BatchValidator _validator = new(new BatchIntake(), time);
@@ -103,11 +105,16 @@ internal sealed class ProduceService(
     public ValueTask<RoutedAppend> AppendBatchAsync(PartitionId partition, in BatchAppend append) => router.AppendAsync(partition, append);
 
     /// <summary>
-    /// Appends a batch. If this node becomes isolated from the cluster meanwhile, returns an unknown outcome at once, so that the client
-    /// can switch to another node.
+    /// Appends a batch. If this node loses the cluster or its followers meanwhile, returns an unknown outcome at once. The client can then
+    /// switch to another node, and the responses for its other partitions are not delayed.
     /// </summary>
     public async ValueTask<RoutedAppend> AppendUnlessCutOffAsync(PartitionId partition, BatchAppend append)
     {
+        if (LacksFollowers(partition, append.Acks))
+        {
+            return new RoutedAppend(RoutingOutcome.Unavailable, default, NoQuorumReason);
+        }
+
         Task<RoutedAppend> routed = router.AppendAsync(partition, append).AsTask();
         while (!routed.IsCompleted)
         {
@@ -116,6 +123,11 @@ internal sealed class ProduceService(
             {
                 return new RoutedAppend(RoutingOutcome.Unknown, default, Reachability.CutOffReason);
             }
+
+            if (!routed.IsCompleted && LacksFollowers(partition, append.Acks))
+            {
+                return new RoutedAppend(RoutingOutcome.Unknown, default, NoQuorumReason);
+            }
         }
 
         return await routed;
@@ -123,6 +135,10 @@ internal sealed class ProduceService(
 
     /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
     public bool IsCutOffFrom(PartitionId partition) => view.State.FindPartition(partition) is { } metadata && view.IsCutOffFrom(metadata);
+
+    private bool LacksFollowers(PartitionId partition, AckPolicy acks) =>
+        acks == AckPolicy.Quorum && view.State.FindPartition(partition)?.Last is { } last
+        && last.Leader.Node == view.Own.Node && !view.ReachesAckQuorum(last);
 
     /// <summary>Hashes the first record's key with the topic's partitioner. Without a key, uses round-robin.</summary>
     private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch) =>

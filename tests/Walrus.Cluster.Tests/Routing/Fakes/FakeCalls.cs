@@ -65,7 +65,7 @@ internal sealed class FakeCalls(FakeCluster cluster, NodeIncarnation own) : INod
             reply = await cluster[node].ServiceOf(channel).HandleAsync(message, cancellationToken);
         }
 
-        await Answering;
+        await Answering.WaitAsync(cancellationToken);
         TimeSpan way = AnswerTakes();
         if (way > TimeSpan.Zero)
         {

@@ -21,6 +21,8 @@ internal sealed class FakeView(NodeIncarnation own) : IClusterView
         private set;
     } = ClusterMetadata.Empty;
 
+    public ClusterHealth Health { get; set; } = ClusterHealth.AllHealthy;
+
     public bool IsLive(NodeId node) => true;
 
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) =>

@@ -59,6 +59,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
     /// <summary>
     /// True if this node redirects a partition that its own metadata says it leads. That happens when it has lost only its link to the
     /// metadata leader, and so has missed a failover. librdkafka sends its metadata request to another node only if the connection closes.
+    /// Closing interrupts the other partitions too, so a node that is in touch with the metadata leader does not.
     /// </summary>
     private bool MayBeStaleLeader(TopicItems<ProducedPartition>[] topics)
     {
@@ -71,7 +72,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
                     && TopicName.TryParse(topic.Topic, out TopicName name)
                     && view.State.FindTopic(name)?.Find(new PartitionNumber(partition.Partition))?.Last.Leader.Node == view.Own.Node)
                 {
-                    return true;
+                    return !context.Services.Fetch.Lease.Check();
                 }
             }
         }

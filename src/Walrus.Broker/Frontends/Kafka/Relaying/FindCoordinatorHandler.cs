@@ -28,13 +28,19 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
     }
 
     /// <summary>
-    /// Returns the node to report as a coordinator. If this node cannot reach a majority, it reports a node on the other side of
-    /// the network partition, which forwards requests to the real coordinator.
+    /// Returns the node to report as a coordinator. If this node cannot reach a majority, or has lost the role to a disk fault, it reports
+    /// a node that may work, which forwards requests to the real coordinator.
     /// </summary>
+    private NodeId? ChooseNode(ICoordinatorHost coordinators, string key)
+    {
+        IClusterView view = context.View;
+        NodeId? known = coordinators.LeaderOf(key)?.Node;
+        bool redirects = !view.HasMajority || (known is null && view.Health.HasDiskFault(view.Own.Node));
+        return redirects ? ClientRouting.FindUnreachable(view, context.Time.GetUtcNow()) : known;
+    }
+
     private FoundCoordinator Locate(ICoordinatorHost coordinators, string key, ClientOrigin client) =>
-        (context.View.HasMajority
-            ? coordinators.LeaderOf(key)?.Node : ClientRouting.FindUnreachable(context.View, context.Time.GetUtcNow()))
-            is { } id && context.View.State.FindNode(id) is { } node
+        ChooseNode(coordinators, key) is { } id && context.View.State.FindNode(id) is { } node
             ? new FoundCoordinator(key, KafkaError.None, brokers.Of(node, client))
             : new FoundCoordinator(key, KafkaError.CoordinatorNotAvailable, null, "no coordinator is available at the moment; retry later");
 
