@@ -106,13 +106,14 @@ internal sealed partial class ConsumerGroup
 
     /// <summary>
     /// Returns the member's next state. The member first revokes the partitions outside its target assignment. It then gets the target
-    /// partitions that no other member holds.
+    /// partitions that no other member holds. A member whose report is outdated releases nothing.
     /// </summary>
     private ConsumerMember Reconcile(Slot slot, Report report)
     {
         ConsumerMember member = slot.State;
         HashSet<PositionKey> target = slot.Target ?? [.. member.Assigned.Keys];
         if (member.Revoking.Keys.Any(MayOwn)
+            || (report.IsOutdated && (member.Revoking.Count > 0 || !target.IsSupersetOf(member.Assigned.Keys)))
             || (member.Epoch == Epoch && member.Revoking.Count == 0 && member.Assigned.Count == target.Count))
         {
             return member;

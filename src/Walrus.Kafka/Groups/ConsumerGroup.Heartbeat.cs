@@ -30,7 +30,8 @@ internal sealed partial class ConsumerGroup
             return new ConsumerGroupHeartbeatResponse(limit, $"the subscription is too large, or group {name} is full");
         }
 
-        slot = Update(slot, member, new Report(request.Epoch, owned), now, effects);
+        Report report = new(request.Epoch, owned) { IsOutdated = IsOutdated(request, owned, member) };
+        slot = Update(slot, member, report, now, effects);
         IReadOnlyDictionary<PositionKey, int> assigned = slot.State.Assigned;
 
         // The response omits the assignment if the client already has it. A request with a rebalance timeout always gets the assignment,
@@ -45,6 +46,14 @@ internal sealed partial class ConsumerGroup
             Assignment = isKnown ? null : topics().TopicsOf(assigned.Keys),
         };
     }
+
+    /// <summary>
+    /// A heartbeat with all fields repeats the last assignment that the client has acknowledged. librdkafka sends one while it is still
+    /// applying a newer assignment, so a missing partition has not been released.
+    /// </summary>
+    private bool IsOutdated(ConsumerGroupHeartbeatRequest request, HashSet<PositionKey>? owned, ConsumerMember member) =>
+        request is { Epoch: not JoinEpoch, RebalanceTimeout: not null } && owned is not null
+        && member.Assigned.Keys.Any(key => !owned.Contains(key) && topics().Find(key.Topic) is not null);
 
     /// <summary>Finds the request's member and checks its epoch. <paramref name="slot"/> is null for a new member.</summary>
     private KafkaError Admit(ConsumerGroupHeartbeatRequest request, HashSet<PositionKey>? owned, out Slot? slot)

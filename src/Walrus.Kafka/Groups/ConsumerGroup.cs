@@ -219,7 +219,11 @@ internal sealed partial class ConsumerGroup(string name, Func<TopicCatalog> topi
     }
 
     /// <summary>The epoch and the owned partitions in a member's request. <c>Owned</c> is null if the request omits them.</summary>
-    private readonly record struct Report(int Epoch, HashSet<PositionKey>? Owned);
+    private readonly record struct Report(int Epoch, HashSet<PositionKey>? Owned)
+    {
+        /// <summary>True if <c>Owned</c> predates the member's last assignment, so that the member may still take more.</summary>
+        public bool IsOutdated { get; init; }
+    }
 
     /// <summary>A member's stored state, together with the state that exists only in memory.</summary>
     private sealed class Slot(ConsumerMember state)

@@ -57,6 +57,27 @@ public sealed class ConsumerGroupTests
         Send(new("g", "b", other)).Assignment!.Single().Partitions.ShouldBe([0, 1, 2, 3]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void FullHeartbeat_BeforeTheAssignmentIsAcknowledged_ReleasesNothing(bool isRevoking)
+    {
+        ConsumerGroupHeartbeatResponse first = Join("a");
+        ConsumerGroupHeartbeatRequest a = new("g", "a", first.Epoch);
+        ConsumerGroupHeartbeatRequest b = new("g", "b", Join("b").Epoch);
+        if (isRevoking)
+        {
+            _ = Send(a);
+        }
+
+        _ = Send(Joining("a") with { Epoch = first.Epoch });
+
+        Send(b).Assignment.ShouldBeNull();
+        ConsumerGroupHeartbeatResponse reduced = Send(a with { Owned = first.Assignment });
+        _ = Send(a with { Owned = reduced.Assignment });
+        Send(b).Assignment!.Single().Partitions.Count.ShouldBe(2);
+    }
+
     [Fact]
     public void State_JustAfterAnUnrelatedTopicChanged_StaysStable()
     {
