@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Confluent.Kafka;
+using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
+using Walrus.Protocol;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
@@ -39,5 +41,21 @@ public sealed class ProduceTests
         behind.Number("error").ShouldBe((long)ErrorCode.NotEnoughReplicas);
         (await line.ProduceAsync(Topic, 0, Producer, storedBefore)).Number("base").ShouldBe(storedBefore);
         (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("base").ShouldBe(storedBefore + 1);
+    }
+
+    [Fact]
+    public async Task Produce_ToALeaderWithoutFollowers_IsRejectedInsteadOfTimingOut()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(5);
+        int leader = (await cluster.CreateKafkaTopicAsync(Topic, partitions: 1, replicas: 3))[0];
+        await using WalrusClient client = cluster[leader].Connect();
+        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[leader].Client);
+        (await line.ProduceAsync(Topic, 0, Producer, 0)).Number("error").ShouldBe(0);
+        DescribedSegmentDocument open = (await client.DescribeAsync(Topic)).Partitions[0].Segments[^1];
+
+        await cluster.KillAsync([.. open.Replicas.Select(static node => (int)node).Where(node => node != leader)]);
+        await Wait.UntilAsync(async () => (await client.ClusterAsync()).Nodes.Count(static node => node.IsLive) == 3);
+
+        (await line.ProduceAsync(Topic, 0, Producer, 1)).Number("error").ShouldBe((long)ErrorCode.NotLeaderForPartition);
     }
 }

@@ -138,7 +138,10 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
             Activate(_watched.GetValueOrDefault(id));
         }
 
-        if (!context.Services.Fetch.Lease.Check() && context.Time.GetElapsedTime(_expiredAt) >= MetadataLease.Duration)
+        // A node with a disk fault is about to miss its own failover, even if its lease is still valid.
+        bool hasDiskFault = context.View.Health.HasDiskFault(context.View.Own.Node);
+        TimeSpan interval = hasDiskFault ? context.View.Timeouts.Failure : MetadataLease.Duration;
+        if ((!context.Services.Fetch.Lease.Check() || hasDiskFault) && context.Time.GetElapsedTime(_expiredAt) >= interval)
         {
             _expiredAt = context.Time.GetTimestamp();
             foreach (SessionPartition partition in All)
