@@ -17,7 +17,10 @@ internal sealed class LeaderRequests(INodeRpcClient calls, FailoverTokens failov
         {
             case NodeResponseStatus.Unlinked:
                 return new RetryReason(
-                    state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader) { IsOutage = true };
+                    state, $"node {leader}, which leads segment {open.Number}, cannot be reached: {answer.Text}", leader)
+                {
+                    IsOutage = true,
+                };
             case NodeResponseStatus.NotTaken:
                 return new RetryReason(state, $"node {leader}, which leads segment {open.Number}, rejected the append: {answer.Text}");
             case NodeResponseStatus.Lost:

@@ -3,6 +3,7 @@ using Confluent.Kafka;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
+using Walrus.Testing;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
@@ -54,6 +55,38 @@ public sealed class CoordinatorTests
             () => cluster.Logs);
 
         (await stop).ShouldBe(0);
+    }
+
+    [SkippableFact]
+    public async Task FindCoordinator_OnANodeWithBrokenLinks_NamesANodeThatReachesTheCoordinator()
+    {
+        Skip.IfNot(OperatingSystem.IsLinux());
+        await using PeerRoads links = new();
+        await using TestCluster cluster = await TestCluster.StartAsync(5, settings =>
+        {
+            links.Add(settings.NodeId, settings.RaftPort);
+            return settings with { Flags = ["--raft-advertise-host", PeerRoads.Host] };
+        });
+        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[5].Client);
+        await Wait.UntilAsync(async () => (await FindCoordinatorsAsync(line)).IsSupersetOf([3, 4]));
+
+        links.Cut(5, 3);
+        links.Cut(5, 4);
+
+        await Wait.UntilAsync(async () => (await FindCoordinatorsAsync(line)).IsSubsetOf([1, 2]));
+    }
+
+    /// <summary>Returns the nodes that are named for many groups. An error counts as node -1.</summary>
+    private static async Task<HashSet<long>> FindCoordinatorsAsync(KafkaLine line)
+    {
+        HashSet<long> nodes = [];
+        for (int group = 0; group < 40; group++)
+        {
+            await line.SendAsync("FindCoordinator", 1, new JsonObject { ["key"] = $"group-{group}", ["kind"] = 0 });
+            nodes.Add((await line.ReceiveAsync()).Number("node"));
+        }
+
+        return nodes;
     }
 
     private static async Task<ErrorCode> HeartbeatAsync(KafkaLine line)

@@ -13,6 +13,9 @@ internal interface ICoordinatorHost
     /// <summary>The node that coordinates a key; null while no reachable node does.</summary>
     NodeIncarnation? LeaderOf(string key);
 
+    /// <summary>The last segment of the key's partition; null while this node does not know the topic.</summary>
+    SegmentMetadata? LastSegmentOf(string key);
+
     /// <summary>
     /// Whether this node has loaded the key's state and knows of no newer coordinator. The result can be stale, so it suffices only for
     /// requests that write to the log, where the acknowledgement confirms the coordinator.
@@ -53,6 +56,10 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
 
     /// <inheritdoc/>
     public NodeIncarnation? LeaderOf(string key) => LeaderOf(CoordinatorTopics.PartitionOf(_view, _topic, key));
+
+    /// <inheritdoc/>
+    public SegmentMetadata? LastSegmentOf(string key) =>
+        CoordinatorTopics.PartitionOf(_view, _topic, key) is { } partition ? _view.State.FindPartition(partition)?.Last : null;
 
     /// <inheritdoc cref="CoordinatorRuntime{TState, TOwner}.Reconcile(ClusterMetadata)"/>
     public void Reconcile(ClusterMetadata state) => _owners.Reconcile(state);

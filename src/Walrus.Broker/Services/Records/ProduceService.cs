@@ -138,7 +138,8 @@ internal sealed class ProduceService(
 
     private bool LacksFollowers(PartitionId partition, AckPolicy acks) =>
         acks == AckPolicy.Quorum && view.State.FindPartition(partition)?.Last is { } last
-        && last.Leader.Node == view.Own.Node && !view.ReachesAckQuorum(last);
+        && last.Leader.Node == view.Own.Node && !view.ReachesAckQuorum(last)
+        && view.State.FindTopic(partition.Topic) is { } topic && view.State.SettingsOf(topic).Acks == AckPolicy.Quorum;
 
     /// <summary>Hashes the first record's key with the topic's partitioner. Without a key, uses round-robin.</summary>
     private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch) =>

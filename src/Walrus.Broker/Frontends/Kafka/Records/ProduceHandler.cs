@@ -154,7 +154,11 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         rejection = end.Outcome == RoutingOutcome.TransactionEnded ? KafkaError.InvalidTxnState : rejection;
         if (rejection != KafkaError.None)
         {
-            KafkaError error = TransactionErrors.ForParticipant(rejection, sender.Version >= AbortableFrom, KafkaError.NotEnoughReplicas);
+            // If this node only forwards the batch, its leader may reach the coordinator. NOT_LEADER_OR_FOLLOWER sends librdkafka there.
+            bool mayWorkOnLeader = metadata.Last.Leader.Node != context.View.Own.Node
+                && rejection is KafkaError.CoordinatorNotAvailable or KafkaError.NotCoordinator;
+            KafkaError error = TransactionErrors.ForParticipant(
+                rejection, sender.Version >= AbortableFrom, mayWorkOnLeader ? KafkaError.NotLeader : KafkaError.NotEnoughReplicas);
             return new ProducedPartition(partition.Number.Value, error) { Reason = $"the transaction check failed with {rejection}" };
         }
 

@@ -28,15 +28,19 @@ internal sealed class FindCoordinatorHandler(KafkaContext context, Brokers broke
     }
 
     /// <summary>
-    /// Returns the node to report as a coordinator. If this node cannot reach a majority, or has lost the role to a disk fault, it reports
-    /// a node that may work, which forwards requests to the real coordinator.
+    /// Returns the node to report as a coordinator. If this node cannot reach a majority or the coordinator, or has lost the role to a disk
+    /// fault, it reports a node that may work, which forwards requests to the real coordinator.
     /// </summary>
     private NodeId? ChooseNode(ICoordinatorHost coordinators, string key)
     {
         IClusterView view = context.View;
         NodeId? known = coordinators.LeaderOf(key)?.Node;
-        bool redirects = !view.HasMajority || (known is null && view.Health.HasDiskFault(view.Own.Node));
-        return redirects ? ClientRouting.FindUnreachable(view, context.Time.GetUtcNow()) : known;
+        if (!view.HasMajority || (known is null && view.Health.HasDiskFault(view.Own.Node)))
+        {
+            return ClientRouting.FindUnreachable(view, context.Time.GetUtcNow());
+        }
+
+        return known ?? (coordinators.LastSegmentOf(key) is { } segment ? ClientRouting.FindDetour(view, segment) : null);
     }
 
     private FoundCoordinator Locate(ICoordinatorHost coordinators, string key, ClientOrigin client) =>

@@ -67,12 +67,12 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
     }
 
     /// <summary>
-    /// Builds an error response. A node that is isolated from the cluster also closes the connection after OffsetFetch, because clients
-    /// would otherwise retry on it instead of looking up the coordinator again.
+    /// Builds an error response. A node that is cut off from the cluster or from a running peer also closes the connection after
+    /// OffsetFetch, because clients would otherwise retry on it instead of looking up the coordinator again.
     /// </summary>
     private KafkaReply Reject(KafkaCall call, KafkaError error) => new(CoordinatorErrors.Reject(call.Fields, error))
     {
-        EndsConnection = call.Fields is OffsetFetchRequest && !context.View.HasMajority,
+        EndsConnection = call.Fields is OffsetFetchRequest && (!context.View.HasMajority || context.View.Health.LostPeersOf(Own).Any()),
     };
 
     private static TimeSpan TimeoutOf(KafkaCall call)

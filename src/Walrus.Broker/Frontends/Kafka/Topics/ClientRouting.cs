@@ -22,9 +22,29 @@ internal static class ClientRouting
         // If the leader is unreachable from this node, report another live replica, which can forward requests. There may be no failover to
         // wait for, because the other nodes may still reach the leader.
         (SegmentMetadata last, NodeId own) = (partition.Last, view.Own.Node);
-        return view.IsLive(last.Leader.Node)
-            ? last.Leader.Node
-            : last.Replicas.Nodes.FirstOrDefault(node => node != own && view.IsLive(node), own);
+        if (view.IsLive(last.Leader.Node))
+        {
+            return last.Leader.Node;
+        }
+
+        return FindDetour(view, last) ?? last.Replicas.Nodes.FirstOrDefault(node => node != own && view.IsLive(node), own);
+    }
+
+    /// <summary>
+    /// If this node's link to a segment's leader is broken, returns a node that reaches both. No failover will follow, and a client may
+    /// never request metadata from another node.
+    /// </summary>
+    public static NodeId? FindDetour(IClusterView view, SegmentMetadata segment)
+    {
+        (ClusterHealth health, NodeId leader) = (view.Health, segment.Leader.Node);
+        if (!health.IsLinkBroken(view.Own.Node, leader))
+        {
+            return null;
+        }
+
+        NodeId detour = segment.Replicas.Nodes.Concat(view.State.Nodes.Keys)
+            .FirstOrDefault(node => view.IsLive(node) && !health.IsLinkBroken(node, leader));
+        return detour.IsNone ? null : detour;
     }
 
     /// <summary>The node to report as the controller.</summary>
