@@ -146,6 +146,7 @@ internal static class CommandLine
         {
             Enum choice => choice.ToString().ToLowerInvariant(),
             TimeSpan time when time.Ticks % TimeSpan.TicksPerDay == 0 => $"{time.Days}d",
+            TimeSpan { Milliseconds: > 0 } time => $"{(long)time.TotalMilliseconds}ms",
             TimeSpan time => $"{(long)time.TotalSeconds}s",
             _ => null,
         };

@@ -18,6 +18,7 @@ internal static class WaitRules
         "tests/Walrus.EndToEnd.Tests/Load/SharedConsumer.cs",
         "tests/Walrus.Simulation/Cluster/ClusterCampaign.cs",
         "tests/Walrus.Testing/Transcripts/Transcript.cs",
+        "tests/Walrus.Testing/Network/FaultyProxy.cs", // Simulates network latency.
     };
 
     /// <summary>async void methods and local functions cannot be awaited, and their exceptions end the process.</summary>

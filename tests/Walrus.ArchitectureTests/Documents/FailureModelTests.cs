@@ -5,7 +5,7 @@ namespace Walrus.ArchitectureTests.Documents;
 /// <summary>docs/internals/failure-model.md names tests: they are there, and no scenario is left out.</summary>
 public sealed partial class FailureModelTests
 {
-    private const int Scenarios = 29;
+    private const int Scenarios = 30;
 
     [Fact]
     public void Table_OfScenarios_NamesTestsThatExist()

@@ -73,17 +73,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         };
         Balancer = CreateBalancer(context, metadata, peers, hooks);
         CompactionPause = new CompactionPause(view, _calls, time);
-        CompactionOptions compaction = hooks.ForCompaction(new CompactionOptions
-        {
-            NewSeed = static () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
-            SpareBytes = () => context.Engine.SpareBytes,
-            DoubtsClock = () => context.Engine.DoubtsClock,
-        });
-        _compactor = new LogCompactor(
-            new(view, proposer, Committed, Segments, peers, compaction, time) { Clock = Clock, Pause = CompactionPause },
-            Segments,
-            Rollover,
-            context.Logging);
+        _compactor = CreateCompactor(context, proposer, peers, hooks);
         Tiering = Tier is null ? null : new TierController(
             new(view, proposer, Reader, Clock, metadata.CatchUp, Tier.Options, Tier.Log, time), Segments, Rollover, metadata.IsLeader);
 
@@ -234,6 +224,21 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         await Router.DisposeAsync();
         await _producers.DisposeAsync();
         await Segments.DisposeAsync();
+    }
+
+    private LogCompactor CreateCompactor(NodeDependencies context, IMetadataProposer proposer, ISegmentPeers peers, DataPlaneHooks hooks)
+    {
+        CompactionOptions options = hooks.ForCompaction(new CompactionOptions
+        {
+            NewSeed = static () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
+            SpareBytes = () => context.Engine.SpareBytes,
+            DoubtsClock = () => context.Engine.DoubtsClock,
+        });
+        return new LogCompactor(
+            new(_view, proposer, Committed, Segments, peers, options, _time) { Clock = Clock, Pause = CompactionPause },
+            Segments,
+            Rollover,
+            context.Logging);
     }
 
     private DiskBalancer CreateBalancer(NodeDependencies context, MetadataAccess metadata, ISegmentPeers peers, DataPlaneHooks hooks)

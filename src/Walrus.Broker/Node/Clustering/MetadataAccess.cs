@@ -11,5 +11,5 @@ internal sealed record MetadataAccess(
     IClusterView View, IMetadataProposer Proposer, Func<CancellationToken, ValueTask<bool>> CatchUp, Func<bool> HasLeaderRole)
 {
     /// <summary>True if this node is the metadata leader. A Raft member that waits for a hung disk never learns of its successor.</summary>
-    public bool IsLeader() => HasLeaderRole() && View.Health.ConditionOf(View.Own.Node) != NodeCondition.DiskHung;
+    public bool IsLeader() => HasLeaderRole() && !View.HasHungDisk();
 }
