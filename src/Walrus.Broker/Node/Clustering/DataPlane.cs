@@ -48,10 +48,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             hooks.ForRouter(_calls),
             time,
             context.Logging);
-        _peers = new SegmentPeers(view, hooks.ForPeers(Segments), time, context.Logging);
-
-        // An append and its framing must fit in half of a journal file.
-        _peers.Fill.ChunkBytesMax = (int)Math.Min(Limits.SegmentPieceBytesMax, context.Options.JournalFileBytes / 4);
+        _peers = CreatePeers(context, view, hooks.ForPeers(Segments));
         Clock = new ClusterClock(view, _calls, () => context.Engine.DoubtsClock, time);
         Tier = context.Options.Tier is { } tier ? new TieredStorage(tier, view, context) : null;
         Reader = new PartitionReader(view, _peers, hooks.ForReader(Segments), _peers.Log, time)
@@ -240,6 +237,13 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             Rollover,
             context.Logging);
     }
+
+    private static SegmentPeers CreatePeers(NodeDependencies context, IClusterView view, ISegmentReplicas replicas) =>
+        new(view, replicas, context.Time, context.Logging)
+        {
+            // An append and its framing must fit in half of a journal file.
+            Fill = { ChunkBytesMax = (int)Math.Min(Limits.SegmentPieceBytesMax, context.Options.JournalFileBytes / 4) },
+        };
 
     private DiskBalancer CreateBalancer(NodeDependencies context, MetadataAccess metadata, ISegmentPeers peers, DataPlaneHooks hooks)
     {
