@@ -336,6 +336,18 @@ public sealed class PartitionRouterTests
     });
 
     [Fact]
+    public void KafkaBatch_ForALeaderBehindABrokenLink_FailsWithoutWaiting() => Run(async cluster =>
+    {
+        cluster[2].Calls.Fault = _ => LinkFault.Down;
+        cluster[2].View.Health = new() { BrokenLinks = [NodeLink.Between(new NodeId(1), new NodeId(2))] };
+
+        Task<RoutedAppend> batch = Produce(cluster[2], 0, isReady: true, isFromKafka: true);
+
+        batch.IsCompleted.ShouldBeTrue();
+        (await batch).Outcome.ShouldBe(RoutingOutcome.Unavailable);
+    });
+
+    [Fact]
     public void KafkaBatch_DuringASlowRollover_Waits() => Run(async cluster =>
     {
         cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
