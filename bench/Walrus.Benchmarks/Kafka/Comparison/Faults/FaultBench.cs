@@ -117,12 +117,13 @@ internal sealed class FaultBench(string broker, FaultScenario scenario, Comparis
         }
     }
 
-    private async Task MeasureFaultAsync(int victim, CancellationToken token)
+    private async Task MeasureFaultAsync(int coordinator, CancellationToken token)
     {
         Changes before = await CountChangesAsync();
-        if (scenario.HitsMetadataLeader)
+        int victim = await _cluster.ChooseVictimAsync(scenario.HitsMetadataLeader, preferred: coordinator);
+        if (victim != coordinator && !scenario.IsHealthy)
         {
-            victim = await _cluster.ChooseVictimAsync(isMetadataLeader: true); // It may have changed during the warm-up.
+            Console.WriteLine($"# Leaders moved during the warm-up, so {scenario.Name} may miss the clients' coordinators.");
         }
 
         await scenario.Inject(_cluster, victim);

@@ -62,11 +62,13 @@ internal sealed class FaultCluster : IAsyncDisposable
     }
 
     /// <summary>Chooses the node that the fault will hit, and moves the observer out of its zone.</summary>
-    public async Task<int> ChooseVictimAsync(bool isMetadataLeader)
+    public async Task<int> ChooseVictimAsync(bool isMetadataLeader, int? preferred = null)
     {
         int metadataLeader = await GetMetadataLeaderAsync();
         IEnumerable<int> leaders = (await DescribeAsync(_topics[0])).Select(static partition => (int)partition.Segments[^1].Leader);
-        int victim = isMetadataLeader ? metadataLeader : leaders.First(leader => leader != metadataLeader);
+        int victim = isMetadataLeader
+            ? metadataLeader
+            : leaders.OrderByDescending(leader => leader == preferred).First(leader => leader != metadataLeader);
         _observer = Nodes.Nodes.First(node => node != metadataLeader && ZoneOf(node) != ZoneOf(victim));
         return victim;
     }
