@@ -22,8 +22,9 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
                 _counted = time.GetTimestamp();
             }
 
-            // This node may reach all of the old replicas although they cannot reach each other.
-            PlacementFacts facts = reason == SealReason.FollowersUnreachable ? _facts.Avoiding(current.Replicas) : _facts;
+            // Nodes of an older release do not report their broken links, so any of the old replicas may have one.
+            bool isCauseUnknown = reason == SealReason.FollowersUnreachable && current.Replicas.Nodes.All(_facts.Health.IsHealthy);
+            PlacementFacts facts = isCauseUnknown ? _facts.Avoiding(current.Replicas) : _facts;
             SegmentAssignment? next = SegmentPlacement.AfterFailover(facts, current, Factor(state, partition));
             _facts = next is null ? null : _facts.Without(current).With(next);
             return next;

@@ -47,8 +47,16 @@ public static class RolloverPolicy
             bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // Only a size limit was reached.
             bool keepsLeader = reason == RolloverReason.Zones
                 || (isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true }));
-            if (reason is { } why
-                && SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader) is { } next)
+            SegmentAssignment? next = reason switch
+            {
+                null => null,
+
+                // Rotation would overload the next node, which would pass the same partitions on again.
+                RolloverReason.Balance or RolloverReason.LeaderUnhealthy =>
+                    SegmentPlacement.AfterFailover(placement, segment, settings.ReplicationFactor),
+                _ => SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader),
+            };
+            if (reason is { } why && next is not null)
             {
                 tidied += urgent is null ? 1 : 0;
                 placement = placement.Without(segment).With(next);

@@ -3,7 +3,7 @@ using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Health;
 
-/// <summary>Node 1 leads the only partition.</summary>
+/// <summary>Node 1 leads the first partition.</summary>
 public sealed class UnhealthyLeaderTests
 {
     [Theory]
@@ -43,6 +43,17 @@ public sealed class UnhealthyLeaderTests
 
     [Fact]
     public void Rollover_OfAFullSegment_SkipsARecoveringNode() => NextLeader(With(NodeCondition.Recovering, 2), long.MaxValue).ShouldBe(3);
+
+    [Fact]
+    public void Rollover_OfAnUnhealthyLeader_ChoosesTheLeastLoadedNode()
+    {
+        Scene scene = Of(3);
+        scene.Does(Create("orders", On(1, 2, 3), On(2, 1, 3)));
+        OpenSegmentFacts open = new(Partition(1), Segment(1), Epoch(1), Entries: 1, Bytes: 0);
+
+        RolloverPolicy.Decide(scene.State, Life(1), [open], _ => true, health: With(NodeCondition.DiskSlow, 1))
+            .ShouldHaveSingleItem().Next.Leader.ShouldBe(Life(3));
+    }
 
     private static ClusterHealth With(NodeCondition condition, params int[] nodes) =>
         new() { Conditions = nodes.ToImmutableSortedDictionary(node => new NodeId(node), _ => condition) };
