@@ -1,4 +1,5 @@
 using System.Collections;
+using Walrus;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
 using Walrus.Node;
@@ -36,7 +37,7 @@ static async Task<int> RunAsync(NodeOptions options)
         SystemdNotice.Tell(SystemdNotice.Ready, manager);
         await host.WaitForStopRequestAsync();
         SystemdNotice.Tell(SystemdNotice.Stopping, manager);
-        return await host.StopAsync() ? Success : Failure;
+        return await StopAsync(host) ? Success : Failure;
     }
     catch (OperationCanceledException)
     {
@@ -46,6 +47,22 @@ static async Task<int> RunAsync(NodeOptions options)
     {
         Console.Error.WriteLine($"walrus: {line}");
         return Failure;
+    }
+}
+
+// Components wait for their last writes, which a hung disk never completes. Disposing the host would wait too.
+static async Task<bool> StopAsync(NodeHost host)
+{
+    TimeSpan timeout = Limits.ShutdownDrainMax + Limits.HandOverMax + Limits.ShutdownCloseMax;
+    try
+    {
+        return await Task.Run(host.StopAsync).WaitAsync(timeout, TimeProvider.System);
+    }
+    catch (TimeoutException)
+    {
+        Console.Error.WriteLine($"walrus: The shutdown took over {(int)timeout.TotalSeconds} s and was aborted. Check the data disk.");
+        System.Environment.Exit(Failure);
+        throw;
     }
 }
 
