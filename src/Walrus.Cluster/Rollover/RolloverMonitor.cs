@@ -58,9 +58,13 @@ internal sealed partial class RolloverMonitor(
         bool isUrgent = view.IsFull(view.Own.Node) || view.Health.HasFault(view.Own.Node);
         _loop.Interval = isUrgent && interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : interval;
         return RollAsync(
-            RolloverPolicy.Decide(view.State, view.Own, led.Open, view.CanLead, EntriesMaxHere, view.IsFull, view.Health),
-            view.CanLead,
+            RolloverPolicy.Decide(view.State, view.Own, led.Open, IsRunning, EntriesMaxHere, view.IsFull, view.Health),
+            IsRunning,
             cancellationToken);
+
+        // The next segment does not need this node's links. Omitting the nodes behind them would cause a second rollover.
+        bool IsRunning(NodeId node) =>
+            view.CanLead(node) || (view.Health.IsLinkBroken(view.Own.Node, node) && !view.Health.HasDiskFault(node));
     }
 
     /// <summary>
