@@ -206,8 +206,9 @@ internal sealed class BrokerLink : IAsyncDisposable
         Volatile.Write(ref _connection, null);
         bool isViolation = cause is ProtocolViolationException;
         bool isRejected = cause is ServerErrorException;
+        PendingRequest? redirected = (cause as NodeOutOfServiceException)?.Rejected;
         _queue.Break(
-            request => cause is LoginExpiredException || (request.IsRepeatable && !isViolation && !isRejected),
+            request => cause is LoginExpiredException || request == redirected || (request.IsRepeatable && !isViolation && !isRejected),
             request => isRejected || (isViolation && request.IsRepeatable) ? cause : UnknownOutcome(address, request, cause));
         if (_isStopping)
         {

@@ -19,6 +19,7 @@ internal sealed class Connection : IDisposable
     private volatile Exception? _abortCause;
 
     private ClientSecurity _security = ClientSecurity.None;
+    private bool _hasOtherServers;
 
     private Connection(Wire wire, RequestQueue queue, WakeSignal work, TimeProvider time)
     {
@@ -53,7 +54,11 @@ internal sealed class Connection : IDisposable
                 await Login.RunAsync(wire, address, user, password, cancellationToken).ConfigureAwait(false);
             }
 
-            return new Connection(wire, queue, work, options.TimeProvider) { _security = options.Security };
+            return new Connection(wire, queue, work, options.TimeProvider)
+            {
+                _security = options.Security,
+                _hasOtherServers = options.Servers.Count > 1,
+            };
         }
         catch (AuthenticationException untrusted)
         {
@@ -201,6 +206,12 @@ internal sealed class Connection : IDisposable
         if (response.Kind == ResponseKind.Malformed)
         {
             throw new ProtocolViolationException($"The peer sent a malformed response to {request.Description}.");
+        }
+
+        if (_hasOtherServers && response is { Kind: ResponseKind.Error, ErrorMessage: ErrorTexts.NodeOutOfService })
+        {
+            // A batch is not resent, because the node may recover and store its later entries.
+            throw new NodeOutOfServiceException(request as SingleRequest);
         }
 
         HasAnswered = true;

@@ -70,6 +70,9 @@ public static class ErrorTexts
     /// </summary>
     public const string EndUnavailable = "unavailable: nobody can tell at the moment where the partition ends";
 
+    /// <summary>The request had no effect, and another node can execute it.</summary>
+    public const string NodeOutOfService = "unavailable: this node's disk is hung; use another node";
+
     /// <summary>The leading words of the error with which CREATE-TOPIC rejects an existing topic.</summary>
     public const string TopicExists = "topic already exists";
 

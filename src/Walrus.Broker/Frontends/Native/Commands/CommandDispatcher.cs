@@ -28,12 +28,20 @@ internal sealed class CommandDispatcher
         }
     }
 
+    /// <summary>Returns true while clients must use another node. The commands that diagnose this node still work.</summary>
+    public Func<bool> IsOutOfService { get; init; } = static () => false;
+
     /// <inheritdoc cref="ICommandHandler.HandleAsync(ClientSession, in Request, CancellationToken)"/>
     public ValueTask<Reply> DispatchAsync(ClientSession session, in Request request, CancellationToken left)
     {
         if (request.Kind == RequestKind.Invalid)
         {
             return new ValueTask<Reply>(Reply.Error(request.Error ?? ErrorTexts.UnknownCommand));
+        }
+
+        if (request.Kind is not (RequestKind.Cluster or RequestKind.Metrics) && IsOutOfService())
+        {
+            return new ValueTask<Reply>(Reply.Error(ErrorTexts.NodeOutOfService));
         }
 
         if (request.Kind is RequestKind.Append or RequestKind.Read or RequestKind.Save or RequestKind.Restore

@@ -1,6 +1,7 @@
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
+using Walrus.Cluster;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
@@ -18,5 +19,8 @@ internal static class CommandSet
             new ClusterCommands(services, node),
             new AccessCommands(services.Access, services.Log.Lookup, node.View, security.Audit),
         ],
-        () => node.View.State.Level);
+        () => node.View.State.Level)
+    {
+        IsOutOfService = () => node.View.HasHungDisk() && !node.IsAlone,
+    };
 }
