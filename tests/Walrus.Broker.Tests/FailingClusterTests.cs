@@ -112,8 +112,8 @@ public sealed class FailingClusterTests
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
         await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.AddressOf(1) });
-        await client.CreateTopicAsync("orders", partitions: 3);
-        int[] leaders = await Task.WhenAll(Enumerable.Range(0, 3).Select(partition => cluster.LeaderOfAsync("orders", partition)));
+        await client.CreateTopicAsync("orders", partitions: 12);
+        int[] leaders = await Task.WhenAll(Enumerable.Range(0, 12).Select(partition => cluster.LeaderOfAsync("orders", partition)));
         TopicPartition moving = new("orders", Array.FindIndex(leaders, static node => node != 1));
         int leader = leaders[moving.Partition];
         using IProducer<Null, string> producer =
