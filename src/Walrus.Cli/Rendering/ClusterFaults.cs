@@ -35,7 +35,8 @@ internal static class ClusterFaults
     /// </summary>
     private static bool LacksVote(ClusterDocument cluster, ClusterNodeDocument node) =>
         node is { RaftRole: not "voter", Status: "joining" or "alive" } && !IsSilent(node)
-        && cluster.Nodes.Count(static other => other is { RaftRole: "voter", Status: not "removed" }) < Limits.ClusterVotersMax;
+        && cluster.Nodes.Count(static other => other is { RaftRole: "voter", Status: not "removed" })
+            < (cluster.MaxVoters ?? Limits.ClusterVotersMax);
 
     private static string Line(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

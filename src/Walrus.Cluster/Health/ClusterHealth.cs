@@ -54,4 +54,5 @@ public sealed record ClusterHealth
 /// <summary>A node's measurements of its disk.</summary>
 /// <param name="Delay">How long a write waits for the disk.</param>
 /// <param name="Space">Null if unknown.</param>
-public readonly record struct DiskHealth(TimeSpan Delay, DiskSpace? Space);
+/// <param name="IsFull">Whether the node rejects appends for lack of space at the moment.</param>
+public readonly record struct DiskHealth(TimeSpan Delay, DiskSpace? Space, bool IsFull = false);

@@ -23,7 +23,7 @@ internal sealed class DiskProbe(LogEngine engine, ClusterTimeouts timeouts, Time
         // A background flush delays no write, and it takes long under heavy load. It counts only if it seems to hang.
         TimeSpan flushing = engine.CurrentFlushDuration;
         TimeSpan[] delays = [_last.Delay, time.GetElapsedTime(_startedAt), flushing >= timeouts.HungDisk ? flushing : TimeSpan.Zero];
-        return _last with { Delay = delays.Max() };
+        return _last with { Delay = delays.Max(), IsFull = engine.IsDiskFull };
     }
 
     private async Task<DiskHealth> ProbeAsync(bool flush)

@@ -26,10 +26,9 @@ internal sealed record HealthReport(
         TimeSpan delay = TimeSpan.FromMilliseconds(reader.Number(int.MaxValue));
         DiskSpace space = new(reader.Number(), reader.Number());
         reader.Require(space.FreeBytes <= space.TotalBytes);
+        DiskHealth disk = new(delay, space.TotalBytes > 0 ? space : null, reader.Flag());
         ImmutableArray<NodeId> unreachable = reader.List(Limits.ClusterNodesMax, static (ref list) => new NodeId(list.Number()));
-        return reader.IsAtEnd
-            ? new HealthReport(from, sequence, condition, new DiskHealth(delay, space.TotalBytes > 0 ? space : null), unreachable)
-            : null;
+        return reader.IsAtEnd ? new HealthReport(from, sequence, condition, disk, unreachable) : null;
     }
 
     public ReadOnlyMemory<byte> Encode()
@@ -43,6 +42,7 @@ internal sealed record HealthReport(
             .Number((long)Math.Clamp(Disk.Delay.TotalMilliseconds, 0, int.MaxValue))
             .Number(Math.Min(Disk.Space?.TotalBytes ?? 0, Limits.MetadataNumberMax))
             .Number(Math.Min(Disk.Space?.FreeBytes ?? 0, Limits.MetadataNumberMax))
+            .Flag(Disk.IsFull)
             .List(Unreachable, static (list, node) => list.Number(node.Value));
         return bytes.WrittenMemory;
     }

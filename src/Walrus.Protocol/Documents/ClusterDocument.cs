@@ -50,6 +50,10 @@ public sealed record ClusterDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? MisplacedSegments { get; init; }
 
+    /// <summary>The number of Raft voters that the zones allow. Null if no node has a rack.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MaxVoters { get; init; }
+
     /// <summary>The progress of disk balancing. Null, and absent from the JSON, unless the metadata leader reports a round.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClusterBalancingDocument? Balancing { get; init; }

@@ -31,6 +31,17 @@ public sealed class OperatorCommandTests
         """;
 
     [Fact]
+    public async Task ClusterStatus_WithAllVotersThatTheZonesAllow_DoesNotReportTheLearner()
+    {
+        var cluster = Cluster.Insert(Cluster.IndexOf('{', StringComparison.Ordinal) + 1, "\"max_voters\":2,");
+        await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? cluster : null };
+
+        var (_, _, errors) = await Run(broker, "cluster", "status");
+
+        errors.ShouldStartWith("node 1 (node-1) has 1 corrupt replicas");
+    }
+
+    [Fact]
     public async Task ClusterStatus_Text_ShowsTheClusterItsNodesAndItsRepair()
     {
         await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? Cluster : null };

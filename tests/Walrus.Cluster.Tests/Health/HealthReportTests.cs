@@ -8,7 +8,7 @@ public sealed class HealthReportTests
         Scene.Life(2, 7), 9, NodeCondition.DiskSlow, new(TimeSpan.FromSeconds(2), new DiskSpace(100, 40)), [new NodeId(1), new NodeId(3)]);
 
     [Fact]
-    public void Encode_AReport_HasTheDocumentedLayout() => Convert.ToHexString(Report.Encode().Span).ShouldBe("0102070903D00F6428020103");
+    public void Encode_AReport_HasTheDocumentedLayout() => Convert.ToHexString(Report.Encode().Span).ShouldBe("0102070903D00F642800020103");
 
     [Fact]
     public void TryDecode_MutatedReports_RejectsThemOrKeepsEveryByte()

@@ -38,6 +38,9 @@ public sealed class DiskBalancingTests
         int written = 0;
         await Wait.UntilAsync(async () => !await TryPutAsync($"t{written++ / 12 % topics}") && old.Count(IsFull) >= 2);
 
+        await using WalrusClient admin = new(new WalrusClientOptions { Address = first.Host.Client.ToString() });
+        await Wait.UntilAsync(async () => (await admin.ClusterAsync()).Nodes.Any(static node => node.Condition == "disk_full"));
+
         await using NodeFixture fourth = await StartAsync(4, first);
         await using WalrusClient client = new(new WalrusClientOptions { Address = fourth.Host.Client.ToString() });
         await Wait.UntilAsync(async () => (await client.ClusterAsync()).Balancing is { PendingBytes: > 0 });

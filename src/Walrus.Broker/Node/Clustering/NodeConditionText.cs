@@ -16,6 +16,10 @@ internal static class NodeConditionText
         _ => null,
     };
 
+    /// <summary>Returns a node's condition in JSON. A full disk is named unless the node has another fault.</summary>
+    public static string? NameOf(ClusterHealth health, NodeId node) =>
+        IsOnlyFull(health, node) ? "disk_full" : NameOf(health.ConditionOf(node));
+
     /// <summary>
     /// Returns a running node's problem and its fix, as a phrase that follows the node's name, or null. A healthy node whose link to
     /// <paramref name="observer"/> is broken gets a phrase too, because it would otherwise appear to be down.
@@ -29,9 +33,13 @@ internal static class NodeConditionText
             NodeCondition.DiskHung => $"has a hung disk{wait}: check the disk, or replace the node",
             NodeCondition.DiskSlow => $"has a slow disk{wait}: check the disk and its other load",
             NodeCondition.BrokenLinks => DescribeLinks([.. health.LostPeersOf(node)]),
+            _ when IsOnlyFull(health, node) => "has a full disk: enlarge the volume, delete data or add a node",
             _ => health.IsLinkBroken(node, observer) ? DescribeLinks([observer]) : null,
         };
     }
+
+    private static bool IsOnlyFull(ClusterHealth health, NodeId node) =>
+        health.Disks.GetValueOrDefault(node).IsFull && !health.HasFault(node);
 
     private static string DescribeLinks(NodeId[] peers)
     {

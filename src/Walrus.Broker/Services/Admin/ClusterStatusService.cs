@@ -96,7 +96,7 @@ internal sealed class ClusterStatusService(
                         reports.GetValueOrDefault(node.Id)) with
                     {
                         Level = levelOf(node.Id)?.Value,
-                        Condition = NodeConditionText.NameOf(conditions.ConditionOf(node.Id)),
+                        Condition = NodeConditionText.NameOf(conditions, node.Id),
                         Problem = NodeConditionText.ProblemOf(conditions, node.Id, view.Own.Node),
                     }),
             ],
@@ -106,6 +106,7 @@ internal sealed class ClusterStatusService(
             Repair = health.Repair,
             Zones = zones.Zones.IsEmpty ? null : [.. zones.Zones.Select(Describe)],
             MisplacedSegments = zones.Zones.IsEmpty ? null : zones.MisplacedSegments,
+            MaxVoters = zones.Zones.IsEmpty ? null : VoterPolicy.TargetCount(state.Nodes),
         };
     }
 
