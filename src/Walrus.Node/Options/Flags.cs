@@ -282,7 +282,7 @@ internal sealed class Flags
         "TIME",
         "How long a node may be silent before its partitions fail over. The election and disk timeouts scale with it.",
         ClusterTimeouts.Default.Failure,
-        "a time from 1s to 60s such as 5s",
+        "a whole number with a unit from 1s to 60s, such as 1400ms or 5s",
         TryFailureTimeout);
 
     public Option<long> BalanceRate { get; } = Number(
