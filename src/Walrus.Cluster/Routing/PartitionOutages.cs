@@ -13,9 +13,9 @@ internal sealed class PartitionOutages(IClusterView view, TimeProvider time)
 
     private TimeSpan Threshold => view.Timeouts.Scale(LastingAfter);
 
-    /// <summary>True if the partition's outage has outlasted a failover, or if the leader is hung or behind a broken link.</summary>
+    /// <summary>True if the partition's outage has outlasted a failover, or if the leader is behind a broken link.</summary>
     public bool IsLasting(PartitionId partition) =>
-        Find(partition) is { } outage && (time.GetElapsedTime(outage.Began) >= Threshold || IsLeaderCutOff(partition));
+        Find(partition) is { } outage && (time.GetElapsedTime(outage.Began) >= Threshold || IsLinkBroken(partition));
 
     public void OnRejected(PartitionId partition, SegmentNumber segment)
     {
@@ -33,9 +33,8 @@ internal sealed class PartitionOutages(IClusterView view, TimeProvider time)
 
     public void OnAccepted(PartitionId partition) => _outages.TryRemove(partition, out _);
 
-    private bool IsLeaderCutOff(PartitionId partition) =>
-        view.State.FindPartition(partition)?.Last.Leader.Node is { } leader
-        && (view.Health.IsLinkBroken(view.Own.Node, leader) || view.Health.ConditionOf(leader) == NodeCondition.DiskHung);
+    private bool IsLinkBroken(PartitionId partition) =>
+        view.State.FindPartition(partition)?.Last is { } last && view.Health.IsLinkBroken(view.Own.Node, last.Leader.Node);
 
     /// <summary>An outage also ends with its segment, or when no append has been rejected for a while.</summary>
     private Outage? Find(PartitionId partition) =>

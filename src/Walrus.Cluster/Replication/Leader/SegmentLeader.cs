@@ -62,7 +62,8 @@ internal sealed partial class SegmentLeader
         {
             if (_step is null)
             {
-                return Log is { } log ? _context.DurableEnd(log) : Lease.Base;
+                // Buffered appends can be acknowledged before Log is set.
+                return Volatile.Read(ref _storage) is { } log ? _context.DurableEnd(log) : Lease.Base;
             }
 
             lock (_gate)
@@ -99,7 +100,7 @@ internal sealed partial class SegmentLeader
                 return;
             }
 
-            _storage = log;
+            Volatile.Write(ref _storage, log);
             _opening.Release(value => Append(log, value));
             Volatile.Write(ref _log, log); // Set last: an append that sees _log bypasses the _opening queue.
         }
