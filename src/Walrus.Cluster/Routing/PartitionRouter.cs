@@ -153,6 +153,13 @@ internal sealed class PartitionRouter : IAsyncDisposable
             return null;
         }
 
+        if (append is PendingBatch { IsFromKafka: true } && _view.Health.ConditionOf(open.Leader.Node) == NodeCondition.DiskHung)
+        {
+            // A partition that could fail over has already done so. Waiting would only delay the connection's other partitions.
+            append.GiveUp("the disk of the partition's leader is hung");
+            return null;
+        }
+
         if (open.Status != SegmentStatus.Open)
         {
             Outages.OnRejected(append.Partition, open.Number);

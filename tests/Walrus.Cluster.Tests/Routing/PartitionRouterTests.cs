@@ -336,6 +336,17 @@ public sealed class PartitionRouterTests
     });
 
     [Fact]
+    public void KafkaBatch_ForALeaderWithAHungDisk_FailsWithoutWaiting() => Run(async cluster =>
+    {
+        cluster[2].View.Health = new() { Conditions = ClusterHealth.AllHealthy.Conditions.Add(new NodeId(1), NodeCondition.DiskHung) };
+
+        Task<RoutedAppend> batch = Produce(cluster[2], 0, isReady: true, isFromKafka: true);
+
+        batch.IsCompleted.ShouldBeTrue();
+        (await batch).Outcome.ShouldBe(RoutingOutcome.Unavailable);
+    });
+
+    [Fact]
     public void KafkaBatch_ForALeaderBehindABrokenLink_FailsWithoutWaiting() => Run(async cluster =>
     {
         cluster[2].Calls.Fault = _ => LinkFault.Down;
