@@ -30,7 +30,7 @@ public static class RolloverPolicy
         ImmutableArray<RolloverDecision>.Builder decisions = ImmutableArray.CreateBuilder<RolloverDecision>();
         bool mustResign = placement.Health.HasFault(own.Node) && placement.Leaders.All(candidate => candidate.Incarnation.Node != own.Node);
         int tidied = 0;
-        foreach (OpenSegmentFacts facts in open.OrderBy(item => item.Partition))
+        foreach (OpenSegmentFacts facts in InterleaveTopics(open))
         {
             if (facts.IsStuck || Find(state, own, facts, entriesMaxHere) is not var (settings, segment))
             {
@@ -82,6 +82,14 @@ public static class RolloverPolicy
         PlacementFacts placement = PlacementFacts.Uncounted(state, view.CanLead, view.IsFull);
         return placement.AreEnough(settings.ReplicationFactor) && placement.HaveRoom(settings);
     }
+
+    /// <summary>Orders segments so that each prefix has the same share of every topic. Balancing moves such a prefix.</summary>
+    private static IEnumerable<OpenSegmentFacts> InterleaveTopics(IEnumerable<OpenSegmentFacts> open) =>
+        from topic in open.OrderBy(static facts => facts.Partition).GroupBy(static facts => facts.Partition.Topic)
+        let count = topic.Count()
+        from entry in topic.Index()
+        orderby (entry.Index + 0.5) / count
+        select entry.Item;
 
     private static (TopicSettings Settings, SegmentMetadata Segment)? Find(
         ClusterMetadata state, NodeIncarnation own, OpenSegmentFacts facts, long? entriesMaxHere)

@@ -55,6 +55,19 @@ public sealed class UnhealthyLeaderTests
             .ShouldHaveSingleItem().Next.Leader.ShouldBe(Life(3));
     }
 
+    [Fact]
+    public void Balance_TowardsARecoveredNode_MovesAShareOfEachTopic()
+    {
+        Scene scene = Of(2);
+        scene.Does(Create("orders", [.. Enumerable.Repeat(On(1, 2), 9)]));
+        scene.Does(Create("invoices", [.. Enumerable.Repeat(On(1, 2), 9)]));
+        IEnumerable<OpenSegmentFacts> open =
+            scene.State.Partitions().Select(item => new OpenSegmentFacts(item.Id, Segment(1), Epoch(1), Entries: 1, Bytes: 0));
+
+        RolloverPolicy.Decide(scene.State, Life(1), open, _ => true)
+            .CountBy(decision => decision.Partition.Topic).Select(moved => moved.Value).ShouldBe([4, 4]);
+    }
+
     private static ClusterHealth With(NodeCondition condition, params int[] nodes) =>
         new() { Conditions = nodes.ToImmutableSortedDictionary(node => new NodeId(node), _ => condition) };
 
