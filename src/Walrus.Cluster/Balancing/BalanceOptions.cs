@@ -19,4 +19,7 @@ internal sealed record BalanceOptions
 
     /// <summary>The pause between rounds, in which the sources free their space. Exceeds <see cref="Limits.CopyKeptMax"/>.</summary>
     public TimeSpan SettleTime { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>The pause after a round if a node has joined since, or a full node has sealed more segments.</summary>
+    public TimeSpan MinPause => SettleTime / 8;
 }

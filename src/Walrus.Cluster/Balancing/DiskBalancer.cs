@@ -54,7 +54,7 @@ internal sealed class DiskBalancer : IDisposable
             await SealOpenSegmentsAsync(cancellationToken);
         }
 
-        if (!_context.IsLeader() || (_roundEndedAt is { } ended && _context.Time.GetElapsedTime(ended) < _context.Options.SettleTime))
+        if (!_context.IsLeader() || (_roundEndedAt is { } ended && _context.Time.GetElapsedTime(ended) < _context.Options.MinPause))
         {
             return;
         }
@@ -65,15 +65,15 @@ internal sealed class DiskBalancer : IDisposable
         {
             DiskUsage?[] reported = await Task.WhenAll(disks.Select(disk => WithIncompleteReplicasAsync(disk, cancellationToken)));
             ImmutableArray<BalanceMove> moves = BalancePolicy.Plan(state, [.. reported.OfType<DiskUsage>()]);
-            _lastPlan = (_context.Time.GetTimestamp(), disks.Count, state.SegmentCount);
             RememberRelieved(disks, moves);
             await RunRoundAsync(moves, cancellationToken);
+            _lastPlan = (_context.Time.GetTimestamp(), disks.Count, state.SegmentCount);
         }
     }
 
     /// <summary>
-    /// Planning sorts all segments, and some imbalances last, as with three replicas on three unequal disks. A plan that moved nothing is
-    /// therefore repeated early only for another number of nodes, or for newly sealed segments while a disk is full.
+    /// Planning sorts all segments, and some imbalances last, as with three replicas on three unequal disks. A plan is therefore
+    /// repeated early only for another number of nodes, or for newly sealed segments while a disk is full.
     /// </summary>
     private bool IsWorthPlanning(ClusterMetadata state, List<DiskUsage> disks) =>
         _lastPlan is not { } last
