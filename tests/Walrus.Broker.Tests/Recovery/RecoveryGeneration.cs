@@ -127,14 +127,24 @@ internal sealed class RecoveryGeneration(WalrusBroker broker, ModelTopic[] topic
         return safeEnds;
     }
 
-    /// <summary>Returns the keys of the objects that are the only copy of their records in the bucket.</summary>
-    public async Task<string[]> OldestObjectsAsync() =>
-    [
-        .. from partition in await Task.WhenAll(topics.Where(static topic => topic is { IsCompacted: false, HasRetention: false })
-               .SelectMany(static topic => topic.Partitions).Select(DescribeAsync))
-           where partition.Segments[0].Object is not null
-           select partition.Segments[0].Object!,
-    ];
+    /// <summary>
+    /// Returns the keys of objects that are the only copy of their records in the bucket. Omits uploads after
+    /// <see cref="WaitForUploadsAsync"/>, because a rebuild cannot miss a last object that no manifest has counted.
+    /// </summary>
+    public async Task<string[]> OldestObjectsAsync(Dictionary<TopicPartition, long> safeEnds)
+    {
+        List<string> keys = [];
+        foreach (TopicPartition partition in
+            topics.Where(static topic => topic is { IsCompacted: false, HasRetention: false }).SelectMany(static topic => topic.Partitions))
+        {
+            if ((await DescribeAsync(partition)).Segments[0] is { Object: { } key } oldest && oldest.Base < safeEnds[partition])
+            {
+                keys.Add(key);
+            }
+        }
+
+        return [.. keys];
+    }
 
     public async Task<(TopicPartition Partition, long End)[]> StableEndsAsync() => await Task.WhenAll(
         topics.SelectMany(static topic => topic.Partitions).Select(async one => (one, (await StateAsync(one)).StableOffset ?? 0)));

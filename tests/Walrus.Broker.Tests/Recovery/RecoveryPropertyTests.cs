@@ -97,7 +97,7 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
         // The last requests come just before the loss. The last schema never reaches the bucket.
         RecoveryGeneration lost = _cluster;
         await lost.DeleteRecordsAsync(_topics[0]);
-        string[] oldest = await lost.OldestObjectsAsync();
+        string[] oldest = await lost.OldestObjectsAsync(safeEnds);
         _buckets[^1].IsDown = true;
         await lost.RegisterSchemaAsync();
         await ReplaceClusterAsync();
