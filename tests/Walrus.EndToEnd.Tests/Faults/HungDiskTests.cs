@@ -18,6 +18,7 @@ public sealed class HungDiskTests
         await using WalrusClient hung = cluster[1].Connect();
         string addresses = $"{cluster.ClientAddress(1)},{cluster.ClientAddress(2)}";
         await using WalrusClient client = new(new WalrusClientOptions { Address = addresses });
+        await cluster.RegisterAsync(client, "orders");
         await client.PutAsync("orders", "before");
 
         disk.SetDelay(SlowDisk.Hung);
