@@ -13,9 +13,6 @@ namespace Walrus.Consensus.Runtime;
 /// <param name="time">The clock for retry delays.</param>
 public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProvider time)
 {
-    /// <summary>How long a former leader may still take to respond.</summary>
-    private static readonly TimeSpan FormerLeaderTimeout = TimeSpan.FromSeconds(1);
-
     private readonly ForwardService _service = new(codec);
     private readonly ChangeSignal _news = new();
     private PeerNetwork? _network;
@@ -29,6 +26,9 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
 
     /// <summary>The response timeout of one attempt.</summary>
     internal TimeSpan Timeout { get; init; } = Limits.ForwardTimeout;
+
+    /// <summary>How long a former leader may still take to respond.</summary>
+    private TimeSpan FormerLeaderTimeout => Timeout / 10;
 
     /// <summary>Registers the forwarding handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) =>
