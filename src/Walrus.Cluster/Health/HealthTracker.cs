@@ -41,7 +41,8 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
         HealthReport[] peers = [.. ValidReports(now).Where(peer => peer.From != own)];
         TrackLinks([report, .. peers], now);
 
-        NodeCondition? fault = FindDiskFault(disk.Delay, peers, now) ?? (IsCauseOfBrokenLink() ? NodeCondition.BrokenLinks : null);
+        NodeCondition? fault = FindDiskFault(disk.Delay, peers, now)
+            ?? (IsCauseOfBrokenLink(own.Node, now - timeouts.Confirmation) ? NodeCondition.BrokenLinks : null);
         if (members.Count > 1 && (fault is not null || WasAbsent(members.Count, now)))
         {
             _recovery.Restart(now);
@@ -98,10 +99,10 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
             return NodeCondition.Healthy;
         }
 
-        // A node that has just reconnected must not get leaderships before its next report arrives.
-        return last.Report.Condition == NodeCondition.Healthy && member.Node != own.Node && HasExpired(last.At, now)
-            ? NodeCondition.Recovering
-            : last.Report.Condition;
+        // A node must not get leaderships just before it reports a fault. It may have reconnected a moment ago, or it confirms a broken
+        // link slightly later than the other end does.
+        bool isSuspect = (member.Node != own.Node && HasExpired(last.At, now)) || IsCauseOfBrokenLink(member.Node, now - timeouts.Failure);
+        return last.Report.Condition == NodeCondition.Healthy && isSuspect ? NodeCondition.Recovering : last.Report.Condition;
     }
 
     /// <summary>True if this process was paused, or no longer hears from a majority that it heard from before.</summary>
@@ -142,11 +143,12 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
     /// Blames a broken link on the end that has lost more links, or on both ends if they are equal. The nodes that stay healthy then all
     /// reach each other, which coordinators and forwarded requests need.
     /// </summary>
-    private bool IsCauseOfBrokenLink()
+    private bool IsCauseOfBrokenLink(NodeId node, TimeSpan downBy)
     {
-        return _brokenLinks.Any(link => link.Contains(own.Node) && LostLinks(own.Node) >= LostLinks(link.PeerOf(own.Node)));
+        return _downSince.Any(down =>
+            down.Value <= downBy && down.Key.Contains(node) && LostLinks(node) >= LostLinks(down.Key.PeerOf(node)));
 
-        int LostLinks(NodeId node) => _downSince.Keys.Count(link => link.Contains(node));
+        int LostLinks(NodeId end) => _downSince.Keys.Count(link => link.Contains(end));
     }
 }
 

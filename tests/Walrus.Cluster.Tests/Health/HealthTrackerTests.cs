@@ -81,6 +81,17 @@ public sealed class HealthTrackerTests
     }
 
     [Fact]
+    public void Link_DownButNotYetConfirmed_KeepsNewLeadershipsFromBothEnds()
+    {
+        ReportingCluster cluster = new(3);
+
+        cluster.Cut(1, 2);
+        cluster.Run(seconds: 2);
+
+        cluster.SeenBy(3).Conditions.Values.ShouldBe([NodeCondition.Recovering, NodeCondition.Recovering]);
+    }
+
+    [Fact]
     public void Link_DownInOneDirection_IsBrokenAtBothEnds()
     {
         ReportingCluster cluster = new(3);
