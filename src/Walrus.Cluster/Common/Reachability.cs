@@ -3,9 +3,9 @@ namespace Walrus.Cluster;
 /// <summary>Decides which partitions a node can still serve when it loses its peers.</summary>
 internal static class Reachability
 {
-    /// <summary>True if the node is reachable from here, has no fault, is not recovering from one, and has disk space.</summary>
+    /// <summary>True if the node is reachable from here, has no fault, is not recovering from one, and has disk space now.</summary>
     public static bool IsHealthy(this IClusterView view, NodeId node) =>
-        view.IsLive(node) && view.Health.IsHealthy(node) && !view.IsFull(node);
+        view.IsLive(node) && view.Health.IsHealthy(node) && !view.Health.Disks.GetValueOrDefault(node).IsFull;
 
     /// <summary>The error text for a request that is rejected because of <see cref="IsCutOffFrom"/>.</summary>
     public const string CutOffReason = "this node cannot reach a majority of the cluster; retry on another node";

@@ -103,6 +103,7 @@ public sealed class ClusterSeedTests
     [InlineData(200_000_113)]
     [InlineData(200_000_438)]
     [InlineData(200_000_441)]
+    [InlineData(200_001_076)]
     [InlineData(200_001_565)]
     [Trait("Run", "long")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>

@@ -28,10 +28,10 @@ internal sealed class ZoneCheck(ClusterWorld world, ZonePlan plan)
     public async Task DemandSpreadAsync()
     {
         await world.UntilAsync(() => Members.All(node => node.Rack == plan.RackOf(node.Id.Value)), "the racks to be set", SpreadTime);
-        await world.UntilAsync(() => Voters is { Length: > 0 } voters && IsSpread(voters), "the voters to spread over zones", SpreadTime);
+        await world.UntilAsync(() => Voters is { Length: > 0 } voters && IsSpread(voters, Members), "the voters to spread", SpreadTime);
         await world.UntilAsync(
             () => Newest.Partitions().SelectMany(static item => item.Partition.Segments)
-                .All(segment => segment.IsSlot || IsSpread(segment.Replicas.Nodes)),
+                .All(segment => segment.IsSlot || IsSpread(segment.Replicas.Nodes, Members.Where(TakesReplicas))),
             "the replicas to spread over zones",
             SpreadTime);
     }
@@ -40,7 +40,7 @@ internal sealed class ZoneCheck(ClusterWorld world, ZonePlan plan)
     public async Task DemandSurvivalAsync(ClusterClients clients)
     {
         int zones = Members.DistinctBy(static node => node.Rack, StringComparer.Ordinal).Count();
-        if (plan.Lost is null || world.Plan.ReplicationFactor < 3 || zones < 3)
+        if (plan.Lost is null || world.Plan.ReplicationFactor < 3 || zones < 3 || !Members.All(TakesReplicas))
         {
             return;
         }
@@ -63,13 +63,16 @@ internal sealed class ZoneCheck(ClusterWorld world, ZonePlan plan)
         await world.UntilAsync(() => Voters.SequenceEqual(voters), "the voters to stay the same", QuietTime);
     }
 
+    /// <summary>A node whose disk was full gets no replicas for <see cref="Limits.FullDiskRest"/>, which outlasts the seed.</summary>
+    private bool TakesReplicas(NodeMetadata member) => !world.Up.Values.Any(node => node.View.IsFull(member.Id));
+
     /// <summary>No zone with an unused node may have two members fewer than another zone. Independent of the product's rule.</summary>
-    private bool IsSpread(IReadOnlyCollection<NodeId> set)
+    private bool IsSpread(IReadOnlyCollection<NodeId> set, IEnumerable<NodeMetadata> targets)
     {
         Dictionary<string, int> counts =
             set.CountBy(node => plan.RackOf(node.Value), StringComparer.Ordinal).ToDictionary(StringComparer.Ordinal);
         int largest = counts.Values.DefaultIfEmpty().Max();
-        return Members.All(node => set.Contains(node.Id) || counts.GetValueOrDefault(plan.RackOf(node.Id.Value)) + 1 >= largest);
+        return targets.All(node => set.Contains(node.Id) || counts.GetValueOrDefault(plan.RackOf(node.Id.Value)) + 1 >= largest);
     }
 
     /// <summary>Runs until the seed ends, because nodes can join at any time.</summary>
