@@ -24,14 +24,16 @@ public sealed class ZoneTests
         ConfigResource broker = new() { Type = ResourceType.Broker, Name = "1" };
         (await admin.DescribeConfigsAsync([broker]))[0].Entries["broker.rack"].Value.ShouldBe("a");
         await using WalrusClient client = new(new WalrusClientOptions { Address = second.Address });
-        await client.CreateTopicAsync("orders", partitions: 8);
+
+        // The first broker may still lead all internal partitions, and then gets none of a small topic.
+        await client.CreateTopicAsync("orders", partitions: 24);
 
         bool isInZone = false;
         ConsumerConfig config = new() { BootstrapServers = first.Address, GroupId = "g", ClientRack = "b", StatisticsIntervalMs = 50 };
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(config)
             .SetStatisticsHandler((_, json) => isInZone = CountRedirected(json, to: 2) > 0)
             .Build();
-        consumer.Assign(Enumerable.Range(0, 8).Select(partition => new TopicPartitionOffset("orders", partition, 0)));
+        consumer.Assign(Enumerable.Range(0, 24).Select(partition => new TopicPartitionOffset("orders", partition, 0)));
 
         await Wait.UntilAsync(() => consumer.Consume(TimeSpan.Zero) is null && isInZone);
         await client.PutAsync("orders", "record");
