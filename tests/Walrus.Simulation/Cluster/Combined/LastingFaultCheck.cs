@@ -44,7 +44,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
                select (item.Id, item.Topic.IsInternal),
         ];
         await Task.WhenAll(partitions.Select(partition => DemandProgressAsync(partition.Id, partition.IsGroupLog, sick)));
-        await DemandSettledAsync();
+        await DemandSettledAsync(sick);
         if (partitions.Any(partition => Newest.FindPartition(partition.Id)!.Last.Leader.Node.Value == sick)
             || !world.Up.Values.Any(node => node.LeadsGroup && node.Number != sick))
         {
@@ -112,7 +112,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
     }
 
     /// <summary>After the failover and without writes, a leader may move once more, but not twice.</summary>
-    private async Task DemandSettledAsync()
+    private async Task DemandSettledAsync(int sick)
     {
         await Task.Delay(RecoveryTime / 2, world.Clock);
         Dictionary<PartitionId, List<NodeId>> leaders = [];
@@ -121,6 +121,11 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
             foreach ((PartitionId id, _, PartitionMetadata partition) in Newest.Partitions())
             {
                 NodeId leader = partition.Last.Leader.Node;
+                if (leader.Value == sick && !leaders.ContainsKey(id))
+                {
+                    continue; // A slow node hands over its unreplicated partitions late. A return to it still counts.
+                }
+
                 if (!leaders.TryAdd(id, [leader]) && leaders[id][^1] != leader)
                 {
                     leaders[id].Add(leader);
