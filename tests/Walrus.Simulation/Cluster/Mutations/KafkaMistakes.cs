@@ -151,5 +151,13 @@ internal sealed class AssumesRevocation() : KafkaMistake("OneOwner")
 {
     public override int FirstSeed => ConsumerGroupWorkload.FirstSeed;
 
-    public override void ChangeRequest(ApiKey api, JsonObject request) => request["owned"] = new JsonArray();
+    public override void ChangeRequest(ApiKey api, JsonObject request)
+    {
+        // The coordinator does not take a heartbeat with a rebalance timeout as a release.
+        if (request["owned"] is JsonArray { Count: > 0 })
+        {
+            request["owned"] = new JsonArray();
+            request["rebalanceTimeout"] = -1;
+        }
+    }
 }

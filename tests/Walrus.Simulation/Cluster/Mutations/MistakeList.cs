@@ -81,7 +81,7 @@ internal static class MistakeList
         [nameof(MovesOneCopyTooMany)] = 16,
         [nameof(ForgetsWhatIsDoneAhead)] = 135,
         [nameof(ShowsWhatIsNotCommitted)] = 72,
-        [nameof(AcknowledgesAFailedFlush)] = 909,
+        [nameof(AcknowledgesAFailedFlush)] = 557,
         [nameof(LeavesDamageAlone)] = 114,
         [nameof(TakesDamageForTheEnd)] = 114,
         [nameof(TrimsOneMoreThanItMust)] = 134,
