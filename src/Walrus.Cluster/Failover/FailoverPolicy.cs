@@ -63,7 +63,7 @@ public static class FailoverPolicy
 
     /// <summary>
     /// Finds a leader that is running but cannot commit in time, if a new segment on other nodes could. An unhealthy leader that still
-    /// commits hands over by a rollover, which aborts no appends.
+    /// commits transfers its leadership by a rollover, which aborts no appends.
     /// </summary>
     private static SealReason? HealthReason(
         ClusterMetadata state, PartitionId id, SegmentMetadata segment, HashSet<NodeId> live, PlacementFacts placement)

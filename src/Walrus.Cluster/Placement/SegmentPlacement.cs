@@ -61,7 +61,7 @@ public static class SegmentPlacement
 
     /// <summary>
     /// Places the next segment after a failover on the node with the fewest leaderships, which spreads a failed node's partitions evenly.
-    /// Returns null if too few nodes are eligible.
+    /// Rollovers that reduce a node's load use it too. Returns null if too few nodes are eligible.
     /// </summary>
     public static SegmentAssignment? AfterFailover(PlacementFacts facts, SegmentMetadata current, int replicationFactor)
     {

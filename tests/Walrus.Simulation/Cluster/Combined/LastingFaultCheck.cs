@@ -123,7 +123,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
                 NodeId leader = partition.Last.Leader.Node;
                 if (leader.Value == sick && !leaders.ContainsKey(id))
                 {
-                    continue; // A slow node hands over its unreplicated partitions late. A return to it still counts.
+                    continue; // A slow node transfers the leadership of unreplicated partitions late. A move back still counts.
                 }
 
                 if (!leaders.TryAdd(id, [leader]) && leaders[id][^1] != leader)
