@@ -106,7 +106,8 @@ public sealed partial class RaftNode
         }
     }
 
-    private bool MayStand => _context.IsElectable && _snapshots.Installing is null && Term.Value < Limits.LogPositionMax - 1;
+    private bool MayStand =>
+        (_context.IsElectable || _voting.IsBlockingLearner) && _snapshots.Installing is null && Term.Value < Limits.LogPositionMax - 1;
 
     private void StartElection()
     {
@@ -144,7 +145,7 @@ public sealed partial class RaftNode
     private void StepDownIfRemoved()
     {
         bool isVoter = _context.Rules.Electorate(Members).Contains(Id);
-        if (_leadership is { } leadership && _context.Rules.StepsDown(isVoter, leadership.IsChangePending))
+        if (_leadership is { HasCommittedInTerm: true } leadership && _context.Rules.StepsDown(isVoter, leadership.IsChangePending))
         {
             // Send the commit index before stepping down, so that followers can apply without waiting for an election.
             leadership.Dispatch(_endedReads);

@@ -9,7 +9,7 @@ public sealed class SeedTests
     private static readonly int SeedCount = Seeds.Count(700, all: 2_000);
 
     /// <summary>Seeds that once found something, in the worlds of their day; kept because they are as good as any.</summary>
-    public static TheoryData<int> Kept => [123, 1270, 1646, 3621, 25466, 103640, 116270, 156540];
+    public static TheoryData<int> Kept => [123, 1270, 1646, 3621, 25466, 103640, 116270, 156540, 200091783];
 
     [Fact]
     public void Seeds_AllOfThem_StaySafeAndGetOn()

@@ -6,6 +6,14 @@ namespace Walrus.Consensus;
 /// </summary>
 internal sealed class Voting(NodeContext context)
 {
+    private LogPosition? _blockingEntry;
+
+    /// <summary>
+    /// True if this learner has rejected a candidate because of entries that perhaps no surviving voter has. That candidate holds an
+    /// uncommitted promotion of this node and may need its vote, so this node may be the only one that can win.
+    /// </summary>
+    public bool IsBlockingLearner => _blockingEntry == context.Log.Last && context.Members.Learners.Contains(context.Id);
+
     /// <summary>
     /// True if a vote request must be ignored. That is the case if this node may not vote, or if the current leader is alive and the
     /// request is not part of a leadership transfer.
@@ -22,6 +30,12 @@ internal sealed class Voting(NodeContext context)
         if (isGranted && !request.IsPreVote)
         {
             standing.GiveVote(request.From);
+        }
+
+        RaftLog log = context.Log;
+        if (request.Last.Term < log.Last.Term && log.TryGetTerm(log.Committed, out Term committed) && committed < log.Last.Term)
+        {
+            _blockingEntry = log.Last;
         }
 
         Reply(request, isGranted);
