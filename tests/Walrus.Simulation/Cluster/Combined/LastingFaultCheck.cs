@@ -23,7 +23,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
     public async Task RunAsync()
     {
         int sick = fault.Start(world);
-        if (!HasMajority([.. world.Nodes]))
+        if (!HasMajority([.. world.Nodes], sick))
         {
             return;
         }
@@ -39,11 +39,15 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
         [
             .. from item in Newest.Partitions()
                where item.Id.Number.Value == 0 && (!item.Topic.IsInternal || item.Topic.Name == GroupTopic.Name)
-                   && item.Partition.Segments.Where(static segment => segment is { IsRemote: false, IsSlot: false })
-                       .All(segment => HasMajority([.. segment.Replicas.Nodes.Select(static node => (int)node.Value)]))
+                   && HasMajority(item.Id, sick)
                select (item.Id, item.Topic.IsInternal),
         ];
-        await Task.WhenAll(partitions.Select(partition => DemandProgressAsync(partition.Id, partition.IsGroupLog, sick)));
+        PartitionId[] stalled = await FindStalledAsync(partitions, sick);
+        await Task.Delay(RecoveryTime / 2, world.Clock);
+
+        // Until the fault is detected, a rollover can give the sick node a segment's only replica, or one of two.
+        partitions = [.. partitions.Where(partition => HasMajority(partition.Id, sick))];
+        DemandNone([.. stalled.Where(partition => HasMajority(partition, sick))]);
         await DemandSettledAsync(sick);
         if (partitions.Any(partition => Newest.FindPartition(partition.Id)!.Last.Leader.Node.Value == sick)
             || !world.Up.Values.Any(node => node.LeadsGroup && node.Number != sick))
@@ -51,10 +55,19 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
             throw new ClusterViolationException(SettlingRule(fault.Kind), $"Node {sick} still leads. {world.Describe()}");
         }
 
-        await Task.WhenAll(partitions.Select(partition => DemandProgressAsync(partition.Id, partition.IsGroupLog, sick)));
+        DemandNone(await FindStalledAsync(partitions, sick));
 
-        bool HasMajority(int[] nodes) => 2 * nodes.Count(node => node != sick) > nodes.Length;
+        void DemandNone(PartitionId[] found)
+        {
+            if (found is [var first, ..])
+            {
+                throw new ClusterViolationException(
+                    ProgressRule(fault.Kind), $"{first} took no write without node {sick}. {world.Describe()}");
+            }
+        }
     }
+
+    private static bool HasMajority(int[] nodes, int sick) => 2 * nodes.Count(node => node != sick) > nodes.Length;
 
     private static async ValueTask<bool> CommitOffsetAsync(SimNode node)
     {
@@ -91,21 +104,31 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
             TimeSpan.FromMinutes(5));
     }
 
-    /// <summary>A write must succeed through one of the healthy nodes.</summary>
-    private async Task DemandProgressAsync(PartitionId partition, bool isGroupLog, int sick)
+    private bool HasMajority(PartitionId partition, int sick) => Newest.FindPartition(partition)!.Segments
+        .Where(static segment => segment is { IsRemote: false, IsSlot: false })
+        .All(segment => HasMajority([.. segment.Replicas.Nodes.Select(static node => (int)node.Value)], sick));
+
+    private async Task<PartitionId[]> FindStalledAsync((PartitionId Id, bool IsGroupLog)[] partitions, int sick)
+    {
+        bool[] written = await Task.WhenAll(partitions.Select(partition => TryWriteAsync(partition.Id, partition.IsGroupLog, sick)));
+        return [.. partitions.Where((_, index) => !written[index]).Select(static partition => partition.Id)];
+    }
+
+    /// <summary>Whether a write succeeds through one of the healthy nodes.</summary>
+    private async Task<bool> TryWriteAsync(PartitionId partition, bool isGroupLog, int sick)
     {
         for (long began = world.Clock.GetTimestamp(); world.Clock.GetElapsedTime(began) < RecoveryTime;)
         {
             SimNode node = world.Loop.Random.Pick([.. world.Up.Values.Where(up => up.Number != sick)]);
             if (await node.AskAsync<bool>(isGroupLog ? CommitOffsetAsync : AppendAsync, world.Clock, RequestTimeout) == true)
             {
-                return;
+                return true;
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(200), world.Clock);
         }
 
-        throw new ClusterViolationException(ProgressRule(fault.Kind), $"{partition} took no write without node {sick}. {world.Describe()}");
+        return false;
 
         async ValueTask<bool> AppendAsync(SimNode node) =>
             (await ClusterClients.Put(node, partition, "probe")).Outcome == RoutingOutcome.Acknowledged;
@@ -114,7 +137,6 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
     /// <summary>After the failover and without writes, a leader may move once more, but not twice.</summary>
     private async Task DemandSettledAsync(int sick)
     {
-        await Task.Delay(RecoveryTime / 2, world.Clock);
         Dictionary<PartitionId, List<NodeId>> leaders = [];
         for (long began = world.Clock.GetTimestamp(); world.Clock.GetElapsedTime(began) < QuietTime;)
         {
