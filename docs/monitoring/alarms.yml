@@ -85,7 +85,7 @@ groups:
         for: 5m
         annotations:
           summary: '{{ $labels.instance }} is near its memory limit for {{ $labels.kind }}'
-          description: 'Rejections can start at two thirds of the limit. Delete what is unused, or raise --state-memory-bytes.'
+          description: 'Rejections can start at two thirds of the limit. Delete what is unused, or see docs/limits.md.'
       - alert: WalrusTierBehind
         expr: 'walrus_tier_failing > 0 or walrus_tier_pending_age_seconds > 900'
         for: 5m

@@ -90,6 +90,26 @@ public sealed class StateLimitTests : IDisposable
     }
 
     [Fact]
+    public async Task Acls_BeyondTheLimit_AreRejectedAndCounted()
+    {
+        await using NodeProcess node = await NodeProcess.StartAsync(new NodeSettings(_folder.Path));
+        using KafkaLine admin = await KafkaLine.ConnectAsync(node.Client);
+        const string Rule = "'resource':2,'pattern':3,'principal':'User:bulk','host':'*','operation':3,'permission':3";
+        foreach (int[] numbers in Enumerable.Range(0, Limits.GrantsMax + 1).Chunk(5_000))
+        {
+            string acls = string.Join(',', numbers.Select(static number => $"{{'name':'t{number}',{Rule}}}"));
+            (await SendAsync(admin, "CreateAcls", 1, $"'acls':[{acls}]"))
+                .ShouldBe(numbers[0] < Limits.GrantsMax ? KafkaError.None : KafkaError.PolicyViolation);
+        }
+
+        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
+        string metrics = await http.GetStringAsync(new Uri($"http://{node.Http}/metrics"));
+        metrics.ShouldMatch("walrus_state_used_bytes.*kind=\"grants\".* 36000000");
+        metrics.ShouldMatch("walrus_state_rejections_total.*kind=\"grants\".* [1-9]");
+        metrics.ShouldMatch("walrus_state_rejections_total.*kind=\"users\".* 0");
+    }
+
+    [Fact]
     public async Task Request_ThatRepeatsAnItem_GetsOneResultForIt()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);

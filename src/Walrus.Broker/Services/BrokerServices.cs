@@ -22,7 +22,7 @@ internal sealed class BrokerServices
         Groups = new GroupAdminService(lookup, data.Groups, data.Ends, data.Committed);
         ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
-        Access = new AccessService(view, Log.Metadata, node.CatchUpAsync);
+        Access = new AccessService(view, Log.Metadata, node.CatchUpAsync, data.Budgets);
         Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync);
         Secret = new SecretService(view, lookup, Log.Metadata);
         Status = new ClusterStatusService(

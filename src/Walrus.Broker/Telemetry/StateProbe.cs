@@ -4,7 +4,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Telemetry;
 
-/// <summary>Exports the use of the node's <see cref="StateBudgets"/>, and of the limits on users and grants.</summary>
+/// <summary>Exports the use of the node's <see cref="StateBudgets"/>.</summary>
 internal sealed class StateProbe
 {
     public StateProbe(Meter meter, ClusterNodeHandle cluster)
@@ -18,8 +18,6 @@ internal sealed class StateProbe
             () => Each(static (budget, _) => budget.Rejections),
             "{request}",
             "Requests that a memory limit rejected, by kind.");
-        meter.CreateObservableGauge("walrus.access.users", () => cluster.Part?.View.State.Access.Users.Count ?? 0L, "{user}", "Users.");
-        meter.CreateObservableGauge("walrus.access.grants", () => cluster.Part?.View.State.Access.Grants.Count ?? 0L, "{grant}", "Grants.");
 
         IEnumerable<Measurement<long>> Each(Func<StateBudget, Func<long>, long> read) =>
             from item in cluster.Part?.Data.BudgetUsage ?? []

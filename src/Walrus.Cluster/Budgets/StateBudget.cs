@@ -22,6 +22,9 @@ internal sealed partial class StateBudget(string kind, long limit, ILogger log)
 
     public long Limit => limit;
 
+    /// <summary>What the log advises after a rejection.</summary>
+    public string Remedy { get; init; } = "Delete what is unused, or raise --state-memory-bytes";
+
     public long Rejections => Interlocked.Read(ref _rejections);
 
     /// <summary>Whether a request may raise the use to <paramref name="total"/>. Counts and logs a rejection.</summary>
@@ -44,7 +47,7 @@ internal sealed partial class StateBudget(string kind, long limit, ILogger log)
         long count = Interlocked.Increment(ref _rejections);
         if (BitOperations.IsPow2(count))
         {
-            LogRejected(log, kind, needed, allowed, count);
+            LogRejected(log, kind, needed, allowed, count, Remedy);
         }
     }
 
@@ -65,6 +68,6 @@ internal sealed partial class StateBudget(string kind, long limit, ILogger log)
         2900,
         LogLevel.Warning,
         "Rejected a request that would raise the memory for {Kind} to {Needed} bytes, above the {Allowed} that it may use ({Count} "
-            + "rejections so far). Delete what is unused, or raise --state-memory-bytes")]
-    private static partial void LogRejected(ILogger logger, string kind, long needed, long allowed, long count);
+            + "rejections so far). {Remedy}")]
+    private static partial void LogRejected(ILogger logger, string kind, long needed, long allowed, long count, string remedy);
 }

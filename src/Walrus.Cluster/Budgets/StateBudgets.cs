@@ -2,9 +2,17 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Cluster;
 
-/// <summary>Divides <c>--state-memory-bytes</c> among the kinds of state, so that one kind cannot displace another.</summary>
+/// <summary>
+/// A memory limit for each kind of state, so that one kind cannot displace another. Most are shares of <c>--state-memory-bytes</c>.
+/// </summary>
 internal sealed class StateBudgets(long bytes, ILogger log)
 {
+    /// <summary>A user or grant counts with its largest possible size, so that the limit on their number is a limit in bytes.</summary>
+    public const long AccessEntryBytes = 1_800;
+
+    /// <summary>The heap use of one unacknowledged record of a native group.</summary>
+    public const long DeliveryBytes = 100;
+
     /// <summary>Half of the heap limit, which the runtime derives from the container's limit.</summary>
     public static long DefaultBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
@@ -17,6 +25,16 @@ internal sealed class StateBudgets(long bytes, ILogger log)
     public StateBudget Transactions { get; } = new("transactions", bytes * 15 / 100, log);
 
     public StateBudget NativeGroups { get; } = new("native_groups", bytes * 5 / 100, log);
+
+    public FetchSessionBudget FetchSessions { get; } =
+        new(new("fetch_sessions", bytes / 6, log) { Remedy = "Consumers send full Fetch requests instead; raise --state-memory-bytes" });
+
+    public StateBudget NativeDeliveries { get; } =
+        new("native_deliveries", Limits.GroupsInFlightMax * DeliveryBytes, log) { Remedy = "Acknowledge the received records" };
+
+    public StateBudget Users { get; } = new("users", Limits.UsersMax * AccessEntryBytes, log) { Remedy = "Delete unused users" };
+
+    public StateBudget Grants { get; } = new("grants", Limits.GrantsMax * AccessEntryBytes, log) { Remedy = "Delete unused grants" };
 
     /// <summary>The number of segments in the cluster's <see cref="SegmentAllowance"/>.</summary>
     public long Segments => Math.Min(SegmentAllowance.SegmentsMax, Topics.Limit / 2 / TopicMemory.SegmentBytes);

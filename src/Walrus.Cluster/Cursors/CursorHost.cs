@@ -37,6 +37,8 @@ internal sealed class CursorHost : IAsyncDisposable
 
     public StateBudget Budget { get; init; } = StateBudget.Unlimited;
 
+    public GroupBudget Deliveries => _context.Groups;
+
     /// <summary>The estimated heap use of the local groups.</summary>
     public long Bytes => _owners.Serving.Sum(static owner => owner.GroupBytes);
 

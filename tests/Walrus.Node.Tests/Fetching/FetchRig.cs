@@ -27,8 +27,9 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
 
     private readonly FetchHandler _handler;
 
-    private FetchRig(TestNodes nodes, int node, ManualTime time, int keptPartitionsMax)
+    private FetchRig(TestNodes nodes, int node, ManualTime time, long stateMemoryBytes)
     {
+        Budgets = new(stateMemoryBytes, NullLogger.Instance);
         (Nodes, Time) = (nodes, time);
         (View, Timers) = (new CountingView(nodes[node].View), new CountingTime(time));
         Peers = new ObservedPeers(nodes[node].Peers, new NodeId(node));
@@ -37,7 +38,7 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
         Ends = new CommittedEnds(View, Peers, time);
         TopicLookup lookup = new(View, _ => new ValueTask<bool>(ReachesMetadataLeader), time);
         LogServices services = new(View, lookup, nodes.Cluster, this, time);
-        _handler = new FetchHandler(new KafkaContext(View, services, this, time, new KafkaOptions()), keptPartitionsMax);
+        _handler = new FetchHandler(new KafkaContext(View, services, this, time, new KafkaOptions()));
     }
 
     public TestNodes Nodes { get; }
@@ -63,7 +64,7 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
 
     public CommittedEnds Ends { get; }
 
-    public StateBudgets Budgets { get; } = new(StateBudgets.DefaultBytes, NullLogger.Instance);
+    public StateBudgets Budgets { get; }
 
     SegmentHost IDataPlane.Segments => null!;
 
@@ -77,12 +78,12 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
 
     /// <summary>Creates a topic with a partition for each assignment, and serves it on <paramref name="node"/>.</summary>
     public static async Task<FetchRig> StartAsync(
-        int node, IEnumerable<SegmentAssignment> partitions, int keptPartitionsMax = 10_000, string? racks = null)
+        int node, IEnumerable<SegmentAssignment> partitions, long stateMemoryBytes = 1 << 30, string? racks = null)
     {
         Scene scene = racks is null ? Scene.Of(3, level: 2) : Scene.InZones(racks);
         scene.Does(Scene.Create(Topic.Name!, [.. partitions]));
         ManualTime time = new();
-        FetchRig rig = new(await TestNodes.StartAsync(new FakeCluster(scene), 3, time), node, time, keptPartitionsMax);
+        FetchRig rig = new(await TestNodes.StartAsync(new FakeCluster(scene), 3, time), node, time, stateMemoryBytes);
         foreach ((PartitionId id, _, PartitionMetadata chain) in scene.State.Partitions())
         {
             foreach (NodeId replica in chain.Last.Replicas.Nodes)

@@ -80,7 +80,7 @@ public sealed class FetchSessionTests
     [Fact]
     public async Task Session_BeyondTheNodesLimit_IsServedButNotOpened()
     {
-        await using FetchRig rig = await StartAsync(1, [On(1), On(1), On(1)], keptPartitionsMax: 2);
+        await using FetchRig rig = await StartAsync(1, [On(1), On(1), On(1)], stateMemoryBytes: 15_000);
         rig.Commit(2, end: 1);
 
         FetchResponse tooLarge = await rig.FetchAsync(Full(LongWait, 0, 0, 0) with { SessionEpoch = 0 });
@@ -89,6 +89,22 @@ public sealed class FetchSessionTests
         tooLarge.WithRecords().ShouldBe([2]);
         rig.Reader.Watermarks.Count.ShouldBe(0);
         await OpenAsync(rig, 0, 0);
+    }
+
+    [Fact]
+    public async Task Session_WithALongTopicName_CountsItsBytesUntilItCloses()
+    {
+        await using FetchRig rig = await StartAsync(1, [On(1)], stateMemoryBytes: 300_000);
+        FetchRequest request = Full(TimeSpan.Zero, 0) with { SessionEpoch = 0 };
+
+        (await rig.FetchAsync(Named(30_000))).Session.ShouldBe(0);
+        rig.Budgets.FetchSessions.Total.Rejections.ShouldBe(1);
+        (await rig.FetchAsync(Named(10_000))).Session.ShouldNotBe(0);
+        rig.Budgets.FetchSessions.Bytes.ShouldBeGreaterThan(20_000);
+        rig.Connection.Close();
+        rig.Budgets.FetchSessions.Bytes.ShouldBe(0);
+
+        FetchRequest Named(int length) => request with { Topics = [request.Topics[0] with { Topic = new(Guid.Empty, new('n', length)) }] };
     }
 
     [Fact]

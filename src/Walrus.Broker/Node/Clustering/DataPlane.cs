@@ -77,6 +77,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         _cursorHost = new CursorHost(view, hooks.ForCursors(Segments), hooks.ForCursors(Committed), proposer, time, context.Logging, Ends)
         {
             Budget = Budgets.NativeGroups,
+            Deliveries = { Total = Budgets.NativeDeliveries },
         };
         Cursors = new SharedCursors(view, _cursorHost, hooks.ForCursors(_calls), time, context.Logging);
         Groups = new ConsumerGroups(view, _cursorHost, _calls, time, context.Logging);
@@ -101,6 +102,10 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         (Budgets.Transactions, () => Transactions.Coordinators.Bytes),
         (Budgets.Producers, () => _producers.Budget.Bytes),
         (Budgets.NativeGroups, () => _cursorHost.Bytes),
+        (Budgets.NativeDeliveries, () => _cursorHost.Deliveries.Bytes),
+        (Budgets.FetchSessions.Total, () => Budgets.FetchSessions.Bytes),
+        (Budgets.Users, () => _view.State.Access.Users.Count * StateBudgets.AccessEntryBytes),
+        (Budgets.Grants, () => _view.State.Access.Grants.Count * StateBudgets.AccessEntryBytes),
     ];
 
     /// <summary>The local segment replicas.</summary>

@@ -9,7 +9,7 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Changes users and grants for all front ends. A change is a compare-and-set on the table's version.</summary>
 internal sealed class AccessService(
-    IClusterView view, MetadataUpdater metadata, Func<CancellationToken, ValueTask<bool>> catchUp)
+    IClusterView view, MetadataUpdater metadata, Func<CancellationToken, ValueTask<bool>> catchUp, StateBudgets budgets)
 {
     private readonly ConditionalUpdater _updater = new(view, metadata, catchUp, MetadataError.AccessChanged);
 
@@ -38,8 +38,14 @@ internal sealed class AccessService(
         _updater.UpdateAsync(state =>
         {
             ImmutableArray<AccessChange> changes = plan(state);
+            (AccessTable after, AccessRejection rejection) = AccessChanges.Apply(state.Access, state.Access.Version, changes);
+            if (rejection == AccessRejection.TooMany)
+            {
+                CountRejection(state.Access, changes);
+            }
+
             return changes.IsEmpty ? default(Result<MetadataCommand?>)
-                : LocksOut(session, state.Access, changes) ? BrokerError.Rejected(MetadataResult.Reject(MetadataError.NoAdministrator))
+                : LocksOut(session, state.Access, after) ? BrokerError.Rejected(MetadataResult.Reject(MetadataError.NoAdministrator))
                 : new ChangeAccess(state.Access.Version, changes);
         });
 
@@ -48,12 +54,19 @@ internal sealed class AccessService(
     /// without a password may do that. The check runs before the Raft proposal instead of in the state machine, because nodes of every
     /// release must apply a committed command identically.
     /// </summary>
-    private static bool LocksOut(ClientSession? session, AccessTable before, ImmutableArray<AccessChange> changes)
+    private static bool LocksOut(ClientSession? session, AccessTable before, AccessTable after)
     {
-        AccessTable after = AccessChanges.Apply(before, before.Version, changes).Table;
         return after.Mode == AccessMode.Required && HasPassword(before) && !HasPassword(after)
             && !(session is { User: { } user, Terms.UsedPassword: false } && after.Users.GetValueOrDefault(user)?.IsAdministrator == true);
 
         static bool HasPassword(AccessTable table) => table.Users.Values.Any(static one => one.IsAdministrator && !one.Credentials.IsEmpty);
+    }
+
+    private void CountRejection(AccessTable table, ImmutableArray<AccessChange> changes)
+    {
+        int users = table.Users.Count + changes.Count(change => change is SetUser set && !table.Users.ContainsKey(set.User.Name));
+        int grants = table.Grants.Count + changes.Count(change => change is AddGrant add && !table.Grants.Contains(add.Grant));
+        (StateBudget budget, int entries) = users > Limits.UsersMax ? (budgets.Users, users) : (budgets.Grants, grants);
+        budget.Reject(entries * StateBudgets.AccessEntryBytes, budget.Limit);
     }
 }

@@ -15,6 +15,18 @@ public sealed class GroupBoundTests
     private static readonly TimeSpan Visibility = TimeSpan.FromHours(1);
 
     [Fact]
+    public void Deliveries_AtTheNodesLimit_FillTheirBudgetAndCountARejection()
+    {
+        GroupBudget budget = new() { Total = new StateBudgets(0, NullLogger.Instance).NativeDeliveries };
+        budget.Add(Limits.GroupsInFlightMax - 3);
+
+        budget.Add(budget.Fit(10));
+        (budget.Bytes, budget.Total.Rejections).ShouldBe((budget.Total.Limit, 0));
+        budget.Fit(10).ShouldBe(0);
+        budget.Total.Rejections.ShouldBe(1);
+    }
+
+    [Fact]
     public void ReceiveAsync_BeyondWhatMayBeInFlight_IsRefusedUntilSomethingIsAcknowledged() => Run(async cluster =>
     {
         cluster.Put(Logs, new byte[Limits.GroupInFlightMax + 2]);

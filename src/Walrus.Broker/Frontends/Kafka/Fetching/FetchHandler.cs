@@ -3,11 +3,8 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Fetching;
 
 /// <summary>Handles Fetch, with long polling and fetch sessions (KIP-227). Batches come from a local or a remote replica.</summary>
-/// <param name="context">The node's services.</param>
-/// <param name="sessionPartitionsMax">The maximum total number of partitions in this node's fetch sessions.</param>
-internal sealed class FetchHandler(KafkaContext context, int sessionPartitionsMax = 500_000) : IKafkaHandler
+internal sealed class FetchHandler(KafkaContext context) : IKafkaHandler
 {
-    private readonly SessionQuota _quota = new(sessionPartitionsMax);
     private uint _sessions;
 
     /// <inheritdoc/>
@@ -17,7 +14,7 @@ internal sealed class FetchHandler(KafkaContext context, int sessionPartitionsMa
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
         FetchRequest request = (FetchRequest)call.Fields;
-        FetchSession session = call.FetchSession?.Take() ?? new FetchSession(context, _quota);
+        FetchSession session = call.FetchSession?.Take() ?? new FetchSession(context);
         FetchRun run = new(context, session, call);
         try
         {
@@ -50,22 +47,4 @@ internal sealed class FetchHandler(KafkaContext context, int sessionPartitionsMa
     /// <summary>Returns a new fetch session ID if the request opens a session, and otherwise 0.</summary>
     private int NextId(FetchRequest request) =>
         request.SessionEpoch == 0 ? (int)(Interlocked.Increment(ref _sessions) % int.MaxValue) + 1 : 0;
-}
-
-/// <summary>Limits the partitions in all fetch sessions of a node. Thread-safe.</summary>
-internal sealed class SessionQuota(int max)
-{
-    private int _used;
-
-    /// <summary>Changes the number of partitions. Returns false, without a change, if an increase would exceed the limit.</summary>
-    public bool TryAdd(int partitions)
-    {
-        if (Interlocked.Add(ref _used, partitions) <= max || partitions <= 0)
-        {
-            return true;
-        }
-
-        _ = Interlocked.Add(ref _used, -partitions);
-        return false;
-    }
 }

@@ -10,7 +10,7 @@ namespace Walrus.Broker.Frontends.Kafka.Fetching;
 /// that have changed, so a request examines only the <see cref="Active"/> partitions. The server keeps this state even for a client that
 /// does not use KIP-227 sessions. Not thread-safe.
 /// </summary>
-internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : IDisposable
+internal sealed class FetchSession(KafkaContext context) : IDisposable
 {
     /// <summary>
     /// How long the session keeps a partition's state and pending I/O after the client stops requesting the partition. Clients leave a
@@ -25,8 +25,9 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     private long _sweptAt = context.Time.GetTimestamp();
     private long _order;
     private long _orderAtSweep;
+    private long _bytes;
+    private long _reservedBytes;
     private int _count;
-    private int _reserved;
     private int _epoch;
     private bool _usesTopicIds;
     private bool _isReadCommitted;
@@ -200,12 +201,12 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
     }
 
     /// <summary>
-    /// Counts this session's partitions against the node-wide limit. Returns false if they exceed it; the session must then be closed.
+    /// Counts this session's memory against the node-wide limit. Returns false if it does not fit; the session must then be closed.
     /// </summary>
     public bool TryReserve()
     {
-        bool fits = quota.TryAdd(_count - _reserved);
-        _reserved = fits ? _count : _reserved;
+        bool fits = context.Data.Budgets.FetchSessions.TryResize(_reservedBytes, _bytes);
+        _reservedBytes = fits ? _bytes : _reservedBytes;
         return fits;
     }
 
@@ -233,6 +234,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
                 ref SessionPartition? slot = ref CollectionsMarshal.GetValueRefOrAddDefault(known, fetch.Partition, out bool exists);
                 SessionPartition partition = slot ??= new SessionPartition(topic.Topic);
                 _count += exists ? 0 : 1;
+                _bytes += exists ? 0 : FetchSessionBudget.PartitionBytes(topic.Topic.Name);
                 named += partition.Order <= before ? 1 : 0;
                 Requested += partition.IsRequested ? 0 : 1;
                 if (isFull || !partition.IsRequested)
@@ -279,6 +281,7 @@ internal sealed class FetchSession(KafkaContext context, SessionQuota quota) : I
             Omit(partition);
             Bind(partition, null);
             _count--;
+            _bytes -= FetchSessionBudget.PartitionBytes(partition.Topic.Name);
             Dictionary<int, SessionPartition> topic = _topics[partition.Topic];
             if (topic.Remove(partition.Request.Partition) && topic.Count == 0)
             {

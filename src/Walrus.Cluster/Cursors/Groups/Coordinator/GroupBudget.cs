@@ -13,6 +13,23 @@ internal sealed class GroupBudget
     /// </summary>
     public int Room => (int)Math.Clamp(Limits.GroupsInFlightMax - Volatile.Read(ref _entries), 0, Limits.GroupsInFlightMax);
 
+    /// <summary>Reports the limit in metrics and logs.</summary>
+    public StateBudget Total { get; set; } = StateBudget.Unlimited;
+
+    public long Bytes => Volatile.Read(ref _entries) * StateBudgets.DeliveryBytes;
+
+    /// <summary>Returns how many of the <paramref name="wanted"/> records fit. Counts a rejection if none does.</summary>
+    public int Fit(int wanted)
+    {
+        int room = Room;
+        if (room == 0)
+        {
+            Total.Reject(Bytes + StateBudgets.DeliveryBytes, Total.Limit);
+        }
+
+        return Math.Min(wanted, room);
+    }
+
     public void Add(long entries) => Interlocked.Add(ref _entries, entries);
 
     public long NextStamp() => Interlocked.Increment(ref _stamps);

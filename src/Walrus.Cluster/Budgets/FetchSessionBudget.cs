@@ -1,0 +1,26 @@
+namespace Walrus.Cluster;
+
+/// <summary>Limits the memory that all fetch sessions of a node keep between requests. Thread-safe.</summary>
+internal sealed class FetchSessionBudget(StateBudget budget)
+{
+    private long _bytes;
+
+    public StateBudget Total => budget;
+
+    public long Bytes => Interlocked.Read(ref _bytes);
+
+    /// <summary>The heap use of one partition in a session. The topic need not exist, so its name can have 32 KB.</summary>
+    public static int PartitionBytes(string? topic) => 700 + (2 * (topic?.Length ?? 0));
+
+    /// <summary>Changes the size of one session. Returns false, without a change, if the session may not grow that much.</summary>
+    public bool TryResize(long from, long to)
+    {
+        if (to > from && !budget.Admits(Bytes, to - from, ownerBytes: Math.Max(from, 1)))
+        {
+            return false;
+        }
+
+        Interlocked.Add(ref _bytes, to - from);
+        return true;
+    }
+}
