@@ -76,7 +76,7 @@ public sealed class ProtobufParserTests
     [InlineData(@"import '\0/';", "not found")]
     [InlineData("option optimize_for = 7;", "OptimizeMode")]
     [InlineData("option deprecated = maybe;", "bool")]
-    [InlineData(@"option go_package = '\u12';", "escape")]
+    [InlineData(@"option go_package = '\400';", "escape")]
     [InlineData("import 'rules.proto'; message M { optional google.protobuf.Any a = 1; }", "Any' is not defined")]
     [InlineData("syntax = 'proto3'; enum E { A = 1; }", "zero")]
     [InlineData("option features.enum_type = OPEN;", "edition")]

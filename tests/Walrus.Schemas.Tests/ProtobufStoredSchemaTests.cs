@@ -71,6 +71,55 @@ public sealed class ProtobufStoredSchemaTests
     }
 
     [Theory]
+    [InlineData("optional bool f = 1 [(r.check) = { next { steps: [] } }];", "optional bool f = 1;")]
+    [InlineData("optional bool f = 1 [(r.check).steps = []];", "optional bool f = 1;")]
+    [InlineData("optional bool f = 1 [(r.check) = { rule: [{ steps: [] }, {}] }];", "optional bool f = 1 [(r.check) = { rule: { } }];")]
+    [InlineData("optional bool f = 1 [(r.check).steps = -010];", "optional bool f = 1 [(r.check) = { steps: -10 }];")]
+    [InlineData("optional int32 a = 010 [default = 017]; reserved 020;", "reserved 20; optional int32 a = 10 [default = 17];")]
+    [InlineData("enum E { A = 010; }", "enum E { A = 10; }")]
+    [InlineData(
+        "optional bool f = 1 [(r.check) = { id: '\\377' raw: '\\377' }];",
+        "optional bool f = 1 [(r.check) = { id: '\uFFFD' raw: '\\377' }];")]
+    [InlineData("optional string s = 1 [default = 'a\\303'];", "optional string s = 1 [default = 'a\uFFFD'];")]
+    [InlineData("optional bool f = 1 [(r.unit) = '\\ud83d\\ude00\\*\\ '];", "optional bool f = 1 [(r.unit) = '\uFFFD\uFFFD??'];")]
+    [InlineData("reserved 'a', '\\x62';", "reserved 'a'; reserved '\\\\x62';")]
+    [InlineData("optional M a_ö = 1 [json_name = 'aÖ'];", "optional .M a_ö = 1;")]
+    public void Original_ThatWasStoredWithOtherValues_HasTheLegacyIdentity(string original, string stored) =>
+        Message(original).FindLegacyIdentity().ShouldBe(new LegacyIdentity(Message(stored).Identity, IsAmbiguous: true));
+
+    [Theory]
+    [InlineData("optional M a_ö_b = 1;", "optional .M a_ö_b = 1 [json_name = 'a_öB'];")]
+    [InlineData("map<bool, M> _é = 1;", "map<bool, .M> _é = 1 [json_name = '_é'];")]
+    [InlineData("map<bool, M> a_ö = 1; message AÖEntry {}", "map<bool, .M> a_ö = 1 [json_name = 'a_ö']; message AÖEntry { }")]
+    [InlineData(
+        "map<bool, M> a = 1; optional M b = 2; message N {} map<bool, M> c = 1;",
+        "message N { } map<bool, .M> a = 1; map<bool, .M> c = 1; optional .M b = 2;")]
+    public void Original_ThatWasStoredInAnotherSpelling_HasTheSameIdentity(string original, string stored) =>
+        Message(original).Identity.ShouldBe(Message(stored).Identity);
+
+    [Theory]
+    [InlineData("optional M a = 008; optional M b = 010;", "optional .M a = 8; optional .M b = 10;")]
+    [InlineData("optional string s = 1 [default = 'C:\\xml'];", "optional string s = 1 [default = 'C:ml'];")]
+    [InlineData("optional string s = 1 [default = '\\ud83d'];", "optional string s = 1 [default = '\uFFFD'];")]
+    public void Original_ThatIsNowInvalid_HasADefectAndTheSameIdentity(string original, string stored)
+    {
+        Message(original).Defect.ShouldNotBeNull().ShouldMatch("already in use|escape");
+        Message(original).Identity.ShouldBe(Message(stored).Identity);
+    }
+
+    [Theory]
+    [InlineData("reserved -1.5;", "reserved -1.5;")]
+    [InlineData("reserved a, -, -b;", "reserved a; reserved -; reserved -b;")]
+    [InlineData("reserved -1.5, 2;", "reserved -1.5; reserved 2;")]
+    public void ReservedName_WithALeadingHyphen_HasADefectAndTheSameIdentity(string original, string stored)
+    {
+        Schema schema = Proto($"edition = '2023'; message M {{ {original} }}");
+
+        schema.Defect.ShouldNotBeNull().ShouldContain("cannot be reserved");
+        schema.Identity.ShouldBe(Proto($"edition = '2023'; message M {{ {stored} }}").Identity);
+    }
+
+    [Theory]
     [InlineData("package my-shop message Größe { optional int32 1st = 1; }", "optional int32 1st = 1;")]
     [InlineData("import 'google/protobuf/timestamp.proto'; message M { optional Timestamp t = 1; }", ".google.protobuf.Timestamp")]
     [InlineData("message M { optional M .m = 1; }", ".M .m = 1;")]
@@ -117,4 +166,6 @@ public sealed class ProtobufStoredSchemaTests
         Proto(string.Concat(from one in folders from file in one.Files.Split(' ') select $"import '{one.Folder}/{file}.proto';"))
             .Defect.ShouldBeNull();
     }
+
+    private static Schema Message(string body) => Proto($"import 'rules.proto'; message M {{ {body} }}");
 }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Text.RegularExpressions;
 
 namespace Walrus.Schemas;
 
@@ -37,7 +38,7 @@ internal enum ProtoLabel
 }
 
 /// <summary>A field of a message, or an extension.</summary>
-internal sealed class ProtoField : ProtoMember
+internal sealed partial class ProtoField : ProtoMember
 {
     public const int NumberMax = (1 << 29) - 1;
 
@@ -88,9 +89,15 @@ internal sealed class ProtoField : ProtoMember
     public bool CanBeMapKey =>
         !IsRepeated && TypeName is null && Type is not (ProtoType.Double or ProtoType.Float or ProtoType.Bytes or ProtoType.Group);
 
-    public string DefaultJsonName => CamelCase(Name);
+    public string DefaultJsonName => WordStart.Replace(Name, static start => start.Value.TrimStart('_').ToUpperInvariant());
 
-    public string MapEntryName => CamelCase($"_{Name}") + "Entry";
+    public string MapEntryName => Capitalize(DefaultJsonName) + "Entry";
+
+    /// <summary>Underscores stay before a character that protoc does not allow in a name, as they did in stored schemas.</summary>
+    [GeneratedRegex("(?<!_)_+([0-9A-Za-z]|$)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex WordStart { get; }
+
+    public static string Capitalize(string word) => word.Length == 0 ? word : char.ToUpperInvariant(word[0]) + word[1..];
 
     /// <summary>Sets the type from its name in <c>.proto</c> text.</summary>
     public void SetType(string name)
@@ -98,7 +105,4 @@ internal sealed class ProtoField : ProtoMember
         Type = Scalars.GetValueOrDefault(name);
         TypeName = Type == ProtoType.Named ? name : null;
     }
-
-    private static string CamelCase(string name) => string.Concat(
-        name.Split('_').Select(static (word, index) => index > 0 && word.Length > 0 ? char.ToUpperInvariant(word[0]) + word[1..] : word));
 }

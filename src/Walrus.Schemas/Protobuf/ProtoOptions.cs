@@ -3,7 +3,7 @@ namespace Walrus.Schemas;
 /// <summary>The options of one declaration. They arrive as text or as bytes, and are interpreted once all types are known.</summary>
 internal sealed class ProtoOptions
 {
-    public List<OptionSyntax> Syntax { get; init; } = [];
+    public List<OptionSyntax> Syntax { get; set; } = [];
 
     public ReadOnlyMemory<byte> Encoded { get; init; }
 
@@ -41,6 +41,9 @@ internal sealed record OptionSyntax(string Name, bool IsExtension, int Line)
     public ProtoToken? Scalar { get; init; }
 
     public IReadOnlyList<OptionSyntax> Members { get; init; } = [];
+
+    /// <summary>Whether the value is <c>{}</c>. The value <c>{ a: [] }</c> has no members either.</summary>
+    public bool IsEmptyBlock { get; init; }
 
     public bool IsStandard(string name) => !IsExtension && Name == name;
 

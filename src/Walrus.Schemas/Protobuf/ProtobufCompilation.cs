@@ -7,12 +7,16 @@ internal sealed record ProtobufCompilation(ProtoFile File, ProtobufResolver Name
 {
     public static bool IsDescriptor(string text) => Base64.IsValid(text);
 
-    /// <summary>Compiles <c>.proto</c> text or a base64 descriptor.</summary>
-    public static ProtobufCompilation Of(string text, ProtobufLinker linker, SchemaBudget budget)
+    /// <summary>Parses <c>.proto</c> text or a base64 descriptor.</summary>
+    public static ProtoFile Parse(string text, SchemaBudget budget) => IsDescriptor(text)
+        ? ProtobufDescriptorReader.Read(Convert.FromBase64String(text), budget)
+        : ProtobufParser.Parse(ProtoFile.RootName, text, budget);
+
+    public static ProtobufCompilation Of(string text, ProtobufLinker linker, SchemaBudget budget) =>
+        Of(Parse(text, budget), linker, budget);
+
+    public static ProtobufCompilation Of(ProtoFile file, ProtobufLinker linker, SchemaBudget budget)
     {
-        ProtoFile file = IsDescriptor(text)
-            ? ProtobufDescriptorReader.Read(Convert.FromBase64String(text), budget)
-            : ProtobufParser.Parse(ProtoFile.RootName, text, budget);
         ProtobufResolver names = linker.Link(file);
         if (LacksConfluentImport(file, names))
         {

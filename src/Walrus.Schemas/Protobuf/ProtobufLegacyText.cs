@@ -13,7 +13,14 @@ internal static class ProtobufLegacyText
     {
         SchemaBudget budget = new();
         bool isText = !ProtobufCompilation.IsDescriptor(text);
-        ProtobufCompilation compiled = ProtobufCompilation.Of(AlterStrings(text), new ProtobufLinker(dependencies, budget), budget);
+        ProtoFile file = ProtobufCompilation.Parse(isText ? ProtobufLegacyLiterals.Alter(text) ?? text : text, budget);
+        IEnumerable<ProtoOptions> written = file.AllDeclarations().Select(static one => one.Declaration.Options).OfType<ProtoOptions>();
+        foreach (ProtoOptions options in written.Distinct())
+        {
+            options.Syntax = DropEmptyLists(options.Syntax);
+        }
+
+        ProtobufCompilation compiled = ProtobufCompilation.Of(file, new ProtobufLinker(dependencies, budget), budget);
         bool isInvalid = false;
         _ = compiled.File.Imports.RemoveAll(static import => import.Kind == ProtoImportKind.Option);
         foreach ((ProtoDeclaration declaration, _) in compiled.File.AllDeclarations())
@@ -21,7 +28,7 @@ internal static class ProtobufLegacyText
             AlterAttributes(declaration, isText);
             if (declaration.Options is { } options)
             {
-                options.Values = AlterOptions(options.Values, isText);
+                options.Values = AlterOptions([.. options.Values.Select(ReplaceInvalidUtf8)], isText);
                 isInvalid |= AssignsTwice(options.Values);
             }
         }
@@ -29,22 +36,16 @@ internal static class ProtobufLegacyText
         return new LegacyIdentity(compiled.PrintIdentity(normalizes), IsAmbiguous: !isInvalid);
     }
 
-    /// <summary>Each half of a surrogate pair became U+FFFD, and an unknown escape sequence became a question mark.</summary>
-    private static string AlterStrings(string text)
-    {
-        StringBuilder altered = new(text.Length);
-        bool isEscaped = false;
-        foreach (char one in text)
-        {
-            // White space and asterisks stay, because they can end a comment.
-            bool isUnknown = isEscaped && !char.IsWhiteSpace(one) && !"abfnrtvxuU01234567\\'\"*".Contains(one);
-            char kept = char.IsSurrogate(one) ? '\uFFFD' : one;
-            _ = altered.Append(isUnknown ? '?' : kept);
-            isEscaped = !isEscaped && one == '\\';
-        }
+    /// <summary>A message that held only empty lists was dropped.</summary>
+    private static List<OptionSyntax> DropEmptyLists(IEnumerable<OptionSyntax> options) =>
+    [
+        .. options.Select(static option => option with { Members = DropEmptyLists(option.Members) })
+            .Where(static option => option.Scalar is not null || option.IsEmptyBlock || option.Members.Count > 0),
+    ];
 
-        return altered.ToString();
-    }
+    private static OptionValue ReplaceInvalidUtf8(OptionValue value) => value.Field.Type == ProtoType.String
+        ? value with { Scalar = value.Scalar with { Bytes = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(value.Scalar.Bytes.Span)) } }
+        : value with { Members = [.. value.Members.Select(ReplaceInvalidUtf8)] };
 
     private static void AlterAttributes(ProtoDeclaration declaration, bool isText)
     {
@@ -59,15 +60,35 @@ internal static class ProtobufLegacyText
             case ProtoEnum type:
                 type.Visibility = ProtoVisibility.Unset;
                 break;
-            case ProtoField { Type: ProtoType.Float or ProtoType.Double, Default: { } given } field when isText:
-                // A default that needs an exponent kept one significant digit.
-                if (ProtobufScalars.PrintDefault(given, field) is var literal && literal.Contains('e'))
-                {
-                    string rounded = double.Parse(literal, CultureInfo.InvariantCulture).ToString("0e+00", CultureInfo.InvariantCulture);
-                    field.Default = new ProtoToken(ProtoTokenKind.Word, rounded);
-                }
-
+            case ProtoField field:
+                AlterJsonName(field);
+                AlterDefault(field, isText);
                 break;
+        }
+    }
+
+    /// <summary>A JSON name in camel case was dropped even if it was not the default.</summary>
+    private static void AlterJsonName(ProtoField field)
+    {
+        string[] words = field.Name.Split('_');
+        if (field.JsonName == words[0] + string.Concat(words.Skip(1).Select(ProtoField.Capitalize)))
+        {
+            field.JsonName = null;
+        }
+    }
+
+    /// <summary>Invalid UTF-8 became U+FFFD. In text, a number that needs an exponent kept one significant digit.</summary>
+    private static void AlterDefault(ProtoField field, bool isText)
+    {
+        if (field is { Type: ProtoType.String, Default: { } text })
+        {
+            field.Default = text with { Bytes = null };
+        }
+        else if (isText && field is { Type: ProtoType.Float or ProtoType.Double, Default: { } number }
+            && ProtobufScalars.PrintDefault(number, field) is var literal && literal.Contains('e'))
+        {
+            string rounded = double.Parse(literal, CultureInfo.InvariantCulture).ToString("0e+00", CultureInfo.InvariantCulture);
+            field.Default = new ProtoToken(ProtoTokenKind.Word, rounded);
         }
     }
 

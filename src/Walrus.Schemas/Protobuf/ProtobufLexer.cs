@@ -47,6 +47,9 @@ internal sealed class ProtobufLexer
     /// <summary>The source text of the next token.</summary>
     public ReadOnlySpan<char> Next => _text.AsSpan(_start.._end);
 
+    /// <summary>The source text after the next token, without leading white space.</summary>
+    public ReadOnlySpan<char> AfterNext => _text.AsSpan(_end).TrimStart();
+
     public int Line { get; private set; } = 1;
 
     /// <summary>More than protoc allows in a name, because stored schemas can have names such as <c>my-package</c>.</summary>
@@ -89,7 +92,7 @@ internal sealed class ProtobufLexer
     public string ReadQualifiedName()
     {
         StringBuilder name = new(ReadWord());
-        while (Kind == ProtoTokenKind.Word && (name[^1] == '.' || Next[0] == '.') && _text.AsSpan(_end).TrimStart() is not ['=', ..])
+        while (Kind == ProtoTokenKind.Word && (name[^1] == '.' || Next[0] == '.') && AfterNext is not ['=', ..])
         {
             _ = name.Append(ReadWord());
         }

@@ -107,8 +107,9 @@ internal sealed class ProtobufOptionParser(ProtobufLexer tokens)
         }
 
         List<OptionSyntax> members = [];
+        bool isEmpty = tokens.Next is "}" or ">";
         Sequence(hasBraces ? "}" : ">", () => Assignment(members, isMember: true));
-        return name with { Members = members };
+        return name with { Members = members, IsEmptyBlock = isEmpty };
     }
 
     /// <summary>Parses items with optional separators, up to and including <paramref name="close"/>.</summary>

@@ -239,17 +239,29 @@ internal sealed class ProtobufParser(ProtobufLexer tokens, ProtoFile file)
 
     private void Reserved(ProtoReserved reserved)
     {
-        if (tokens.Next is ['-' or (>= '0' and <= '9'), ..])
+        do
         {
-            reserved.Ranges.AddRange(CommaSeparated(Range));
+            if (IsNumberNext())
+            {
+                reserved.Ranges.Add(Range());
+            }
+            else
+            {
+                reserved.Names.Add(file.UsesEditions ? tokens.ReadWord() : tokens.ReadString().Text);
+            }
         }
-        else
-        {
-            reserved.Names.AddRange(CommaSeparated(() => file.UsesEditions ? tokens.ReadWord() : tokens.ReadString().Text));
-        }
+        while (tokens.Accept(","));
 
         tokens.Expect(";");
     }
+
+    /// <summary>In a stored schema with an edition, a reserved name can start with a hyphen.</summary>
+    private bool IsNumberNext() => tokens.Next switch
+    {
+        "-" => tokens.AfterNext is not [';' or ',', ..],
+        ['-', ..] => !file.UsesEditions || ProtobufScalars.ParseInteger(tokens.Next, ProtoType.Int32) is not null,
+        _ => tokens.Next is [>= '0' and <= '9', ..],
+    };
 
     private ProtoRange Range()
     {

@@ -91,7 +91,9 @@ internal sealed class ProtobufPrinter(ProtoFile file, ProtobufResolver names, bo
         int printed = 0;
         IEnumerable<ProtoField> ordered =
             sorts && !fields.Exists(_declaring.ContainsKey) ? fields.OrderBy(static one => one.Number) : fields;
-        foreach (IGrouping<ProtoDeclaration, ProtoField> run in ordered.GroupBy(static field => (ProtoDeclaration?)field.Oneof ?? field))
+
+        // In stored schemas, a map can share its number with another field. Such fields were printed together.
+        foreach (IGrouping<object, ProtoField> run in ordered.GroupBy(static field => (object?)field.Oneof ?? field.Number))
         {
             MessagesUpTo(run.Max(_declaring.GetValueOrDefault));
             Fields([.. run], scope);
@@ -159,7 +161,7 @@ internal sealed class ProtobufPrinter(ProtoFile file, ProtobufResolver names, bo
     {
         if (fields[0].Oneof is not { } oneof)
         {
-            Field(fields[0], scope);
+            fields.ForEach(field => Field(field, scope));
             return;
         }
 

@@ -31,10 +31,7 @@ internal sealed class ProtobufSchema(string text, string identity, ProtoFile? fi
             }
 
             string identity = compiled.PrintIdentity(normalizes);
-            return new ProtobufSchema(canonical, identity, compiled.File, () => ProtobufLegacyText.Of(text, dependencies, normalizes))
-            {
-                Defect = linker.ImportDefect ?? defect,
-            };
+            return new ProtobufSchema(canonical, identity, compiled.File, FindLegacy) { Defect = linker.ImportDefect ?? defect };
         }
         catch (SchemaException) when (linker.ImportDefect is { } defect && !budget.IsExhausted)
         {
@@ -42,6 +39,18 @@ internal sealed class ProtobufSchema(string text, string identity, ProtoFile? fi
             SchemaException.Require(!isDescriptor, defect);
             return new ProtobufSchema(text, text, file: null, findLegacy: null) { Defect = defect };
         }
+        catch (SchemaException failure) when (!isDescriptor && !budget.IsExhausted)
+        {
+            // Release f129492a accepted the field numbers 008 and 010 side by side, for example. Such a text must find its version.
+            if (CompileWithLegacyLiterals(text, dependencies, budget) is not { } legacy)
+            {
+                throw;
+            }
+
+            return new ProtobufSchema(text, legacy.PrintIdentity(normalizes), legacy.File, FindLegacy) { Defect = failure.Message };
+        }
+
+        LegacyIdentity FindLegacy() => ProtobufLegacyText.Of(text, dependencies, normalizes);
     }
 
     public override string? Serialize() => file is null ? null : Convert.ToBase64String(ProtobufDescriptorWriter.Write(file));
@@ -69,6 +78,26 @@ internal sealed class ProtobufSchema(string text, string identity, ProtoFile? fi
 
         // The KafkaJS serializer writes no message indexes. Without them, decode the whole payload as the file's first message type.
         new ProtobufDecoder(into).Decode(indexed ?? File.Messages[0], indexed is null ? payload : from.Rest);
+    }
+
+    private static ProtobufCompilation? CompileWithLegacyLiterals(
+        string text, List<(string Name, string Text)> dependencies, SchemaBudget budget)
+    {
+        try
+        {
+            if (ProtobufLegacyLiterals.Alter(text) is not { } altered)
+            {
+                return null;
+            }
+
+            ProtobufCompilation compiled = ProtobufCompilation.Of(altered, new ProtobufLinker(dependencies, budget), budget);
+            _ = new ProtobufValidator(compiled.File).Validate();
+            return compiled;
+        }
+        catch (SchemaException)
+        {
+            return null;
+        }
     }
 
     /// <summary>

@@ -85,6 +85,11 @@ internal sealed class ProtobufValidator(ProtoFile file)
 
     private void CheckReserved(IEnumerable<ProtoMember> members, ProtoReserved reserved)
     {
+        if (file.UsesEditions && reserved.Names.Find(static name => name.StartsWith('-')) is { } invalid)
+        {
+            _defect ??= $"'{invalid}' cannot be reserved: use a name or a 32-bit integer";
+        }
+
         HashSet<string> names = new(reserved.Names, StringComparer.Ordinal);
         Queue<ProtoRange> ranges = new(reserved.Ranges.OrderBy(static range => range.First));
         long reservedUpTo = long.MinValue;
