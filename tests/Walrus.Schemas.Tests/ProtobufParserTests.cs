@@ -104,6 +104,11 @@ public sealed class ProtobufParserTests
         ProblemOf(Convert.ToBase64String(Embed(4, message))).ShouldContain("deep");
     }
 
+    [Theory]
+    [InlineData("0A025801 0A033A0161 0A025802", "{'m':{'large':2,'text':'a'}}")]
+    [InlineData("4800 420100 4801", "{'e':'B'}")]
+    public void Payload_OfConcatenatedMessages_IsMerged(string hex, string json) => Proto(AllTypes).Decode("00" + hex).ShouldBe(json);
+
     [Fact]
     public void Payload_NestedTooDeeply_IsRejected()
     {

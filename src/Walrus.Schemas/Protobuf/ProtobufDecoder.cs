@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -8,15 +9,20 @@ namespace Walrus.Schemas;
 internal sealed class ProtobufDecoder(Utf8JsonWriter into)
 {
     /// <summary>Has twice the usual steps, because each value is read once to index it and once to write it.</summary>
-    private readonly ProtobufWire _wire = new(new SchemaBudget(SchemaBudget.DefaultBytes, 2L * Limits.SchemaStepsMax));
+    private readonly SchemaBudget _budget = new(SchemaBudget.DefaultBytes, 2L * Limits.SchemaStepsMax);
+
+    private ProtobufWire Wire => field ??= new ProtobufWire(_budget);
 
     public void Decode(ProtoMessage message, ReadOnlyMemory<byte> bytes)
     {
         into.WriteStartObject();
-        foreach ((ProtoField field, List<int> offsets) in Index(message, bytes))
+        foreach ((ProtoField field, List<int> offsets) in Index(message, bytes).Where(static one => one.Value.Count > 0))
         {
             into.WritePropertyName(field.Name);
-            WriteField(field, offsets.SelectMany(offset => _wire.Unpack(_wire.ReadTagged(new PayloadReader(bytes[offset..])), field.Type)));
+            IEnumerable<WireValue> values =
+                offsets.SelectMany(offset => Wire.Unpack(Wire.ReadTagged(new PayloadReader(bytes[offset..])), field.Type));
+            bool isSplit = offsets.Count > 1 && field is { Message: not null, IsRepeated: false };
+            WriteField(field, isSplit ? [Merge(field, values)] : values);
         }
 
         into.WriteEndObject();
@@ -26,10 +32,11 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter into)
     private OrderedDictionary<ProtoField, List<int>> Index(ProtoMessage message, ReadOnlyMemory<byte> bytes)
     {
         OrderedDictionary<ProtoField, List<int>> index = [];
+        Dictionary<ProtoOneof, List<int>>? chosen = null;
         for (PayloadReader from = new(bytes); !from.Rest.IsEmpty;)
         {
             int offset = bytes.Length - from.Rest.Length;
-            if (message.FindField(_wire.ReadTagged(from).Number) is { } field)
+            if (message.FindField(Wire.ReadTagged(from).Number) is { } field)
             {
                 if (!index.TryGetValue(field, out List<int>? offsets))
                 {
@@ -37,6 +44,17 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter into)
                 }
 
                 offsets.Add(offset);
+                if (field.Oneof is { } oneof)
+                {
+                    // The last field of a oneof replaces the others.
+                    chosen ??= [];
+                    if (chosen.TryGetValue(oneof, out List<int>? previous) && previous != offsets)
+                    {
+                        previous.Clear();
+                    }
+
+                    chosen[oneof] = offsets;
+                }
             }
         }
 
@@ -73,8 +91,21 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter into)
         }
     }
 
+    /// <summary>Joins the occurrences of a singular message field, which are parts of one value.</summary>
+    private WireValue Merge(ProtoField field, IEnumerable<WireValue> parts)
+    {
+        ArrayBufferWriter<byte> joined = new();
+        foreach (WireValue part in parts)
+        {
+            _budget.Reserve(2L * part.Bytes.Length);
+            joined.Write(part.Bytes.Span);
+        }
+
+        return new WireValue(field.Number, WireType.Bytes, 0, joined.WrittenMemory);
+    }
+
     private WireValue LastValue(ProtoField field, WireValue entry) =>
-        _wire.Read(entry.Bytes).Where(one => one.Number == field.Number).SelectMany(one => _wire.Unpack(one, field.Type)).LastOrDefault();
+        Wire.Read(entry.Bytes).Where(one => one.Number == field.Number).SelectMany(one => Wire.Unpack(one, field.Type)).LastOrDefault();
 
     private static string KeyOf(ProtoType type, WireValue key) => type switch
     {
