@@ -55,6 +55,20 @@ public sealed class CompatibilityTests
     [InlineData(Closed + ",'patternProperties':{'^a':{'type':'null'}}", Closed + ",'properties':{'ab':{'type':'null'}}", null)]
     [InlineData("'not':{'type':'number'}", "'not':{'type':'integer'}", "not is new, or stricter")]
     [InlineData("'$ref':'#/$defs/a','$defs':{'a':{'type':'null'}}", "'$ref':'#/$defs/a','$defs':{'a':{'type':'string'}}", "type string")]
+    [InlineData(
+        "'allOf':[{'if':{'minimum':0},'then':{'multipleOf':2}},{'if':{'maximum':0},'then':{'multipleOf':3}}]",
+        "'allOf':[{'if':{'minimum':0},'then':{'multipleOf':3}},{'if':{'maximum':0},'then':{'multipleOf':2}}]",
+        "then")]
+    [InlineData(
+        "'allOf':[{'if':{'minimum':0},'then':{'multipleOf':2}},{'if':{'maximum':0},'then':{'multipleOf':3}}]",
+        "'allOf':[{'if':{'minimum':0},'then':{'multipleOf':4}},{'if':{'maximum':0},'then':{'multipleOf':9}}]",
+        null)]
+    [InlineData("'contains':{}", "'contains':{},'minContains':0", "contains")]
+    [InlineData("'contains':{},'minContains':2,'maxContains':5", "'contains':{},'minContains':3,'maxContains':4", null)]
+    [InlineData("'contains':{},'maxContains':1", "'contains':{'type':'null'},'maxContains':1", "contains")]
+    [InlineData("'contains':{'const':3}", "'allOf':[{'contains':{'const':1}},{'contains':{'const':2}}]", "contains")]
+    [InlineData("'propertyNames':{'type':'string'}", "'type':'object'", null)]
+    [InlineData("'const':1e-30", "'const':2e-30", "lacks")]
     public void JsonSchema_ChangedKeyword_AcceptsAllThatTheWriterAllows(string reader, string writer, string? problem) =>
         Parse(SchemaType.Json, $"{{{reader}}}").ShouldRead(Parse(SchemaType.Json, $"{{{writer}}}"), problem);
 
@@ -76,6 +90,52 @@ public sealed class CompatibilityTests
     public void Protobuf_ChangedField_FollowsConfluentsRules(string reader, string writer, string? problem) =>
         Parse(SchemaType.Protobuf, $"message M {{ {reader} }}")
             .ShouldRead(Parse(SchemaType.Protobuf, $"message M {{ {writer} }}"), problem);
+
+    [Theory]
+    [InlineData("G g = 1 [features.message_encoding = DELIMITED];", "optional group G = 1 {}", null)]
+    [InlineData("G g = 1;", "optional group G = 1 {}", "delimited")]
+    [InlineData("G g = 1 [features.message_encoding = DELIMITED];", "message G {} optional G g = 1;", "delimited")]
+    [InlineData("G g = 1 [features.field_presence = LEGACY_REQUIRED];", "", "the writer lacks this required field")]
+    public void Protobuf_FeatureOfAnEdition_CountsLikeItsProto2Form(string reader, string writer, string? problem) =>
+        Parse(SchemaType.Protobuf, $"edition = '2023'; message M {{ message G {{}} {reader} }}")
+            .ShouldRead(Parse(SchemaType.Protobuf, $"message M {{ {writer} }}"), problem);
+
+    [Fact]
+    public void Avro_RecursiveTypeThatFailsInOneBranch_AlsoFailsInALaterField()
+    {
+        Of("int", ",{'type':'record','name':'other.A','fields':[]}").ShouldRead(Of("long", ""), "long cannot be read as int");
+
+        static Schema Of(string type, string otherBranch) => Parse(SchemaType.Avro, $$$"""
+            {'type':'record','name':'R','fields':[
+              {'name':'first','type':[{'type':'record','name':'A','fields':[
+                {'name':'b','type':{'type':'record','name':'B','fields':[{'name':'a','type':['null','A']}]}},
+                {'name':'n','type':'{{{type}}}'}]}{{{otherBranch}}}]},
+              {'name':'second','type':'B'}]}
+            """);
+    }
+
+    [Fact]
+    public void JsonSchema_RecursiveTypeThatFailsInOneBranch_AlsoFailsInALaterProperty()
+    {
+        Of("integer").ShouldRead(Of("number"), "allows the type number");
+
+        static Schema Of(string type) => Parse(SchemaType.Json, $$$$"""
+            {'properties':{'first':{'anyOf':[{'$ref':'#/$defs/a'},{}]},'second':{'$ref':'#/$defs/c'}},
+             '$defs':{'a':{'properties':{'b':{'$ref':'#/$defs/b'}}},
+                      'b':{'properties':{'c':{'$ref':'#/$defs/c'},'n':{'type':'{{{{type}}}}'}}},
+                      'c':{'properties':{'a':{'$ref':'#/$defs/a'}}} }}
+            """);
+    }
+
+    [Fact]
+    public void JsonSchema_WithTheIdOfItsReference_ResolvesPointersInItself()
+    {
+        Of("integer").ShouldRead(Of("number"), "allows the type number");
+
+        static Schema Of(string type) => Parse(SchemaType.Json, Text(type), ("other", Text("null")));
+
+        static string Text(string type) => "{'$id':'https://a.example/root','$ref':'#/$defs/a','$defs':{'a':{'type':'" + type + "'}}}";
+    }
 
     [Fact]
     public void Check_OtherTypeOrPackage_IsIncompatible()

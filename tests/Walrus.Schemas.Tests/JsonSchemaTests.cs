@@ -89,6 +89,10 @@ public sealed class JsonSchemaTests
     }
 
     [Fact]
+    public void Ref_WithAControlCharacterAsItsHost_IsRejected() =>
+        SchemaParser.TryParse(Source(SchemaType.Json, "{'$ref':'file://///\u202e'}"), normalizes: false, out _, out _).ShouldBeFalse();
+
+    [Fact]
     public void Parse_RepeatedKey_KeepsItsLastValue() =>
         Of("'type':'text','properties':{'a':1,'a':{}},'type':'object'").Text.ShouldBe("""{"type":"object","properties":{"a":{}}}""");
 

@@ -5,7 +5,7 @@ namespace Walrus.Schemas;
 /// </summary>
 internal sealed class AvroCompatibility(SchemaBudget budget)
 {
-    private readonly Dictionary<(AvroType Reader, AvroType Writer), ProblemList> _known = [];
+    private readonly ComparisonCache<(AvroType Reader, AvroType Writer)> _known = new(budget);
 
     public ProblemList Check(AvroType reader, AvroType writer, SchemaPath path) => budget.Descend(() =>
     {
@@ -23,7 +23,7 @@ internal sealed class AvroCompatibility(SchemaBudget budget)
         return reader.Kind == AvroKind.Union ? CheckBranches(reader, writer, path)
             : !Resolves(reader, writer) ? new ProblemList { { path, $"the writer's {writer} cannot be read as {reader}" } }
             : reader.Kind is AvroKind.Array or AvroKind.Map ? Check(reader.Members[0], writer.Members[0], path.Then("[]"))
-            : reader.Name.Length > 0 ? CheckNamed(reader, writer, path)
+            : reader.Name.Length > 0 ? _known.GetOrAdd((reader, writer), () => CheckNamed(reader, writer, path))
             : [];
     });
 
@@ -51,13 +51,6 @@ internal sealed class AvroCompatibility(SchemaBudget budget)
 
     private ProblemList CheckNamed(AvroType reader, AvroType writer, SchemaPath path)
     {
-        // Record the reader and writer types as compatible while they are being checked. This ends the recursion for types that refer to
-        // themselves.
-        if (!_known.TryAdd((reader, writer), []))
-        {
-            return _known[(reader, writer)];
-        }
-
         ProblemList problems = [];
         if (reader.Size != writer.Size)
         {
@@ -83,8 +76,7 @@ internal sealed class AvroCompatibility(SchemaBudget budget)
             }
         }
 
-        budget.Reserve(problems.Bytes);
-        return _known[(reader, writer)] = problems;
+        return problems;
     }
 
     private void SpendOn(IEnumerable<string> names)

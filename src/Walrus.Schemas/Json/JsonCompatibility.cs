@@ -9,7 +9,9 @@ namespace Walrus.Schemas;
 /// </summary>
 internal sealed partial class JsonCompatibility(SchemaBudget budget)
 {
-    private readonly Dictionary<(JsonRules Reader, JsonCase Writer), ProblemList> _known = [];
+    private static readonly JsonRules AnyString = new() { Kinds = JsonKinds.String };
+
+    private readonly ComparisonCache<(JsonRules Reader, JsonCase Writer)> _known = new(budget);
 
     /// <summary>
     /// Checks that <paramref name="reader"/> accepts the values that satisfy every schema in <paramref name="writer"/>, and returns the
@@ -43,21 +45,7 @@ internal sealed partial class JsonCompatibility(SchemaBudget budget)
         budget.Spend(writer.Rules.Length);
         bool recurses = (writer.Kind & reader.Kinds) is JsonKinds.Object or JsonKinds.Array
             || reader.All.Count + reader.Choices.Count + reader.Subschemas.Count > 0;
-        if (!recurses)
-        {
-            return Compare(reader, writer, path);
-        }
-
-        // Record the reader and writer as compatible while they are being checked. This ends the recursion for schemas that refer to
-        // themselves.
-        if (!_known.TryAdd((reader, writer), []))
-        {
-            return _known[(reader, writer)];
-        }
-
-        ProblemList problems = Compare(reader, writer, path);
-        budget.Reserve(problems.Bytes);
-        return _known[(reader, writer)] = problems;
+        return recurses ? _known.GetOrAdd((reader, writer), () => Compare(reader, writer, path)) : Compare(reader, writer, path);
     });
 
     private ProblemList Compare(JsonRules reader, JsonCase writer, SchemaPath path)
@@ -174,10 +162,12 @@ internal sealed partial class JsonCompatibility(SchemaBudget budget)
             bool isCompatible = !kinds.HasFlag(writer.Kind) || keyword switch
             {
                 "not" => !rules.Kinds.HasFlag(writer.Kind) || own.Any(one => Accepts(one, rules)),
-                "if" => own.Any(one => Accepts(one, rules) && Accepts(rules, one)),
-                "contains" => own.Length > 0 && Accepts(rules, own),
-                "propertyNames" => Accepts(rules, own),
-                _ => Accepts(rules, [.. writer.Rules, .. own]), // These keywords constrain the same value as the writer's rules.
+                "if" => own.Any(one => AreEqual(one, rules)),
+                "then" or "else" => reader.Subschema("if") is not { } condition
+                    || Accepts(rules, [.. writer.Rules, .. BranchesUnder(condition, keyword)]),
+                "contains" => writer.Rules.Any(one => ImpliesContains(one, rules)),
+                "propertyNames" => Accepts(rules, [AnyString, .. own]),
+                _ => Accepts(rules, [.. writer.Rules, .. own]), // A dependent schema constrains the same value as the writer's rules.
             };
             if (!isCompatible)
             {
@@ -186,5 +176,17 @@ internal sealed partial class JsonCompatibility(SchemaBudget budget)
         }
 
         bool Accepts(JsonRules wider, params JsonRules[] narrower) => Check(wider, narrower, path).Count == 0;
+
+        bool AreEqual(JsonRules one, JsonRules other) => Accepts(one, other) && Accepts(other, one);
+
+        IEnumerable<JsonRules> BranchesUnder(JsonRules condition, string keyword) => writer.Rules
+            .Where(one => one.Subschema("if") is { } own && AreEqual(own, condition))
+            .Select(one => one.Subschema(keyword)).OfType<JsonRules>();
+
+        // A wider subschema matches more items, which can exceed maxContains.
+        bool ImpliesContains(JsonRules written, JsonRules contained) => written.Subschema("contains") is { } own
+            && written.MinContains >= reader.MinContains
+            && Accepts(contained, own)
+            && (reader.MaxContains is null || (written.MaxContains <= reader.MaxContains && Accepts(own, contained)));
     }
 }

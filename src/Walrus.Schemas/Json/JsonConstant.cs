@@ -10,7 +10,7 @@ internal sealed class JsonConstant
 
     public JsonConstant(JsonElement value)
     {
-        Number = value.ValueKind == JsonValueKind.Number && value.TryGetDecimal(out decimal number) ? number : null;
+        Number = value.ValueKind == JsonValueKind.Number ? DecimalOf(value) : null;
         Text = Number?.ToString("G29", CultureInfo.InvariantCulture) ?? JsonText.Write(into => JsonText.Copy(value, into, sorts: true));
         (Kind, _size) = value.ValueKind switch
         {
@@ -32,4 +32,10 @@ internal sealed class JsonConstant
 
     /// <summary>Whether the value, or its length or count, is within a bound that applies to its type.</summary>
     public bool IsWithin(JsonBound bound) => (bound with { Value = _size, IsExclusive = false }).Implies(bound, isInteger: false);
+
+    /// <summary>Returns null if the number is too large, or so small that a decimal would round it.</summary>
+    private static decimal? DecimalOf(JsonElement value) => value.TryGetDecimal(out decimal number)
+        && double.Parse(number.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture) == value.GetDouble()
+            ? number
+            : null;
 }

@@ -77,7 +77,13 @@ internal sealed class JsonKeywords(
             case "default":
                 rules.HasDefault = true;
                 break;
-            case "pattern" or "minContains" or "maxContains" or "$dynamicRef" or "$recursiveRef":
+            case "minContains" when value.ValueKind == JsonValueKind.Number:
+                rules.MinContains = value.GetDouble();
+                break;
+            case "maxContains" when value.ValueKind == JsonValueKind.Number:
+                rules.MaxContains = value.GetDouble();
+                break;
+            case "pattern" or "$dynamicRef" or "$recursiveRef":
             case "uniqueItems" when value.ValueKind == JsonValueKind.True:
                 JsonKinds applies = name == "pattern" ? JsonKinds.String : name[0] == '$' ? JsonKinds.All : JsonKinds.Array;
                 _ = rules.Literals.Add((applies, $"{name} {JsonText.Write(value.WriteTo)}"));

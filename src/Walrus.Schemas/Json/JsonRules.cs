@@ -59,6 +59,10 @@ internal sealed class JsonRules
 
     public decimal? MultipleOf { get; set; }
 
+    public double MinContains { get; set; } = 1;
+
+    public double? MaxContains { get; set; }
+
     public bool HasDefault { get; set; }
 
     public Dictionary<string, JsonRules> Properties { get; } = new(StringComparer.Ordinal);

@@ -51,7 +51,14 @@ internal sealed partial class JsonSchemaParser(SchemaBudget budget)
     private Uri? TryResolve(Uri parent, string name)
     {
         ReserveCopyOf(parent);
-        return Uri.TryCreate(parent, name, out Uri? uri) ? uri : null;
+        try
+        {
+            return Uri.TryCreate(parent, name, out Uri? uri) ? uri : null;
+        }
+        catch (IndexOutOfRangeException)
+        {
+            return null; // .NET throws this for a file URI whose host is a bidirectional control character.
+        }
     }
 
     private string DocumentOf(Uri uri)
@@ -112,6 +119,7 @@ internal sealed partial class JsonSchemaParser(SchemaBudget budget)
         if ((at.Json.Find("$id") ?? at.Json.Find("id")).AsString() is { } id && TryResolve(at.Base, id) is { } uri)
         {
             _ = _resources.TryAdd(uri.AbsoluteUri.TrimEnd('#'), at);
+            at.HasOwnBase = uri != at.Base; // Equality ignores the fragment.
             at.Base = uri;
         }
 
@@ -152,11 +160,23 @@ internal sealed partial class JsonSchemaParser(SchemaBudget budget)
         string[] parts = target.Split('#', 2);
         string fragment = Uri.UnescapeDataString(parts.ElementAtOrDefault(1) ?? "");
         string anchor = fragment is "" or ['/', ..] ? "" : "#" + fragment;
+
+        // A pointer stays in its own document, even if a copied $id gives another document the same URI.
+        if (parts[0].Length == 0 && anchor.Length == 0 && Follow(from.Resource, fragment) is { } local)
+        {
+            return local;
+        }
+
         Location? found = parts[0].Length == 0
             ? _resources.GetValueOrDefault(DocumentOf(from.Base) + anchor)
             : _resources.GetValueOrDefault(DocumentOf(Resolve(from.Base, parts[0])) + anchor)
                 ?? _resources.GetValueOrDefault(DocumentOf(Resolve(Origin, parts[0])) + anchor);
-        foreach (string key in fragment.Split('/').Skip(1))
+        return Follow(found, fragment);
+    }
+
+    private Location? Follow(Location? found, string pointer)
+    {
+        foreach (string key in pointer.Split('/').Skip(1))
         {
             found = found is null
                 ? null : Child(found, key.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal));
@@ -171,6 +191,11 @@ internal sealed partial class JsonSchemaParser(SchemaBudget budget)
         public JsonElement Json => json;
 
         public Uri Base { get; set; } = uri;
+
+        public bool HasOwnBase { get; set; }
+
+        /// <summary>The schema that <c>#</c> refers to.</summary>
+        public Location Resource => parent is null || HasOwnBase ? this : parent.Resource;
 
         public JsonRules? Rules { get; set; }
 

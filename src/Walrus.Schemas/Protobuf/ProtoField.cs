@@ -73,6 +73,9 @@ internal sealed partial class ProtoField : ProtoMember
     /// <summary>Whether the zero value is the same as no value. Set by the linker.</summary>
     public bool HasImplicitPresence { get; set; }
 
+    /// <summary>Whether the label or a feature of editions requires a value. Set by the linker.</summary>
+    public bool IsRequired { get; set; }
+
     public bool IsRepeated => Label == ProtoLabel.Repeated;
 
     public ProtoMessage? Message => NamedType as ProtoMessage;

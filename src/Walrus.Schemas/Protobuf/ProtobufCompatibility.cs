@@ -32,7 +32,7 @@ internal sealed class ProtobufCompatibility(ProtoFile reader, ProtoFile writer, 
         return _problems;
     }
 
-    /// <summary>Maps all field types that share an encoding to one representative type.</summary>
+    /// <summary>Maps all field types that share an encoding to one representative type. Delimiting is compared separately.</summary>
     private static ProtoType EncodingOf(ProtoType type) => type switch
     {
         ProtoType.Int32 or ProtoType.Uint32 or ProtoType.Uint64 or ProtoType.Bool or ProtoType.Enum =>
@@ -41,6 +41,7 @@ internal sealed class ProtobufCompatibility(ProtoFile reader, ProtoFile writer, 
         ProtoType.String => ProtoType.Bytes,
         ProtoType.Sfixed32 => ProtoType.Fixed32,
         ProtoType.Sfixed64 => ProtoType.Fixed64,
+        ProtoType.Group => ProtoType.Message,
         _ => type,
     };
 
@@ -88,7 +89,7 @@ internal sealed class ProtobufCompatibility(ProtoFile reader, ProtoFile writer, 
             {
                 CheckField(field, old, path.Then(field.Name));
             }
-            else if (old.Label == ProtoLabel.Required)
+            else if (old.IsRequired)
             {
                 _problems.Add(path.Then(old.Name), "the reader lacks this required field");
             }
@@ -96,7 +97,7 @@ internal sealed class ProtobufCompatibility(ProtoFile reader, ProtoFile writer, 
 
         foreach (ProtoField field in read.Fields)
         {
-            if (field.Label == ProtoLabel.Required && written.FindField(field.Number) is null)
+            if (field.IsRequired && written.FindField(field.Number) is null)
             {
                 _problems.Add(path.Then(field.Name), "the writer lacks this required field");
             }
@@ -131,6 +132,10 @@ internal sealed class ProtobufCompatibility(ProtoFile reader, ProtoFile writer, 
             string reason = $"the writer's {written.TypeText} cannot be read as {read.TypeText}";
             budget.SpendOn(reason);
             _problems.Add(path, reason);
+        }
+        else if (isMessage && read.IsDelimited != written.IsDelimited)
+        {
+            _problems.Add(path, "a message field cannot change between the delimited (group) and the length-prefixed encoding");
         }
         else if (isMessage)
         {

@@ -67,8 +67,11 @@ internal sealed class ProtobufLinker(List<(string Name, string Text)> references
                 Resolve(field, scope, names);
                 field.IsDelimited = field.Type == ProtoType.Group || (field.Map is null && scope is not ProtoMessage { IsMapEntry: true }
                     && (field.Options?.FindFeature("message_encoding") ?? encoding) == "DELIMITED");
-                field.HasImplicitPresence = field is { Label: ProtoLabel.None, Oneof: null, Extendee: null, Message: null }
-                    && (field.Options?.FindFeature("field_presence") ?? presence) == "IMPLICIT";
+                string? ownPresence = field is { Label: ProtoLabel.None, Oneof: null, Extendee: null }
+                    ? field.Options?.FindFeature("field_presence") ?? presence
+                    : null;
+                field.HasImplicitPresence = field.Message is null && ownPresence == "IMPLICIT";
+                field.IsRequired = field.Label == ProtoLabel.Required || ownPresence == "LEGACY_REQUIRED";
             }
             else if (declaration is ProtoMethod method)
             {
