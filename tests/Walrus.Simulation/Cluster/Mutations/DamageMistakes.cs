@@ -7,6 +7,10 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>A flush that fails counts as one that succeeded.</summary>
 internal sealed class AcknowledgesAFailedFlush : Mistake
 {
+    public override bool CanShowIn(ClusterPlan plan) => plan.Faults
+        .SkipWhile(static fault => fault.Kind != FaultKind.FlushFails)
+        .Any(static fault => fault.Kind == FaultKind.PowerCutAll);
+
     public override IFileSystem Files(IFileSystem right) => new Deaf(right);
 
     private sealed class Deaf(IFileSystem disk) : FilesInFront(disk)

@@ -35,6 +35,9 @@ internal class Mistake
     /// <summary>Where the search for it begins.</summary>
     public virtual int FirstSeed => 1;
 
+    /// <summary>False if a seed lacks the faults that this bug needs, so that the search skips it.</summary>
+    public virtual bool CanShowIn(ClusterPlan plan) => true;
+
     public virtual bool IsFoundBy(Exception? failure) => failure is not null;
 
     public virtual IFileSystem Files(IFileSystem right) => right;

@@ -81,23 +81,25 @@ internal static class MistakeList
         [nameof(MovesOneCopyTooMany)] = 16,
         [nameof(ForgetsWhatIsDoneAhead)] = 135,
         [nameof(ShowsWhatIsNotCommitted)] = 72,
-        [nameof(AcknowledgesAFailedFlush)] = 557,
         [nameof(LeavesDamageAlone)] = 114,
         [nameof(TakesDamageForTheEnd)] = 114,
-        [nameof(TrimsOneMoreThanItMust)] = 134,
+        [nameof(TrimsOneMoreThanItMust)] = 175,
         [nameof(ServesOffsetsUnconfirmed)] = KafkaPlan.FirstSeed + 4,
-        [nameof(NamesItselfCoordinator)] = KafkaPlan.FirstSeed + 4,
+        [nameof(NamesItselfCoordinator)] = KafkaPlan.FirstSeed + 16,
         [nameof(GuessesHighWatermark)] = KafkaPlan.FirstSeed + 4,
         [nameof(RestartsSessionsAtRollover)] = KafkaPlan.FirstSeed + 1,
-        [nameof(ServesStaleCompactedReplicas)] = CompactionPlan.FirstSeed + 88,
-        [nameof(TrustsUploads)] = TierPlan.FirstSeed + 14,
+        [nameof(ServesStaleCompactedReplicas)] = CompactionPlan.FirstSeed + 64,
+        [nameof(TrustsUploads)] = TierPlan.FirstSeed + 5,
     };
 
     /// <summary>The seeds to try, the best first.</summary>
-    public static IEnumerable<int> Seeds(Mistake mistake, int seedsMax) =>
-        FoundBy.TryGetValue(mistake.Name, out int seed)
-            ? Enumerable.Range(mistake.FirstSeed, seedsMax).Prepend(seed)
-            : Enumerable.Range(mistake.FirstSeed, seedsMax);
+    public static IEnumerable<int> Seeds(Mistake mistake, int seedsMax)
+    {
+        IEnumerable<int> seeds = Enumerable.InfiniteSequence(mistake.FirstSeed, 1)
+            .Where(seed => mistake.CanShowIn(ClusterPlan.Of(seed)))
+            .Take(seedsMax);
+        return FoundBy.TryGetValue(mistake.Name, out int known) ? seeds.Prepend(known) : seeds;
+    }
 
     public static Mistake Find(string name) => name == nameof(Mistake) ? Mistake.None : All.Single(mistake => mistake.Name == name);
 }
