@@ -231,15 +231,21 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         ReadRequest request =
             new(new SegmentId(partition, segment.Number), place.From, segment.SealedEnd, place.BytesMax) { AreStored = place.AreStored };
         bool isLed = _leadership.IsLed(segment);
+        bool isCompacted = metadata.Compaction.Last?.Segment == segment.Number;
         string? problem = null;
         string reason = segment.IsSealed ? "no replica is reachable" : "the segment is being sealed, or its leader is unreachable";
         NodeId nearby = await _nearby.FindAsync(partition, segment, place.From, Watermarks, cancellationToken);
         foreach (NodeId node in Sources(segment, view.Own.Node, nearby))
         {
             using SegmentChunk? piece = await peers.ReadAsync(node, request, cancellationToken);
+            if (!isCompacted && StartsAfter(piece, place.From) && await CheckStartAsync(partition, place.From) is { } trimmed)
+            {
+                return trimmed;
+            }
+
             if (piece is { Header.Status: ReplicaReadStatus.Batches } && Unpack(node, request, piece, place) is { } read)
             {
-                return read with { Start = metadata.Start, IsCompacted = metadata.Compaction.Last?.Segment == segment.Number };
+                return read with { Start = metadata.Start, IsCompacted = isCompacted };
             }
 
             // Only a confirmed leader with a readable replica can report the log end.
@@ -263,7 +269,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             using SegmentChunk? piece = Remote is null ? null : await Remote.ReadAsync(request, cancellationToken);
             if (piece is { Header.Status: ReplicaReadStatus.Batches } && Unpack(view.Own.Node, request, piece, place) is { } read)
             {
-                return read with { Start = metadata.Start, IsCompacted = metadata.Compaction.Last?.Segment == segment.Number };
+                return read with { Start = metadata.Start, IsCompacted = isCompacted };
             }
 
             problem = piece is null
@@ -272,6 +278,25 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
         }
 
         return Ended(PartitionReadStatus.Unavailable, metadata.Start, $"segment {view.State.NameOf(request.Segment)}: {problem ?? reason}");
+    }
+
+    private static bool StartsAfter(SegmentChunk? piece, Offset from)
+    {
+        ReadOnlySpan<byte> batches = piece is { Header.Status: ReplicaReadStatus.Batches } ? piece.Batches.Span : [];
+        return RecordBatches.TryTake(ref batches, out BatchSummary first) && first.First > from;
+    }
+
+    /// <summary>
+    /// A replica skips the records that it has trimmed, and it may know a later log start offset than this node. Returns null if
+    /// <paramref name="from"/> is still in the log, and otherwise the result of the read.
+    /// </summary>
+    private async ValueTask<PartitionRead?> CheckStartAsync(PartitionId partition, Offset from)
+    {
+        bool isCurrent = Lease is null || await Lease.RenewAsync();
+        Offset start = view.State.FindPartition(partition)?.Start ?? Offset.Zero;
+        return from < start ? Ended(PartitionReadStatus.OutOfRange, start)
+            : isCurrent ? null
+            : Ended(PartitionReadStatus.Unavailable, start, "this node cannot reach the metadata leader to confirm the log start offset");
     }
 
     /// <summary>Returns the replicas to try, in order.</summary>

@@ -60,17 +60,20 @@ internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider 
         return Check();
     }
 
-    /// <summary>Catches up with the metadata leader now.</summary>
-    public Task RenewAsync() => RenewAsync(time.GetTimestamp());
+    /// <summary>Catches up with the metadata leader now. Returns false if that fails.</summary>
+    public Task<bool> RenewAsync() => RenewAsync(time.GetTimestamp());
 
-    private async Task RenewAsync(long began)
+    private async Task<bool> RenewAsync(long began)
     {
-        if (await catchUp())
+        bool isCurrent = await catchUp();
+        if (isCurrent)
         {
             lock (_gate)
             {
                 _confirmedAt = Math.Max(began, _confirmedAt ?? began);
             }
         }
+
+        return isCurrent;
     }
 }

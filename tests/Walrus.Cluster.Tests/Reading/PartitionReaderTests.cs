@@ -57,6 +57,34 @@ public sealed class PartitionReaderTests
         (await nodes[4].Reader.LendAsync(Logs, new Offset(16), 1, CancellationToken.None)).Newest.ShouldBe(Segment(4));
     }
 
+    [Theory]
+    [InlineData(true, PartitionReadStatus.OutOfRange)]
+    [InlineData(false, PartitionReadStatus.Unavailable)]
+    public async Task Read_BelowAStartThatOnlyTheReplicasKnow_SkipsNoRecords(bool reachesMetadataLeader, PartitionReadStatus expected)
+    {
+        await using TestNodes nodes = await ThreeAsync();
+        await nodes[1].Replicas[Id(1)].Log.TrimAsync(new Offset(9), CancellationToken.None);
+        await nodes[2].Replicas[Id(1)].Log.TrimAsync(new Offset(9), CancellationToken.None);
+        nodes.Cluster.Do(new RaiseLevel(FormatLevel.Three, Seed));
+        TestNode stale = nodes[4];
+        PartitionReader reader = new(stale.View, stale.Peers, stale.Replicas, stale.Peers.Log, TimeProvider.System)
+        {
+            Lease = new MetadataLease(CatchUpAsync, TimeProvider.System),
+        };
+
+        (await reader.ReadAsync(Logs, Offset.Zero, 1, CancellationToken.None)).Status.ShouldBe(expected);
+
+        async ValueTask<bool> CatchUpAsync()
+        {
+            if (reachesMetadataLeader)
+            {
+                await nodes.Cluster.ProposeAsync(new AdvanceStarts([new PartitionStart(Logs, new Offset(9))]), CancellationToken.None);
+            }
+
+            return reachesMetadataLeader;
+        }
+    }
+
     [Fact]
     public async Task Read_OfALaggingFollower_AsksTheLeader()
     {

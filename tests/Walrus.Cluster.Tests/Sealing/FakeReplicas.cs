@@ -165,7 +165,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
             throw new StoreCorruptException("journal/1", 0, "a test damaged it");
         }
 
-        return copy.Log.ReadBatches(from, bytesMax, Visibility.Written);
+        return copy.Log.ReadBatches(from < copy.Base ? from : Offset.Max(from, copy.Log.Start), bytesMax, Visibility.Written);
     }
 
     public async ValueTask CommittedBeyondAsync(SegmentId segment, Offset seen, CancellationToken cancellationToken)
