@@ -110,6 +110,30 @@ public sealed class StateLimitTests : IDisposable
     }
 
     [Fact]
+    public async Task IdleConnections_AfterOneLargeResponseEach_DoNotKeepItInMemory()
+    {
+        await using NodeProcess node = await NodeProcess.StartAsync(new NodeSettings(_folder.Path)
+        {
+            Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{192 << 20:X}" },
+        });
+        string suffix = new('n', 30_000);
+        string topics = string.Join(',', Enumerable.Range(10, 40).Select(number => $"{{'name':'{number}{suffix}'}}"));
+        List<KafkaLine> connections = [];
+        try
+        {
+            while (connections.Count < 120)
+            {
+                connections.Add(await KafkaLine.ConnectAsync(node.Client));
+                (await CallAsync(connections[^1], "Metadata", 9, $"'topics':[{topics}]"))["topics"]!.AsArray().Count.ShouldBe(40);
+            }
+        }
+        finally
+        {
+            connections.ForEach(static connection => connection.Dispose());
+        }
+    }
+
+    [Fact]
     public async Task Request_ThatRepeatsAnItem_GetsOneResultForIt()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);

@@ -11,11 +11,12 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
     /// <summary>The smallest payload that is referenced instead of copied. Smaller payloads are cheaper to copy.</summary>
     private const int BorrowedBytesMin = 4 * 1024;
 
-    private const int RetainedBytesMax = 64 * 1024;
+    private const int RetainedBytesMax = 4 * 1024;
+    private const int PooledBytesMax = 64 * 1024;
     private const int FirstBytes = 256;
 
     private readonly List<(int At, ReadOnlyMemory<byte> Bytes)> _borrowed = [];
-    private byte[] _written = new byte[FirstBytes];
+    private byte[] _written = [];
     private int _length;
     private long _borrowedBytes;
     private int _lengthAt;
@@ -56,7 +57,10 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
         int needed = _length + Math.Max(sizeHint, 1);
         if (needed > _written.Length)
         {
-            Array.Resize(ref _written, (int)Math.Min(Math.Max((long)needed, _written.Length * 2L), Array.MaxLength));
+            int size = (int)Math.Clamp(Math.Max(needed, _written.Length * 2L), FirstBytes, Array.MaxLength);
+            byte[] larger = size <= PooledBytesMax ? ArrayPool<byte>.Shared.Rent(size) : new byte[size];
+            _written.AsSpan(0, _length).CopyTo(larger);
+            Replace(larger);
         }
 
         return _written.AsMemory(_length);
@@ -95,12 +99,26 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
         }
     }
 
-    /// <summary>Resets the buffer after sending, and releases an oversized array.</summary>
+    /// <summary>Resets the buffer after sending, and keeps only a small array.</summary>
     public void Clear()
     {
         _borrowed.Clear();
         _borrowedBytes = 0;
         _length = 0;
-        _written = _written.Length > RetainedBytesMax ? new byte[FirstBytes] : _written;
+        if (_written.Length > RetainedBytesMax)
+        {
+            Replace([]);
+            _borrowed.TrimExcess();
+        }
+    }
+
+    private void Replace(byte[] array)
+    {
+        if (_written.Length is > 0 and <= PooledBytesMax)
+        {
+            ArrayPool<byte>.Shared.Return(_written);
+        }
+
+        _written = array;
     }
 }

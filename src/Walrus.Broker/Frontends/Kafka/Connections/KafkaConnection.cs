@@ -6,6 +6,7 @@ using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Network;
 using Walrus.Broker.Security;
+using Walrus.Cluster;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Connections;
@@ -181,7 +182,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         Task<KafkaReply> reply = HandleAsync(call, lease);
         Pending pending = new(header, reply, startedAt, isBare);
         // A Fetch counts as finished only once its response is sent, so a connection buffers at most one Fetch response.
-        Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : reply;
+        Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : WithoutResultAsync(reply);
         _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);
         await _pending.Writer.WriteAsync(pending);
         if (header.Range.Key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
@@ -194,6 +195,9 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
 
         return true;
     }
+
+    /// <summary>An idle connection keeps its last request's task, which therefore must not hold the response.</summary>
+    private static async Task WithoutResultAsync(Task reply) => await reply.Quietly();
 
     private async Task<KafkaReply> HandleAsync(KafkaCall call, MemoryLease? lease)
     {
@@ -231,19 +235,24 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private async Task WriteAsync()
     {
         bool isBroken = false;
-        await foreach (Pending pending in _pending.Reader.ReadAllAsync())
-        {
-            if (isBroken)
-            {
-                await ForgetAsync(pending.Reply);
-            }
-            else if (!await RespondAsync(pending))
-            {
-                isBroken = true;
-                Stop();
-            }
 
-            pending.Sent.TrySetResult();
+        // The enumerator of ReadAllAsync would keep the last response while the connection is idle.
+        while (await _pending.Reader.WaitToReadAsync())
+        {
+            while (_pending.Reader.TryRead(out Pending? pending))
+            {
+                if (isBroken)
+                {
+                    await ForgetAsync(pending.Reply);
+                }
+                else if (!await RespondAsync(pending))
+                {
+                    isBroken = true;
+                    Stop();
+                }
+
+                pending.Sent.TrySetResult();
+            }
         }
     }
 
@@ -333,6 +342,11 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         foreach (ReadOnlyMemory<byte> piece in _responses.Pieces())
         {
             await _output.WriteAsync(piece, _idle.Token);
+        }
+
+        if (_responses.Length > ClientMemory.UncountedBytes)
+        {
+            await _output.WriteAsync(ReadOnlyMemory<byte>.Empty, _idle.Token); // A socket references the last buffer that it has sent.
         }
 
         Volatile.Write(ref _sendingSince, IFrameIdleTarget.NotInFrame);

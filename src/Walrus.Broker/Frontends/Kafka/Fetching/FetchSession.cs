@@ -288,5 +288,11 @@ internal sealed class FetchSession(KafkaContext context) : IDisposable
                 _ = _topics.Remove(partition.Topic);
             }
         }
+
+        // Unused capacity does not count against the node's limit.
+        _topics.Values.ToList().ForEach(static topic => topic.TrimExcess());
+        _topics.TrimExcess();
+        _watched.TrimExcess();
+        _active.TrimExcess();
     }
 }
