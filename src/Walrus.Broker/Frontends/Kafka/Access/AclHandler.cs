@@ -115,7 +115,7 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             return [.. results.Select(static result => result.User).OfType<User>().Select(static user => new SetUser(user))];
         });
         string? reason = error == KafkaError.PolicyViolation
-            ? "The change was rejected: it would leave no administrator with a password, or exceed the user limit."
+            ? $"The change would exceed the limit of {Limits.UsersMax} users, or leave no administrator with a password."
             : error == KafkaError.InvalidRequest ? $"The request has an invalid user, or more than {Limits.AccessChangesMax} users."
             : null;
         return new AlterScramUsersResponse([.. users.Zip(results, (user, result) =>
