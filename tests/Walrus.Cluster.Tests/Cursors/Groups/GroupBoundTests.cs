@@ -15,14 +15,27 @@ public sealed class GroupBoundTests
     private static readonly TimeSpan Visibility = TimeSpan.FromHours(1);
 
     [Fact]
+    public void Deliveries_OfThousandsOfGroupsThatNeverAcknowledge_LeaveRoomForAnotherGroup()
+    {
+        GroupBudget budget = new();
+        for (int group = 0; group < 5_000; group++)
+        {
+            budget.Add(budget.Fit(Limits.GroupInFlightMax, tracked: 0));
+        }
+
+        budget.Fit(100, tracked: 0).ShouldBe(64);
+        budget.Fit(100, tracked: 64).ShouldBe(0);
+    }
+
+    [Fact]
     public void Deliveries_AtTheNodesLimit_FillTheirBudgetAndCountARejection()
     {
         GroupBudget budget = new() { Total = new StateBudgets(0, NullLogger.Instance).NativeDeliveries };
         budget.Add(Limits.GroupsInFlightMax - 3);
 
-        budget.Add(budget.Fit(10));
+        budget.Add(budget.Fit(10, tracked: 0));
         (budget.Bytes, budget.Total.Rejections).ShouldBe((budget.Total.Limit, 0));
-        budget.Fit(10).ShouldBe(0);
+        budget.Fit(10, tracked: 0).ShouldBe(0);
         budget.Total.Rejections.ShouldBe(1);
     }
 

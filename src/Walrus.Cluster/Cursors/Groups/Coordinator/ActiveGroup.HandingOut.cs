@@ -35,7 +35,7 @@ internal sealed partial class ActiveGroup
                 : Math.Min(head.Question.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
             freshRoom = isAutoAck
                 ? room
-                : _owner.Context.Groups.Fit(Math.Min(room, Limits.GroupInFlightMax - _deliveries.Tracked));
+                : _owner.Context.Groups.Fit(Math.Min(room, Limits.GroupInFlightMax - _deliveries.Tracked), _deliveries.Tracked);
         }
 
         using GroupSearch search = new(_owner.Context.View.State, room, freshRoom);

@@ -233,7 +233,7 @@ internal sealed partial class ActiveGroup
 
             // At the limit on unacknowledged records, a TAKE can still be served, because it leaves no record in flight.
             _deliveries.Expire(Now);
-            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Context.Groups.Room == 0;
+            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Context.Groups.RoomFor(_deliveries.Tracked) == 0;
             return (isFull ? _waiting.Find(static turn => turn.Question.Verb == GroupVerb.Take) : null) ?? _waiting[0];
         }
     }

@@ -5,6 +5,10 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class GroupBudget
 {
+    /// <summary>The last third is only for each group's first records, so that large groups cannot block the others.</summary>
+    private const int Reserve = Limits.GroupsInFlightMax / 3;
+    private const int ReservePerGroup = 64;
+
     private long _entries;
     private long _stamps;
 
@@ -18,13 +22,20 @@ internal sealed class GroupBudget
 
     public long Bytes => Volatile.Read(ref _entries) * StateBudgets.DeliveryBytes;
 
-    /// <summary>Returns how many of the <paramref name="wanted"/> records fit. Counts a rejection if none does.</summary>
-    public int Fit(int wanted)
+    /// <summary>How many more records a group may deliver if it has <paramref name="tracked"/> unacknowledged ones.</summary>
+    public int RoomFor(int tracked)
     {
         int room = Room;
+        return Math.Clamp(Math.Max(room - Reserve, ReservePerGroup - tracked), 0, room);
+    }
+
+    /// <summary>Returns how many of the <paramref name="wanted"/> records fit. Counts a rejection if none does.</summary>
+    public int Fit(int wanted, int tracked)
+    {
+        int room = RoomFor(tracked);
         if (room == 0)
         {
-            Total.Reject(Bytes + StateBudgets.DeliveryBytes, Total.Limit);
+            Total.Reject(Bytes + StateBudgets.DeliveryBytes, allowed: Bytes);
         }
 
         return Math.Min(wanted, room);
