@@ -181,8 +181,8 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         };
         Task<KafkaReply> reply = HandleAsync(call, lease);
         Pending pending = new(header, reply, startedAt, isBare);
-        // A Fetch counts as finished only once its response is sent, so a connection buffers at most one Fetch response.
-        Task ended = header.Range.Key == ApiKey.Fetch ? pending.Sent.Task : WithoutResultAsync(reply);
+        // Except for Produce, a request ends when its response is sent, so a client that does not read holds only one large response.
+        Task ended = isProduce ? WithoutResultAsync(reply) : pending.Sent.Task;
         _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);
         await _pending.Writer.WriteAsync(pending);
         if (header.Range.Key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
