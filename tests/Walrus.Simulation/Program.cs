@@ -12,8 +12,8 @@ return args switch
     ["cluster-explain", var seed] => ClusterCampaign.Explain(Number(seed), nameof(Mistake)),
     ["cluster-work", var first, var seeds, var stride, var mistake] =>
         ClusterCampaign.Work(Number(first), Number(seeds), Number(stride), mistake),
-    ["cluster-survey", var first, var seeds, .. { Length: <= 1 } feature] =>
-        ClusterCampaign.Work(Number(first), Number(seeds), stride: 1, nameof(Mistake), stopsAtFailure: false, feature.FirstOrDefault()),
+    ["cluster-survey", var first, var seeds, .. var features] =>
+        ClusterCampaign.Work(Number(first), Number(seeds), stride: 1, nameof(Mistake), stopsAtFailure: false, features),
     ["cluster-explain", var seed, var mistake] => ClusterCampaign.Explain(Number(seed), mistake),
     ["cluster-shorten", var seed, var mistake] => ClusterCampaign.Shorten(Number(seed), mistake),
     _ => Usage(),
@@ -35,7 +35,7 @@ static int Usage()
         cluster-shorten SEED MISTAKE           with as few faults as it takes; "Mistake" for none
         cluster-mistakes SEEDS AT STRIDE       of every STRIDE mistakes the one at AT
         cluster-work FIRST SEEDS STRIDE MISTAKE   in this process, a line for each
-        cluster-survey FIRST SEEDS [FEATURE]      the same, but continues after a failure; only seeds with that feature
+        cluster-survey FIRST SEEDS [FEATURE...]   the same, but continues after a failure; only seeds with those features
         """);
     return 2;
 }

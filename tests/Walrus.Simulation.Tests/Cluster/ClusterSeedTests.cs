@@ -100,6 +100,7 @@ public sealed class ClusterSeedTests
     [InlineData(50_200_423)]
     [InlineData(60_001_805)]
     [InlineData(200_002_967)]
+    [InlineData(200_003_527)]
     [InlineData(60_013_165)]
     [InlineData(200_000_113)]
     [InlineData(200_000_438)]

@@ -46,12 +46,12 @@ internal static class ClusterCampaign
     }
 
     /// <summary>Runs seeds one after another in this process, a line for each.</summary>
-    public static int Work(int first, int seeds, int stride, string mistake, bool stopsAtFailure = true, string? feature = null)
+    public static int Work(int first, int seeds, int stride, string mistake, bool stopsAtFailure = true, params string[] features)
     {
         (Mistake wrong, int exitCode) = (MistakeList.Find(mistake), 0);
         for (int seed = first; seed < first + seeds && (exitCode == 0 || !stopsAtFailure); seed += stride)
         {
-            if (feature is not null && !Features.Of(seed).Flags.Contains((feature, true)))
+            if (!features.All(feature => Features.Of(seed).Flags.Contains((feature, true))))
             {
                 continue;
             }

@@ -40,7 +40,9 @@ internal sealed record LastingFault(LastingFaultKind Kind, int Dice, TimeSpan At
     /// <summary>Starts the fault. Returns the node without which the others are healthy and connected, or 0 if all are.</summary>
     public int Start(ClusterWorld world)
     {
-        int[] nodes = [.. world.Nodes.Select((_, index) => world.Nodes[(Dice + index) % world.Nodes.Count])];
+        IEnumerable<int> drawn = world.Nodes.Select((_, index) => world.Nodes[(Dice + index) % world.Nodes.Count]);
+        int[] nodes = [.. world.LastingFaultOrder.Intersect(world.Nodes).Union(drawn)];
+        world.LastingFaultOrder = nodes;
         world.Note($"{Kind} of node {nodes[0]} starts");
         switch (Kind)
         {

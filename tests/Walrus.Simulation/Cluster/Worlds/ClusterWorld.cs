@@ -67,6 +67,9 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>The nodes that are to be there, up or not.</summary>
     public List<int> Nodes { get; }
 
+    /// <summary>The order in which the lasting fault picks nodes. It stays the same when others join or leave.</summary>
+    public int[] LastingFaultOrder { get; set; } = [];
+
     public MemberPerformer Members { get; }
 
     /// <summary>The partitions that clients use.</summary>
