@@ -206,12 +206,15 @@ public static class RolloverPolicy
         return !isCoordinator || HasTooManyCoordinators(state, own, placement) ? RolloverReason.Balance : null;
     }
 
-    /// <summary>Moving a coordinator makes some clients rejoin their groups, so it must not make up for rotating leaders.</summary>
+    /// <summary>
+    /// Moving a coordinator makes some clients rejoin their groups, so evenly spread coordinators stay. With two more than another node,
+    /// this node would have to return every partition that rotates to it.
+    /// </summary>
     private static bool HasTooManyCoordinators(ClusterMetadata state, NodeId own, PlacementFacts placement)
     {
         Dictionary<NodeId, int> counts = state.Topics.Values.Where(static topic => topic.IsInternal)
             .SelectMany(static topic => topic.Partitions).CountBy(static partition => partition.Last.Leader.Node).ToDictionary();
-        return counts[own] > placement.Leaders.Min(candidate => counts.GetValueOrDefault(candidate.Incarnation.Node)) + ImbalanceMax;
+        return counts[own] > placement.Leaders.Min(candidate => counts.GetValueOrDefault(candidate.Incarnation.Node)) + 1;
     }
 }
 

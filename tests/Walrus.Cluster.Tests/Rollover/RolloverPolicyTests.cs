@@ -26,7 +26,8 @@ public sealed class RolloverPolicyTests
     }
 
     [Theory]
-    [InlineData(2, false)]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
     [InlineData(3, true)]
     public void Balancing_OfAnOverloadedNode_MovesCoordinatorsOnlyIfItHasTooMany(int coordinators, bool moves)
     {
