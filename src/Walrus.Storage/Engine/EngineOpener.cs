@@ -152,6 +152,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         var flusher = new Flusher(writer, health, meter, time, events);
         var committer = new Committer(writer, flusher, health, _workers);
         var codecs = new Codecs();
+        var reserve = new DiskReserve(
+            files, _folders.Root, DiskReserve.BytesFor(options.JournalFileBytes, options.JournalFilesMax), () => ring.BytesToCome);
         var context = new EngineContext
         {
             Time = time,
@@ -164,8 +166,8 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             Writer = writer,
             Flusher = flusher,
             Committer = committer,
-            Reserve = new DiskReserve(
-                files, _folders.Root, DiskReserve.BytesFor(options.JournalFileBytes, options.JournalFilesMax), () => ring.BytesToCome),
+            Reserve = reserve,
+            IoBudget = new IoBudget(time, () => reserve.IsLow),
             Catalog = catalog,
             Packs = new PackSet(
                 files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number))),

@@ -8,6 +8,9 @@ public sealed partial class LogEngine
     /// <summary>How long the current flush of the journal has been running, or zero if none is running.</summary>
     public TimeSpan CurrentFlushDuration => _context.Flusher.RunningTime;
 
+    /// <summary>The budget of the engine's background I/O. A host charges its own background reads and writes to it too.</summary>
+    public IoBudget IoBudget => _context.IoBudget;
+
     /// <summary>
     /// Waits in the write queue like an append, so the duration of the call shows how long writes wait for the disk. Returns the disk
     /// space, or null if it is unknown. Also flushes the journal if the disk has been idle for five seconds.

@@ -34,6 +34,9 @@ internal interface IFile : IReadOnlyFile
     /// </summary>
     bool PunchHole(long position, long bytes);
 
+    /// <summary>True if the file is known to have no name left: it was deleted, and no hard link refers to it.</summary>
+    bool IsUnlinked => false;
+
     /// <summary>Advises the system to drop the file's flushed pages from its cache.</summary>
     void LeaveCache()
     {

@@ -146,6 +146,39 @@ internal static partial class LibC
     /// <summary>The ioctl request FICLONE, passed to <see cref="ShareBlocks"/>.</summary>
     public const uint ShareBlocksRequest = 0x40049409;
 
+    /// <summary>Returns the number of hard links to an open file, or null if the system cannot report it.</summary>
+    [SupportedOSPlatform("linux")]
+    public static uint? CountLinks(SafeFileHandle file)
+    {
+        const int AtEmptyPath = 0x1000;
+        const uint LinksField = 4;
+        try
+        {
+            return GetStatus(file, string.Empty, AtEmptyPath, LinksField, out FileStatus status) == 0 && (status.Fields & LinksField) != 0
+                ? status.Links
+                : null;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return null; // glibc before 2.28, and musl before 1.2.5.
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
+    [SupportedOSPlatform("linux")]
+    private static partial int GetStatus(SafeFileHandle file, string path, int flags, uint fields, out FileStatus status);
+
+    /// <summary>struct statx. Unlike struct stat, it has the same layout on every architecture.</summary>
+    [StructLayout(LayoutKind.Explicit, Size = 256)]
+    private struct FileStatus
+    {
+        [FieldOffset(0)]
+        public uint Fields;
+
+        [FieldOffset(16)]
+        public uint Links;
+    }
+
     /// <summary>struct iovec.</summary>
     [StructLayout(LayoutKind.Sequential)]
     internal unsafe struct Vector

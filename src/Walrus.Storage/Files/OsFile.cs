@@ -31,6 +31,9 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
     }
 
     /// <inheritdoc/>
+    public bool IsUnlinked => OperatingSystem.IsLinux() && LibC.CountLinks(handle) == 0;
+
+    /// <inheritdoc/>
     public void Allocate(long length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);

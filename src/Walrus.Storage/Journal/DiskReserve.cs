@@ -8,7 +8,10 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class DiskReserve(IFileSystem files, string directory, long bytes, Func<long> toCome)
 {
+    private const int LowSpaceFactor = 4;
+
     private volatile DiskFullException? _rejection;
+    private volatile bool _isLow;
 
     /// <summary>
     /// Returns the free disk space to reserve: the size of all journal files, plus one file for reopening the store and one for the
@@ -24,8 +27,16 @@ internal sealed class DiskReserve(IFileSystem files, string directory, long byte
     /// <summary>The error with which appends are rejected, or null.</summary>
     public DiskFullException? Rejection => _rejection;
 
+    /// <summary>True if the last check found less than four times the reserve, or if appends are rejected.</summary>
+    public bool IsLow => _isLow || _rejection is not null;
+
     /// <summary>Checks the free space. Returns true if the disk-full state changed.</summary>
-    public bool Look() => Set(BytesLeft() < bytes ? new DiskFullException(directory, bytes) : null);
+    public bool Look()
+    {
+        long left = BytesLeft();
+        _isLow = left < LowSpaceFactor * bytes;
+        return Set(left < bytes ? new DiskFullException(directory, bytes) : null);
+    }
 
     /// <summary>Records a disk-full error. Returns true if the state changed.</summary>
     public bool Met(DiskFullException full) => Set(full);

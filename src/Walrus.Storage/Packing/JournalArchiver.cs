@@ -17,7 +17,8 @@ internal sealed class JournalArchiver : IDisposable
     private readonly ITimer _retry;
     private volatile bool _stopping;
     private volatile bool _isPaused;
-    private bool _hasTime;
+    private TimeSpan _fillTime;
+    private long _stepStart;
     private bool _retainedLast;
     private long _packedAt;
 
@@ -206,28 +207,32 @@ internal sealed class JournalArchiver : IDisposable
             _ = PrepareNext(); // Ignore errors: the call is repeated once the current file is archived.
         }
 
+        Rest(_context.Time.GetElapsedTime(_stepStart));
         _flushes.YieldToFlush();
-        Rest();
+        _stepStart = _context.Time.GetTimestamp();
     }
 
     /// <summary>
     /// Throttles archiving to keep journal flushes fast, unless the journal will soon need to reuse the file being archived.
     /// </summary>
-    private void Rest()
+    private void Rest(TimeSpan stepDuration)
     {
-        bool isNextLacking = _context.Writer.IsNextWanted && !Ring.IsNextReady;
-        if (_hasTime && !isNextLacking && Ring.FullCount <= 1)
+        TimeSpan delay = _context.IoBudget.Charge(stepDuration);
+        if (Ring.FullCount > 1 || (_context.Writer.IsNextWanted && !Ring.IsNextReady))
+        {
+            return;
+        }
+
+        // Archiving a file must not take longer than filling the next one.
+        TimeSpan timePerStep = _fillTime / Math.Max(Ring.FileBytes / Limits.PackWriteBytes, 1);
+        if (timePerStep > Limits.PackRest)
         {
             _ = _worker.Pause(Limits.PackRest);
         }
-    }
-
-    /// <summary>True if journal files fill more slowly than throttled archiving can process them.</summary>
-    private bool HasTime()
-    {
-        TimeSpan since = _context.Time.GetElapsedTime(_packedAt);
-        _packedAt = _context.Time.GetTimestamp();
-        return since > Limits.PackRest * (Ring.FileBytes / Limits.PackWriteBytes);
+        else if (delay > TimeSpan.Zero && timePerStep > stepDuration + delay)
+        {
+            _ = _worker.Pause(delay);
+        }
     }
 
     /// <summary>
@@ -248,7 +253,8 @@ internal sealed class JournalArchiver : IDisposable
 
     private void Pack(JournalFile full)
     {
-        _hasTime = HasTime();
+        _fillTime = _context.Time.GetElapsedTime(_packedAt);
+        _packedAt = _stepStart = _context.Time.GetTimestamp();
         WrittenPack? pack = _history.Write(full, BetweenPieces);
         if (pack is not null)
         {

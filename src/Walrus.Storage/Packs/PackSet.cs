@@ -68,13 +68,13 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     /// Unregisters packs (immutable data files), so that they cannot be merged again, and then deletes them. A concurrent read of a deleted
     /// file is retried with the partition's current list of files.
     /// </summary>
-    public void Discard(IReadOnlyCollection<PackReader> packs)
+    public void Discard(IReadOnlyCollection<PackReader> packs, SpaceReclaimer reclaimer)
     {
         _ = ImmutableInterlocked.Update(ref _packs, all => all.RemoveAll(packs.Contains));
         foreach (PackReader pack in packs)
         {
             pack.Dispose();
-            DeleteOrLeave(pack);
+            DeleteOrLeave(pack, reclaimer);
         }
     }
 
@@ -83,17 +83,17 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
     /// durably deleted first. Otherwise recovery could find the journal file without its index and reuse it, although hole punching has
     /// freed its blocks.
     /// </summary>
-    private void DeleteOrLeave(PackReader pack)
+    private void DeleteOrLeave(PackReader pack, SpaceReclaimer reclaimer)
     {
         try
         {
+            // Only readers of batches expect holes, so the indexes behind them stay intact.
+            reclaimer.Delete(pack.BatchesPath, pack.Runs.Select(run => run.End).DefaultIfEmpty().Max());
             if (pack.IsIndexOnly)
             {
-                files.Delete(pack.BatchesPath);
                 files.FlushDirectory(Path.GetDirectoryName(pack.BatchesPath)!);
+                files.Delete(pack.Path);
             }
-
-            files.Delete(pack.Path);
         }
         catch (StorageException)
         {

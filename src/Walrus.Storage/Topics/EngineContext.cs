@@ -34,6 +34,8 @@ internal sealed class EngineContext
 
     public required DiskReserve Reserve { get; init; }
 
+    public required IoBudget IoBudget { get; init; }
+
     public required StoreCatalog Catalog { get; init; }
 
     public required PackSet Packs { get; init; }

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Packing.Merging;
 /// Frees the disk blocks of a partition's deleted batches in packs (immutable data files) that still hold other live data. Idempotent, so
 /// progress is not persisted.
 /// </summary>
-internal sealed class HolePuncher(IFileSystem files, MergeThresholds bounds)
+internal sealed class HolePuncher(IFileSystem files, SpaceReclaimer reclaimer, MergeThresholds bounds)
 {
     private readonly HashSet<(PackId Pack, PartitionId Partition)> _done = [];
     private bool _isUnsupported;
@@ -32,7 +32,7 @@ internal sealed class HolePuncher(IFileSystem files, MergeThresholds bounds)
             // Skip small byte ranges. Their space is reclaimed when the file is rewritten.
             foreach ((long position, long bytes) in pack.RangesOf(run).Where(range => range.Bytes >= bounds.HoleBytesMin))
             {
-                if (!file.PunchHole(position, bytes))
+                if (!reclaimer.PunchHole(file, position, bytes))
                 {
                     _isUnsupported = true;
                     return punched;

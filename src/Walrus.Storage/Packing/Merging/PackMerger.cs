@@ -16,7 +16,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
     /// Merges adjacent packs, given oldest first. <paramref name="throttle"/> receives each chunk's I/O size and may block to throttle or
     /// throw to abort.
     /// </summary>
-    public MergedPacks Replace(IReadOnlyList<PackReader> old, Action<long> throttle)
+    public MergedPacks Replace(IReadOnlyList<PackReader> old, Action<long> throttle, SpaceReclaimer reclaimer)
     {
         PartitionLog[] alive = [.. PartitionsIn(old).Where(log => old.Any(pack => IsAliveIn(pack, log)))];
         PackPublishedBody? published = null;
@@ -40,7 +40,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         {
             // The merge was not recorded in the journal, so delete the merged file. After any other error the record may have been written,
             // so the file stays and recovery keeps or deletes it.
-            packSet.Discard([merged]);
+            packSet.Discard([merged], reclaimer);
             throw;
         }
 
@@ -50,7 +50,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
             packSet.Add(merged);
         }
 
-        packSet.Discard(old);
+        packSet.Discard(old, reclaimer);
         return new MergedPacks(old.Count, old.Sum(pack => pack.FileBytes), published?.FileBytes ?? 0);
     }
 

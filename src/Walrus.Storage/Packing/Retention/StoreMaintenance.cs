@@ -17,6 +17,7 @@ internal sealed class StoreMaintenance : IDisposable
     private readonly EngineContext _context;
     private readonly MaintenanceOptions _options;
     private readonly PackMerger _merger;
+    private readonly SpaceReclaimer _reclaimer;
     private readonly HolePuncher _puncher;
     private readonly RateLimiter _pace;
     private readonly EngineWorker _worker;
@@ -24,6 +25,7 @@ internal sealed class StoreMaintenance : IDisposable
     private readonly ITimer _timer;
     private readonly HashSet<PackId> _setAside = [];
     private TimeSpan _mergesAgainAt;
+    private TimeSpan _stepStart;
     private volatile bool _isRetentionDue;
     private volatile bool _isStopping;
     private volatile bool _isClockRunning;
@@ -33,7 +35,8 @@ internal sealed class StoreMaintenance : IDisposable
         _context = context;
         _options = options;
         _merger = merger;
-        _puncher = new HolePuncher(files, options.Bounds);
+        _reclaimer = new SpaceReclaimer(files, () => _isStopping || context.IoBudget.IsSuspended, EndStep);
+        _puncher = new HolePuncher(files, _reclaimer, options.Bounds);
         _pace = new RateLimiter(options.BytesPerSecond);
         _worker = context.Workers.Create("walrus-tend", Round);
         _flushes = FlushPriority.Over(_worker, context);
@@ -94,6 +97,7 @@ internal sealed class StoreMaintenance : IDisposable
         try
         {
             TimeSpan began = Now;
+            _stepStart = began;
             RunPass();
             RestFrom(Now - began);
         }
@@ -215,7 +219,7 @@ internal sealed class StoreMaintenance : IDisposable
 
     private void Replace(List<PackReader> packs)
     {
-        MergedPacks merged = _merger.Replace(packs, Throttle);
+        MergedPacks merged = _merger.Replace(packs, Throttle, _reclaimer);
         foreach (PackReader pack in packs)
         {
             _puncher.Forget(pack.Id);
@@ -269,6 +273,7 @@ internal sealed class StoreMaintenance : IDisposable
     /// <summary>Throttles a merge. Yields to archiving and pending flushes, and aborts if archiving runs out of disk space.</summary>
     private void Throttle(long bytes)
     {
+        EndStep();
         while (_context.Ring.FullCount > 1)
         {
             if (_context.Committer.IsOutOfSpace || _worker.Pause(Limits.TenderPatience))
@@ -278,7 +283,19 @@ internal sealed class StoreMaintenance : IDisposable
         }
 
         Rest(bytes);
+    }
+
+    /// <summary>Charges the work since the last pause to the I/O budget. Waits for the budget, and then for a pending flush.</summary>
+    private void EndStep()
+    {
+        TimeSpan delay = _context.IoBudget.Charge(Now - _stepStart);
+        if (delay > TimeSpan.Zero)
+        {
+            _ = _worker.Pause(delay);
+        }
+
         _flushes.YieldToFlush();
+        _stepStart = Now;
     }
 
     /// <summary>Applies the rate limit. Throws on shutdown.</summary>
@@ -289,6 +306,8 @@ internal sealed class StoreMaintenance : IDisposable
         {
             rest = _pace.Take(0, Now);
         }
+
+        _stepStart = Now;
     }
 
     /// <summary>
