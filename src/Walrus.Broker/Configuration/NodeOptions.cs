@@ -10,6 +10,8 @@ namespace Walrus.Broker.Configuration;
 internal sealed record NodeOptions
 {
     public const long BalanceBytesPerSecondDefault = Limits.RepairBytesPerSecond / 2;
+    public const long CompactionBytesPerSecondDefault = 128L * 1024 * 1024;
+    public const long CompactionMemoryBytesMax = KeyOffsetMap.MemoryBytesMax;
 
     public NodeId NodeId { get; init; } = new(1);
 
@@ -144,6 +146,12 @@ internal sealed record NodeOptions
 
     /// <summary>The rate of disk balancing while this node is the metadata leader. Zero disables it.</summary>
     public long BalanceBytesPerSecond { get; init; } = BalanceBytesPerSecondDefault;
+
+    /// <summary>The maximum rate at which log compaction reads records.</summary>
+    public long CompactionBytesPerSecond { get; init; } = CompactionBytesPerSecondDefault;
+
+    /// <summary>The memory limit of log compaction's key map. Null derives it from the heap limit.</summary>
+    public long? CompactionMemoryBytes { get; init; }
 
     /// <summary>
     /// Configures tiered storage. The caller owns its object store. Null disables uploads to the object store and reads from it.

@@ -1,3 +1,5 @@
+using Walrus.Storage;
+
 namespace Walrus.Cluster;
 
 /// <summary>The components that log compaction uses.</summary>
@@ -17,6 +19,8 @@ internal sealed record CompactionDependencies(
 
     /// <summary>No pass starts while this pause is active.</summary>
     public CompactionPause? Pause { get; init; }
+
+    public IoBudget? IoBudget { get; init; }
 
     public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
 

@@ -1,6 +1,6 @@
 namespace Walrus.Cluster;
 
-/// <summary>The limits of log compaction on one node. Only tests change them.</summary>
+/// <summary>The limits of log compaction on one node.</summary>
 internal sealed record CompactionOptions
 {
     /// <summary>The time between checks of the partitions that this node leads.</summary>
@@ -13,10 +13,10 @@ internal sealed record CompactionOptions
     public TimeSpan MinAge { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The maximum rate at which compaction reads records, in uncompressed bytes per second.</summary>
-    public long BytesPerSecond { get; init; } = 128L * 1024 * 1024;
+    public required long BytesPerSecond { get; init; }
 
-    /// <summary>The number of distinct keys that one pass can deduplicate. Each takes 32 bytes of memory.</summary>
-    public int MaxKeys { get; init; } = 2 * 1024 * 1024;
+    /// <summary>The number of distinct keys that one pass can deduplicate.</summary>
+    public required int MaxKeys { get; init; }
 
     /// <summary>The number of bytes that a compaction pass reads or writes at a time.</summary>
     public int ChunkBytes { get; init; } = Limits.SegmentPieceBytesMax;

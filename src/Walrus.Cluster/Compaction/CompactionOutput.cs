@@ -13,18 +13,12 @@ internal sealed class CompactionOutput
     private readonly SegmentMetadata _segment;
     private readonly List<StoredAge> _ages = [];
     private readonly ArrayBufferWriter<byte> _buffer = new();
-    private readonly RepairThrottle _throttle;
     private long _agesReadAt;
     private Offset _end;
     private Offset _buffered;
 
-    private CompactionOutput(CompactionDependencies context, PartitionId partition, SegmentMetadata segment)
-    {
+    private CompactionOutput(CompactionDependencies context, PartitionId partition, SegmentMetadata segment) =>
         (_context, _id, _segment, _end) = (context, new SegmentId(partition, segment.Number), segment, segment.Base);
-
-        // Throttle the output, because it is written through the same write-ahead journal as client appends.
-        _throttle = new RepairThrottle(Limits.RepairBytesPerSecond, context.Time);
-    }
 
     /// <summary>The size of the local replica.</summary>
     public long Bytes => _context.Replicas.BytesOf(_id);
@@ -158,7 +152,6 @@ internal sealed class CompactionOutput
         _context.Replicas.KeepDuringCopy(_id);
         Offset before = _end;
         _end = await _context.Replicas.FillAsync(_id, before, new CopiedBatches(_buffer.WrittenMemory, ages), cancellationToken);
-        await _throttle.WaitAsync(_buffer.WrittenCount, cancellationToken);
         _buffer.ResetWrittenCount();
         return _end > before;
     }

@@ -9,12 +9,13 @@ namespace Walrus.Cluster;
 /// segment reserved for the output). It then replicates the output and replaces the input segments. A failure leaves the inputs
 /// unchanged.
 /// </summary>
-internal sealed class CompactionPass(CompactionDependencies context, KeyOffsetMap keys, CompactionLog log, PartitionId id)
+internal sealed class CompactionPass(CompactionDependencies context, CompactionLog log, PartitionId id)
 {
     private static readonly WorkResult Obsolete = WorkResult.Failure("the partition changed during the compaction pass");
 
     private readonly long _startedAt = context.Time.GetTimestamp();
     private readonly RepairThrottle _throttle = new(context.Options.BytesPerSecond, context.Time);
+    private readonly KeyOffsetMap _keys = new(context.Options.MaxKeys, context.Options.NewSeed());
     private Offset _cleanEnd;
 
     /// <summary>The approximate size of the dirty range's records that survive compaction.</summary>
@@ -81,9 +82,8 @@ internal sealed class CompactionPass(CompactionDependencies context, KeyOffsetMa
     {
         (Offset start, _cleanEnd) = (policy.DirtyStart, policy.DirtyEnd);
         (long records, long keyless, long bytes) = (0, 0, 0);
-        keys.Reset(_cleanEnd - start, context.Options.NewSeed());
         WorkResult outcome = await ReadAsync(start, _cleanEnd, Index, cancellationToken);
-        _dirtyBytesRetained = (long)((double)bytes * (keys.Count + keyless) / Math.Max(records, 1));
+        _dirtyBytesRetained = (long)((double)bytes * (_keys.Count + keyless) / Math.Max(records, 1));
         return outcome;
 
         ValueTask<bool> Index(ReadOnlyMemory<byte> batches)
@@ -95,7 +95,7 @@ internal sealed class CompactionPass(CompactionDependencies context, KeyOffsetMa
         bool Add(in EntryView record)
         {
             (records, keyless) = (records + 1, keyless + (record.HasKey ? 0 : 1));
-            bool fits = !record.HasKey || keys.TrySet(record.Key, record.Offset);
+            bool fits = !record.HasKey || _keys.TrySet(record.Key, record.Offset);
             _cleanEnd = fits ? _cleanEnd : record.Offset;
             return fits;
         }
@@ -111,7 +111,7 @@ internal sealed class CompactionPass(CompactionDependencies context, KeyOffsetMa
         }
 
         Offset cleanEnd = Offset.Max(_cleanEnd, partition.Compaction.CleanEnd);
-        RecordSelector selector = new(keys, cleanEnd, end, partition.Compaction.Tombstones, policy.AreTombstonesExpired);
+        RecordSelector selector = new(_keys, cleanEnd, end, partition.Compaction.Tombstones, policy.AreTombstonesExpired);
         CompactionOutput writer = await CompactionOutput.OpenAsync(context, id, partition, cancellationToken);
         using BatchFilter filter = new();
         ArrayBufferWriter<byte> kept = new();
@@ -151,13 +151,14 @@ internal sealed class CompactionPass(CompactionDependencies context, KeyOffsetMa
 
     /// <summary>
     /// Reads the batches of an offset range and passes them to <paramref name="consume"/>, stopping early if it returns false. Reads are
-    /// throttled to <c>CompactionOptions.BytesPerSecond</c>. An early stop is a success.
+    /// throttled to <c>CompactionOptions.BytesPerSecond</c> and by the I/O budget. An early stop is a success.
     /// </summary>
     private async Task<WorkResult> ReadAsync(
         Offset from, Offset end, Func<ReadOnlyMemory<byte>, ValueTask<bool>> consume, CancellationToken cancellationToken)
     {
         while (from < end)
         {
+            long stepStart = context.Time.GetTimestamp();
             PartitionRead read =
                 await context.Reader.ReadBatchesAsync(id, within: null, from, context.Options.ChunkBytes, cancellationToken);
             if (read.Status == PartitionReadStatus.OutOfRange)
@@ -189,7 +190,7 @@ internal sealed class CompactionPass(CompactionDependencies context, KeyOffsetMa
             }
 
             log.Read(batches.Length);
-            await _throttle.WaitAsync(batches.Length, cancellationToken);
+            await _throttle.WaitAsync(batches.Length, context.IoBudget, context.Time.GetElapsedTime(stepStart), cancellationToken);
             await Task.Yield(); // Local reads complete synchronously and would otherwise hold a pool thread for the whole pass.
         }
 

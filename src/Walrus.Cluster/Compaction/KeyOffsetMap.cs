@@ -3,72 +3,124 @@ using System.IO.Hashing;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Maps keys to their latest offsets in bounded memory, by storing 128-bit hashes in place of the keys. The table is reused between
-/// passes. Not thread-safe.
+/// Maps keys to their latest offsets in bounded memory, by storing 128-bit hashes in place of the keys. The map grows with the number of
+/// distinct keys. It has many tables, so that growing one needs little extra memory. Not thread-safe.
 /// </summary>
-internal sealed class KeyOffsetMap(int maxKeys)
+/// <param name="maxKeys">The number of distinct keys at which the map is full.</param>
+/// <param name="seed">
+/// Must be unpredictable. Otherwise a producer could choose keys that collide, which would delete another key's records.
+/// </param>
+internal sealed class KeyOffsetMap(int maxKeys, long seed)
 {
-    private Slot[] _slots = [];
-    private int _size;
-    private int _capacity;
-    private long _seed;
+    public const long MemoryBytesMax = 32L << 30;
+
+    /// <summary>A slot has 24 bytes. A quarter of the slots stays empty, which keeps linear probing short.</summary>
+    private const int BytesPerKey = 32;
+
+    private const int TableCount = 64;
+
+    private readonly Table?[] _tables = new Table?[TableCount];
 
     /// <summary>The number of distinct keys.</summary>
     public int Count { get; private set; }
 
-    /// <summary>
-    /// Empties the map and sizes it for up to <paramref name="records"/> keys. The hash <paramref name="seed"/> must be unpredictable.
-    /// Otherwise a producer could choose keys that collide, which would delete another key's records or slow down the pass.
-    /// </summary>
-    public void Reset(long records, long seed)
+    /// <summary>The memory that the tables use.</summary>
+    public long Bytes => _tables.Sum(table => (long)(table?.Capacity ?? 0) * BytesPerKey);
+
+    /// <summary>Returns how many keys fit in the given memory. Null selects a sixteenth of the heap limit, from 64 MiB to 1 GiB.</summary>
+    public static int CapacityFor(long? memoryBytes)
     {
-        _seed = seed;
-        _capacity = (int)Math.Clamp(records, 1, maxKeys);
-        _size = SizeFor(_capacity);
-        Count = 0;
-        if (_slots.Length < _size)
-        {
-            // Grow in large steps, so that the discarded arrays stay small compared with the final table.
-            _slots = new Slot[_capacity > maxKeys / 8 ? SizeFor(maxKeys) : 2 * _size];
-        }
-        else
-        {
-            Array.Clear(_slots, 0, _size);
-        }
+        long bytes = memoryBytes ?? Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16, 64L << 20, 1L << 30);
+        return (int)(Math.Clamp(bytes, 1L << 20, MemoryBytesMax) / BytesPerKey);
     }
 
     /// <summary>Records a key's offset. Returns false if the key is new and the map is full.</summary>
     public bool TrySet(ReadOnlySpan<byte> key, Offset offset)
     {
-        UInt128 hash = XxHash128.HashToUInt128(key, _seed);
-        ref Slot slot = ref SlotOf(hash);
-        if (slot.IsEmpty && Count == _capacity)
+        Slot entry = SlotFor(key, offset);
+        ref Table? table = ref _tables[entry.High % TableCount];
+        table ??= new Table(capacity: 4);
+        ref Slot slot = ref table.Find(entry);
+        if (!slot.IsEmpty)
+        {
+            slot = entry;
+            return true;
+        }
+
+        if (Count == maxKeys)
         {
             return false;
         }
 
-        Count += slot.IsEmpty ? 1 : 0;
-        slot = new Slot((ulong)(hash >> 64), (ulong)hash, offset.Value + 1);
+        if (table.Count == table.Capacity)
+        {
+            table = table.Resize(NextCapacity(table.Capacity));
+        }
+
+        table.Add(entry);
+        Count++;
         return true;
     }
 
     /// <summary>True if the map has a later offset for the key.</summary>
-    public bool IsSuperseded(ReadOnlySpan<byte> key, Offset offset) =>
-        SlotOf(XxHash128.HashToUInt128(key, _seed)).OffsetPlusOne > offset.Value + 1;
-
-    /// <summary>A quarter of the table stays empty, which keeps linear probing short.</summary>
-    private static int SizeFor(int keys) => keys + (keys / 3) + 1;
-
-    private ref Slot SlotOf(UInt128 hash)
+    public bool IsSuperseded(ReadOnlySpan<byte> key, Offset offset)
     {
-        (ulong high, ulong low) = ((ulong)(hash >> 64), (ulong)hash);
-        int index = (int)Math.BigMul(low, (ulong)_size, out _);
-        while (_slots[index] is { IsEmpty: false } slot && (slot.High != high || slot.Low != low))
+        Slot entry = SlotFor(key, offset);
+        return _tables[entry.High % TableCount] is { } table && table.Find(entry).OffsetPlusOne > entry.OffsetPlusOne;
+    }
+
+    /// <summary>A table doubles up to its share of the keys. It exceeds that share only by chance, so it then grows slowly.</summary>
+    private int NextCapacity(int capacity)
+    {
+        int share = maxKeys / TableCount;
+        return capacity < share ? Math.Min(2 * capacity, share) : capacity + (capacity / 64) + 1;
+    }
+
+    private Slot SlotFor(ReadOnlySpan<byte> key, Offset offset)
+    {
+        UInt128 hash = XxHash128.HashToUInt128(key, seed);
+        return new Slot((ulong)(hash >> 64), (ulong)hash, offset.Value + 1);
+    }
+
+    private sealed class Table(int capacity)
+    {
+        private readonly Slot[] _slots = new Slot[capacity + (capacity / 3) + 1];
+
+        public int Capacity { get; } = capacity;
+
+        public int Count { get; private set; }
+
+        /// <summary>Returns the slot that has the entry's hash, or the empty slot where it belongs.</summary>
+        public ref Slot Find(Slot entry)
         {
-            index = index + 1 == _size ? 0 : index + 1;
+            int index = (int)Math.BigMul(entry.Low, (ulong)_slots.Length, out _);
+            while (_slots[index] is { IsEmpty: false } slot && (slot.High != entry.High || slot.Low != entry.Low))
+            {
+                index = index + 1 == _slots.Length ? 0 : index + 1;
+            }
+
+            return ref _slots[index];
         }
 
-        return ref _slots[index];
+        public void Add(Slot entry)
+        {
+            Find(entry) = entry;
+            Count++;
+        }
+
+        public Table Resize(int newCapacity)
+        {
+            Table larger = new(newCapacity);
+            foreach (Slot slot in _slots)
+            {
+                if (!slot.IsEmpty)
+                {
+                    larger.Add(slot);
+                }
+            }
+
+            return larger;
+        }
     }
 
     /// <summary>

@@ -19,7 +19,6 @@ internal sealed class LogCompactor : IDisposable
     private readonly ILedSegments _led;
     private readonly RolloverMonitor _rollover;
     private readonly CompactionLog _log;
-    private readonly KeyOffsetMap _keys;
     private readonly TriggeredLoop _loop;
     private readonly ConcurrentDictionary<PartitionId, (long At, TimeSpan Backoff)> _failed = new();
 
@@ -33,7 +32,6 @@ internal sealed class LogCompactor : IDisposable
     {
         (_context, _led, _rollover) = (context, led, rollover);
         _log = new CompactionLog(loggers.CreateLogger<LogCompactor>(), context.View.Meters, () => _failed.Count);
-        _keys = new KeyOffsetMap(context.Options.MaxKeys);
         _loop = new TriggeredLoop(context.Options.Interval, context.Time);
     }
 
@@ -170,7 +168,7 @@ internal sealed class LogCompactor : IDisposable
 
     private async Task CompactAsync(PartitionId partition, CompactionPolicy policy, CancellationToken cancellationToken)
     {
-        CompactionPass pass = new(_context, _keys, _log, partition);
+        CompactionPass pass = new(_context, _log, partition);
         WorkResult result;
         try
         {

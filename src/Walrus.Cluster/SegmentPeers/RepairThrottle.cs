@@ -1,3 +1,5 @@
+using Walrus.Storage;
+
 namespace Walrus.Cluster;
 
 /// <summary>A FIFO byte rate limiter. Thread-safe.</summary>
@@ -20,9 +22,15 @@ internal sealed class RepairThrottle(long bytesPerSecond, TimeProvider time)
     }
 
     /// <summary>Reserves bandwidth and waits for it. Cancellation does not refund the reservation.</summary>
-    public Task WaitAsync(long bytes, CancellationToken cancellationToken)
+    public Task WaitAsync(long bytes, CancellationToken cancellationToken) => DelayAsync(Take(bytes), cancellationToken);
+
+    /// <summary>Also charges <paramref name="diskTime"/> to the node's I/O budget, and waits for the longer of the two delays.</summary>
+    public Task WaitAsync(long bytes, IoBudget? budget, TimeSpan diskTime, CancellationToken cancellationToken)
     {
-        TimeSpan pause = Take(bytes);
-        return pause > TimeSpan.Zero ? Task.Delay(pause, time, cancellationToken) : Task.CompletedTask;
+        (TimeSpan forRate, TimeSpan forDisk) = (Take(bytes), budget?.Charge(diskTime) ?? TimeSpan.Zero);
+        return DelayAsync(forRate > forDisk ? forRate : forDisk, cancellationToken);
     }
+
+    private Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) =>
+        delay > TimeSpan.Zero ? Task.Delay(delay, time, cancellationToken) : Task.CompletedTask;
 }

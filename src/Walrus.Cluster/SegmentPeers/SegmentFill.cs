@@ -8,6 +8,8 @@ internal sealed class SegmentFill(
 {
     public RepairProgress Progress { get; init; } = new();
 
+    public IoBudget? IoBudget { get; set; }
+
     /// <summary>The maximum size of a chunk of several batches. A chunk is stored with one append.</summary>
     public int ChunkBytesMax { get; set; } = Limits.SegmentPieceBytesMax;
 
@@ -34,6 +36,7 @@ internal sealed class SegmentFill(
         Offset end = from;
         IReadOnlyList<StoredAge>? ages = null;
         bool hasAsked = false;
+        TimeSpan lastWrite = TimeSpan.Zero;
         while (end < sealedEnd)
         {
             if (time.GetElapsedTime(start) >= turn)
@@ -56,9 +59,11 @@ internal sealed class SegmentFill(
                 ages = await OriginalAges.AskAsync(view, peers, segment, cancellationToken);
             }
 
-            await pace.WaitAsync(piece.Batches.Length, cancellationToken);
+            await pace.WaitAsync(piece.Batches.Length, IoBudget, lastWrite, cancellationToken);
             CopiedBatches batches = new(piece.Batches, ages is null ? null : [.. OriginalAges.From(ages, end)]);
+            long writeStart = time.GetTimestamp();
             Offset next = await store(segment, end, batches, cancellationToken);
+            lastWrite = time.GetElapsedTime(writeStart);
             Progress.Copied(piece.Batches.Length);
             if (next <= end)
             {

@@ -99,6 +99,7 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
         (Offset first, Offset end) = (Offset.Max(Segment.Base, _partition.Start), Segment.SealedEnd!.Value);
         for (Offset next = first; next < end; next = _chunks[^1].End)
         {
+            long readStart = context.Time.GetTimestamp();
             PartitionRead read = IsObsolete
                 ? new PartitionRead(PartitionReadStatus.Gone, [], default)
                 : await context.Reader.ReadStoredAsync(id, next, Limits.SegmentPieceBytesMax, cancellationToken);
@@ -108,10 +109,11 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
                 throw new ObjectStoreException($"cannot upload segment {context.View.State.NameOf(id)}: {reason}");
             }
 
+            TimeSpan diskTime = context.Time.GetElapsedTime(readStart);
             Index(read.Batches.Span);
             yield return read.Batches;
             read.Buffer?.Release();
-            await throttle.WaitAsync(read.Batches.Length, cancellationToken);
+            await throttle.WaitAsync(read.Batches.Length, context.IoBudget, diskTime, cancellationToken);
             await Task.Yield(); // Local reads complete synchronously and would otherwise hold a pool thread.
         }
 

@@ -1,4 +1,5 @@
 using Walrus.ObjectStorage;
+using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
@@ -16,6 +17,8 @@ internal sealed record TierDependencies(
     TierLog Log,
     TimeProvider Time)
 {
+    public IoBudget? IoBudget { get; init; }
+
     public IObjectStore Store => Options.Store;
 
     public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));

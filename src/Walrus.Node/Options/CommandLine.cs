@@ -123,6 +123,8 @@ internal static class CommandLine
         Acks = parsed.GetValue(flags.Acks),
         Timeouts = new ClusterTimeouts(parsed.GetValue(flags.FailureTimeout)),
         BalanceBytesPerSecond = parsed.GetValue(flags.BalanceRate),
+        CompactionBytesPerSecond = parsed.GetValue(flags.CompactionRate),
+        CompactionMemoryBytes = parsed.GetValue(flags.CompactionMemoryBytes) is > 0 and var keyMap ? keyMap : null,
         Scrub = new ScrubOptions(parsed.GetValue(flags.ScrubRate), parsed.GetValue(flags.ScrubEvery)),
         Fsync = parsed.GetValue(flags.Fsync)!,
         FrameBytesMax = (int)parsed.GetValue(flags.FrameBytesMax),

@@ -304,6 +304,18 @@ internal sealed class Flags
         "--balance-rate", "BYTES", "Rate at which sealed replicas move from fuller to emptier disks, in bytes per second. 0 disables it.",
         NodeOptions.BalanceBytesPerSecondDefault, 0, Limits.RepairBytesPerSecond);
 
+    public Option<long> CompactionRate { get; } = Number(
+        "--compaction-rate", "BYTES", "Maximum rate at which log compaction reads records, in bytes per second.",
+        NodeOptions.CompactionBytesPerSecondDefault, 1 << 20, 1L << 40);
+
+    public Option<long> CompactionMemoryBytes { get; } = Number(
+        "--compaction-memory-bytes",
+        "BYTES",
+        "Memory limit of a compaction pass, at 32 bytes per key. Values below 1 MiB count as 1 MiB. 0 derives it from the heap limit.",
+        0,
+        0,
+        NodeOptions.CompactionMemoryBytesMax);
+
     public Option<long> ScrubRate { get; } = Number(
         "--scrub-rate", "BYTES", "Rate of background checksum verification of sealed segments, in bytes per second. 0 disables it.",
         Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
@@ -334,7 +346,7 @@ internal sealed class Flags
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, Rack, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
         Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes, StateMemoryBytes,
-        ReplicationFactor, Acks, FailureTimeout, BalanceRate, ScrubRate, ScrubEvery,
+        ReplicationFactor, Acks, FailureTimeout, BalanceRate, CompactionRate, CompactionMemoryBytes, ScrubRate, ScrubEvery,
         PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
         TokenKeys, .. Tier.All, RecoverAccess, Version,

@@ -88,14 +88,13 @@ public sealed class CompactionPolicyTests
     [Fact]
     public void KeyMap_WhenFull_StillUpdatesKnownKeys()
     {
-        KeyOffsetMap map = new(maxKeys: 1_000);
-        map.Reset(records: 5_000, seed: 11);
+        KeyOffsetMap map = new(maxKeys: 1_000, seed: 11);
         int added = Enumerable.Range(0, 5_000).TakeWhile(key => map.TrySet(BitConverter.GetBytes(key), new Offset(key))).Count();
 
         added.ShouldBe(1_000);
         map.TrySet(BitConverter.GetBytes(7), new Offset(6_000)).ShouldBeTrue();
         Enumerable.Range(0, 5_000).Where(key => map.IsSuperseded(BitConverter.GetBytes(key), new Offset(key))).ShouldBe([7]);
-        map.Reset(records: 1, seed: 12);
+        map = new(maxKeys: 1, seed: 12);
         map.IsSuperseded(BitConverter.GetBytes(7), Offset.Zero).ShouldBeFalse();
     }
 

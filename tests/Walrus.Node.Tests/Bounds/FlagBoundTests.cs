@@ -23,6 +23,8 @@ public sealed class FlagBoundTests
         { "--node-id", Limits.NodeIdMax },
         { "--balance-rate", 0 },
         { "--balance-rate", Limits.RepairBytesPerSecond },
+        { "--compaction-rate", 1 << 20 },
+        { "--compaction-memory-bytes", NodeOptions.CompactionMemoryBytesMax },
         { "--scrub-rate", 0 },
         { "--scrub-rate", Limits.ScrubBytesPerSecondMax },
     };
@@ -39,6 +41,8 @@ public sealed class FlagBoundTests
         { "--journal-file-bytes", Text(Limits.JournalFileBytesMax + 4096) },
         { "--node-id", Text(Limits.NodeIdMax + 1) },
         { "--balance-rate", Text(Limits.RepairBytesPerSecond + 1) },
+        { "--compaction-rate", "0" },
+        { "--compaction-memory-bytes", Text(NodeOptions.CompactionMemoryBytesMax + 1) },
         { "--scrub-rate", Text(Limits.ScrubBytesPerSecondMax + 1) },
         { "--scrub-every", Milliseconds(Limits.ScrubEveryMin, -1) },
         { "--failure-timeout", "999ms" },
@@ -64,6 +68,8 @@ public sealed class FlagBoundTests
             "--journal-files" => options.JournalFiles,
             "--node-id" => options.NodeId.Value,
             "--balance-rate" => options.BalanceBytesPerSecond,
+            "--compaction-rate" => options.CompactionBytesPerSecond,
+            "--compaction-memory-bytes" => options.CompactionMemoryBytes ?? 0,
             "--scrub-rate" => options.Scrub.BytesPerSecond,
             _ => options.JournalFileBytes,
         };

@@ -72,7 +72,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         CompactionPause = new CompactionPause(view, _calls, time);
         _compactor = CreateCompactor(context, proposer, peers, hooks);
         Tiering = Tier is null ? null : new TierController(
-            new(view, proposer, Reader, Clock, metadata.CatchUp, Tier.Options, Tier.Log, time), Segments, Rollover, metadata.IsLeader);
+            new(view, proposer, Reader, Clock, metadata.CatchUp, Tier.Options, Tier.Log, time) { IoBudget = context.Engine.IoBudget },
+            Segments, Rollover, metadata.IsLeader);
 
         _cursorHost = new CursorHost(view, hooks.ForCursors(Segments), hooks.ForCursors(Committed), proposer, time, context.Logging, Ends)
         {
@@ -259,12 +260,19 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     {
         CompactionOptions options = hooks.ForCompaction(new CompactionOptions
         {
+            MaxKeys = KeyOffsetMap.CapacityFor(context.Options.CompactionMemoryBytes),
+            BytesPerSecond = context.Options.CompactionBytesPerSecond,
             NewSeed = static () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
             SpareBytes = () => context.Engine.SpareBytes,
             DoubtsClock = () => context.Engine.DoubtsClock,
         });
         return new LogCompactor(
-            new(_view, proposer, Committed, Segments, peers, options, _time) { Clock = Clock, Pause = CompactionPause },
+            new(_view, proposer, Committed, Segments, peers, options, _time)
+            {
+                Clock = Clock,
+                Pause = CompactionPause,
+                IoBudget = context.Engine.IoBudget,
+            },
             Segments,
             Rollover,
             context.Logging);
@@ -273,8 +281,12 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     private static SegmentPeers CreatePeers(NodeDependencies context, IClusterView view, ISegmentReplicas replicas) =>
         new(view, replicas, context.Time, context.Logging)
         {
-            // An append and its framing must fit in half of a journal file.
-            Fill = { ChunkBytesMax = (int)Math.Min(Limits.SegmentPieceBytesMax, context.Options.JournalFileBytes / 4) },
+            Fill =
+            {
+                // An append and its framing must fit in half of a journal file.
+                ChunkBytesMax = (int)Math.Min(Limits.SegmentPieceBytesMax, context.Options.JournalFileBytes / 4),
+                IoBudget = context.Engine.IoBudget,
+            },
         };
 
     private DiskBalancer CreateBalancer(NodeDependencies context, MetadataAccess metadata, ISegmentPeers peers, DataPlaneHooks hooks)

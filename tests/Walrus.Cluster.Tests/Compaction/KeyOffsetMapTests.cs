@@ -1,0 +1,47 @@
+namespace Walrus.Cluster.Tests.Compaction;
+
+public sealed class KeyOffsetMapTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(63)]
+    [InlineData(5_000)]
+    [InlineData(1_000_000)]
+    public void Map_WithRandomKeys_AgreesWithADictionary(int maxKeys)
+    {
+        System.Random random = new(maxKeys);
+        KeyOffsetMap map = new(maxKeys, seed: maxKeys);
+        Dictionary<int, int> latest = [];
+        int[] keys = [.. Enumerable.Range(0, 30_000).Select(_ => random.Next(10_000))];
+        foreach ((int offset, int key) in keys.Index())
+        {
+            bool fits = latest.Count < maxKeys || latest.ContainsKey(key);
+            map.TrySet(BitConverter.GetBytes(key), new Offset(offset)).ShouldBe(fits);
+            if (fits)
+            {
+                latest[key] = offset;
+            }
+        }
+
+        map.Count.ShouldBe(latest.Count);
+        foreach ((int offset, int key) in keys.Index())
+        {
+            map.IsSuperseded(BitConverter.GetBytes(key), new Offset(offset)).ShouldBe(latest.GetValueOrDefault(key, -1) > offset);
+        }
+    }
+
+    [Theory]
+    [InlineData(1L << 30, 1_000, 64_000)]
+    [InlineData(8_000_000, 300_000, 8_160_000)]
+    public void Memory_AfterManyRecords_FollowsTheDistinctKeysUpToTheLimit(long limit, int keys, long expectedMax)
+    {
+        KeyOffsetMap map = new(KeyOffsetMap.CapacityFor(limit), seed: 1);
+        for (int offset = 0; offset < 300_000; offset++)
+        {
+            _ = map.TrySet(BitConverter.GetBytes(offset % keys), new Offset(offset));
+        }
+
+        map.Count.ShouldBe((int)Math.Min(keys, limit / 32));
+        map.Bytes.ShouldBeInRange(32L * map.Count, expectedMax);
+    }
+}
