@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Confluent.Kafka;
 using Walrus.Benchmarks.Kafka.Comparison.Brokers;
@@ -15,10 +14,7 @@ internal sealed class CompactionBench(
     private const int KeyBytes = 16;
     private const int ValueBytes = 100;
     private const string MinLag = "min.compaction.lag.ms";
-    private const string Probes = "probes";
     private const double Mebibyte = 1024 * 1024;
-
-    private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(5);
 
     public static async Task MeasureAsync(string broker, ComparisonOptions options, ResultTable results, CancellationToken token)
     {
@@ -39,7 +35,7 @@ internal sealed class CompactionBench(
         // The lag holds the passes back until the partition is full, so that they can be timed on their own.
         SettingsPatch settings = new SettingsPatch().WithConfig("cleanup.policy", "compact").WithConfig(MinLag, "86400000");
         await client.CreateTopicAsync("table", 1, settings, token);
-        await cluster.CreateTopicAsync(Probes, 1, token);
+        await cluster.CreateTopicAsync(LatencyProbe.Topic, 1, token);
         await FillAsync(keys, token);
         _ = await ProbeAsync(Task.Delay(options.Time, token)); // The first records wait for metadata and producer state.
         await cluster.WaitForCalmAsync(options.WarmUp, token);
@@ -106,21 +102,5 @@ internal sealed class CompactionBench(
         return (Stopwatch.GetElapsedTime(start), memory, outputs.Count);
     }
 
-    /// <summary>
-    /// Sends records at a fixed rate until <paramref name="until"/> completes, and returns their 99th percentile latency.
-    /// </summary>
-    private async Task<double> ProbeAsync(Task until)
-    {
-        ConcurrentBag<double> latencies = [];
-        using PeriodicTimer timer = new(ProbeInterval);
-        while (!until.IsCompleted && await timer.WaitForNextTickAsync())
-        {
-            long sent = Stopwatch.GetTimestamp();
-            producer.Produce(
-                Probes, new() { Value = new byte[ValueBytes] }, _ => latencies.Add(Stopwatch.GetElapsedTime(sent).TotalMilliseconds));
-        }
-
-        producer.Flush(options.Timeout);
-        return latencies.Order().ElementAtOrDefault(latencies.Count * 99 / 100);
-    }
+    private async Task<double> ProbeAsync(Task until) => (await new LatencyProbe(producer, options.Timeout).MeasureAsync(until)).P99;
 }

@@ -13,6 +13,7 @@ internal static class ComparisonCommand
     public const string Workloads = "kafka-workloads";
     public const string Partitions = "kafka-partitions";
     public const string Compaction = "kafka-compaction";
+    public const string Neighbours = "kafka-neighbours";
     public const string Transactions = "kafka-transactions";
     public const string Groups = "kafka-groups";
     public const string Tier = "kafka-tier";
@@ -65,7 +66,12 @@ internal static class ComparisonCommand
     {
         if (command is Compaction or Tier)
         {
-            return options with { Brokers = [ComparisonOptions.ThisBuild] }; // These use the native protocol.
+            // These use the native protocol.
+            bool hasOlder = command == Compaction && options.OlderProgram is not null;
+            return options with
+            {
+                Brokers = hasOlder ? [ComparisonOptions.ThisBuild, ComparisonOptions.OlderBuild] : [ComparisonOptions.ThisBuild],
+            };
         }
 
         string?[] missing =
@@ -110,6 +116,7 @@ internal static class ComparisonCommand
                 {
                     await (command == Workloads ? WorkloadBench.MeasureAsync(broker, options, results, token)
                         : command == Compaction ? CompactionBench.MeasureAsync(broker, options, results, token)
+                        : command == Neighbours ? NeighbourBench.MeasureAsync(broker, options, results, token)
                         : command == Transactions ? TransactionBench.MeasureAsync(broker, options, results, token)
                         : command == Groups ? GroupBench.MeasureAsync(broker, options, results, token)
                         : command == Tier ? TierBench.MeasureAsync(broker, options, results, token)

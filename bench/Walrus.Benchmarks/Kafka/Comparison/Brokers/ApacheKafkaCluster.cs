@@ -41,6 +41,8 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
             auto.create.topics.enable=false
             # By default, the files of a deleted topic are removed a minute later, during another workload.
             log.segment.delete.delay.ms=100
+            # The default of five minutes is longer than a benchmark waits.
+            log.retention.check.interval.ms=10000
             """;
         await File.WriteAllTextAsync(PropertiesFile(node), properties, token);
         await using ChildProcess tool = JavaProcess.Start(

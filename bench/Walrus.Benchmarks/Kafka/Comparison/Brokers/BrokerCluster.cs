@@ -71,6 +71,13 @@ internal abstract class BrokerCluster : IAsyncDisposable
             .WaitAsync(token);
     }
 
+    public Task ConfigureTopicAsync(string topic, string name, string value, CancellationToken token)
+    {
+        ConfigResource resource = new() { Type = ResourceType.Topic, Name = topic };
+        ConfigEntry entry = new() { Name = name, Value = value, IncrementalOperation = AlterConfigOpType.Set };
+        return Admin.IncrementalAlterConfigsAsync(new() { [resource] = [entry] }).WaitAsync(token);
+    }
+
     public Task DeleteTopicAsync(string topic, CancellationToken token) =>
         Admin.DeleteTopicsAsync([topic], new() { RequestTimeout = Options.Timeout, OperationTimeout = Options.Timeout }).WaitAsync(token);
 
