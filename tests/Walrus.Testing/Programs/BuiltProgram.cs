@@ -12,6 +12,12 @@ public static class BuiltProgram
     /// <summary>The executable <paramref name="name"/> of <paramref name="project"/>, a folder relative to that of Walrus.slnx.</summary>
     public static string PathOf(string project, string name)
     {
+        // The aot part of eng/test-all substitutes the native executables.
+        if (name is "walrus" or "walrus-cli" && Environment.GetEnvironmentVariable("WALRUS_PROGRAMS") is { Length: > 0 } folder)
+        {
+            return Path.Combine(folder, name);
+        }
+
         // .../tests/X/bin/Release/net10.0/ of the tests is .../src/Y/bin/Release/net10.0/ of the program.
         string[] folders = AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar).Split(Path.DirectorySeparatorChar);
         return Path.Combine([RepositoryFile.PathOf(project), .. folders[^3..], name]);
