@@ -121,15 +121,23 @@ public sealed class SmallDiskTests(ITestOutputHelper output) : IAsyncLifetime
         {
             BootstrapServers = Servers, EnableIdempotence = true, MessageTimeoutMs = 0, QueueBufferingMaxKbytes = 65_536, LingerMs = 20,
         };
-        using IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(config).SetLogHandler(static (_, _) => { }).Build();
+        using IProducer<Null, byte[]> producer =
+            new ProducerBuilder<Null, byte[]>(config).SetLogHandler((_, log) => Note($"producer: {log.Message}")).Build();
+        long misplaced = 0;
         using SemaphoreSlim room = new(512);
         (byte[] noise, Error? failure) = (Noise(), null);
         for (long number = 0; number < Records && failure is null; number++)
         {
             room.Wait(Timeout).ShouldBeTrue();
+            long offset = number / Partitions;
             producer.Produce(new TopicPartition(Topic, (int)(number % Partitions)), new() { Value = ValueOf(number, noise) }, report =>
             {
                 failure ??= report.Error.IsError ? report.Error : null;
+                if (report.Offset.Value != offset && misplaced++ < 100)
+                {
+                    Note($"the record for offset {offset} was acknowledged at {report.TopicPartitionOffset}");
+                }
+
                 Interlocked.Increment(ref _acknowledged);
                 room.Release();
             });
@@ -150,7 +158,11 @@ public sealed class SmallDiskTests(ITestOutputHelper output) : IAsyncLifetime
         {
             ConsumeResult<Ignore, byte[]> record = consumer.Consume(Wait.Timeout).ShouldNotBeNull();
             record.Offset.Value.ShouldBe(next[record.Partition]++);
-            record.Message.Value.AsSpan().SequenceEqual(ValueOf((record.Offset * Partitions) + record.Partition, noise)).ShouldBeTrue();
+            long expected = (record.Offset * Partitions) + record.Partition;
+            long found = BinaryPrimitives.ReadInt64LittleEndian(record.Message.Value);
+            record.Message.Value.AsSpan().SequenceEqual(ValueOf(expected, noise))
+                .ShouldBeTrue($"{record.TopicPartitionOffset} has record {found} of {record.Message.Timestamp.UtcDateTime:O}; "
+                    + $"expected record {expected}");
         }
 
         Note($"{Records} records are read");
