@@ -26,8 +26,14 @@ internal sealed class NeighbourBench(BrokerCluster cluster, IConsumer<Ignore, Ig
         await cluster.CreateTopicAsync(LatencyProbe.Topic, 1, token);
         await cluster.CreateTopicAsync(Topic, 1, token);
         using IProducer<byte[], byte[]> producer = CreateProducer(cluster, lingerMs: 0);
-        ConsumerConfig config =
-            new() { BootstrapServers = cluster.Servers, GroupId = "reader", EnableAutoCommit = false, FetchQueueBackoffMs = 10 };
+        ConsumerConfig config = new()
+        {
+            BootstrapServers = cluster.Servers,
+            GroupId = "reader",
+            EnableAutoCommit = false,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            FetchQueueBackoffMs = 10,
+        };
         using IConsumer<Ignore, Ignore> consumer = new ConsumerBuilder<Ignore, Ignore>(config).Build();
         LatencyProbe probe = new(producer, options.Timeout);
         _ = await probe.MeasureAsync(Task.Delay(options.WarmUp, token));
