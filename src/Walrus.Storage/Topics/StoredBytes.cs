@@ -11,7 +11,22 @@ internal static class StoredBytes
     /// </summary>
     public static Offset FirstWithin(PartitionIndex index, long bytesMax)
     {
-        PartitionLayout layout = index.View(Visibility.Written, out _);
+        while (true)
+        {
+            PartitionLayout layout = index.View(Visibility.Written, out _);
+            try
+            {
+                return FirstWithin(index, layout, bytesMax);
+            }
+            catch (Exception fault) when (fault is StorageException or ObjectDisposedException && !ReferenceEquals(index.Layout, layout))
+            {
+                // A pack was merged or deleted while its index was read. Retry with the current layout.
+            }
+        }
+    }
+
+    private static Offset FirstWithin(PartitionIndex index, PartitionLayout layout, long bytesMax)
+    {
         long excess = layout.Packed.Sum(BytesOf) + layout.Journaled.Sum(run => run.Bytes) - bytesMax;
         Offset at = index.Start;
         foreach (PackedRun packed in layout.Packed)
