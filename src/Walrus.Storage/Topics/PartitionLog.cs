@@ -49,6 +49,16 @@ public sealed partial class PartitionLog
     /// </summary>
     public bool UsesDiskReserve { get; set; }
 
+    /// <summary>
+    /// Whether a queued append that fails, as on a full disk, also fails the same producer's later appends, until that producer retries the
+    /// failed sequence number or changes its epoch. Set it before the first append. Not persisted.
+    /// </summary>
+    public bool PreventsSequenceGaps
+    {
+        get => FailedSequences is not null;
+        set => FailedSequences = value ? FailedSequences ?? new() : null;
+    }
+
     /// <summary>A snapshot of the partition's segments in offset order. The last segment is the open one.</summary>
     public IReadOnlyList<SegmentSpan> Segments => SegmentList.Segments;
 
@@ -59,6 +69,8 @@ public sealed partial class PartitionLog
     internal SegmentList SegmentList { get; }
 
     internal Staging Staging { get; }
+
+    internal FailedSequences? FailedSequences { get; private set; }
 
     /// <summary>
     /// Appends one entry and completes according to the fsync schedule. The bytes are copied before the task is returned. Cancellation

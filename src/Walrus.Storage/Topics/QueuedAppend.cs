@@ -21,6 +21,12 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
     /// <summary>The bytes that this append counts against the commit queue's size limit (<see cref="StagingBudget"/>).</summary>
     protected int BudgetBytes { get; set; }
 
+    /// <summary>The producer and first sequence number of the append, if it has them.</summary>
+    protected virtual ProducerStamp? Producer => null;
+
+    /// <summary>The error of an append that <see cref="IsRejected"/> has rejected.</summary>
+    protected StorageException? Rejection { get; private set; }
+
     /// <inheritdoc/>
     public override void Publish()
     {
@@ -32,7 +38,25 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
     }
 
     /// <summary>Initializes this pooled instance.</summary>
-    protected void Begin(PartitionLog log, int budgetBytes) => (_log, BudgetBytes, IsWritten) = (log, budgetBytes, false);
+    protected void Begin(PartitionLog log, int budgetBytes) => (_log, BudgetBytes, IsWritten, Rejection) = (log, budgetBytes, false, null);
+
+    /// <summary>True if the append must fail with <see cref="Rejection"/> instead of being written.</summary>
+    protected bool IsRejected()
+    {
+        Rejection = Log.Index.IsDeleted ? new TopicDeletedException(Log.Topic)
+            : Producer is { } producer ? Log.FailedSequences?.Check(producer)
+            : null;
+        return Rejection is not null;
+    }
+
+    /// <summary>Records a failure after which the engine keeps accepting appends. Call before <see cref="Release"/>.</summary>
+    protected void RecordFailure(StorageException cause)
+    {
+        if (cause.IsTransient && Producer is { } producer)
+        {
+            Log.FailedSequences?.Add(producer, cause);
+        }
+    }
 
     /// <summary>Releases this append's commit queue capacity and other resources before the object is reused.</summary>
     protected virtual void Release()

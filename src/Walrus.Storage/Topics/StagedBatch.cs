@@ -27,6 +27,9 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
     /// </summary>
     public int Barriers { get; private set; }
 
+    /// <inheritdoc/>
+    protected override ProducerStamp? Producer => Builder.Count > 0 ? Builder.Producer : null;
+
     /// <summary>Begins a batch for a partition. <paramref name="startedAt"/> is 0 unless durations are measured.</summary>
     public void Open(PartitionLog log, int barriers, long startedAt)
     {
@@ -51,7 +54,7 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
     public override bool TryWrite(JournalWriter writer)
     {
         Log.Staging.Close(this);
-        if (Builder.Count == 0 || Log.Index.IsDeleted)
+        if (Builder.Count == 0 || IsRejected())
         {
             return true;
         }
@@ -68,9 +71,9 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
     /// <inheritdoc/>
     public override void Complete(Durability reached)
     {
-        if (Log.Index.IsDeleted && !IsWritten)
+        if (Rejection is { } rejection)
         {
-            Fail(new TopicDeletedException(Log.Topic));
+            Fail(rejection);
             return;
         }
 
@@ -87,6 +90,7 @@ internal sealed class StagedBatch(EngineContext context) : QueuedAppend(context)
     public override void Fail(StorageException cause)
     {
         Log.Staging.Close(this);
+        RecordFailure(cause);
         foreach (AppendRequest request in _requests)
         {
             request.SetException(cause);

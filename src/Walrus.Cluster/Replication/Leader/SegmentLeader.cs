@@ -100,6 +100,8 @@ internal sealed partial class SegmentLeader
                 return;
             }
 
+            // librdkafka takes the acknowledgement of a batch as proof that all earlier batches are stored.
+            log.PreventsSequenceGaps = true;
             Volatile.Write(ref _storage, log);
             _opening.Release(value => Append(log, value));
             Volatile.Write(ref _log, log); // Set last: an append that sees _log bypasses the _opening queue.

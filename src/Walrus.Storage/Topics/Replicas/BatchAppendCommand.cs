@@ -10,6 +10,9 @@ internal sealed class BatchAppendCommand(EngineContext context) : PooledAppend<A
     private ReadyBatch _batch;
     private Offset _first;
 
+    /// <inheritdoc/>
+    protected override ProducerStamp? Producer => _batch.Producer;
+
     /// <summary>
     /// Initializes the append. The caller has already reserved <paramref name="recordBytes"/> in the commit queue. Copies the batch unless
     /// its memory is reference-counted.
@@ -24,7 +27,7 @@ internal sealed class BatchAppendCommand(EngineContext context) : PooledAppend<A
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
-        if (Log.Index.IsDeleted)
+        if (IsRejected())
         {
             return true;
         }
@@ -49,7 +52,7 @@ internal sealed class BatchAppendCommand(EngineContext context) : PooledAppend<A
         }
         else
         {
-            Fail(new TopicDeletedException(Log.Topic));
+            Fail(Rejection!);
         }
     }
 

@@ -21,6 +21,7 @@ internal abstract class PooledAppend<T>(EngineContext context) : QueuedAppend(co
     /// <inheritdoc/>
     public override void Fail(StorageException cause)
     {
+        RecordFailure(cause);
         Release();
         _core.SetException(cause);
     }
