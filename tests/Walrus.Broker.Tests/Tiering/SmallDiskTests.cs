@@ -150,7 +150,9 @@ public sealed class SmallDiskTests(ITestOutputHelper output) : IAsyncLifetime
     /// <summary>Each record must be at its offset, once and unchanged.</summary>
     private void ConsumeAll()
     {
-        ConsumerConfig config = new() { BootstrapServers = Servers, GroupId = "all", AutoOffsetReset = AutoOffsetReset.Error };
+        // The checksum separates corruption on the way to the consumer from a record that is stored at the wrong offset.
+        ConsumerConfig config =
+            new() { BootstrapServers = Servers, GroupId = "all", AutoOffsetReset = AutoOffsetReset.Error, CheckCrcs = true };
         using IConsumer<Ignore, byte[]> consumer = new ConsumerBuilder<Ignore, byte[]>(config).SetLogHandler(static (_, _) => { }).Build();
         consumer.Assign(Enumerable.Range(0, Partitions).Select(static partition => new TopicPartitionOffset(Topic, partition, 0)));
         (byte[] noise, long[] next) = (Noise(), new long[Partitions]);
