@@ -29,10 +29,8 @@ internal sealed class EpochRequestGuard
     /// Whether the client is librdkafka. Language bindings can replace the client software name, so the OffsetForLeaderEpoch request
     /// version is checked too.
     /// </summary>
-    public bool IsLibrdkafka(short requestVersion) => Software is { } name
-        && (requestVersion == LibrdkafkaVersion
-            || name.Contains("rdkafka", StringComparison.Ordinal)
-            || name.StartsWith("confluent-kafka-", StringComparison.Ordinal));
+    public bool IsLibrdkafka(short requestVersion) =>
+        Software is not null && (requestVersion == LibrdkafkaVersion || ClientSoftware.IsLibrdkafka(Software));
 
     /// <summary>
     /// Whether to reject an OffsetForLeaderEpoch request, which makes librdkafka retry. The first request for a partition is rejected. The

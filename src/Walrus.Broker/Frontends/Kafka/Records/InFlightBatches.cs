@@ -13,8 +13,18 @@ internal sealed class InFlightBatches
     private readonly Lock _gate = new();
     private readonly Dictionary<PartitionId, ProducerStamp> _next = [];
 
+    /// <summary>Each partition's unacknowledged batch that was last sent with no predecessor in flight.</summary>
+    private readonly Dictionary<PartitionId, ProducerStamp> _first = [];
+
     /// <summary>
-    /// Starts tracking a batch. Returns true if its sequence number directly follows a batch that is still in flight or has failed.
+    /// True for librdkafka. After a leader change, its thread for the new leader can send the next batch before its thread for the old
+    /// leader has queued a failed batch again. Only a retry proves that the producer has no earlier batch.
+    /// </summary>
+    public bool MaySkipBatches { get; set; }
+
+    /// <summary>
+    /// Starts tracking a batch. Returns true if the producer may still have to send or retry an earlier batch. The leader must then not
+    /// take this one as the producer's first, and a sequence error must be retriable.
     /// </summary>
     public bool Add(PartitionId partition, in ProducerStamp stamp, int count)
     {
@@ -22,7 +32,14 @@ internal sealed class InFlightBatches
         {
             bool followsInFlight = _next.TryGetValue(partition, out ProducerStamp next) && next == stamp;
             _next[partition] = Behind(stamp, count);
-            return followsInFlight;
+            if (followsInFlight || !MaySkipBatches)
+            {
+                return followsInFlight;
+            }
+
+            bool isRetry = _first.TryGetValue(partition, out ProducerStamp first) && first == stamp;
+            _first[partition] = stamp;
+            return !isRetry;
         }
     }
 
@@ -34,6 +51,11 @@ internal sealed class InFlightBatches
             if (_next.TryGetValue(partition, out ProducerStamp next) && next == Behind(stamp, count))
             {
                 _ = _next.Remove(partition);
+            }
+
+            if (_first.TryGetValue(partition, out ProducerStamp first) && first == stamp)
+            {
+                _ = _first.Remove(partition);
             }
         }
     }

@@ -141,8 +141,8 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
     {
         InFlightBatches? open = sender.InFlight;
         (ProducerStamp? stamp, int count) = (append.Batch.Producer, append.Batch.Count);
-        bool followsInFlight = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
-        append = append with { TakesUnknownProducers = !followsInFlight, IsFromKafka = true };
+        bool mayOvertake = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
+        append = append with { TakesUnknownProducers = !mayOvertake, IsFromKafka = true };
 
         // Reject the batch if this node is isolated from the majority. As a leader it could still acknowledge with acks=1, but the majority
         // would later discard those records.
@@ -165,7 +165,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         // While a peer is unreachable, the client may succeed on another node. Only NOT_LEADER_OR_FOLLOWER makes librdkafka refresh its
         // metadata. It then assumes that the batch was not stored, so the code must not be used when the outcome is unknown.
         bool redirects = end.Outcome == RoutingOutcome.Unavailable && (!context.View.ReachesAllNodes() || produce.IsCutOffFrom(partition));
-        if (end.Outcome == RoutingOutcome.OutOfOrder && followsInFlight)
+        if (end.Outcome == RoutingOutcome.OutOfOrder && mayOvertake)
         {
             end = new RoutedAppend(RoutingOutcome.Unavailable, default,
                 "the producer's previous batch is not stored yet; retry this batch after it");
