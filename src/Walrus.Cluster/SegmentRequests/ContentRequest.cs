@@ -27,8 +27,9 @@ internal readonly record struct ContentRequest(SegmentId Segment)
         ReplicaStats content = new(reader.Offset(), reader.Number(), reader.Number(), null);
         SegmentTimes times = new(new EntryTimestamp(reader.Number()), new EntryTimestamp(reader.Number()));
         return !reader.IsComplete || known == 0 || times.First > times.Last ? null
-            : known == HasCopy ? content
-            : content with { Times = times };
+            : known == HasCopyAndTimes ? content with { Times = times }
+            : times.Last.UnixMilliseconds == 0 ? content
+            : null;
     }
 }
 

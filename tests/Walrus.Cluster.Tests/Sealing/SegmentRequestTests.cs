@@ -94,6 +94,14 @@ public sealed class SegmentRequestTests
         }).ShouldHold();
 
     [Fact]
+    public void ContentResponse_WithTimesThatItsCodeOmits_IsRejected()
+    {
+        byte[] bytes = ContentRequest.EncodeAnswer(Content);
+        bytes[1] = 1;
+        ContentRequest.TryDecodeAnswer(bytes).ShouldBeNull();
+    }
+
+    [Fact]
     public void Ages_TooLargeForADouble_KeepTheirMilliseconds()
     {
         (byte[] example, Func<byte[], byte[]?> again) = Kinds[AgesExample];
