@@ -188,7 +188,10 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
         if (same >= 0)
         {
             TimelineEvent one = events[same];
-            events = events.SetItem(same, one with { Count = one.Count + 1, Topic = one.Topic == topic ? topic : null });
+            one = one with { Count = one.Count + 1, Topic = one.Topic == topic ? topic : null };
+
+            // A node's newest event must show its current state, also if the node has changed back and forth.
+            events = topic is null ? events.RemoveAt(same).Add(one with { At = now }) : events.SetItem(same, one);
         }
         else
         {
