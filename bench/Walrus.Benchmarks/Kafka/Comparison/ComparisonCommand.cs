@@ -64,6 +64,11 @@ internal static class ComparisonCommand
 
     private static ComparisonOptions WithoutUnavailable(string command, ComparisonOptions options)
     {
+        if (options.UsesTls && command != Workloads)
+        {
+            throw new FormatException($"--tls applies only to {Workloads}.");
+        }
+
         if (command is Compaction or Tier)
         {
             // These use the native protocol.

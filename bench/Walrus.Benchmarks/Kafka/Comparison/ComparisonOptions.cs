@@ -7,8 +7,7 @@ namespace Walrus.Benchmarks.Kafka.Comparison;
 internal sealed record ComparisonOptions
 {
     public const string Usage = """
-        usage: bench kafka-workloads [--workloads steady,spread,idle,backlog,backlog-one-node] [--clients librdkafka,java]
-                                     [--ramp-up SECONDS] [OPTIONS]
+        usage: bench kafka-workloads [--workloads NAME,...] [--clients librdkafka,java] [--tls on|off] [--ramp-up SECONDS] [OPTIONS]
                bench kafka-partitions [--partitions N] [OPTIONS]
                bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
                                   [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
@@ -59,6 +58,9 @@ internal sealed record ComparisonOptions
     /// <summary>Additional flags for Walrus nodes.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 
+    /// <summary>Whether the load generators of <c>kafka-workloads</c> use TLS.</summary>
+    public bool UsesTls { get; init; }
+
     public int Runs { get; init; } = 3;
 
     public int Partitions { get; init; } = 3_000;
@@ -107,6 +109,7 @@ internal sealed record ComparisonOptions
         "--older" => this with { OlderProgram = Existing(name, value) },
         "--dir" => this with { Directory = Existing(name, value) },
         "--fsync" => this with { Fsync = value },
+        "--tls" => this with { UsesTls = Subset(name, value, ["on", "off"]) is ["on"] },
         "--runs" => this with { Runs = Number(name, value, 1, 1_000) },
         "--partitions" => this with { Partitions = Number(name, value, 1, 100_000) },
         "--seconds" => this with { Time = Seconds(name, value, 1) },

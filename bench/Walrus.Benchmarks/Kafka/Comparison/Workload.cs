@@ -19,7 +19,14 @@ internal sealed record Workload(string Name, int Nodes, int Partitions, int Rate
         new("idle", Nodes: 3, Partitions: 1_000, Rate: 2, Bytes: 1_024, ConsumerMode.Live),
         new("backlog", Nodes: 3, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog),
         new("backlog-one-node", Nodes: 1, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog),
+        new("backlog-lz4", Nodes: 1, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog) { Compression = "lz4" },
+        new("backlog-zstd", Nodes: 1, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog) { Compression = "zstd" },
+        new("cold-16", Nodes: 1, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.ColdBacklog),
+        new("cold-500", Nodes: 1, Partitions: 500, Rate: 0, Bytes: 1_024, ConsumerMode.ColdBacklog),
     ];
+
+    /// <summary>The value of <c>compression.type</c>.</summary>
+    public string Compression { get; init; } = "none";
 
     /// <summary>Workloads with the same number of partitions share a topic, because large topics take long to create.</summary>
     public string Topic => $"partitions-{Partitions}";
@@ -38,10 +45,12 @@ internal sealed record Workload(string Name, int Nodes, int Partitions, int Rate
         Figure delivery = new("delivery p50 ms", result.Report.DeliveryMedian);
         return Consumer switch
         {
-            ConsumerMode.Backlog =>
+            ConsumerMode.Backlog or ConsumerMode.ColdBacklog =>
             [
                 rate,
                 new("read/s", result.Report.ReadRate),
+                new("broker CPU µs per record written", result.Writing.BrokerCores * 1e6 / rate.Value),
+                new("broker CPU µs per record read", result.Reading.BrokerCores * 1e6 / result.Report.ReadRate),
                 new("broker cores while writing", result.Writing.BrokerCores),
                 new("client cores while writing", result.Writing.ClientCores),
                 new("broker cores while reading", result.Reading.BrokerCores),

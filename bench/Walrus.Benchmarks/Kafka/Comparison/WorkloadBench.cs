@@ -61,7 +61,7 @@ internal sealed class WorkloadBench(string broker, BrokerCluster cluster, Compar
 
     private async Task MeasureAsync(Workload workload, ClientProcess client, CancellationToken token)
     {
-        LoadRequest request = workload.Consumer == ConsumerMode.Backlog
+        LoadRequest request = workload.Consumer is ConsumerMode.Backlog or ConsumerMode.ColdBacklog
             ? Request(workload, Min(options.RampUp, BacklogRampUpMax), Min(options.Time, BacklogTimeMax))
             : Request(workload, options.RampUp, options.Time);
         LoadResult result = await client.RunAsync(request, cluster, options.Calm, token);
@@ -74,11 +74,13 @@ internal sealed class WorkloadBench(string broker, BrokerCluster cluster, Compar
     }
 
     private LoadRequest Request(Workload workload, TimeSpan rampUp, TimeSpan time) =>
-        new(cluster.Servers, workload.Topic, workload.Partitions, workload.Rate, workload.Bytes, workload.Consumer)
+        new(cluster.LoadServers, workload.Topic, workload.Partitions, workload.Rate, workload.Bytes, workload.Consumer)
         {
             RampUp = rampUp,
             Time = time,
             Timeout = options.Timeout,
+            Compression = workload.Compression,
+            CaFile = cluster.Certificates?.CaFile ?? "",
         };
 
     private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;

@@ -12,6 +12,10 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
         ["-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35"];
 
     private readonly int[] _controllerPorts = [.. Enumerable.Range(0, count).Select(static _ => FreePorts.Next())];
+    private readonly int[] _tlsPorts = [.. Enumerable.Range(0, count).Select(static _ => FreePorts.Next())];
+
+    public override string LoadServers =>
+        Certificates is null ? Servers : string.Join(',', _tlsPorts.Select(static port => $"127.0.0.1:{port}"));
 
     protected override async Task FormAsync(CancellationToken token)
     {
@@ -27,11 +31,12 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
     private async Task FormatAsync(int node, string clusterId, CancellationToken token)
     {
         string voters = string.Join(',', Nodes.Select(voter => $"{voter}@127.0.0.1:{_controllerPorts[voter - 1]}"));
+        string tlsListener = Certificates is null ? "" : $",SSL://127.0.0.1:{_tlsPorts[node - 1]}";
         string properties = $"""
             node.id={node}
             process.roles=broker,controller
             log.dirs={Path.Combine(Folder, $"node-{node}")}
-            listeners=PLAINTEXT://127.0.0.1:{ClientPort(node)},CONTROLLER://127.0.0.1:{_controllerPorts[node - 1]}
+            listeners=PLAINTEXT://127.0.0.1:{ClientPort(node)},CONTROLLER://127.0.0.1:{_controllerPorts[node - 1]}{tlsListener}
             controller.listener.names=CONTROLLER
             controller.quorum.voters={voters}
             min.insync.replicas={(Nodes.Count / 2) + 1}
@@ -43,6 +48,7 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
             log.segment.delete.delay.ms=100
             # The default of five minutes is longer than a benchmark waits.
             log.retention.check.interval.ms=10000
+            {await WriteKeyStoreAsync(node, token)}
             """;
         await File.WriteAllTextAsync(PropertiesFile(node), properties, token);
         await using ChildProcess tool = JavaProcess.Start(
@@ -53,6 +59,20 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
         {
             throw new InvalidOperationException($"Kafka did not format node {node}. Check KAFKA_LIBS.\n{end.Output}\n{end.Errors}");
         }
+    }
+
+    /// <summary>Returns the properties that name the key store, or nothing without TLS.</summary>
+    private async Task<string> WriteKeyStoreAsync(int node, CancellationToken token)
+    {
+        if (Certificates?.FolderOf(node) is not { } folder)
+        {
+            return "";
+        }
+
+        string store = Path.Combine(folder, "node.pem");
+        string key = await File.ReadAllTextAsync(Path.Combine(folder, "node.key"), token);
+        await File.WriteAllTextAsync(store, $"{key}\n{await File.ReadAllTextAsync(Path.Combine(folder, "node.crt"), token)}", token);
+        return $"ssl.keystore.type=PEM\nssl.keystore.location={store}";
     }
 
     private string PropertiesFile(int node) => Path.Combine(Folder, $"node-{node}.properties");

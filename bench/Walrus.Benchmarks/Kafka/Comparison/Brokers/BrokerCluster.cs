@@ -27,6 +27,12 @@ internal abstract class BrokerCluster : IAsyncDisposable
     /// <summary>The value of <c>bootstrap.servers</c>.</summary>
     public string Servers => string.Join(',', _clientPorts.Select(static port => $"127.0.0.1:{port}"));
 
+    /// <summary>Like <see cref="Servers"/>, but for TLS if the nodes have <see cref="Certificates"/>.</summary>
+    public virtual string LoadServers => Servers;
+
+    /// <summary>Null without TLS.</summary>
+    public Certificates? Certificates { get; private set; }
+
     public TimeSpan ProcessorTime => TimeSpan.FromTicks(LiveNodes().Sum(static node => CpuSample.ProcessorTimeOf(node).Ticks));
 
     public long LargestAnonymousBytes => LiveNodes().Max(static node => ProcessMemory.RssAnonBytes(node.Id));
@@ -52,6 +58,8 @@ internal abstract class BrokerCluster : IAsyncDisposable
         };
         try
         {
+            cluster.Certificates =
+                options.UsesTls ? await Certificates.CreateAsync(Path.Combine(cluster.Folder, "certs"), cluster.Nodes, token) : null;
             await cluster.FormAsync(token);
             await cluster.WaitForBrokersAsync(token);
             return cluster;
@@ -96,6 +104,18 @@ internal abstract class BrokerCluster : IAsyncDisposable
         while (!isCalm && Stopwatch.GetElapsedTime(start) < limit)
         {
             isCalm = await MeasureCoresAsync(CalmInterval, token) < CalmCores;
+        }
+    }
+
+    /// <summary>Flushes the nodes' files and drops them from the page cache. Needs GNU coreutils, but no privileges.</summary>
+    public async Task EvictFromPageCacheAsync(CancellationToken token)
+    {
+        // A file can vanish meanwhile, so only the flush must succeed.
+        const string Script = "sync -f . && { find . -type f -size +256k -exec dd if={} iflag=nocache count=0 status=none ';' || true; }";
+        await using ChildProcess shell = ChildProcess.Start("sh", ["-c", Script], Folder);
+        if (await shell.FinishAsync().WaitAsync(token) is { ExitCode: not 0 } end)
+        {
+            throw new InvalidOperationException($"The files in {Folder} were not flushed.\n{end.Errors}");
         }
     }
 

@@ -35,7 +35,9 @@ internal sealed class WalrusCluster(int count, ComparisonOptions options, string
     {
         Program = program,
         Fsync = Options.Fsync,
-        Flags = Options.Flags,
+        Flags = Certificates is null
+            ? Options.Flags
+            : [.. Options.Flags, "--certs-dir", Certificates.FolderOf(node), "--client-tls", "accept"],
         NodeId = node,
         ClientPort = ClientPort(node),
         RaftPort = _raftPorts[node - 1],

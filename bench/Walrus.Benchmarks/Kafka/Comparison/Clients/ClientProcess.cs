@@ -12,7 +12,7 @@ namespace Walrus.Benchmarks.Kafka.Comparison.Clients;
 /// <summary>A load generator that serves all workloads of a cluster, so that the warm-up compiles its code too.</summary>
 /// <remarks>
 /// It exchanges lines over a loopback connection. It answers a <see cref="LoadRequest"/> with "ready" and waits for "go". It sends "mark"
-/// at the start and end of the measured writes, and of a backlog read. Its last line is a <see cref="LoadReport"/>.
+/// at the start and end of the measured writes. A backlog read repeats these steps. Its last line is a <see cref="LoadReport"/>.
 /// </remarks>
 internal sealed class ClientProcess(string name, ChildProcess process, TcpClient connection) : IAsyncDisposable
 {
@@ -64,15 +64,20 @@ internal sealed class ClientProcess(string name, ChildProcess process, TcpClient
         // Between two lines, a client waits at most for its acknowledgements and then for its records.
         TimeSpan limit = request.RampUp + request.Time + (request.Timeout * 2) + TimeSpan.FromSeconds(10);
         await _writer.WriteLineAsync(request.ToString().AsMemory(), token);
-        await ReadLineAsync(limit, token);
-        await cluster.WaitForCalmAsync(calmLimit, token);
-        await _writer.WriteLineAsync("go".AsMemory(), token);
-        CpuSample writing = await MeasureIntervalAsync();
-        CpuSample reading = request.Consumer == ConsumerMode.Backlog ? await MeasureIntervalAsync() : default;
+        CpuSample writing = await MeasureIntervalAsync(isCold: false);
+        CpuSample reading = request.IsBacklog ? await MeasureIntervalAsync(request.Consumer == ConsumerMode.ColdBacklog) : default;
         return new LoadResult(LoadReport.Parse(await ReadLineAsync(limit, token)), writing, reading);
 
-        async Task<CpuSample> MeasureIntervalAsync()
+        async Task<CpuSample> MeasureIntervalAsync(bool isCold)
         {
+            await ReadLineAsync(limit, token);
+            await cluster.WaitForCalmAsync(calmLimit, token);
+            if (isCold)
+            {
+                await cluster.EvictFromPageCacheAsync(token);
+            }
+
+            await _writer.WriteLineAsync("go".AsMemory(), token);
             await ReadLineAsync(limit, token);
             CpuSample start = Sample();
             await ReadLineAsync(limit, token);

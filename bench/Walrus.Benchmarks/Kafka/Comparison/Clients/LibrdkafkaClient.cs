@@ -58,8 +58,10 @@ internal static class LibrdkafkaClient
         writing.GetAwaiter().GetResult();
 
         long expected = request.Consumer == ConsumerMode.None ? 0 : request.Partitions + producer.Acknowledged;
-        if (request.Consumer == ConsumerMode.Backlog)
+        if (request.IsBacklog)
         {
+            writer.WriteLine(ClientProcess.Ready);
+            _ = reader.ReadLine();
             consumer.Start(firstRecords);
             consumer.WaitFor(1);
             writer.WriteLine(ClientProcess.Mark);

@@ -46,10 +46,8 @@ internal sealed class LoadConsumer(LoadRequest request) : IDeserializer<long>, I
 
     private void Read(TopicPartitionOffset[] offsets)
     {
-        ConsumerConfig config = new()
+        ConsumerConfig config = new(request.Connection())
         {
-            BootstrapServers = request.Servers,
-
             // Confluent.Kafka requires a group ID. The consumer never joins the group.
             GroupId = "unused",
             EnableAutoCommit = false,

@@ -15,6 +15,7 @@ internal sealed class LoadProducer : IDisposable
     private readonly TopicPartition[] _partitions;
     private readonly Random _random = new(1);
     private readonly Message<Null, byte[]> _message;
+    private readonly byte[]? _text;
     private long _planned;
     private long _completed;
     private long _acknowledged;
@@ -26,9 +27,10 @@ internal sealed class LoadProducer : IDisposable
         _partitions = [.. Enumerable.Range(0, request.Partitions).Select(partition => new TopicPartition(request.Topic, partition))];
         _message = new() { Value = new byte[request.Bytes] };
         _random.NextBytes(_message.Value);
-        _producer = new ProducerBuilder<Null, byte[]>(new ProducerConfig
+        _text = request.Compression == "none" ? null : Payloads.Text(_random);
+        _producer = new ProducerBuilder<Null, byte[]>(new ProducerConfig(request.Connection())
         {
-            BootstrapServers = request.Servers,
+            CompressionType = Enum.Parse<CompressionType>(request.Compression, ignoreCase: true),
             EnableIdempotence = true,
             LingerMs = request.Rate == 0 ? 5 : 1,
             SocketNagleDisable = true,
@@ -72,6 +74,7 @@ internal sealed class LoadProducer : IDisposable
             }
 
             LoadClock.SleepUntil(due);
+            _text?.AsSpan((int)(sent * _request.Bytes % (_text.Length - _request.Bytes)), _request.Bytes).CopyTo(_message.Value);
             BinaryPrimitives.WriteInt64LittleEndian(_message.Value, due.Ticks);
             _producer.Produce(_partitions[_random.Next(_partitions.Length)], _message, report => Complete(report.Error, due, from, end));
             sent++;

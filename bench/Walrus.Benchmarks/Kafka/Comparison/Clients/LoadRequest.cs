@@ -1,3 +1,5 @@
+using Confluent.Kafka;
+
 namespace Walrus.Benchmarks.Kafka.Comparison.Clients;
 
 /// <summary>The line that asks a client process to run a workload. WorkloadClient.java parses it too.</summary>
@@ -9,19 +11,34 @@ internal sealed record LoadRequest(string Servers, string Topic, int Partitions,
 
     public required TimeSpan Timeout { get; init; }
 
+    /// <summary>The value of <c>compression.type</c>.</summary>
+    public string Compression { get; init; } = "none";
+
+    /// <summary>The CA that TLS clients trust. Empty for plaintext.</summary>
+    public string CaFile { get; init; } = "";
+
     public static LoadRequest Parse(string line)
     {
-        string[] words = line.Split(' ');
+        string[] words = line.Split(' ', 11);
         return new(words[0], words[1], int.Parse(words[2]), int.Parse(words[3]), int.Parse(words[4]), Enum.Parse<ConsumerMode>(words[5]))
         {
             RampUp = TimeSpan.FromSeconds(int.Parse(words[6])),
             Time = TimeSpan.FromSeconds(int.Parse(words[7])),
             Timeout = TimeSpan.FromSeconds(int.Parse(words[8])),
+            Compression = words[9],
+            CaFile = words[10],
         };
     }
 
+    public bool IsBacklog => Consumer is ConsumerMode.Backlog or ConsumerMode.ColdBacklog;
+
+    public ClientConfig Connection() => CaFile.Length == 0
+        ? new() { BootstrapServers = Servers }
+        : new() { BootstrapServers = Servers, SecurityProtocol = SecurityProtocol.Ssl, SslCaLocation = CaFile };
+
     public override string ToString() =>
-        $"{Servers} {Topic} {Partitions} {Rate} {Bytes} {Consumer} {RampUp.TotalSeconds} {Time.TotalSeconds} {Timeout.TotalSeconds}";
+        $"{Servers} {Topic} {Partitions} {Rate} {Bytes} {Consumer} {RampUp.TotalSeconds} {Time.TotalSeconds} {Timeout.TotalSeconds} "
+        + $"{Compression} {CaFile}";
 }
 
 internal enum ConsumerMode
@@ -34,4 +51,7 @@ internal enum ConsumerMode
 
     /// <summary>The consumer starts when the producer has finished.</summary>
     Backlog,
+
+    /// <summary>Like <see cref="Backlog"/>, after the page cache has been emptied.</summary>
+    ColdBacklog,
 }

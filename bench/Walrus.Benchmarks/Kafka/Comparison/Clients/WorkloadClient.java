@@ -3,6 +3,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,12 +33,25 @@ public final class WorkloadClient {
 
     /** The fields of LoadRequest.cs. */
     private record Request(
-            String servers, String topic, int partitions, int rate, int bytes, String consumer, long rampUp, long time, long timeout) {
+            String servers, String topic, int partitions, int rate, int bytes, String consumer, long rampUp, long time, long timeout,
+            String compression, String caFile) {
+        Properties connection() {
+            Properties config = new Properties();
+            config.put("bootstrap.servers", servers);
+            if (!caFile.isEmpty()) {
+                config.put("security.protocol", "SSL");
+                config.put("ssl.truststore.type", "PEM");
+                config.put("ssl.truststore.location", caFile);
+            }
+            return config;
+        }
+
         static Request parse(String line) {
-            String[] words = line.split(" ");
+            String[] words = line.split(" ", 11);
             return new Request(
                     words[0], words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]), Integer.parseInt(words[4]), words[5],
-                    Long.parseLong(words[6]) * SECOND, Long.parseLong(words[7]) * SECOND, Long.parseLong(words[8]) * SECOND);
+                    Long.parseLong(words[6]) * SECOND, Long.parseLong(words[7]) * SECOND, Long.parseLong(words[8]) * SECOND,
+                    words[9], words[10]);
         }
     }
 
@@ -80,7 +94,9 @@ public final class WorkloadClient {
         writing.join();
 
         long expected = request.consumer.equals("None") ? 0 : request.partitions + producer.acknowledged.get();
-        if (request.consumer.equals("Backlog")) {
+        if (request.consumer.endsWith("Backlog")) {
+            writer.println("ready");
+            reader.readLine();
             consumer.start();
             consumer.waitFor(1);
             writer.println("mark");
@@ -104,6 +120,16 @@ public final class WorkloadClient {
 
     private static double quantile(long[] sorted, double share) {
         return sorted[(int) Math.ceil(sorted.length * share) - 1] / 1e6;
+    }
+
+    /** See Payloads.cs. */
+    private static byte[] text(Random random) {
+        String[] words = random.longs(256, 0, 1L << 48).mapToObj(word -> String.format("%012X ", word)).toArray(String[]::new);
+        StringBuilder text = new StringBuilder();
+        while (text.length() < 1024 * 1024) {
+            text.append(words[random.nextInt(words.length)]);
+        }
+        return text.toString().getBytes(StandardCharsets.US_ASCII);
     }
 
     private static long now() {
@@ -132,13 +158,15 @@ public final class WorkloadClient {
         private final KafkaProducer<byte[], byte[]> producer;
         private final Random random = new Random(1);
         private final byte[] value;
+        private final byte[] text;
 
         LoadProducer(Request request) {
             this.request = request;
             value = new byte[request.bytes];
             random.nextBytes(value);
-            Properties config = new Properties();
-            config.put("bootstrap.servers", request.servers);
+            text = request.compression.equals("none") ? null : text(random);
+            Properties config = request.connection();
+            config.put("compression.type", request.compression);
             config.put("enable.idempotence", true);
             config.put("max.block.ms", request.timeout / 1_000_000);
             config.put("linger.ms", request.rate == 0 ? 5 : 1);
@@ -177,6 +205,9 @@ public final class WorkloadClient {
                 }
 
                 sleepUntil(due);
+                if (text != null) {
+                    System.arraycopy(text, (int) (sent * value.length % (text.length - value.length)), value, 0, value.length);
+                }
                 ByteBuffer.wrap(value).putLong(due);
                 producer.send(new ProducerRecord<>(request.topic, random.nextInt(request.partitions), null, value), (written, error) -> {
                     if (error == null) {
@@ -226,8 +257,7 @@ public final class WorkloadClient {
 
         @Override
         public void run() {
-            Properties config = new Properties();
-            config.put("bootstrap.servers", request.servers);
+            Properties config = request.connection();
             config.put("auto.offset.reset", "none");
             try (var consumer = new KafkaConsumer<>(config, new ByteBufferDeserializer(), new ByteBufferDeserializer())) {
                 consumer.assign(offsets.keySet());
