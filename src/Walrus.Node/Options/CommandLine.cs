@@ -63,6 +63,7 @@ internal static class CommandLine
             defaults = defaults with { Warnings = [.. defaults.Warnings, warning] };
         }
 
+        defaults = flags.Background.Apply(parsed, defaults);
         OptionsOutcome outcome = problem is not null
             ? new OptionsOutcome.UsageError(problem)
             : flags.Listeners.Apply(parsed, Combine(parsed, flags, EnvironmentSettings.Apply(defaults, environment)) with
@@ -122,10 +123,6 @@ internal static class CommandLine
         ReplicationFactor = (int)parsed.GetValue(flags.ReplicationFactor),
         Acks = parsed.GetValue(flags.Acks),
         Timeouts = new ClusterTimeouts(parsed.GetValue(flags.FailureTimeout)),
-        BalanceBytesPerSecond = parsed.GetValue(flags.BalanceRate),
-        CompactionBytesPerSecond = parsed.GetValue(flags.CompactionRate),
-        CompactionMemoryBytes = parsed.GetValue(flags.CompactionMemoryBytes) is > 0 and var keyMap ? keyMap : null,
-        Scrub = new ScrubOptions(parsed.GetValue(flags.ScrubRate), parsed.GetValue(flags.ScrubEvery)),
         Fsync = parsed.GetValue(flags.Fsync)!,
         FrameBytesMax = (int)parsed.GetValue(flags.FrameBytesMax),
         ConnectionsMax = (int)parsed.GetValue(flags.ConnectionsMax),

@@ -83,6 +83,8 @@ internal sealed class Flags
 
     public TierFlags Tier { get; } = new();
 
+    public BackgroundFlags Background { get; } = new();
+
     public Option<OnOff> Kafka { get; } = Switch("--kafka", "Enables the Kafka protocol on the client ports.");
 
     public Option<OnOff> KafkaCreateTopics { get; } =
@@ -300,34 +302,6 @@ internal sealed class Flags
         "a whole number with a unit from 1s to 60s, such as 1400ms or 5s",
         TryFailureTimeout);
 
-    public Option<long> BalanceRate { get; } = Number(
-        "--balance-rate", "BYTES", "Rate at which sealed replicas move from fuller to emptier disks, in bytes per second. 0 disables it.",
-        NodeOptions.BalanceBytesPerSecondDefault, 0, Limits.RepairBytesPerSecond);
-
-    public Option<long> CompactionRate { get; } = Number(
-        "--compaction-rate", "BYTES", "Maximum rate at which log compaction reads records, in bytes per second.",
-        NodeOptions.CompactionBytesPerSecondDefault, 1 << 20, 1L << 40);
-
-    public Option<long> CompactionMemoryBytes { get; } = Number(
-        "--compaction-memory-bytes",
-        "BYTES",
-        "Memory limit of a compaction pass, at 32 bytes per key. Values below 1 MiB count as 1 MiB. 0 derives it from the heap limit.",
-        0,
-        0,
-        NodeOptions.CompactionMemoryBytesMax);
-
-    public Option<long> ScrubRate { get; } = Number(
-        "--scrub-rate", "BYTES", "Rate of background checksum verification of sealed segments, in bytes per second. 0 disables it.",
-        Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
-
-    public Option<TimeSpan> ScrubEvery { get; } = Flag(
-        "--scrub-every",
-        "TIME",
-        "Interval between background checksum verification passes.",
-        Limits.ScrubEveryDefault,
-        "a time from 100ms to 366d such as 12h",
-        TryScrubEvery);
-
     public Option<bool> Version { get; } = new("--version") { Description = "Prints the version and exits." };
 
     /// <summary>Describes the syntax that <see cref="Storage.PackCompression.TryParse"/> accepts.</summary>
@@ -346,7 +320,7 @@ internal sealed class Flags
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, Rack, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
         Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes, StateMemoryBytes,
-        ReplicationFactor, Acks, FailureTimeout, BalanceRate, CompactionRate, CompactionMemoryBytes, ScrubRate, ScrubEvery,
+        ReplicationFactor, Acks, FailureTimeout, .. Background.All,
         PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
         TokenKeys, .. Tier.All, RecoverAccess, Version,
@@ -384,9 +358,6 @@ internal sealed class Flags
 
     private static bool TryFailureTimeout(string text, out TimeSpan timeout) =>
         FlagParsers.TryDuration(text, ClusterTimeouts.FailureMin, ClusterTimeouts.FailureMax, out timeout);
-
-    private static bool TryScrubEvery(string text, out TimeSpan every) =>
-        FlagParsers.TryDuration(text, Limits.ScrubEveryMin, Limits.ScrubEveryMax, out every);
 
     private static bool TryFrameIdle(string text, out TimeSpan idle) =>
         FlagParsers.TryDuration(text, Limits.FrameIdleMin, Limits.FrameIdleMax, out idle);

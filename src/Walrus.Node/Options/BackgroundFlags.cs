@@ -1,0 +1,50 @@
+using System.CommandLine;
+using Walrus.Broker.Configuration;
+using Walrus.Cluster;
+
+namespace Walrus.Node.Options;
+
+/// <summary>The flags of disk balancing, compaction and checksum verification.</summary>
+internal sealed class BackgroundFlags
+{
+    private readonly Option<long> _balanceRate = Flags.Number(
+        "--balance-rate", "BYTES", "Rate at which sealed replicas move from fuller to emptier disks, in bytes per second. 0 disables it.",
+        NodeOptions.BalanceBytesPerSecondDefault, 0, Limits.RepairBytesPerSecond);
+
+    private readonly Option<long> _compactionRate = Flags.Number(
+        "--compaction-rate", "BYTES", "Maximum rate at which log compaction reads records, in bytes per second.",
+        NodeOptions.CompactionBytesPerSecondDefault, 1 << 20, 1L << 40);
+
+    private readonly Option<long> _compactionMemoryBytes = Flags.Number(
+        "--compaction-memory-bytes",
+        "BYTES",
+        "Memory limit of a compaction pass, at 32 bytes per key. Values below 1 MiB count as 1 MiB. 0 derives it from the heap limit.",
+        0,
+        0,
+        NodeOptions.CompactionMemoryBytesMax);
+
+    private readonly Option<long> _scrubRate = Flags.Number(
+        "--scrub-rate", "BYTES", "Rate of background checksum verification of sealed segments, in bytes per second. 0 disables it.",
+        Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
+
+    private readonly Option<TimeSpan> _scrubEvery = Flags.Flag(
+        "--scrub-every",
+        "TIME",
+        "Interval between background checksum verification passes.",
+        Limits.ScrubEveryDefault,
+        "a time from 100ms to 366d such as 12h",
+        TryScrubEvery);
+
+    public Option[] All => [_balanceRate, _compactionRate, _compactionMemoryBytes, _scrubRate, _scrubEvery];
+
+    public NodeOptions Apply(ParseResult parsed, NodeOptions options) => options with
+    {
+        BalanceBytesPerSecond = parsed.GetValue(_balanceRate),
+        CompactionBytesPerSecond = parsed.GetValue(_compactionRate),
+        CompactionMemoryBytes = parsed.GetValue(_compactionMemoryBytes) is > 0 and var keyMap ? keyMap : null,
+        Scrub = new ScrubOptions(parsed.GetValue(_scrubRate), parsed.GetValue(_scrubEvery)),
+    };
+
+    private static bool TryScrubEvery(string text, out TimeSpan every) =>
+        FlagParsers.TryDuration(text, Limits.ScrubEveryMin, Limits.ScrubEveryMax, out every);
+}
