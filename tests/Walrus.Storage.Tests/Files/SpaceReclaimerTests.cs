@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Walrus.Storage.Files;
 using Walrus.Testing;
+using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Files;
 
@@ -35,6 +36,25 @@ public sealed class SpaceReclaimerTests : IDisposable
 
         _steps.ShouldBe([(false, Step), (false, 2 * Step), (false, 3 * Step)]);
         FreedBytes().ShouldBe(3 * Step);
+    }
+
+    [Fact]
+    public void Delete_WithAPowerLossAfterAnyStep_LeavesNoFileWithHoles()
+    {
+        SimFileSystem disk = new(sectorBytes: 64 * 1024);
+        disk.CreateDirectory("/packs");
+        using (IFile file = disk.Open("/packs/pack", FileOpening.New))
+        {
+            file.Write(0, File.ReadAllBytes(_path));
+            file.Flush();
+        }
+
+        disk.FlushDirectory("/packs");
+        List<SimFileSystem> crashed = [];
+
+        new SpaceReclaimer(disk, static () => false, () => crashed.Add(disk.CrashLosingUnflushed())).Delete("/packs/pack", Length);
+
+        crashed.Select(static survivor => survivor.List("/packs").Count).ShouldBe([0, 0, 0]);
     }
 
     [SkippableFact]

@@ -22,6 +22,8 @@ internal sealed class SimFile(SimFileSystem disk, SimInode inode, string path, b
         }
     }
 
+    public bool IsUnlinked => !disk.List(System.IO.Path.GetDirectoryName(Path)!).Contains(System.IO.Path.GetFileName(Path));
+
     public void Allocate(long length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);

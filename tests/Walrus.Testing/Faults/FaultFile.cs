@@ -43,6 +43,8 @@ internal sealed class FaultFile(FaultFileSystem faults, IFile inner) : IFile
         return inner.PunchHole(position, bytes);
     }
 
+    public bool IsUnlinked => inner.IsUnlinked;
+
     public void LeaveCache() => inner.LeaveCache();
 
     /// <inheritdoc/>
