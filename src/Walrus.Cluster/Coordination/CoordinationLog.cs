@@ -27,21 +27,21 @@ internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
     [LoggerMessage(
         EventId = 2320,
         Level = LogLevel.Debug,
-        Message = "Node {Node} is now the group coordinator for offsets partition {Partition} (current segment {Segment}); "
-            + "the group state was {How}")]
+        Message = "Node {Node} is now the coordinator for partition {Partition} (current segment {Segment}); "
+            + "its state was {How}")]
     private static partial void LogOwns(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string how);
 
     [LoggerMessage(
         EventId = 2321,
         Level = LogLevel.Debug,
-        Message = "Node {Node} is no longer the group coordinator for offsets partition {Partition}, "
+        Message = "Node {Node} is no longer the coordinator for partition {Partition}, "
             + "because it lost leadership of segment {Segment}")]
     private static partial void LogReleased(ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment);
 
     [LoggerMessage(
         EventId = 2322,
         Level = LogLevel.Warning,
-        Message = "Node {Node} cannot load the consumer groups of offsets partition {Partition} (current segment {Segment}) yet: "
+        Message = "Node {Node} cannot load the coordinator state of partition {Partition} (current segment {Segment}) yet: "
             + "{Problem} ({Count} failures so far)")]
     private static partial void LogLoadFailed(
         ILogger logger, NodeId node, PartitionId partition, SegmentNumber segment, string problem, long count);
@@ -49,7 +49,7 @@ internal sealed partial class CoordinationLog(ILogger logger, NodeId node)
     [LoggerMessage(
         EventId = 2323,
         Level = LogLevel.Warning,
-        Message = "Node {Node}: deleting old segments of offsets partition {Partition} (up to segment {Through}) failed and will be "
+        Message = "Node {Node}: deleting old segments of partition {Partition} (up to segment {Through}) failed and will be "
             + "retried: {Reason}")]
     private static partial void LogNotTrimmed(ILogger logger, NodeId node, PartitionId partition, SegmentNumber through, string reason);
 }

@@ -62,7 +62,7 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
                 if (view.State.FindPartition(partition)?.At(entry.Offset) is not { } segment
                     || !state.TryApply(segment.Number, entry.Value))
                 {
-                    return $"offsets partition {partition} has a corrupt consumer group record at offset {entry.Offset}";
+                    return $"partition {partition} has a corrupt coordinator record at offset {entry.Offset}";
                 }
             }
 
