@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Files;
 using Walrus.Storage.Files.Backends;
+using Walrus.Storage.Files.Caching;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Packs;
@@ -169,8 +170,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             Reserve = reserve,
             IoBudget = new IoBudget(time, () => reserve.IsLow),
             Catalog = catalog,
-            Packs = new PackSet(
-                files, _folders.Packs, outcome.Identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number))),
+            Packs = CreatePackSet(outcome.Identity, time),
             Decompressor = new BatchDecompressor(codecs),
             ReadAhead = new PackReadAhead(files.WantsReadAhead(_folders.Root)),
             Reads = new RecentReads(time),
@@ -199,6 +199,12 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         FormatLevel wanted = options.Level ?? FormatLevel.Newest;
         return stored is { } present && (present > wanted || !options.RaisesLevel) ? present : wanted;
     }
+
+    private PackSet CreatePackSet(StoreIdentity identity, TimeProvider time) =>
+        new(files, _folders.Packs, identity, number => Path.Combine(_folders.Journal, JournalFileName.Of(number)))
+        {
+            Cache = files.DirectReader is { } reader ? new BlockCache(reader, BlockCache.DefaultCapacityBytes, time) : null,
+        };
 
     private PackEncoding Encode(Codecs codecs, StorageLog log, JournalRing ring, JournalWriter writer) => new(
         codecs,

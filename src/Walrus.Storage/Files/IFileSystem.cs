@@ -32,6 +32,9 @@ internal interface IFileSystem
     /// </summary>
     bool WantsReadAhead(string directory) => false;
 
+    /// <summary>Reads without the page cache. Null if the platform cannot.</summary>
+    IDirectReader? DirectReader => null;
+
     /// <summary>Returns the free bytes that an unprivileged process can use on the directory's volume.</summary>
     long FreeBytes(string directory);
 

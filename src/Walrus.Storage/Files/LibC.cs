@@ -41,6 +41,9 @@ internal static partial class LibC
         _ => null,
     };
 
+    /// <summary>Like <see cref="OpenDirect"/>, with O_RDONLY instead of O_RDWR.</summary>
+    public static int? OpenDirectReadOnly => OpenDirect & ~2;
+
     /// <summary>Invokes a libc call, retrying on EINTR. Returns errno, or null on success.</summary>
     public static int? ErrorOf<T>(T with, Func<T, int> call)
     {
@@ -101,6 +104,11 @@ internal static partial class LibC
     [LibraryImport("libc", EntryPoint = "preadv2", SetLastError = true)]
     [SupportedOSPlatform("linux")]
     public static unsafe partial nint ReadVector(SafeFileHandle file, Vector* into, int count, long offset, int flags);
+
+    /// <summary>preadv(2).</summary>
+    [LibraryImport("libc", EntryPoint = "preadv")]
+    [SupportedOSPlatform("linux")]
+    public static unsafe partial nint ReadVector(SafeFileHandle file, Vector* into, int count, long offset);
 
     /// <summary>
     /// flock(2). The lock belongs to the open file, so it also excludes other handles in this process. It is released when the process

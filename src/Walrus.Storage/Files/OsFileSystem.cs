@@ -24,6 +24,10 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     public JournalBackendInUse Backend => _journals.InUse;
 
     /// <inheritdoc/>
+    public IDirectReader? DirectReader { get; } =
+        OperatingSystem.IsLinux() && Environment.Is64BitProcess && LibC.OpenDirectReadOnly is { } flags ? new DirectReads(flags) : null;
+
+    /// <inheritdoc/>
     public void CreateDirectory(string directory)
     {
         Stack<string> missing = new();

@@ -1,4 +1,5 @@
 using Walrus.Storage.Files;
+using Walrus.Storage.Files.Caching;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
@@ -14,9 +15,11 @@ internal sealed class PackReader : IDisposable
     private readonly PackHeader _header;
     private readonly PackRun[] _runs;
     private readonly RetainedFileReader? _retained;
+    private readonly CachedFile? _cached;
 
-    private PackReader(IReadOnlyFile file, IReadOnlyFile? retained, in PackHeader header, PackRun[] runs)
+    private PackReader(IReadOnlyFile file, IReadOnlyFile? retained, in PackHeader header, PackRun[] runs, BlockCache? cache)
     {
+        _cached = cache is null || retained is not null ? null : new CachedFile(cache, file);
         _file = file;
         _header = header;
         _runs = runs;
@@ -56,7 +59,8 @@ internal sealed class PackReader : IDisposable
         PackId id,
         long expectedBytes,
         uint expectedFooterCrc,
-        Func<int, IReadOnlyFile>? openRetained = null)
+        Func<int, IReadOnlyFile>? openRetained = null,
+        BlockCache? cache = null)
     {
         if (file.Length != expectedBytes || expectedBytes < PackHeader.Bytes + PackFooter.HeadBytes + PackTrailer.Bytes)
         {
@@ -74,7 +78,7 @@ internal sealed class PackReader : IDisposable
                 RetainedFileReader.CheckHeader(retained, header);
             }
 
-            return new PackReader(file, retained, header, ReadFooter(file, expectedBytes, expectedFooterCrc, retained?.Length));
+            return new PackReader(file, retained, header, ReadFooter(file, expectedBytes, expectedFooterCrc, retained?.Length), cache);
         }
         catch
         {
@@ -218,7 +222,15 @@ internal sealed class PackReader : IDisposable
         }
 
         Span<byte> read = into[..(int)Math.Min(into.Length, run.End - position)];
-        _file.ReadExactly(position, read);
+        if (_cached is not null)
+        {
+            _cached.ReadExactly(position, read, run.End);
+        }
+        else
+        {
+            _file.ReadExactly(position, read);
+        }
+
         int used = 0;
         int batches = 0;
         try
@@ -252,7 +264,7 @@ internal sealed class PackReader : IDisposable
             {
                 _retained.WillNeed(run, RowOf(run), first, end);
             }
-            else if (first < end && !_file.IsCached(end - 1))
+            else if (first < end && _cached?.UsesPageCache(first) != false && !_file.IsCached(end - 1))
             {
                 _file.WillNeed(first, end - first);
             }

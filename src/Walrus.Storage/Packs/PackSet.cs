@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Storage.Files;
+using Walrus.Storage.Files.Caching;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
@@ -9,6 +10,9 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
 {
     private readonly PackHandleCache _handles = new(files);
     private ImmutableList<PackReader> _packs = [];
+
+    /// <summary>Serves the reads of batches, if set. Disposed with this set.</summary>
+    public BlockCache? Cache { get; init; }
 
     /// <summary>A snapshot of all packs (immutable data files), ordered from the oldest data to the newest.</summary>
     public IReadOnlyList<PackReader> Packs => [.. Volatile.Read(ref _packs).OrderBy(pack => pack.Source.Value)];
@@ -49,7 +53,8 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         IReadOnlyFile file = _handles.Of(Path.Combine(directory, PackFile.Name(pack.Pack)));
         try
         {
-            return PackReader.Open(file, identity, pack.Pack, pack.FileBytes, pack.FooterCrc, number => _handles.Of(retainedPath(number)));
+            return PackReader.Open(
+                file, identity, pack.Pack, pack.FileBytes, pack.FooterCrc, number => _handles.Of(retainedPath(number)), Cache);
         }
         catch
         {
@@ -101,5 +106,9 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         }
     }
 
-    public void Dispose() => _handles.Dispose();
+    public void Dispose()
+    {
+        Cache?.Dispose();
+        _handles.Dispose();
+    }
 }

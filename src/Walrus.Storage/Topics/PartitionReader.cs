@@ -314,7 +314,9 @@ internal sealed partial class PartitionReader(
     }
 
     private static long FindPlace(PackedRun packed, Offset from) =>
-        packed.LastPlace is { } last && last.Next == from ? last.Position : packed.Pack.Seek(packed.Run, from);
+        from <= packed.Run.First ? packed.Run.Position
+        : packed.LastPlace is { } last && last.Next == from ? last.Position
+        : packed.Pack.Seek(packed.Run, from);
 
     private static Offset NextOf(in PackBatches batches)
     {
