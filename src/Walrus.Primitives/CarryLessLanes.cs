@@ -48,18 +48,30 @@ internal static class CarryLessLanes
         int laneBytes = words * sizeof(ulong);
         ref byte second = ref Unsafe.Add(ref at, laneBytes);
         ref byte third = ref Unsafe.Add(ref second, laneBytes);
-        uint a = state;
-        uint b = 0;
-        uint c = 0;
-        for (int i = 0; i < laneBytes; i += sizeof(ulong))
+        (ulong a, ulong b, ulong c) = (state, 0, 0);
+
+        // Native AOT detects the instruction at run time. BitOperations would repeat that check for every word.
+        if (Sse42.X64.IsSupported)
         {
-            a = BitOperations.Crc32C(a, Crc32C.Word(ref Unsafe.Add(ref at, i)));
-            b = BitOperations.Crc32C(b, Crc32C.Word(ref Unsafe.Add(ref second, i)));
-            c = BitOperations.Crc32C(c, Crc32C.Word(ref Unsafe.Add(ref third, i)));
+            for (nint i = 0; i < laneBytes; i += sizeof(ulong))
+            {
+                a = Sse42.X64.Crc32(a, Crc32C.Word(ref Unsafe.Add(ref at, i)));
+                b = Sse42.X64.Crc32(b, Crc32C.Word(ref Unsafe.Add(ref second, i)));
+                c = Sse42.X64.Crc32(c, Crc32C.Word(ref Unsafe.Add(ref third, i)));
+            }
+        }
+        else
+        {
+            for (nint i = 0; i < laneBytes; i += sizeof(ulong))
+            {
+                a = BitOperations.Crc32C((uint)a, Crc32C.Word(ref Unsafe.Add(ref at, i)));
+                b = BitOperations.Crc32C((uint)b, Crc32C.Word(ref Unsafe.Add(ref second, i)));
+                c = BitOperations.Crc32C((uint)c, Crc32C.Word(ref Unsafe.Add(ref third, i)));
+            }
         }
 
-        ulong moved = Multiply(a, Factors[2 * words]) ^ Multiply(b, Factors[words]);
-        return BitOperations.Crc32C(0, moved) ^ c;
+        ulong moved = Multiply((uint)a, Factors[2 * words]) ^ Multiply((uint)b, Factors[words]);
+        return BitOperations.Crc32C(0, moved) ^ (uint)c;
     }
 
     private static ulong Multiply(uint left, uint right)
