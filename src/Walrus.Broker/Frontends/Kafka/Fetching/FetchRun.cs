@@ -33,13 +33,18 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
     public async ValueTask<IReadOnlyList<FetchedTopic>> RunAsync()
     {
         Func<PartitionId, Task<ConfirmedPartition?>> confirm = ConfirmAsync;
+        ClusterMetadata? seen = null;
         while (true)
         {
             call.Left.ThrowIfCancellationRequested();
-            session.Refresh();
+
+            // Each finished read of a backlog wakes this loop. Validating every partition again would take quadratic time.
+            ClusterMetadata state = context.View.State;
+            bool isUnchanged = !session.Refresh() && ReferenceEquals(seen, state) && _reads.Grace > TimeSpan.Zero;
+            seen = state;
             foreach (SessionPartition partition in session.Active)
             {
-                if (partition.Rejection is null && Resolve(partition) is { } id)
+                if (partition.Rejection is null && !(isUnchanged && partition.IsValidated) && Resolve(partition) is { } id)
                 {
                     partition.Validate(id, session.Watch, confirm);
                     RedirectIfPreferred(partition, id);

@@ -132,10 +132,13 @@ internal sealed class FetchSession(KafkaContext context) : IDisposable
     /// Adds the partitions that have changed to <see cref="Active"/>. If this node's metadata may be stale, adds all partitions and
     /// requires their leaders to confirm the high watermarks again.
     /// </summary>
-    public void Refresh()
+    /// <returns>False if no partition has changed since the last call.</returns>
+    public bool Refresh()
     {
+        bool hasChanged = false;
         foreach (PartitionId id in Watch.TakeChanged())
         {
+            hasChanged = true;
             Activate(_watched.GetValueOrDefault(id));
         }
 
@@ -144,7 +147,7 @@ internal sealed class FetchSession(KafkaContext context) : IDisposable
         TimeSpan interval = hasDiskFault ? context.View.Timeouts.Failure : MetadataLease.Duration;
         if ((!context.Services.Fetch.Lease.Check() || hasDiskFault) && context.Time.GetElapsedTime(_expiredAt) >= interval)
         {
-            _expiredAt = context.Time.GetTimestamp();
+            (_expiredAt, hasChanged) = (context.Time.GetTimestamp(), true);
             foreach (SessionPartition partition in All)
             {
                 partition.RequireConfirmation();
@@ -157,6 +160,8 @@ internal sealed class FetchSession(KafkaContext context) : IDisposable
             _active.Sort(static (left, right) => left.Order.CompareTo(right.Order));
             _isSorted = true;
         }
+
+        return hasChanged;
     }
 
     /// <summary>Registers a partition with the watch under its current topic ID. A null <paramref name="id"/> unregisters it.</summary>

@@ -59,6 +59,9 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>The partition's segments and high watermark. Null until the fetch offset has been validated.</summary>
     public PartitionTail? Tail { get; private set; }
 
+    /// <summary>True if the fetch offset is valid and no lookup or confirmation is in flight.</summary>
+    public bool IsValidated => Tail is not null && _confirming is null && Lookup is null;
+
     /// <summary>The partition's response if the current request gets an error, a diverging epoch or a redirect for it.</summary>
     public FetchedPartition? Rejection { get; private set; }
 
