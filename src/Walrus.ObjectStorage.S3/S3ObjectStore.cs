@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
@@ -15,6 +16,7 @@ public sealed class S3ObjectStore : IObjectStore
 {
     private const string Pattern = "s3://BUCKET";
     private const string ContentType = "application/octet-stream";
+    private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(2);
@@ -220,6 +222,13 @@ public sealed class S3ObjectStore : IObjectStore
         }
     }
 
+    // The default credential chain creates these types by reflection, so Native AOT would trim them.
+    [DynamicDependency(Constructors, "Amazon.SecurityToken.AmazonSecurityTokenServiceClient", "AWSSDK.SecurityToken")]
+    [DynamicDependency(Constructors, "Amazon.SecurityToken.AmazonSecurityTokenServiceConfig", "AWSSDK.SecurityToken")]
+    [DynamicDependency(Constructors, "Amazon.SSO.AmazonSSOClient", "AWSSDK.SSO")]
+    [DynamicDependency(Constructors, "Amazon.SSO.AmazonSSOConfig", "AWSSDK.SSO")]
+    [DynamicDependency(Constructors, "Amazon.SSOOIDC.AmazonSSOOIDCClient", "AWSSDK.SSOOIDC")]
+    [DynamicDependency(Constructors, "Amazon.SSOOIDC.AmazonSSOOIDCConfig", "AWSSDK.SSOOIDC")]
     private static AmazonS3Client CreateClient(ObjectStoreSettings settings)
     {
         _ = settings.Parse(Pattern);

@@ -70,8 +70,17 @@ public sealed class AmazonMockTests() : MockStoreTests(new MockS3())
     [InlineData("src/Walrus.Node", "walrus")]
     public void Program_AsBuilt_HasTheAssembliesThatTheCredentialChainLoads(string project, string name)
     {
-        string folder = Path.GetDirectoryName(BuiltProgram.PathOf(project, name))!;
+        string program = BuiltProgram.PathOf(project, name);
+        string folder = Path.GetDirectoryName(program)!;
         string[] assemblies = ["AWSSDK.SecurityToken.dll", "AWSSDK.SSO.dll", "AWSSDK.SSOOIDC.dll"];
+        if (!File.Exists(program + ".dll"))
+        {
+            // A native executable has the UTF-8 names of the types that reflection can create.
+            string image = File.ReadAllText(program, System.Text.Encoding.Latin1);
+            string[] types = ["AmazonSecurityTokenServiceConfig", "AmazonSSOConfig", "AmazonSSOOIDCConfig"];
+            types.ShouldAllBe(type => image.Contains(type, StringComparison.Ordinal));
+            return;
+        }
 
         assemblies.ShouldAllBe(assembly => File.Exists(Path.Combine(folder, assembly)));
     }
