@@ -1,17 +1,20 @@
 # One image with walrus and walrus-cli. Override the base images with --build-arg to use another registry.
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
-ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime-deps:10.0
 
 FROM ${SDK_IMAGE} AS build
 ENV DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
+# Native AOT links with the C compiler. The executables need this image's glibc, so both images must be of one distribution release.
+RUN apt-get update && apt-get install --yes --no-install-recommends gcc libc6-dev
 WORKDIR /source
 COPY global.json nuget.config Directory.Build.props Directory.Build.targets Directory.Packages.props .editorconfig ./
 COPY src ./src
 COPY eng ./eng
-# Publish both programs to one directory, as make build does. It can be read-only, because the data is in a volume.
-RUN dotnet publish src/Walrus.Node -c Release -o /app -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false \
- && dotnet publish src/Walrus.Cli -c Release -o /app -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false \
- && eng/precompile /app \
+# Publish both programs to one directory, as eng/standalone does. It can be read-only, because the data is in a volume.
+RUN if [ "$(uname -m)" = x86_64 ]; then target=linux-x64 aot=true; else target=linux-arm64 aot=false; fi \
+ && dotnet publish src/Walrus.Node -c Release -o /app -p:StandaloneFor=$target -p:StandaloneAot=$aot \
+ && dotnet publish src/Walrus.Cli -c Release -o /app -p:StandaloneFor=$target -p:StandaloneAot=$aot \
+ && rm -f /app/*.dbg /app/*.pdb \
  && mkdir /empty
 
 FROM ${RUNTIME_IMAGE}

@@ -128,12 +128,16 @@ public sealed class PackageTests : IDisposable
     [Trait("Run", "long")]
     public async Task DebianPackage_WithoutDotNet_HoldsABrokerAndItsClientAndAUnit()
     {
-        string folder = Path.Combine(_sandbox.Folder, "standalone");
-
-        // It restores the checkout's projects, which must not come to name a cache that goes with the sandbox.
-        Finished made = await _sandbox.RunAsync(
-            "/usr/bin/env", $"NUGET_PACKAGES={PackageCache}", RepositoryFile.PathOf("eng/standalone"), folder, "linux-x64");
-        made.ExitCode.ShouldBe(0, made.Output + made.Errors);
+        // The aot part of eng/test-all has built the native package already.
+        string? native = Path.GetDirectoryName(Environment.GetEnvironmentVariable("WALRUS_PROGRAMS"));
+        string folder = native ?? Path.Combine(_sandbox.Folder, "standalone");
+        if (native is null)
+        {
+            // It restores the checkout's projects, which must not come to name a cache that goes with the sandbox.
+            Finished made = await _sandbox.RunAsync(
+                "/usr/bin/env", $"NUGET_PACKAGES={PackageCache}", RepositoryFile.PathOf("eng/standalone"), folder, "linux-x64-jit");
+            made.ExitCode.ShouldBe(0, made.Output + made.Errors);
+        }
 
         Finished run = await _sandbox.RunAsync(
             "/usr/bin/env",
@@ -145,7 +149,7 @@ public sealed class PackageTests : IDisposable
             "-c",
             $"""
                 set -e
-                dpkg-deb -x standalone/walrus_*_amd64.deb installed
+                dpkg-deb -x '{folder}'/walrus_*_amd64*.deb installed
                 sed -i "s|/usr/bin/walrus|$PWD/installed&|" installed/usr/lib/systemd/system/walrus.service
                 if command -v systemd-analyze >/dev/null; then systemd-analyze verify installed/usr/lib/systemd/system/walrus.service; fi
                 installed/usr/bin/walrus --data-dir data --client-port {_sandbox.ClientPort} --raft-port 0 --no-http 2>walrus.log >ready &
