@@ -38,6 +38,7 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
             log.dirs={Path.Combine(Folder, $"node-{node}")}
             listeners=PLAINTEXT://127.0.0.1:{ClientPort(node)},CONTROLLER://127.0.0.1:{_controllerPorts[node - 1]}{tlsListener}
             controller.listener.names=CONTROLLER
+            listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL
             controller.quorum.voters={voters}
             min.insync.replicas={(Nodes.Count / 2) + 1}
             offsets.topic.replication.factor={Nodes.Count}
