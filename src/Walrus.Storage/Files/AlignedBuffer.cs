@@ -5,9 +5,14 @@ namespace Walrus.Storage.Files;
 /// <summary>
 /// Uninitialized native memory aligned for direct I/O. Has no finalizer, because it must not be freed while I/O is in flight.
 /// </summary>
-internal sealed unsafe class AlignedBuffer(int bytes) : IDisposable
+internal sealed unsafe class AlignedBuffer(nint address, int bytes) : IDisposable
 {
-    private byte* _start = (byte*)NativeMemory.AlignedAlloc((nuint)bytes, Limits.DirectIoBlockBytes);
+    private readonly bool _ownsMemory;
+    private byte* _start = (byte*)address;
+
+    /// <summary>Allocates memory that the buffer owns.</summary>
+    public AlignedBuffer(int bytes)
+        : this((nint)NativeMemory.AlignedAlloc((nuint)bytes, Limits.DirectIoBlockBytes), bytes) => _ownsMemory = true;
 
     public Span<byte> Span
     {
@@ -22,7 +27,11 @@ internal sealed unsafe class AlignedBuffer(int bytes) : IDisposable
 
     public void Dispose()
     {
-        NativeMemory.AlignedFree(_start);
+        if (_ownsMemory)
+        {
+            NativeMemory.AlignedFree(_start);
+        }
+
         _start = null;
     }
 }

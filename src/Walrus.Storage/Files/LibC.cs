@@ -20,6 +20,9 @@ internal static partial class LibC
     /// <summary>POSIX_FADV_WILLNEED: starts reading a range into the page cache.</summary>
     public const int AdviceWillNeed = 3;
 
+    /// <summary>MADV_HUGEPAGE.</summary>
+    public const int AdviceHugePages = 14;
+
     /// <summary>RWF_NOWAIT: makes preadv2 fail instead of waiting for the disk.</summary>
     public const int ReadWithoutWaiting = 8;
 
@@ -171,6 +174,19 @@ internal static partial class LibC
             return null; // glibc before 2.28, and musl before 1.2.5.
         }
     }
+
+    /// <summary>mmap(2) with PROT_READ, PROT_WRITE, MAP_PRIVATE and MAP_ANONYMOUS.</summary>
+    [SupportedOSPlatform("linux")]
+    public static nint MapAnonymous(nuint bytes) => Map(0, bytes, protection: 3, flags: 0x22, file: -1, offset: 0);
+
+    [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
+    public static partial int Unmap(nint address, nuint bytes);
+
+    [LibraryImport("libc", EntryPoint = "madvise", SetLastError = true)]
+    public static partial int AdviseMemory(nint address, nuint bytes, int advice);
+
+    [LibraryImport("libc", EntryPoint = "mmap", SetLastError = true)]
+    private static partial nint Map(nint address, nuint bytes, int protection, int flags, int file, long offset);
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     [SupportedOSPlatform("linux")]

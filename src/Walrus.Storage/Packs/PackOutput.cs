@@ -11,8 +11,9 @@ namespace Walrus.Storage.Packs;
 internal sealed class PackOutput : IDisposable
 {
     private readonly IFile _file;
-    private AlignedBuffer _filling = new(Limits.PackWriteBytes);
-    private AlignedBuffer _writing = new(Limits.PackWriteBytes);
+    private readonly DirectIoMemory? _memory;
+    private AlignedBuffer _filling;
+    private AlignedBuffer _writing;
     private int _buffered;
     private long _written;
     private bool _isDisposed;
@@ -21,6 +22,9 @@ internal sealed class PackOutput : IDisposable
     public PackOutput(IFile file, in PackHeader header)
     {
         _file = file;
+        _memory = file is OutputFile ? new DirectIoMemory(2 * Limits.PackWriteBytes) : null;
+        _filling = _memory?.Take(Limits.PackWriteBytes) ?? new(Limits.PackWriteBytes);
+        _writing = _memory?.Take(Limits.PackWriteBytes) ?? new(Limits.PackWriteBytes);
         header.Write(_filling.Span);
         _buffered = PackHeader.Bytes;
     }
@@ -106,6 +110,7 @@ internal sealed class PackOutput : IDisposable
         {
             _filling.Dispose();
             _writing.Dispose();
+            _memory?.Dispose();
         }
     }
 

@@ -5,9 +5,9 @@ internal sealed class Block
 {
     public const int Bytes = 64 * 1024;
 
-    public Block() => Node = new(this);
+    public Block(AlignedBuffer buffer) => (Buffer, Node) = (buffer, new(this));
 
-    public AlignedBuffer Buffer { get; } = new(Bytes);
+    public AlignedBuffer Buffer { get; }
 
     public LinkedListNode<Block> Node { get; }
 
@@ -34,6 +34,8 @@ internal sealed class BlockTable(int capacity)
     private readonly Dictionary<(CachedFile File, int Number), Block> _blocks = [];
     private readonly LinkedList<Block> _unread = [];
     private readonly LinkedList<Block> _read = [];
+    private readonly Stack<Block> _free = [];
+    private DirectIoMemory? _memory;
 
     public int Count => _blocks.Count;
 
@@ -55,7 +57,7 @@ internal sealed class BlockTable(int capacity)
             return null;
         }
 
-        Block? block = _blocks.Count < capacity ? new Block() : isStale ? oldestUnread : _read.First?.Value ?? oldestUnread;
+        Block? block = _blocks.Count < capacity ? Allocate() : isStale ? oldestUnread : _read.First?.Value ?? oldestUnread;
         if (block is null)
         {
             return null;
@@ -82,7 +84,8 @@ internal sealed class BlockTable(int capacity)
         }
         else
         {
-            Free(block);
+            _ = _blocks.Remove(block.Key);
+            _free.Push(block);
         }
     }
 
@@ -101,19 +104,18 @@ internal sealed class BlockTable(int capacity)
         }
     }
 
-    /// <summary>Frees the blocks that are not in use.</summary>
+    /// <summary>Frees all memory. No block may be in use. The table stays usable.</summary>
     public void Clear()
     {
-        while ((_unread.First ?? _read.First) is { } node)
-        {
-            node.List!.Remove(node);
-            Free(node.Value);
-        }
+        Invariant.Holds(!IsInUse, "no block is in use when the block cache is cleared");
+        _blocks.Clear();
+        _unread.Clear();
+        _read.Clear();
+        _free.Clear();
+        _memory?.Dispose();
+        _memory = null;
     }
 
-    private void Free(Block block)
-    {
-        _ = _blocks.Remove(block.Key);
-        block.Buffer.Dispose();
-    }
+    private Block Allocate() =>
+        _free.TryPop(out Block? block) ? block : new Block((_memory ??= new(capacity * Block.Bytes)).Take(Block.Bytes));
 }

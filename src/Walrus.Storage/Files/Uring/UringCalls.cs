@@ -56,10 +56,6 @@ internal static unsafe partial class UringCalls
     [LibraryImport("libc", EntryPoint = "mmap", SetLastError = true)]
     public static partial nint Map(nint address, nuint bytes, int protection, int flags, SafeFileHandle file, long offset);
 
-    /// <summary>munmap(2).</summary>
-    [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
-    public static partial int Unmap(nint address, nuint bytes);
-
     [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
     private static partial nint Call(nint number, nint first, nint second, nint third, nint fourth, nint fifth, nint sixth);
 }

@@ -37,7 +37,7 @@ internal sealed unsafe class UringRing : IDisposable
         }
         catch (IOException)
         {
-            _ = UringCalls.Unmap(_rings, _ringsBytes);
+            _ = LibC.Unmap(_rings, _ringsBytes);
             throw;
         }
     }
@@ -119,8 +119,8 @@ internal sealed unsafe class UringRing : IDisposable
         if (!_isDisposed)
         {
             _isDisposed = true;
-            _ = UringCalls.Unmap((nint)_entries, _entriesBytes);
-            _ = UringCalls.Unmap(_rings, _ringsBytes);
+            _ = LibC.Unmap((nint)_entries, _entriesBytes);
+            _ = LibC.Unmap(_rings, _ringsBytes);
             _ring.Dispose();
         }
     }
