@@ -12,7 +12,7 @@ public sealed class IoBudget
     /// <summary>A step that took long has probably waited for something else. It must not delay the work as long again.</summary>
     internal static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(25);
 
-    private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
+    internal static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(1);
 
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;

@@ -225,6 +225,14 @@ internal sealed class JournalArchiver : IDisposable
 
         // Archiving a file must not take longer than filling the next one.
         TimeSpan timePerStep = _fillTime / Math.Max(Ring.FileBytes / Limits.PackWriteBytes, 1);
+
+        // A write returns once it is in the disk's cache, so the budget alone allows bursts that the next flush has to write out.
+        TimeSpan spread = (timePerStep / 2) - stepDuration;
+        if (spread > delay && spread >= IoBudget.TimerResolution && !_context.IoBudget.IsSuspended)
+        {
+            delay = spread;
+        }
+
         if (timePerStep > Limits.PackRest)
         {
             _ = _worker.Pause(Limits.PackRest);
