@@ -89,6 +89,12 @@ internal readonly record struct CompactionPolicy(
             return CompactionStep.StartTombstoneRetention;
         }
 
+        // A request covers the open segment too. Without this rollover, a second pass would rewrite all records again.
+        if (state.RequestedEnd > Partition.Last.Base && open is { Entries: > 0, IsStuck: false })
+        {
+            return CompactionStep.Roll;
+        }
+
         Offset dirtyEnd = DirtyEnd;
         bool isDue = Partition.PendingOutput is null && IsDue(dirtyEnd);
         if (isDue && FindSlot(dirtyEnd) is not null)
@@ -170,8 +176,7 @@ internal readonly record struct CompactionPolicy(
 
         double age = open.FirstAppend is { } first ? AgeOf(first) : 0;
         long compactedBytes = Partition.CompactedEnd is null ? 0 : Partition.First.KnownBytes ?? 0;
-        return Partition.Compaction.RequestedEnd > Partition.Last.Base
-            || age >= Math.Max(MinAge.TotalMilliseconds, Math.Min(Settings.SegmentMs, Settings.MaxLagMs))
+        return age >= Math.Max(MinAge.TotalMilliseconds, Math.Min(Settings.SegmentMs, Settings.MaxLagMs))
             || (age >= LargeSegmentAgeMs && open.Bytes > Math.Max(LargeSegmentBytes, compactedBytes));
     }
 

@@ -35,6 +35,20 @@ public sealed class CompactionPolicyTests
         Policy(50_000, Default).DirtyEnd.Value.ShouldBe(20);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Request_ThatCoversTheOpenSegment_RollsItOverBeforeThePassUnlessItIsStuck(bool isStuck)
+    {
+        _scene.Roll(10);
+        _scene.Does(new RequestCompaction(Id.Topic, [new Offset(15)]));
+        OpenSegmentFacts open = new(Id, Segment(3), Epoch(1), Entries: 5, 100) { IsStuck = isStuck };
+
+        Policy(10_000, Default).Decide(open, static _ => true).ShouldBe(isStuck ? CompactionStep.Compact : CompactionStep.Roll);
+        _scene.Roll(15);
+        Policy(10_000, Default).Decide(open, static _ => true).ShouldBe(CompactionStep.Compact);
+    }
+
     [Fact]
     public void Pass_WhoseKeyMapWasTooSmall_IsContinuedInANewSlot()
     {
