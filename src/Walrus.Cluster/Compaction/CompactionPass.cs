@@ -21,6 +21,9 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
     /// <summary>The approximate size of the dirty range's records that survive compaction.</summary>
     private long _dirtyBytesRetained;
 
+    /// <summary>How long the current chunk took to read and write. The I/O budget is not charged for CPU time.</summary>
+    private TimeSpan _diskTime;
+
     /// <summary>
     /// True once the pass has tried to reserve a segment for its output. If the pass fails earlier, the metadata is unchanged.
     /// </summary>
@@ -141,11 +144,14 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
 
         return outcome;
 
-        ValueTask<bool> CopyAsync(ReadOnlyMemory<byte> batches)
+        async ValueTask<bool> CopyAsync(ReadOnlyMemory<byte> batches)
         {
             kept.ResetWrittenCount();
             filter.Filter(batches.Span, selector.Keeps, kept);
-            return writer.WriteAsync(kept.WrittenMemory, cancellationToken);
+            long writeStart = context.Time.GetTimestamp();
+            bool isPending = await writer.WriteAsync(kept.WrittenMemory, cancellationToken);
+            _diskTime += context.Time.GetElapsedTime(writeStart);
+            return isPending;
         }
     }
 
@@ -158,9 +164,10 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
     {
         while (from < end)
         {
-            long stepStart = context.Time.GetTimestamp();
+            long readStart = context.Time.GetTimestamp();
             PartitionRead read =
                 await context.Reader.ReadBatchesAsync(id, within: null, from, context.Options.ChunkBytes, cancellationToken);
+            _diskTime = context.Time.GetElapsedTime(readStart);
             if (read.Status == PartitionReadStatus.OutOfRange)
             {
                 from = read.Start; // Retention has deleted the records below the log start offset.
@@ -190,7 +197,7 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
             }
 
             log.Read(batches.Length);
-            await _throttle.WaitAsync(batches.Length, context.IoBudget, context.Time.GetElapsedTime(stepStart), cancellationToken);
+            await _throttle.WaitAsync(batches.Length, context.IoBudget, _diskTime, cancellationToken);
             await Task.Yield(); // Local reads complete synchronously and would otherwise hold a pool thread for the whole pass.
         }
 
