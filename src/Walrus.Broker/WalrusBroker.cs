@@ -65,7 +65,7 @@ public sealed class WalrusBroker : IAsyncDisposable
         catch
         {
             await (host?.DisposeAsync() ?? default);
-            own?.Delete(recursive: true);
+            TemporaryData.Delete(own);
             throw;
         }
     }
@@ -74,10 +74,7 @@ public sealed class WalrusBroker : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _host.DisposeAsync();
-        if (_own is { Exists: true })
-        {
-            _own.Delete(recursive: true);
-        }
+        TemporaryData.Delete(_own);
     }
 
     internal static string RegistryUrlOf(Uri? http) => http?.GetLeftPart(UriPartial.Authority)

@@ -101,18 +101,12 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
     /// <summary>Opens an exclusive, owner-only file, and creates its directories.</summary>
     internal static FileStream Create(string path, FileMode mode)
     {
-        FileStreamOptions options = new() { Mode = mode, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
         for (int attempt = 1; ; attempt++)
         {
             try
             {
                 CreateDirectory(Path.GetDirectoryName(path)!);
-                return new FileStream(path, options);
+                return SharingRetry.Open(() => OwnerOnly.OpenWrite(path, mode, FileShare.None));
             }
             catch (DirectoryNotFoundException) when (attempt < AttemptsMax)
             {
@@ -134,15 +128,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
             CreateDirectory(parent);
         }
 
-        if (OperatingSystem.IsWindows())
-        {
-            _ = Directory.CreateDirectory(path);
-        }
-        else
-        {
-            _ = Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        }
-
+        OwnerOnly.CreateDirectory(path);
         DiskFlush.ParentOf(path);
     }
 
@@ -151,7 +137,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         DiskFlush.File(file);
         cancellationToken.ThrowIfCancellationRequested();
         file.Dispose();
-        File.Move(path + PartSuffix, path, overwrite: true);
+        SharingRetry.Replace(path + PartSuffix, path);
         FlushDirectories(path);
     }
 
@@ -178,7 +164,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
                 DiskFlush.File(file);
             }
 
-            File.Move(temporary, path, overwrite: false);
+            SharingRetry.Change(() => File.Move(temporary, path, overwrite: false));
             FlushDirectories(path);
             return true;
         }
@@ -188,7 +174,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         }
         finally
         {
-            File.Delete(temporary);
+            SharingRetry.Change(() => File.Delete(temporary));
         }
     }
 
@@ -259,7 +245,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
     {
         try
         {
-            return File.OpenHandle(PathOf(key), share: FileShare.ReadWrite | FileShare.Delete);
+            return SharingRetry.Open(() => File.OpenHandle(PathOf(key), share: FileShare.ReadWrite | FileShare.Delete));
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -275,7 +261,7 @@ public sealed class FolderObjectStore(string directory) : IObjectStore
         string folder = Path.GetDirectoryName(path)!;
         try
         {
-            File.Delete(path);
+            SharingRetry.Change(() => File.Delete(path));
             DiskFlush.ParentOf(path);
         }
         catch (DirectoryNotFoundException)

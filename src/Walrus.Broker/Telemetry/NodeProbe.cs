@@ -133,7 +133,7 @@ internal sealed class NodeProbe
 
         try
         {
-            return [new Measurement<long>(new DriveInfo(Path.GetFullPath(_store.Directory)).AvailableFreeSpace)];
+            return [new Measurement<long>(DiskSpace.Of(_store.Directory).FreeBytes)];
         }
         catch (Exception unknown) when (unknown is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -1,4 +1,5 @@
 using Walrus.Broker.Faults;
+using Walrus.Broker.Hosting;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.ObjectStorage;
@@ -192,7 +193,7 @@ public sealed class WalrusCluster : IAsyncDisposable
         }
 
         await Task.WhenAll(_members.Select(static member => member.DisposeAsync().AsTask()));
-        _folder.Delete(recursive: true);
+        TemporaryData.Delete(_folder);
     }
 
     private static async Task UntilAsync(Func<bool> isSo, CancellationToken cancellationToken)

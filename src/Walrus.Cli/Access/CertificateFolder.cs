@@ -120,13 +120,7 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
     private static void WriteSecret(string path, string text)
     {
         File.Delete(path);
-        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        using StreamWriter writer = new(path, options);
+        using StreamWriter writer = new(OwnerOnly.OpenWrite(path, FileMode.CreateNew));
         writer.WriteLine(text);
     }
 }

@@ -46,7 +46,7 @@ internal sealed class ExportFile : IAsyncDisposable
     {
         DiskFlush.File(_stream);
         await _stream.DisposeAsync();
-        File.Move(_temporary, _path, overwrite: true);
+        SharingRetry.Replace(_temporary, _path);
         _isCommitted = true;
         DiskFlush.ParentOf(_path);
     }

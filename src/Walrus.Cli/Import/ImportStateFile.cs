@@ -53,7 +53,7 @@ internal sealed class ImportStateFile(string path)
                 DiskFlush.File(stream);
             }
 
-            File.Move(temporary, path, overwrite: true);
+            SharingRetry.Replace(temporary, path);
             DiskFlush.ParentOf(path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -79,13 +79,7 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
         IEnumerable<KeyValuePair<string, string>> others = All.Where(saved => saved.Key != name);
         var lines = (address is null ? others : others.Append(KeyValuePair.Create(name, address)))
             .Select(static saved => $"{saved.Key} {saved.Value}");
-        var isOwn = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            isOwn.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite; // A connection string may hold a password.
-        }
-
-        using var file = new StreamWriter(path, isOwn);
+        using var file = new StreamWriter(OwnerOnly.OpenWrite(path, FileMode.Create)); // A connection string may hold a password.
         file.Write(string.Concat(lines.Select(static line => line + Environment.NewLine)));
     }
 

@@ -115,13 +115,8 @@ internal sealed class ShellHistory
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-            var options = new FileStreamOptions { Mode = mode, Access = FileAccess.Write, Share = FileShare.ReadWrite };
-            if (!OperatingSystem.IsWindows())
-            {
-                options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            }
-
-            using var writer = new StreamWriter(_path, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), options);
+            using var writer = new StreamWriter(
+                OwnerOnly.OpenWrite(_path, mode, FileShare.ReadWrite), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
             foreach (var line in lines)
             {
                 writer.Write(line);

@@ -45,9 +45,8 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
         foreach (string next in missing)
         {
             // Missing parents get the default mode, because other programs may share them.
-            Guard("create", next, () => OperatingSystem.IsWindows() || next != target
-                ? Directory.CreateDirectory(next)
-                : Directory.CreateDirectory(next, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute));
+            Action<string> create = next == target ? OwnerOnly.CreateDirectory : static parent => Directory.CreateDirectory(parent);
+            Guard("create", next, () => create(next));
             FlushParentOrUndo(next);
         }
     }
@@ -73,7 +72,7 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     {
         try
         {
-            File.Delete(path);
+            SharingRetry.Change(() => File.Delete(path));
         }
         catch (DirectoryNotFoundException)
         {
@@ -86,7 +85,7 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     }
 
     /// <inheritdoc/>
-    public void Rename(string from, string to) => Guard("rename", from, () => File.Move(from, to, overwrite: true));
+    public void Rename(string from, string to) => Guard("rename", from, () => SharingRetry.Replace(from, to));
 
     /// <inheritdoc/>
     public void FlushDirectory(string directory) => FileFlush.Directory(directory);
@@ -95,12 +94,10 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     public bool WantsReadAhead(string directory) => KernelReadAhead.BytesBelow(directory) < Limits.ReadAheadKernelBytes;
 
     /// <inheritdoc/>
-    public long FreeBytes(string directory) =>
-        Guard("read the free space of", directory, () => new DriveInfo(Path.GetFullPath(directory)).AvailableFreeSpace);
+    public long FreeBytes(string directory) => Guard("read the free space of", directory, () => DiskSpace.Of(directory).FreeBytes);
 
     /// <inheritdoc/>
-    public long? TotalBytes(string directory) =>
-        Guard("read the volume size of", directory, () => new DriveInfo(Path.GetFullPath(directory)).TotalSize);
+    public long? TotalBytes(string directory) => Guard("read the volume size of", directory, () => DiskSpace.Of(directory).TotalBytes);
 
     /// <inheritdoc/>
     public IDisposable Lock(string path) => OsLockFile.Take(path);
@@ -144,11 +141,11 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     private static SafeFileHandle OpenHandle(string path, FileOpening opening) => Guard(
         IsNew(opening) ? "create" : "open",
         path,
-        () => File.OpenHandle(
+        () => SharingRetry.Open(() => File.OpenHandle(
             path,
             IsNew(opening) ? FileMode.CreateNew : FileMode.Open,
             opening == FileOpening.ExistingReadOnly ? FileAccess.Read : FileAccess.ReadWrite,
-            Shared));
+            Shared)));
 
     private static bool IsNew(FileOpening opening) => opening is FileOpening.New or FileOpening.NewOutput;
 

@@ -42,7 +42,7 @@ internal sealed class OsLockFile : IDisposable, ILockedDirectory
             // On Unix, .NET implements FileShare.None as flock(LOCK_EX | LOCK_NB). On Windows, FileShare.Read excludes other writers, but
             // lets a process that fails to get the lock read the holder's process id.
             FileShare share = OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None;
-            handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, share);
+            handle = SharingRetry.Open(() => File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, share));
         }
         catch (Exception e) when (FileFaults.IsFault(e))
         {

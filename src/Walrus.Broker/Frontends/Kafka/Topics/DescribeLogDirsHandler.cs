@@ -1,5 +1,6 @@
 using Walrus.Cluster;
 using Walrus.Kafka;
+using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;
 
@@ -29,9 +30,9 @@ internal sealed class DescribeLogDirsHandler(KafkaContext context) : IKafkaHandl
             }
         }
 
-        DriveInfo volume = new(context.Options.Directory);
+        DiskSpace volume = DiskSpace.Of(context.Options.Directory);
         return new ValueTask<KafkaReply>(new KafkaReply(
-            new DescribeLogDirsResponse(KafkaError.None, context.Options.Directory, topics, volume.TotalSize, volume.AvailableFreeSpace)));
+            new DescribeLogDirsResponse(KafkaError.None, context.Options.Directory, topics, volume.TotalBytes, volume.FreeBytes)));
     }
 
     private long SizeOf(PartitionId partition, PartitionMetadata metadata) =>
