@@ -4,7 +4,7 @@ using Walrus.Cli.Infrastructure;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary><c>completion bash|zsh|fish</c>, and the hidden command that the scripts call.</summary>
+/// <summary><c>completion bash|zsh|fish|powershell</c>, and the hidden command that the scripts call.</summary>
 internal static class CompletionCommand
 {
     private const string Bash = """
@@ -21,10 +21,24 @@ internal static class CompletionCommand
 
         """;
 
+    // The syntax tree omits trailing spaces, and may name the program by a path.
+    private const string PowerShell = """
+        Register-ArgumentCompleter -Native -CommandName walrus-cli, walrus-cli.exe -ScriptBlock {
+            param($word, $command, $cursor)
+            $program = $command.CommandElements[0].Extent
+            $typed = $command.Extent.Text.Substring($program.EndOffset - $command.Extent.StartOffset)
+            $length = $cursor - $program.EndOffset
+            & $command.GetCommandName() completion words "walrus-cli$($typed.PadRight($length).Substring(0, $length))" 2>$null |
+                Where-Object { $_.StartsWith($word) }
+        }
+
+        """;
+
     /// <summary>Creates the shell completion commands. <paramref name="parse"/> parses the command line that is being completed.</summary>
     public static Command Create(CommandRunner runner, Func<string, ParseResult> parse)
     {
-        var shell = new Argument<string>("SHELL") { Description = "bash, zsh or fish" }.AcceptOnlyFromAmong("bash", "zsh", "fish");
+        var shell = new Argument<string>("SHELL") { Description = "bash, zsh, fish or powershell" }
+            .AcceptOnlyFromAmong("bash", "zsh", "fish", "powershell");
         var line = new Argument<string>("LINE");
         var words = new Command("words", "List completions for a command line") { line };
         words.Hidden = true;
@@ -45,6 +59,7 @@ internal static class CompletionCommand
             session.Output.Write(result.GetRequiredValue(shell) switch
             {
                 "fish" => Fish,
+                "powershell" => PowerShell,
                 "zsh" => "autoload -U +X bashcompinit && bashcompinit\n" + Bash,
                 _ => Bash,
             });

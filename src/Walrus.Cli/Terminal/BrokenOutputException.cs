@@ -4,7 +4,10 @@ namespace Walrus.Cli.Terminal;
 internal sealed class BrokenOutputException(IOException inner) : Exception(inner.Message, inner)
 {
     private const int Epipe = 32;
+    private const int WindowsBrokenPipe = unchecked((int)0x8007006D);
+    private const int WindowsPipeClosing = unchecked((int)0x800700E8);
+    private const int WindowsPipeNotConnected = unchecked((int)0x800700E9);
 
     /// <summary>True when the reader of the output has closed it.</summary>
-    public bool ReaderIsGone { get; } = (inner.HResult & 0xFFFF) == Epipe;
+    public bool ReaderIsGone { get; } = inner.HResult is Epipe or WindowsBrokenPipe or WindowsPipeClosing or WindowsPipeNotConnected;
 }

@@ -9,17 +9,23 @@ internal static class StandardStreams
     private const int OutputDescriptor = 1;
     private const int WidthDefault = 80;
 
+    private static string? Home => Environment.GetEnvironmentVariable("HOME") is { Length: > 0 } home ? home
+        : OperatingSystem.IsWindows() ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile)
+        : null;
+
     /// <summary>The console of this process.</summary>
     public static CliConsole Open()
     {
-        var error =
-            new StreamWriter(Console.OpenStandardError(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { AutoFlush = true };
-        return new CliConsole(Console.OpenStandardInput(), new ByteOutput(OpenOutput()), error, ReadFacts());
+        var input = OperatingSystem.IsWindows() && !Console.IsInputRedirected ? WindowsConsole.OpenInput() : Console.OpenStandardInput();
+        var errorStream = OperatingSystem.IsWindows() && !Console.IsErrorRedirected
+            ? WindowsConsole.OpenOutput(Console.OpenStandardError)
+            : Console.OpenStandardError();
+        var error = new StreamWriter(errorStream, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { AutoFlush = true };
+        return new CliConsole(input, new ByteOutput(OpenOutput()), error, ReadFacts());
     }
 
     /// <summary>The shell's history file.</summary>
-    public static string? HistoryPath() =>
-        ShellHistory.PathFrom(Environment.GetEnvironmentVariable("XDG_STATE_HOME"), Environment.GetEnvironmentVariable("HOME"));
+    public static string? HistoryPath() => ShellHistory.PathFrom(Environment.GetEnvironmentVariable("XDG_STATE_HOME"), Home);
 
     /// <summary>Prompts for a password without echoing it. Returns null if standard input is redirected.</summary>
     public static string? AskSecret(string question)
@@ -48,19 +54,20 @@ internal static class StandardStreams
     }
 
     public static SavedAddresses Addresses() => new(
-        SavedAddresses.PathFrom(Environment.GetEnvironmentVariable("XDG_CONFIG_HOME"), Environment.GetEnvironmentVariable("HOME")),
+        SavedAddresses.PathFrom(Environment.GetEnvironmentVariable("XDG_CONFIG_HOME"), Home),
         Environment.GetEnvironmentVariable("WALRUS_ADDR") is { Length: > 0 } address ? address : null);
 
     // The console stream ignores a closed pipe, so `export | head` would never stop early. FileStream reports a closed pipe, but it tracks
     // its own file position, which breaks a redirection to a file that other writers share. So use FileStream only for unseekable output.
     private static Stream OpenOutput()
     {
-        if (OperatingSystem.IsWindows())
+        if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected)
         {
-            return Console.OpenStandardOutput();
+            return WindowsConsole.OpenOutput(Console.OpenStandardOutput);
         }
 
-        var stream = new FileStream(new SafeFileHandle(OutputDescriptor, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        var handle = new SafeFileHandle(OperatingSystem.IsWindows() ? WindowsConsole.OutputHandle : OutputDescriptor, ownsHandle: false);
+        var stream = handle.IsInvalid ? Stream.Null : new FileStream(handle, FileAccess.Write, bufferSize: 0);
         return stream.CanSeek ? Console.OpenStandardOutput() : stream;
     }
 
