@@ -18,6 +18,7 @@ public sealed class SampleTests : IDisposable
     [InlineData("src/Walrus.Client/README.md", "samples/Client/Program.cs")]
     [InlineData("docs/getting-started.md", "samples/Kafka/Program.cs")]
     [InlineData("README.md", "samples/InProcess/Program.cs")]
+    [InlineData("src/Walrus.Broker/PACKAGE.md", "samples/InProcess/Program.cs")]
     [InlineData("docs/schemas.md", "samples/Schemas/Program.cs")]
     [InlineData("docs/engine.md", "samples/Consumer/Program.cs")]
     [InlineData("src/Walrus.Storage/README.md", "samples/EmbeddedLog/Program.cs")]

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using OpenTelemetry.Metrics;
 using Walrus.Broker.Faults;
 using Walrus.Cluster;
 using Walrus.Peers;
@@ -215,8 +216,8 @@ internal sealed record NodeOptions
 
     public LogLevels LogLevels { get; init; } = LogLevels.Default;
 
-    /// <summary>Whether metrics and traces are exported over OTLP. The SDK reads the <c>OTEL_*</c> variables itself.</summary>
-    public bool ExportsOtlp { get; init; }
+    /// <summary>Adds the OTLP exporter, or is null. The executable supplies it, so that the library does not need that package.</summary>
+    public Action<MeterProviderBuilder>? AddOtlpExporter { get; init; }
 
     /// <summary>Fault injection hooks. Set only by <see cref="WalrusCluster"/>.</summary>
     public NodeFaults? Faults { get; init; }

@@ -38,7 +38,8 @@ internal static class NodeServices
             provider.GetRequiredService<PrometheusExporter>(),
             new MeterOwner(
                 provider.GetRequiredService<IMeterFactory>(), options.NodeId, provider.GetRequiredService<NodeStore>().Directory),
-            options.ExportsOtlp ? provider.GetRequiredService<ILogger<TelemetryPipeline>>() : null));
+            options.AddOtlpExporter,
+            provider.GetRequiredService<ILogger<TelemetryPipeline>>()));
         services.AddSingleton(provider =>
             provider.GetRequiredService<IMeterFactory>().Create(TelemetryPipeline.NodeMeter, NodeVersion.Text));
         services.AddSingleton<ConnectionProbe>();

@@ -1,6 +1,6 @@
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
-using Microsoft.IdentityModel.Protocols;
-using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
 
 namespace Walrus.Broker.Security;
 
@@ -8,8 +8,13 @@ namespace Walrus.Broker.Security;
 /// Fetches token signing keys by OpenID Connect discovery. Fetches are rate-limited, so forged tokens cannot flood the issuer. All callers
 /// that need a reload wait for the next fetch, so the rate limit never causes a token with a new key to be rejected.
 /// </summary>
+/// <remarks>
+/// Microsoft's discovery package is not used, because all IdentityModel packages of an application would then need the same version.
+/// </remarks>
 internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<IssuerKeys> log) : ITokenKeys
 {
+    private const int DocumentBytesMax = 1024 * 1024;
+
     /// <summary>How long a key is still accepted after the issuer has withdrawn it.</summary>
     internal static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
 
@@ -72,12 +77,13 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
         using CancellationTokenSource timeout = new(FetchTimeout, time);
         try
         {
-            OpenIdConnectConfiguration document = await OpenIdConnectConfigurationRetriever.GetAsync(
-                issuer.OriginalString.TrimEnd('/') + "/.well-known/openid-configuration",
-                new HttpDocumentRetriever { RequireHttps = !issuer.IsLoopback },
-                timeout.Token);
-            return document.SigningKeys.Count > 0
-                ? new TokenKeySet([.. document.SigningKeys], document.Issuer)
+            using HttpClient http = new() { MaxResponseContentBufferSize = DocumentBytesMax };
+            http.DefaultRequestHeaders.UserAgent.ParseAdd("walrus");
+            string discoveryUrl = issuer.OriginalString.TrimEnd('/') + "/.well-known/openid-configuration";
+            JsonNode? document = JsonNode.Parse(await DownloadAsync(http, discoveryUrl, timeout.Token));
+            string keysUrl = (string?)document?["jwks_uri"] ?? throw new InvalidDataException("The discovery document has no jwks_uri.");
+            return new JsonWebKeySet(await DownloadAsync(http, keysUrl, timeout.Token)).GetSigningKeys() is { Count: > 0 } keys
+                ? new TokenKeySet([.. keys], (string?)document!["issuer"])
                 : throw new InvalidDataException("The issuer's JSON Web Key Set contains no signing keys.");
         }
         catch (Exception failure)
@@ -86,6 +92,11 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
             return null;
         }
     }
+
+    private Task<string> DownloadAsync(HttpClient http, string url, CancellationToken cancellationToken) =>
+        new Uri(url) is var address && (address.Scheme == Uri.UriSchemeHttps || issuer.IsLoopback)
+            ? http.GetStringAsync(address, cancellationToken)
+            : throw new InvalidDataException($"{url} does not use HTTPS.");
 
     [LoggerMessage(1705, LogLevel.Warning, "The signing keys of {Issuer} could not be fetched. The previous keys stay in use. {Problem}")]
     private static partial void LogFailed(ILogger logger, Uri issuer, string problem);

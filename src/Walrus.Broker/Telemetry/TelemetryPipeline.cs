@@ -33,11 +33,8 @@ internal sealed class TelemetryPipeline : IDisposable
     private readonly CounterNames _counters = new(StorageMeter, NodeMeter, RepairMeter, ScrubMeter);
     private readonly ExportFailures? _failures;
 
-    /// <summary>
-    /// Starts collecting the metrics of <paramref name="owner"/>, whose node ID is the default service instance ID. <paramref name="otlp"/>
-    /// is the logger for OTLP export failures; null disables OTLP export.
-    /// </summary>
-    public TelemetryPipeline(PrometheusExporter exporter, MeterOwner owner, ILogger? otlp)
+    /// <summary>Starts collecting the metrics of <paramref name="owner"/>, whose node ID is the default service instance ID.</summary>
+    public TelemetryPipeline(PrometheusExporter exporter, MeterOwner owner, Action<MeterProviderBuilder>? addOtlpExporter, ILogger log)
     {
         string nodeId = owner.Node.ToString();
         MeterProviderBuilder builder = Sdk.CreateMeterProviderBuilder()
@@ -48,10 +45,10 @@ internal sealed class TelemetryPipeline : IDisposable
             .AddMeter(StorageMeter, NodeMeter, RepairMeter, ScrubMeter, RaftMeter, "System.Runtime")
             .AddView(instrument => owner.Owns(instrument.Meter) ? ViewOf(instrument) : MetricStreamConfiguration.Drop)
             .AddReader(new BaseExportingMetricReader(exporter));
-        if (otlp is not null)
+        if (addOtlpExporter is not null)
         {
-            _failures = new ExportFailures(otlp);
-            builder.AddOtlpExporter();
+            _failures = new ExportFailures(log);
+            addOtlpExporter(builder);
         }
 
         exporter.Counters = _counters;

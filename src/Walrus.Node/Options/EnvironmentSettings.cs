@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using OpenTelemetry.Metrics;
 using Walrus.Broker.Configuration;
 using Walrus.Storage;
 
@@ -32,14 +33,17 @@ internal static class EnvironmentSettings
             MayUseIoUring = !DisablesIoUring(environment, warnings),
             PackCompression = Compression(environment, warnings),
             LogLevels = Levels(environment, warnings),
-            ExportsOtlp = environment.Any(pair =>
-                pair.Key.StartsWith("OTEL_EXPORTER_OTLP_", StringComparison.Ordinal)
-                && pair.Key.EndsWith("ENDPOINT", StringComparison.Ordinal)
-                && pair.Value.Length > 0)
-                && !IsSet(environment, "OTEL_SDK_DISABLED"),
+            AddOtlpExporter = ExportsOtlp(environment) ? static metrics => metrics.AddOtlpExporter() : null,
         };
         return options with { Warnings = warnings };
     }
+
+    /// <summary>True if an endpoint is set. The exporter reads the <c>OTEL_*</c> variables itself.</summary>
+    private static bool ExportsOtlp(IReadOnlyDictionary<string, string> environment) =>
+        environment.Any(static pair => pair.Key.StartsWith("OTEL_EXPORTER_OTLP_", StringComparison.Ordinal)
+            && pair.Key.EndsWith("ENDPOINT", StringComparison.Ordinal)
+            && pair.Value.Length > 0)
+        && !IsSet(environment, "OTEL_SDK_DISABLED");
 
     private static LogLevels Levels(IReadOnlyDictionary<string, string> environment, List<string> warnings)
     {

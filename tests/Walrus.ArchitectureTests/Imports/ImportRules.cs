@@ -38,19 +38,16 @@ internal static class ImportRules
                 "Walrus.Primitives", "Walrus.Storage", "Walrus.Protocol", "Walrus.Consensus", "Walrus.Consensus.Runtime", "Walrus.Peers",
                 "Walrus.Cluster", "Walrus.Kafka", "Walrus.Security", "Walrus.Schemas", "Walrus.ObjectStorage",
             ],
-            [
-                "Microsoft.IdentityModel.JsonWebTokens",
-                "Microsoft.IdentityModel.Protocols.OpenIdConnect",
-                "Microsoft.TypeScript.MSBuild",
-                "OpenTelemetry",
-                "OpenTelemetry.Exporter.OpenTelemetryProtocol",
-            ]),
+            ["Microsoft.IdentityModel.JsonWebTokens", "Microsoft.TypeScript.MSBuild", "OpenTelemetry"]),
         ["Walrus.Node"] = new(
             [
                 "Walrus.Primitives", "Walrus.Storage", "Walrus.Peers", "Walrus.Cluster", "Walrus.Broker", "Walrus.ObjectStorage",
                 "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure", "Walrus.Security",
             ],
-            ["System.CommandLine"]),
+            [
+                "Microsoft.Extensions.Hosting.WindowsServices", "Microsoft.IdentityModel.JsonWebTokens",
+                "OpenTelemetry.Exporter.OpenTelemetryProtocol", "System.CommandLine",
+            ]),
         ["Walrus.Client"] = new(
             ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security"],
             ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks.Abstractions",

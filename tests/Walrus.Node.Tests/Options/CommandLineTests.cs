@@ -31,7 +31,7 @@ public sealed class CommandLineTests
         options.PackCompression.ShouldBe(PackCompression.None);
         options.LogFile.ShouldBeNull();
         options.InstanceKey.ShouldBeNull();
-        options.ExportsOtlp.ShouldBeFalse();
+        options.AddOtlpExporter.ShouldBeNull();
         options.Warnings.ShouldBeEmpty();
     }
 
@@ -468,7 +468,7 @@ public sealed class CommandLineTests
     [InlineData("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT", true)]
     [InlineData("OTEL_SERVICE_NAME", false)]
     public void Parse_OtelVariables_TurnTheExportOnWhenTheyNameAnEndpoint(string name, bool exports) =>
-        Run([], (name, "http://localhost:4317")).ExportsOtlp.ShouldBe(exports);
+        (Run([], (name, "http://localhost:4317")).AddOtlpExporter is not null).ShouldBe(exports);
 
     [Fact]
     public void AdminPasswordFile_WithATrailingSpace_KeepsItAndWarns()
@@ -484,7 +484,7 @@ public sealed class CommandLineTests
 
     [Fact]
     public void Parse_OtelDisabled_ExportsNothing() =>
-        Run([], ("OTEL_EXPORTER_OTLP_ENDPOINT", "http://localhost:4317"), ("OTEL_SDK_DISABLED", "true")).ExportsOtlp.ShouldBeFalse();
+        Run([], ("OTEL_EXPORTER_OTLP_ENDPOINT", "http://localhost:4317"), ("OTEL_SDK_DISABLED", "true")).AddOtlpExporter.ShouldBeNull();
 
     private static NodeOptions Run(string[] args, params (string Name, string Value)[] environment) =>
         CommandLine.Parse(args, environment.ToDictionary(pair => pair.Name, pair => pair.Value), "0")
