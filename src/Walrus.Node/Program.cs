@@ -1,4 +1,5 @@
 using System.Collections;
+using Microsoft.Extensions.Hosting.WindowsServices;
 using Walrus;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
@@ -9,35 +10,45 @@ const int Success = 0;
 const int Failure = 1;
 const int Usage = 2;
 
-switch (CommandLine.Parse(args, Environment(), NodeVersion.Text))
+return OperatingSystem.IsWindows() && WindowsServiceHelpers.IsWindowsService()
+    ? await WindowsService.RunAsync((report, stop) => RunAsync(args, isWindowsService: true, report, stop))
+    : await RunAsync(args, isWindowsService: false, static error => Console.Error.WriteLine($"walrus: {error}"), CancellationToken.None);
+
+static async Task<int> RunAsync(string[] args, bool isWindowsService, Action<string> report, CancellationToken stop)
 {
-    case OptionsOutcome.Print print:
-        Console.Out.WriteLine(print.Text);
-        return Success;
-    case OptionsOutcome.UsageError error:
-        Console.Error.WriteLine($"walrus: {error.Line}");
-        return Usage;
-    case OptionsOutcome.Run run:
-        return await RunAsync(run.Options with { StopsAtHangUp = IsInTerminal() });
-    default:
-        throw new InvalidOperationException("Unknown outcome.");
+    switch (CommandLine.Parse(args, Environment(), NodeVersion.Text))
+    {
+        case OptionsOutcome.Print print:
+            Console.Out.WriteLine(print.Text);
+            return Success;
+        case OptionsOutcome.UsageError error:
+            report(error.Line);
+            return Usage;
+        case OptionsOutcome.Run run when isWindowsService && !Path.IsPathFullyQualified(run.Options.DataDirectory):
+            report("--data-dir: a Windows service starts in the system directory. Set an absolute path.");
+            return Usage;
+        case OptionsOutcome.Run run:
+            return await HostAsync(run.Options with { StopsAtHangUp = IsInTerminal(), HandlesSignals = !isWindowsService }, report, stop);
+        default:
+            throw new InvalidOperationException("Unknown outcome.");
+    }
 }
 
 // Whether any standard stream is a terminal. False under nohup or as a service, where the broker must outlive its terminal.
 static bool IsInTerminal() => !Console.IsInputRedirected || !Console.IsOutputRedirected || !Console.IsErrorRedirected;
 
-static async Task<int> RunAsync(NodeOptions options)
+static async Task<int> HostAsync(NodeOptions options, Action<string> report, CancellationToken stop)
 {
     try
     {
-        await using NodeHost host = await NodeHost.StartAsync(options, TimeProvider.System, CancellationToken.None);
+        await using NodeHost host = await NodeHost.StartAsync(options, TimeProvider.System, stop);
         string ready = $"walrus ready client={host.Client} raft={host.Raft}";
         Console.Out.WriteLine(host.Http is { } http ? $"{ready} http={http}" : ready);
         string? manager = System.Environment.GetEnvironmentVariable("NOTIFY_SOCKET");
         SystemdNotice.Tell(SystemdNotice.Ready, manager);
-        await host.WaitForStopRequestAsync();
+        await host.WaitForStopRequestAsync().WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         SystemdNotice.Tell(SystemdNotice.Stopping, manager);
-        return await StopAsync(host) ? Success : Failure;
+        return await StopAsync(host, report) ? Success : Failure;
     }
     catch (OperationCanceledException)
     {
@@ -45,13 +56,13 @@ static async Task<int> RunAsync(NodeOptions options)
     }
     catch (Exception problem) when (StartFailure.Describe(problem) is { } line)
     {
-        Console.Error.WriteLine($"walrus: {line}");
+        report(line);
         return Failure;
     }
 }
 
 // Components wait for their last writes, which a hung disk never completes. Disposing the host would wait too.
-static async Task<bool> StopAsync(NodeHost host)
+static async Task<bool> StopAsync(NodeHost host, Action<string> report)
 {
     TimeSpan timeout = Limits.ShutdownDrainMax + Limits.HandOverMax + Limits.ShutdownCloseMax;
     try
@@ -60,7 +71,7 @@ static async Task<bool> StopAsync(NodeHost host)
     }
     catch (TimeoutException)
     {
-        Console.Error.WriteLine($"walrus: The shutdown took over {(int)timeout.TotalSeconds} s and was aborted. Check the data disk.");
+        report($"The shutdown took over {(int)timeout.TotalSeconds} s and was aborted. Check the data disk.");
         System.Environment.Exit(Failure);
         throw;
     }
