@@ -11,6 +11,7 @@ internal static class Program
 {
     private static async Task<int> Main(string[] args)
     {
+        CertificateStores.Initialize();
         using var interrupts = new InterruptSignal();
         using var onInterrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal =>
         {

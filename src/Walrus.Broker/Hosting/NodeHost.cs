@@ -75,6 +75,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
     public static async Task<NodeHost> StartAsync(
         NodeOptions options, TimeProvider time, CancellationToken cancellationToken, OpenEngine? openEngine = null)
     {
+        CertificateStores.Initialize();
         Listeners listeners = await Listeners.ResolveAsync(options, cancellationToken);
         WebApplication app = Build(options, openEngine ?? LogEngine.OpenAsync, time, listeners);
         NodeHost host = new(app, listeners);

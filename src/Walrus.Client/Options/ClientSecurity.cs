@@ -71,6 +71,7 @@ public sealed record ClientSecurity
     /// <summary>Builds the TLS handshake options for <paramref name="host"/>.</summary>
     internal SslClientAuthenticationOptions ForHost(string host)
     {
+        CertificateStores.Initialize();
         SslClientAuthenticationOptions options = new() { TargetHost = host };
         if (Authorities is { } authorities)
         {

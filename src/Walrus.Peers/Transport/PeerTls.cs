@@ -34,7 +34,9 @@ public sealed class PeerTls : IDisposable
     public IEnumerable<string> AuthoritySubjects => _now.Authorities.Select(static authority => authority.Subject);
 
     /// <summary>Loads the certificate chain, the unencrypted private key and the trusted CAs from PEM files.</summary>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">A file is invalid, or the key does not match.</exception>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">
+    /// A file is invalid, the key does not match, or the TLS library cannot serve the certificate.
+    /// </exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static PeerTls FromPemFiles(string certificatePath, string keyPath, string authoritiesPath, bool takesPlain = false) =>
         new(Read(certificatePath, keyPath, authoritiesPath)) { TakesPlain = takesPlain };
@@ -176,7 +178,9 @@ public sealed class PeerTls : IDisposable
             own = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
         }
 
-        return new Certificates(own, [.. chain.Skip(1)], authorities);
+        Certificates read = new(own, [.. chain.Skip(1)], authorities);
+        HandshakeCheck.Run(read.OwnContext(), read.ChainPolicy());
+        return read;
     }
 
     /// <summary>The node's certificate with its private key, the intermediate certificates and the trusted CAs.</summary>

@@ -36,9 +36,9 @@ internal sealed class PipeStream(IDuplexPipe pipes) : Stream
 
     public override Task FlushAsync(CancellationToken cancellationToken) => _output.FlushAsync(cancellationToken);
 
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    public override int Read(byte[] buffer, int offset, int count) => _input.Read(buffer, offset, count);
 
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    public override void Write(byte[] buffer, int offset, int count) => _output.Write(buffer, offset, count);
 
     public override void Flush()
     {

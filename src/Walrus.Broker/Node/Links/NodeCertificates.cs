@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Peers;
@@ -11,7 +12,10 @@ namespace Walrus.Broker.Node.Links;
 /// </summary>
 internal sealed partial class NodeCertificates : IDisposable
 {
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
+
     private readonly PeerTlsFiles _files;
+    private readonly TimeProvider _time;
     private readonly string _flag;
     private readonly ILogger _log;
     private readonly ITimer _looks;
@@ -20,6 +24,7 @@ internal sealed partial class NodeCertificates : IDisposable
     private NodeCertificates(PeerTlsFiles files, string flag, bool takesPlain, TimeProvider time, ILogger log)
     {
         _files = files;
+        _time = time;
         _flag = flag;
         _log = log;
         _seen = Fingerprint();
@@ -60,6 +65,11 @@ internal sealed partial class NodeCertificates : IDisposable
     {
         try
         {
+            if (FindDefect() is { } defect)
+            {
+                LogDefect(_files.Certificate, defect);
+            }
+
             return read();
         }
         catch (Exception problem)
@@ -67,6 +77,18 @@ internal sealed partial class NodeCertificates : IDisposable
         {
             throw new NodeStartException($"{_flag} cannot be used: {problem.Message}", problem);
         }
+    }
+
+    /// <summary>Returns why clients would reject the certificate although they trust its CA, or null.</summary>
+    private string? FindDefect()
+    {
+        using X509Certificate2 own = X509Certificate2.CreateFromPem(File.ReadAllText(_files.Certificate));
+        DateTimeOffset expires = new(own.NotAfter.ToUniversalTime());
+        bool isForServers = own.Extensions.OfType<X509EnhancedKeyUsageExtension>()
+            .All(static extension => extension.EnhancedKeyUsages[ServerAuthentication] is not null);
+        return expires < _time.GetUtcNow() ? $"it expired at {expires:u}. Renew it, or correct the clock"
+            : isForServers ? null
+            : "it does not allow server authentication. Use a node certificate";
     }
 
     private void Look()
@@ -107,6 +129,9 @@ internal sealed partial class NodeCertificates : IDisposable
             return null;
         }
     }
+
+    [LoggerMessage(1419, LogLevel.Error, "Clients and nodes that verify the certificate {File} will reject it: {Defect}")]
+    private partial void LogDefect(string file, string defect);
 
     [LoggerMessage(1410, LogLevel.Information, "Reloaded the certificate {File}; it expires at {Expires:u}")]
     private partial void LogChanged(string file, DateTimeOffset expires);
