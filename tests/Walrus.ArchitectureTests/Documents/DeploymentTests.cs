@@ -1,10 +1,11 @@
 using System.Diagnostics;
+using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 using Walrus.Testing;
 
 namespace Walrus.ArchitectureTests.Documents;
 
-/// <summary>Checks that the deployment files agree with each other. No test runs Docker, Kubernetes or systemd.</summary>
+/// <summary>Checks that the deployment files agree with each other.</summary>
 public sealed class DeploymentTests
 {
     [Fact]
@@ -22,9 +23,10 @@ public sealed class DeploymentTests
     [Fact]
     public void Kubernetes_JobLabel_IsTheOneThatTheAlertRulesSelect() =>
         Find("docs/monitoring/alarms.yml", "job=\"(?<value>[a-z-]+)").Distinct()
-            .ShouldBe(Find("docs/containers/kubernetes.yaml", "job: (?<value>[a-z-]+)"));
+            .ShouldBe(Find("docs/containers/kubernetes.yaml", "job: (?<value>[a-z-]+)").Distinct());
 
     [Fact]
+    [SupportedOSPlatform("linux")]
     public async Task Makefile_InAPathWithASpace_FindsItsScripts()
     {
         using TempDirectory folder = new();

@@ -47,9 +47,18 @@ internal sealed class NodeNetwork : IDisposable
     public NodeSettings Place(NodeSettings settings) => settings with
     {
         Namespace = NameOf(settings.NodeId),
-        ClientHost = Address((4 * settings.NodeId) + 2),
-        Flags = [.. settings.Flags, "--raft-host", Address(128 + settings.NodeId)],
+        ClientHost = ClientHostOf(settings.NodeId),
+        Flags = [.. settings.Flags, "--raft-host", PeerHostOf(settings.NodeId)],
     };
+
+    /// <summary>The name of a node's namespace.</summary>
+    public string NameOf(int node) => $"walrus{_subnet}-{node}";
+
+    /// <summary>The address at which the tests reach a node.</summary>
+    public string ClientHostOf(int node) => Address((4 * node) + 2);
+
+    /// <summary>A node's address on the switch.</summary>
+    public string PeerHostOf(int node) => Address(128 + node);
 
     /// <summary>Takes a node off the switch.</summary>
     public void Cut(int node) => Ip($"-n {Switch} link set port{node} nomaster");
@@ -71,8 +80,6 @@ internal sealed class NodeNetwork : IDisposable
             throw new InvalidOperationException($"ip {arguments}: {error}");
         }
     }
-
-    private string NameOf(int node) => $"walrus{_subnet}-{node}";
 
     private string Address(int last) => $"198.{18 + (_subnet / 256)}.{_subnet % 256}.{last}";
 

@@ -1,0 +1,5 @@
+apiVersion: v2
+name: walrus
+description: A replicated log that speaks the Kafka protocol
+type: application
+version: 0.1.0

@@ -1,0 +1,42 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  selector: {app: {{ .Release.Name }}}
+  ports:
+    - {name: clients, port: 8080}
+    - {name: http, port: 8081}
+---
+# Gives each pod a stable DNS name, even before it is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-nodes
+  # The alert rules select the job "walrus".
+  labels: {app: {{ .Release.Name }}, job: walrus}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: {{ .Release.Name }}}
+  ports:
+    - {name: clients, port: 8080}
+    - {name: http, port: 8081}
+    - {name: nodes, port: 6000}
+{{- if .Values.external.domain }}
+{{- range until (int .Values.replicas) }}
+{{- $pod := printf "%s-%d" $.Release.Name . }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $pod }}-external
+  {{- $host := dict "external-dns.alpha.kubernetes.io/hostname" (printf "%s.%s" $pod $.Values.external.domain) }}
+  annotations: {{ merge $host $.Values.external.annotations | toJson }}
+spec:
+  type: LoadBalancer
+  selector: {statefulset.kubernetes.io/pod-name: {{ $pod }}}
+  ports:
+    - {name: external, port: {{ $.Values.external.port }}, targetPort: external}
+{{- end }}
+{{- end }}

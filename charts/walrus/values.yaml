@@ -1,0 +1,63 @@
+# docs/kubernetes.md explains the Secrets and how to scale.
+
+# Build the image from the Dockerfile, and push it to your registry.
+image: walrus
+imagePullSecrets: []
+
+replicas: 3
+
+# Pod N has the node ID N + 1. A removed node's ID cannot be reused, so its pod needs a new one, such as {"3": 104}.
+nodeIds: {}
+
+storage:
+  size: 100Gi
+  # Empty selects the cluster's default.
+  className: ""
+
+resources:
+  requests: {cpu: "1", memory: 1Gi}
+  limits: {memory: 4Gi}
+
+# Disable this only on a development cluster with fewer machines than pods.
+onePodPerMachine: true
+nodeSelector: {}
+tolerations: []
+serviceAccountName: ""
+
+zones:
+  # Spreads the pods over the zones, and uses each pod's zone as its rack. Needs Kubernetes 1.35.
+  enabled: false
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt. Enables TLS on all ports.
+  secretName: ""
+
+auth:
+  # A Secret with admin-password. A new cluster then requires logins. Empty uses the Secret with the release's name, if it exists.
+  secretName: ""
+
+external:
+  # Gives each pod a LoadBalancer Service, which is advertised as POD.DOMAIN. Needs auth.secretName.
+  domain: ""
+  port: 9094
+  annotations: {}
+
+tier:
+  # s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX
+  url: ""
+  endpoint: ""
+  # A Secret whose key "credentials" holds the credentials file. Empty uses the pod's identity.
+  secretName: ""
+
+schemaRegistry:
+  enabled: true
+
+serviceMonitor:
+  enabled: false
+  labels: {}
+  # With logins: a Secret with the username and password of a user who may describe the cluster.
+  secretName: ""
+
+# Further flags and environment variables of the broker.
+extraArgs: []
+extraEnv: []

@@ -1,0 +1,196 @@
+using System.Text.Json.Nodes;
+using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.Testing;
+using Walrus.Testing.Processes;
+using Walrus.Testing.Programs;
+
+namespace Walrus.EndToEnd.Tests.Kubernetes;
+
+/// <summary>Follows docs/kubernetes.md. No container runs: <see cref="Kubelet"/> starts the pods as processes.</summary>
+[Trait("Run", "long")]
+public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
+{
+    private const string Password = "a-long-password";
+    private const string Cli = $"WALRUS_PASSWORD={Password} walrus-cli --user admin --ca /files/ca.crt --timeout 1m";
+    private const string OnFirstPod = $"--addr walrus-0.{Kubelet.Domain}:8080";
+    private const string Curl = $"curl -fsS --cacert /files/ca.crt --user admin:{Password}";
+    private const string Kcat = "kcat -X security.protocol=SASL_SSL -X ssl.ca.location=/files/ca.crt -X sasl.mechanism=SCRAM-SHA-256 "
+        + $"-X sasl.username=admin -X sasl.password={Password}";
+
+    // No object store listens in a pod. The nodes must accept the flags and the credentials file, and work without it.
+    private const string AllFeatures = "zones.enabled=true,tls.secretName=tls,auth.secretName=admin,storage.className=fast,"
+        + $"external.domain={Kubelet.ExternalDomain},serviceMonitor.enabled=true,serviceMonitor.secretName=admin,"
+        + "tier.url=s3://bucket/walrus,tier.endpoint=http://127.0.0.1:9000,tier.secretName=tier";
+
+    /// <summary>Lets the API server store a ServiceMonitor. It does not validate the fields.</summary>
+    private const string MonitorDefinition = """
+        apiVersion: apiextensions.k8s.io/v1
+        kind: CustomResourceDefinition
+        metadata: {name: servicemonitors.monitoring.coreos.com}
+        spec:
+          group: monitoring.coreos.com
+          scope: Namespaced
+          names: {kind: ServiceMonitor, plural: servicemonitors}
+          versions:
+            - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+        """;
+
+    private readonly TempDirectory _folder = new();
+    private readonly ApiServer _api = new();
+    private NodeNetwork? _network;
+    private Kubelet? _kubelet;
+
+    private Kubelet Pods => _kubelet!;
+
+    private string Files => Directory.CreateDirectory(_folder.File("files")).FullName;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await (_kubelet?.DisposeAsync() ?? default);
+        await _api.DisposeAsync();
+    }
+
+    public void Dispose()
+    {
+        _network?.Dispose();
+        _folder.Dispose();
+    }
+
+    [SkippableFact]
+    public async Task Manifest_AppliedOverTheReleasedOne_ServesRecordsAndTheRegistry()
+    {
+        await StartAsync();
+        await using ChildProcess git =
+            ChildProcess.Start("git", ["-c", "safe.directory=*", "show", $"f129492a:{ChartTests.Manifest}"], RepositoryFile.PathOf(""));
+        await _api.SendAsync((await git.FinishAsync()).Output, "apply");
+
+        await _api.SendAsync(RepositoryFile.Read(ChartTests.Manifest), "apply");
+        await Pods.StartAsync(0, 1, 2);
+
+        await RunAsync($"echo herring | kcat -b {Kubelet.Service}:8080 -P -t logs");
+        (await RunAsync($"kcat -b {Kubelet.Service}:8080 -C -t logs -e")).ShouldBe("herring");
+        JsonNode port = (await _api.GetAsync("service/walrus"))["spec"]!["ports"]![1]!["port"]!;
+        (await RunAsync($"curl -fsS {Kubelet.Service}:{port}/subjects")).ShouldBe("[]");
+    }
+
+    [SkippableFact]
+    public async Task Release_WithAllFeatures_KeepsEveryRecordThroughRestartsAWipeAndScaling()
+    {
+        await StartAsync();
+        await CreateSecretsAsync();
+        await _api.SendAsync(MonitorDefinition, "create");
+        await _api.RunAsync("kubectl", "wait", "crd", "--all", "--for=condition=Established");
+        await _api.RunAsync("helm", "install", "walrus", ChartTests.Chart, "--set", AllFeatures);
+        await _api.SendAsync(await _api.RunAsync("helm", "get", "manifest", "walrus"), "apply", "--dry-run=server");
+        await Pods.StartAsync(0, 1, 2);
+        await WaitForNodesAsync("1 zone-0", "2 zone-1", "3 zone-2");
+        await CheckEndpointsAsync();
+        await RunAsync($"{Cli} {OnFirstPod} topics create orders segment_entries=500");
+
+        Task operations = OperateAsync();
+        Task<int> writing = WriteAsync(until: operations);
+        await Task.WhenAll(operations, writing);
+
+        await RunAsync($"{Kcat} -b walrus-0.{Kubelet.ExternalDomain}:9094 -C -t orders -e | cmp - <(seq {await writing})");
+    }
+
+    private async Task OperateAsync()
+    {
+        string[] three = ["1 zone-0", "2 zone-1", "3 zone-2"];
+        foreach (int ordinal in (int[])[2, 1, 0])
+        {
+            (await Pods.DeleteAsync(ordinal)).ShouldBe(0);
+            await Pods.StartAsync(ordinal);
+        }
+
+        // The first pod bootstrapped the cluster, and must not bootstrap another one.
+        await WaitForNodesAsync(three);
+        await Pods.DeleteAsync(0);
+        Pods.DeleteVolume(0);
+        await Pods.StartAsync(0);
+        await WaitForNodesAsync(three);
+
+        await UpgradeAsync("replicas=4");
+        await Pods.StartAsync(3);
+        await WaitForNodesAsync([.. three, "4 zone-0"]);
+
+        await RunAsync($"{Cli} {OnFirstPod} node remove 4");
+        await UpgradeAsync("replicas=3");
+        await Pods.DeleteAsync(3, exitsByItself: true);
+        Pods.DeleteVolume(3);
+        await WaitForNodesAsync(three);
+
+        await UpgradeAsync("replicas=4,nodeIds.3=104");
+        await Pods.StartAsync(3);
+        await WaitForNodesAsync([.. three, "104 zone-0"]);
+    }
+
+    /// <summary>Produces consecutive numbers, and returns the last one.</summary>
+    private async Task<int> WriteAsync(Task until)
+    {
+        int count = 0;
+        for (; !until.IsCompleted; count += 100)
+        {
+            await RunAsync($"seq {count + 1} {count + 100} | {Kcat} -b {Kubelet.Service}:8080 -P -E -t orders -X enable.idempotence=true");
+        }
+
+        return count;
+    }
+
+    private async Task CheckEndpointsAsync()
+    {
+        JsonNode scrape = (await _api.GetAsync("servicemonitor/walrus"))["spec"]!["endpoints"]![0]!;
+        (await RunAsync($"{Curl} {scrape["scheme"]}://{scrape["tlsConfig"]!["serverName"]}:8081{scrape["path"]}"))
+            .ShouldContain("walrus_node_ready");
+        (await RunAsync($"{Curl} https://{Kubelet.Service}:8081/subjects")).ShouldBe("[]");
+        (await RunAsync($"curl -s --cacert /files/ca.crt https://{Kubelet.Service}:8081/subjects")).ShouldContain("401");
+        (await RunAsync($"{Kcat} -b walrus-0.{Kubelet.ExternalDomain}:9094 -L")).ShouldContain($"walrus-2.{Kubelet.ExternalDomain}:9094");
+    }
+
+    private async Task StartAsync()
+    {
+        Skip.IfNot(ApiServer.IsInstalled, ChartTests.NotInstalled);
+        _network = NodeNetwork.TryCreate(nodes: 10, out string reason);
+        Skip.If(_network is null, reason);
+        _kubelet = new Kubelet(_api, _network);
+        await _api.StartAsync();
+    }
+
+    private async Task CreateSecretsAsync()
+    {
+        await WalrusCli.RunAsync("certs", "new", Files, "--node",
+            $"1=walrus-node-2,walrus-node-3,walrus-node-4,walrus-node-104,*.{Kubelet.Domain},{Kubelet.Service},*.{Kubelet.ExternalDomain}");
+        await CreateAsync("tls", $"--from-file=tls.crt={Files}/node-1/node.crt,tls.key={Files}/node-1/node.key,{Files}/ca.crt");
+        await CreateAsync("admin", $"--from-literal=admin-password={Password}");
+        await CreateAsync("tier", "--from-literal=credentials=aws_access_key_id = test\naws_secret_access_key = test");
+
+        Task CreateAsync(string name, string content) => _api.RunAsync("kubectl", "create", "secret", "generic", name, content);
+    }
+
+    private Task<string> UpgradeAsync(string values) =>
+        _api.RunAsync("helm", "upgrade", "walrus", ChartTests.Chart, "--reuse-values", "--set", values);
+
+    /// <summary>Waits until the cluster is healthy, and has exactly the given live nodes and racks.</summary>
+    private Task WaitForNodesAsync(params string[] expected)
+    {
+        Finished? status = null;
+        return Wait.UntilAsync(HasNodesAsync, $"the nodes are {string.Join(", ", expected)}", () => $"{status}\n{Pods.Logs}");
+
+        async Task<bool> HasNodesAsync()
+        {
+            status = await Pods.RunClientAsync(Files, $"{Cli} {OnFirstPod} cluster status --output json");
+            return status.ExitCode == 0 && JsonNode.Parse(status.Output)!["nodes"]!.AsArray()
+                .Where(static node => (bool)node!["is_live"]!)
+                .Select(static node => $"{node!["id"]} {node["rack"]}").SequenceEqual(expected, StringComparer.Ordinal);
+        }
+    }
+
+    private async Task<string> RunAsync(string script)
+    {
+        Finished run = await Pods.RunClientAsync(Files, script);
+        run.ExitCode.ShouldBe(0, $"{script}\n{run}");
+        return run.Output;
+    }
+}
