@@ -9,7 +9,8 @@ internal static class ObjectStoreExtensions
     public const int PartBytes = 8 * 1024 * 1024;
 
     /// <summary>Returns an object's URL or path.</summary>
-    public static string NameOf(this IObjectStore store, string key) => $"{store.Location.TrimEnd('/')}/{key}";
+    public static string NameOf(this IObjectStore store, string key) => $"{store.Location.TrimEnd('/')}/{key}"
+        .Replace('/', store.Location.Contains("://", StringComparison.Ordinal) ? '/' : Path.DirectorySeparatorChar);
 
     public static Task PutAsync(this IObjectStore store, string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
         store.PutAsync(key, new[] { content }.ToAsyncEnumerable(), cancellationToken);

@@ -12,12 +12,17 @@ internal static class FileFlush
     public static void Data(SafeFileHandle file, string path) => Run(DiskFlush.File, file, path);
 
     /// <summary>
-    /// Makes file creations, renames and deletions in a directory durable. Does nothing on Windows, because NTFS logs them in order.
+    /// Makes file creations, renames and deletions in a directory durable. Windows needs no flush, because NTFS logs them in order.
     /// </summary>
     public static void Directory(string directory)
     {
         if (OperatingSystem.IsWindows())
         {
+            if (!System.IO.Directory.Exists(directory))
+            {
+                throw FileFaults.Translate(new DirectoryNotFoundException(), "open", directory);
+            }
+
             return;
         }
 
