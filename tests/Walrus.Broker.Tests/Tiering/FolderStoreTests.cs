@@ -26,7 +26,7 @@ public sealed class FolderStoreTests : ObjectStoreContract, IDisposable
     [SkippableFact]
     public async Task Put_WhoseFlushFails_ThrowsAndLeavesNoObject()
     {
-        Skip.IfNot(OperatingSystem.IsLinux());
+        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
         using FolderObjectStore store = new(_folder.Path);
         File.CreateSymbolicLink(_folder.File("a.part"), "/dev/zero"); // The device accepts writes, but no flush.
 
@@ -38,7 +38,7 @@ public sealed class FolderStoreTests : ObjectStoreContract, IDisposable
     [SkippableFact]
     public async Task Requests_ToAHungFolder_CanBeCancelled()
     {
-        Skip.IfNot(OperatingSystem.IsLinux());
+        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
         string[] pipes = [_folder.File("a"), _folder.File("b.part")]; // Opening a named pipe blocks until its other end is open.
         await using ChildProcess mkfifo = ChildProcess.Start("mkfifo", pipes, _folder.Path);
         (await mkfifo.WaitForExitAsync()).ShouldBe(0);

@@ -73,7 +73,7 @@ public sealed class AmazonMockTests() : MockStoreTests(new MockS3())
         string program = BuiltProgram.PathOf(project, name);
         string folder = Path.GetDirectoryName(program)!;
         string[] assemblies = ["AWSSDK.SecurityToken.dll", "AWSSDK.SSO.dll", "AWSSDK.SSOOIDC.dll"];
-        if (!File.Exists(program + ".dll"))
+        if (!File.Exists(Path.Combine(folder, name + ".dll")))
         {
             // A native executable has the UTF-8 names of the types that reflection can create.
             string image = File.ReadAllText(program, System.Text.Encoding.Latin1);

@@ -84,7 +84,7 @@ public sealed class RebuildTests : IDisposable
         await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);
         await using WalrusClient client = Connect(broker.Address);
         (await WalrusCli.FailAsync("restore", _store.Location, "--adopt", "--addr", broker.Address))
-            .ShouldMention(objects[0], "--drop-unknown");
+            .ShouldMention(_store.PathOf(objects[0]), "--drop-unknown");
 
         // The store fails after the topic was created and before its segments are attached.
         await using (RequestHook hook = new(broker.Address, "first_arrival", () => Task.FromResult(_store.IsDown = true)))

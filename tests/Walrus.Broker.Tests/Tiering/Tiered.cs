@@ -45,13 +45,13 @@ internal sealed class TestStore : IObjectStore
 
     /// <summary>The keys of the segment objects and unfinished uploads.</summary>
     public string[] Segments => Directory.Exists(PathOf("topics"))
-        ? [.. Directory.GetFiles(PathOf("topics"), "*", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(Location, file))
-            .Order()]
+        ? [.. Directory.GetFiles(PathOf("topics"), "*", SearchOption.AllDirectories)
+            .Select(file => Path.GetRelativePath(Location, file).Replace('\\', '/')).Order()]
         : [];
 
     private FolderObjectStore Store => IsDown ? throw new ObjectStoreException("the test store is down") : new(Location);
 
-    public string PathOf(string key) => Path.Combine(Location, key);
+    public string PathOf(string key) => Path.GetFullPath(key, Location);
 
     public Task PutAsync(string key, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
         Store.PutAsync(key, content, cancellationToken);

@@ -60,7 +60,7 @@ public sealed class CoordinatorTests
     [SkippableFact]
     public async Task FindCoordinator_OnANodeWithBrokenLinks_NamesANodeThatReachesTheCoordinator()
     {
-        Skip.IfNot(OperatingSystem.IsLinux());
+        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
         await using PeerRoads links = new();
         await using TestCluster cluster = await TestCluster.StartAsync(5, settings =>
         {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using System.Text;
 using Walrus.Protocol;
 using Walrus.Testing;
@@ -54,6 +55,7 @@ public sealed class ProgramTests
     [Theory]
     [InlineData("TERM")]
     [InlineData("INT")]
+    [SupportedOSPlatform("linux")]
     public async Task Run_Signal_AnswersWhatIsInFlightAndEndsWithZero(string signal)
     {
         using TempDirectory directory = new();
@@ -105,6 +107,7 @@ public sealed class ProgramTests
     }
 
     [Fact]
+    [SupportedOSPlatform("linux")]
     public async Task Run_ByAServiceManager_TellsItWhenTheNodeServesAndWhenItStops()
     {
         using TempDirectory directory = new();
@@ -133,6 +136,7 @@ public sealed class ProgramTests
     }
 
     [Fact]
+    [SupportedOSPlatform("linux")]
     public async Task Run_HangUpWithoutATerminal_GoesOnInANewLogFile()
     {
         using TempDirectory directory = new();
@@ -152,6 +156,7 @@ public sealed class ProgramTests
     }
 
     [Fact]
+    [SupportedOSPlatform("linux")]
     public async Task Run_HangUpOfItsTerminal_ClosesTheStoreAndEndsWithZero()
     {
         if (!OperatingSystem.IsLinux())
@@ -176,6 +181,7 @@ public sealed class ProgramTests
     }
 
     [Fact]
+    [SupportedOSPlatform("linux")]
     public async Task Run_MoreConnectionsThanFileDescriptors_RefusesInWordsAndGoesOn()
     {
         if (!OperatingSystem.IsLinux())

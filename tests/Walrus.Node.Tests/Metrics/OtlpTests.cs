@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using System.Text;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Builder;
@@ -10,6 +11,7 @@ using Walrus.Testing.Processes;
 namespace Walrus.Node.Tests.Metrics;
 
 /// <summary>The program with OpenTelemetry's variables, against a receiver of the test's own.</summary>
+[UnsupportedOSPlatform("windows", "Stops the node with SIGTERM.")]
 public sealed class OtlpTests : IAsyncLifetime, IDisposable
 {
     private readonly TempDirectory _directory = new();

@@ -162,7 +162,7 @@ public sealed class RefusedUringTests : OsJournalFileSuite
     [SkippableFact]
     public void Open_KernelRefuses_TakesTheNextBestAndSaysWhy()
     {
-        Skip.IfNot(OperatingSystem.IsLinux());
+        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
         using IJournalFile journal = Create();
 
         journal.ShouldBeOfType<MappedJournalFile>();

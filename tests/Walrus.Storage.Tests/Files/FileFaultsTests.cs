@@ -118,7 +118,7 @@ public class FileFaultsTests
     [UnsupportedOSPlatform("windows")]
     public void Classify_RealErrno_MatchesThePlatform()
     {
-        Skip.If(OperatingSystem.IsWindows());
+        Skip.If(OperatingSystem.IsWindows(), "Needs Unix.");
         int descriptor = LibC.Open("/nowhere/at/all", LibC.OpenReadOnly);
 
         descriptor.ShouldBe(-1);

@@ -145,7 +145,7 @@ public class OsFaultTests
     [UnsupportedOSPlatform("windows")]
     public void EveryChange_NotPermitted_SaysPermissionDenied()
     {
-        Skip.If(OperatingSystem.IsWindows());
+        Skip.If(OperatingSystem.IsWindows(), "Needs Unix.");
         using TempDirectory directory = new();
         string path = directory.File("a");
         File.WriteAllBytes(path, [1]);
@@ -172,7 +172,7 @@ public class OsFaultTests
     [SkippableFact]
     public void Write_ToDevFull_IsDiskFull()
     {
-        Skip.IfNot(File.Exists("/dev/full"));
+        Skip.IfNot(OperatingSystem.IsLinux(), "Needs /dev/full.");
         using IFile file = _files.Open("/dev/full", FileOpening.Existing);
 
         Should.Throw<DiskFullException>(() => file.Write(0, new byte[100])).Path.ShouldBe("/dev/full");
@@ -182,7 +182,7 @@ public class OsFaultTests
     [SkippableFact]
     public void Flush_OfWhatCannotBeFlushed_IsAFlushFailure()
     {
-        Skip.IfNot(OperatingSystem.IsLinux());
+        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
         using IFile file = _files.Open("/dev/null", FileOpening.Existing);
 
         Should.Throw<FlushFailedException>(file.Flush).Path.ShouldBe("/dev/null");

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Walrus.Storage.Files;
 using Walrus.Testing;
 
@@ -65,7 +66,7 @@ public sealed class OsFileSystemTests : FileSystemSuite
     [SkippableFact]
     public void PunchHole_OnThisFileSystem_Works()
     {
-        Skip.IfNot(OperatingSystem.IsLinux());
+        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
         using IFile file = Files.Open(At("a"), FileOpening.New);
         file.Allocate(64 * 1024);
 
@@ -74,6 +75,7 @@ public sealed class OsFileSystemTests : FileSystemSuite
 
     /// <summary>The mount of the directory counts, not the root's.</summary>
     [SkippableFact]
+    [SupportedOSPlatform("linux")]
     public void FreeBytes_OfAnotherMount_IsThatMountsOwn()
     {
         Skip.IfNot(Directory.Exists("/dev/shm"), "no tmpfs at /dev/shm");

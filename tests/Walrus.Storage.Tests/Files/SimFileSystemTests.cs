@@ -9,7 +9,7 @@ public sealed class SimFileSystemTests : FileSystemSuite
 
     public SimFileSystemTests() => _disk.CreateDirectory("/data");
 
-    protected override string Root => "/data";
+    protected override string Root => Path.GetFullPath("/data");
 
     private protected override IFileSystem Files => _disk;
 

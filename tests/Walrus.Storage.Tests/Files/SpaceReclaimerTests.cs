@@ -45,7 +45,7 @@ public sealed class SpaceReclaimerTests : IDisposable
         disk.CreateDirectory("/packs");
         using (IFile file = disk.Open("/packs/pack", FileOpening.New))
         {
-            file.Write(0, File.ReadAllBytes(_path));
+            file.Write(0, Enumerable.Repeat((byte)1, Length).ToArray());
             file.Flush();
         }
 
@@ -94,7 +94,7 @@ public sealed class SpaceReclaimerTests : IDisposable
 
     private SpaceReclaimer Reclaimer(int urgentAfterSteps = int.MaxValue)
     {
-        Skip.IfNot(OperatingSystem.IsLinux());
+        Skip.IfNot(OperatingSystem.IsLinux(), "Needs Linux.");
         return new SpaceReclaimer(_files, () => _steps.Count >= urgentAfterSteps, () => _steps.Add((File.Exists(_path), FreedBytes())));
     }
 

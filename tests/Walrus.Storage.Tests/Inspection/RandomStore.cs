@@ -113,7 +113,7 @@ internal sealed class RandomStore
     public static IReadOnlyList<string> Files(SimFileSystem disk) =>
         [
             .. new[] { "journal", "packs" }.SelectMany(folder =>
-                disk.List($"{Root}/{folder}").Order(StringComparer.Ordinal).Select(name => $"{Root}/{folder}/{name}")),
+                disk.List($"{Root}/{folder}").Order(StringComparer.Ordinal).Select(name => Path.GetFullPath($"{Root}/{folder}/{name}"))),
         ];
 
     public static byte[] Bytes(SimFileSystem disk, string path)

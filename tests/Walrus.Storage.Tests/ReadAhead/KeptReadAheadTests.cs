@@ -52,7 +52,7 @@ public sealed class KeptReadAheadTests
     {
         const int EntryBytes = 20_000;
         TendedStore store = await FillAsync(EntryBytes);
-        string second = $"{TendedStore.Root}/packs/{store.Packs[1]}";
+        string second = Path.GetFullPath($"{TendedStore.Root}/packs/{store.Packs[1]}");
         store.Disk.Corrupt(second, PackHeader.Bytes, 1);
         await using LogEngine engine = store.Open();
 

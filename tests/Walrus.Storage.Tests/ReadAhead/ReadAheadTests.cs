@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.Versioning;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Packs;
@@ -148,6 +149,7 @@ public sealed class ReadAheadTests
     }
 
     [Fact]
+    [SupportedOSPlatform("linux")]
     public void BytesOf_APartition_IsWhatItsDiskReadsAhead()
     {
         using TempDirectory system = new();

@@ -241,7 +241,9 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         }
     }
 
-    private static string Normal(string path) => Path.TrimEndingDirectorySeparator(path);
+    /// <summary>On Windows, the engine turns a path such as <c>/data</c> into <c>C:\data</c>. Both must name the same entry.</summary>
+    private static string Normal(string path) =>
+        Path.TrimEndingDirectorySeparator(OperatingSystem.IsWindows() ? Path.GetFullPath(path) : path);
 
     private static string Parent(string path) => Path.GetDirectoryName(Normal(path)) ?? string.Empty;
 

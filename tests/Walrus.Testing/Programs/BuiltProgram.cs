@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Walrus.Testing.Programs;
 
@@ -12,15 +13,17 @@ public static class BuiltProgram
     /// <summary>The executable <paramref name="name"/> of <paramref name="project"/>, a folder relative to that of Walrus.slnx.</summary>
     public static string PathOf(string project, string name)
     {
-        // The aot part of eng/test-all substitutes the native executables.
-        if (name is "walrus" or "walrus-cli" && Environment.GetEnvironmentVariable("WALRUS_PROGRAMS") is { Length: > 0 } folder)
+        // The aot and platforms parts of eng/test-all substitute other builds.
+        string file = OperatingSystem.IsWindows() ? name + ".exe" : name;
+        if (Environment.GetEnvironmentVariable("WALRUS_PROGRAMS") is { Length: > 0 } folder
+            && (name is "walrus" or "walrus-cli" || File.Exists(Path.Combine(folder, file))))
         {
-            return Path.Combine(folder, name);
+            return Path.Combine(folder, file);
         }
 
         // .../tests/X/bin/Release/net10.0/ of the tests is .../src/Y/bin/Release/net10.0/ of the program.
         string[] folders = AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar).Split(Path.DirectorySeparatorChar);
-        return Path.Combine([RepositoryFile.PathOf(project), .. folders[^3..], name]);
+        return Path.Combine([RepositoryFile.PathOf(project), .. folders[^3..], file]);
     }
 
     /// <summary>
@@ -36,6 +39,8 @@ public static class BuiltProgram
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
         };
         foreach (string variable in start.Environment.Keys.Where(IsReadByWalrus).ToArray())
         {

@@ -32,7 +32,7 @@ public sealed class CorruptionTests
                 refused += refusal is null ? 0 : 1;
                 if (refusal is StoreCorruptException corrupt)
                 {
-                    corrupt.Path.ShouldStartWith(DamagedStore.Root, customMessage: what);
+                    corrupt.Path.ShouldStartWith(Path.GetFullPath(DamagedStore.Root), customMessage: what);
                     corrupt.Position.ShouldBeInRange(0, bytes.Length, what);
                 }
             }

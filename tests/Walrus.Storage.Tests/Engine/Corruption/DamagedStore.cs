@@ -118,5 +118,6 @@ internal sealed class DamagedStore
     }
 
     private IEnumerable<string> List(string folder) =>
-        _disk.List(Path.Combine(Root, folder)).Order(StringComparer.Ordinal).Select(name => Path.Combine(Root, folder, name));
+        _disk.List(Path.Combine(Root, folder)).Order(StringComparer.Ordinal)
+            .Select(name => Path.GetFullPath(Path.Combine(Root, folder, name)));
 }

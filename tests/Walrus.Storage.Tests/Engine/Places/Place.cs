@@ -26,7 +26,7 @@ internal abstract class Place : IDisposable
     {
         public override IFileSystem Files => disk;
 
-        public override string Root => "/store";
+        public override string Root => Path.GetFullPath("/store");
 
         public override Place AfterKill() => new SimPlace(disk.Kill());
 

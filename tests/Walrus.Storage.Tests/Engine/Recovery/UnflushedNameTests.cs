@@ -44,7 +44,7 @@ public sealed class UnflushedNameTests
         int before = store.Files.CallCount;
         await store.Open().DisposeAsync().Soon();
         string[] flushed = [.. store.Files.Calls.Skip(before).Where(call => call.Kind == IoKind.FlushDirectory).Select(call => call.Path)];
-        flushed.ShouldContain(TendedStore.Root);
-        flushed.ShouldContain("/", "the root's own name stands there");
+        flushed.ShouldContain(Path.GetFullPath(TendedStore.Root));
+        flushed.ShouldContain(Path.GetFullPath("/"), "the root's own name stands there");
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.Versioning;
 using System.Text;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Tests.Engine.Merging;
@@ -103,6 +104,7 @@ public sealed class VolumeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [UnsupportedOSPlatform("windows", "Windows cannot delete or move a directory with an open file.")]
     public async Task Directory_DeletedOrReplacedUnderARunningEngine_IsAFailureWithinTenSeconds(bool isReplaced)
     {
         using TempDirectory at = new();
