@@ -70,6 +70,30 @@ public sealed class PackageTests : IDisposable
         (program with { Output = program.Output.Split('\n')[^2] }).ShouldBe(new Finished(0, prints, ""), program.Output);
     }
 
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task BrokerPackage_BesideOlderTelemetryAndTokenPackages_RunsWithTheSharedFramework()
+    {
+        string packages = Path.Combine(_sandbox.Folder, "out", "packages");
+        (await _sandbox.RunAsync(RepositoryFile.PathOf("eng/pack"), packages, "--no-build")).ExitCode.ShouldBe(0);
+        await WriteProjectAsync("program", "Microsoft.NET.Sdk", "Walrus.Broker", """
+            await using var broker = await Walrus.Broker.WalrusBroker.StartAsync();
+            Console.WriteLine("started");
+            """);
+
+        Finished run = await RunAsync(
+        [
+            $"cd program && cp '{RepositoryFile.PathOf("nuget.config")}' . && dotnet nuget add source '{packages}' --name walrus",
+            "dotnet add package OpenTelemetry.Exporter.OpenTelemetryProtocol --version 1.15.3 --no-restore",
+            "dotnet add package System.IdentityModel.Tokens.Jwt --version 8.14.0 --no-restore",
+            "dotnet run",
+        ]);
+
+        run.Output.ShouldEndWith("started\n", customMessage: run.Output + run.Errors);
+        Directory.GetFiles(Path.Combine(_sandbox.Folder, "program", "bin"), "Microsoft.Extensions.*", SearchOption.AllDirectories)
+            .ShouldBeEmpty();
+    }
+
     /// <summary>
     /// An app host and a worker as the package's readme shows them. The second run finds the data of the first. Aspire's SDK and
     /// orchestrator come from nuget.org.
@@ -216,12 +240,13 @@ public sealed class PackageTests : IDisposable
     /// </summary>
     private Task<Finished> RunAsync(IEnumerable<string> commands)
     {
-        IEnumerable<string> lines = commands.Select(line => line
-            .Replace("make pack", "true", StringComparison.Ordinal)
-            .Replace(
-                "dotnet new nugetconfig",
-                $"dotnet new nugetconfig && sed -i 's|https://api.nuget.org/v3/index.json|{PackageCache}|' nuget.config",
-                StringComparison.Ordinal));
+        string useCache = $"sed -i 's|https://api.nuget.org/v3/index.json|{PackageCache}|' nuget.config";
+        IEnumerable<string> lines = commands.Select(line => line switch
+        {
+            "dotnet pack" => "true",
+            "cd $HOME/herrings" => $"{line} && {useCache}",
+            _ => line.Replace("dotnet new nugetconfig &&", $"dotnet new nugetconfig && {useCache} &&", StringComparison.Ordinal),
+        });
         return _sandbox.RunAsync(
             "/bin/bash",
             "-c",
