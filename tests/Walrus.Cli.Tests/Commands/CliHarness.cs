@@ -31,7 +31,7 @@ internal sealed class CliHarness : IDisposable
 
     public InterruptSignal Interrupts { get; } = new();
 
-    public StringWriter Error { get; } = new();
+    public StringWriter Error { get; } = new() { NewLine = "\n" };
 
     public string Text
     {

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Walrus.Cli.Terminal;
 using Walrus.Testing;
 
@@ -68,6 +69,7 @@ public sealed class ShellHistoryTests
     [InlineData(null, "/home/me", "/home/me/.local/state/walrus/history")]
     [InlineData("relative", "/home/me", "/home/me/.local/state/walrus/history")]
     [InlineData(null, null, null)]
+    [UnsupportedOSPlatform("windows", "Compares Unix paths.")]
     public void PathFrom_Environment_FollowsXdg(string? stateHome, string? home, string? expected) =>
         ShellHistory.PathFrom(stateHome, home).ShouldBe(expected);
 }

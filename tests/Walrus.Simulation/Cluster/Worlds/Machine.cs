@@ -13,7 +13,7 @@ internal sealed class Machine(int number, bool canFail)
         InjectedFault.DiskFull,
         1,
         Persistent: true,
-        static call => call.Kind != IoKind.Write || !call.Path.Contains("/journal/", StringComparison.Ordinal));
+        static call => call.Kind != IoKind.Write || !call.Path.Replace('\\', '/').Contains("/journal/", StringComparison.Ordinal));
 
     private FlushTap? _tap;
     private FaultFileSystem? _faults;
