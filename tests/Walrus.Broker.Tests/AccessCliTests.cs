@@ -6,6 +6,17 @@ namespace Walrus.Broker.Tests;
 public sealed class AccessCliTests(SecureBroker broker) : IClassFixture<SecureBroker>
 {
     [Fact]
+    public async Task CertsNode_WithoutAnEarlierHost_WarnsThatItIsDropped()
+    {
+        (await WalrusCli.NotesAsync("certs", "node", broker.Certificates, "--node", "7=a.example,b.example")).ShouldBeEmpty();
+
+        string warning = await WalrusCli.NotesAsync("certs", "node", broker.Certificates, "--node", "7=b.example");
+
+        warning.ShouldContain("a.example");
+        warning.ShouldNotContain("b.example");
+    }
+
+    [Fact]
     public async Task Put_WithCertAndKey_TellsTheTlsKeyFromTheRecordKey()
     {
         string certificate = (await WalrusCli.RunAsync("certs", "client", broker.Certificates, "admin")).Trim();

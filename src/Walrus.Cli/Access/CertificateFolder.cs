@@ -51,12 +51,27 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
     /// </summary>
     public string IssueNode(long node, IEnumerable<string> hosts)
     {
-        string folder = Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"node-{node}"));
+        string folder = FolderOf(node);
         Directory.CreateDirectory(folder);
         string name = string.Create(CultureInfo.InvariantCulture, $"walrus-node-{node}");
         Issue(Path.Combine(folder, "node"), name, [name, "localhost", "127.0.0.1", .. hosts], isServer: true);
         File.Copy(AuthorityCertificate, Path.Combine(folder, "ca.crt"), overwrite: true);
         return folder;
+    }
+
+    /// <summary>Returns the host names and addresses in a node's certificate. A missing or invalid certificate has none.</summary>
+    public string[] HostsOf(long node)
+    {
+        try
+        {
+            using X509Certificate2 issued = X509Certificate2.CreateFromPem(File.ReadAllText(Path.Combine(FolderOf(node), "node.crt")));
+            return [.. issued.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+                .SelectMany(static names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static ip => $"{ip}")))];
+        }
+        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException or CryptographicException)
+        {
+            return [];
+        }
     }
 
     /// <summary>Issues a client certificate and returns its path. The key is written next to it.</summary>
@@ -68,6 +83,8 @@ internal sealed class CertificateFolder(string directory, TimeProvider time)
         Issue(path, user, [], isServer: false);
         return path + ".crt";
     }
+
+    private string FolderOf(long node) => Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"node-{node}"));
 
     private void Issue(string path, string name, IEnumerable<string> hosts, bool isServer)
     {

@@ -60,7 +60,13 @@ internal static class CertsCommand
                 session.Warn($"'{name}' is not a host name or an IP address: separate hosts with commas, and omit ports");
             }
 
-            session.Output.WriteLine(folder.IssueNode(long.Parse(id, CultureInfo.InvariantCulture), names));
+            var number = long.Parse(id, CultureInfo.InvariantCulture);
+            var before = folder.HostsOf(number);
+            session.Output.WriteLine(folder.IssueNode(number, names));
+            if (string.Join(',', before.Except(folder.HostsOf(number), StringComparer.OrdinalIgnoreCase)) is { Length: > 0 } dropped)
+            {
+                session.Warn($"the certificate of node {id} no longer has {dropped}: to keep them, list all hosts in --node");
+            }
         }
 
         return Task.FromResult(ExitCode.Done);

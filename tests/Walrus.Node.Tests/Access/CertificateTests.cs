@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Configuration;
+using Walrus.Broker.Node.Links;
 using Walrus.Client;
 using Walrus.Peers;
 using Walrus.Testing.Network;
@@ -96,6 +98,28 @@ public sealed class CertificateTests : IDisposable
         node.Host.Reread();
         await using WalrusClient client = Connect(node);
         (await client.TopicsAsync()).ShouldHaveSingleItem().Name.ShouldBe("logs");
+    }
+
+    [Theory]
+    [InlineData("expired")]
+    [InlineData("walrus-node-1")]
+    [InlineData("intermediate")]
+    public void Reload_CertificateThatPeersWouldReject_KeepsTheWorkingOne(string cause)
+    {
+        DateTimeOffset until = TimeProvider.System.GetUtcNow().AddHours(cause == "expired" ? -1 : 1);
+        TestCertificate own = _root.Issue("node", "walrus-node-1");
+        using NodeCertificates certificates = NodeCertificates.BetweenNodes(
+            new(own.Certificate, own.Key, _root.File), new(1), takesPlain: false, TimeProvider.System,
+            NullLogger<NodeCertificates>.Instance);
+        DateTimeOffset before = certificates.Tls.Expires;
+        TestAuthority issuer = cause == "intermediate" ? _between : _root;
+        TestCertificate bad = issuer.Issue("node", cause == "walrus-node-1" ? "walrus-node-2" : "walrus-node-1", until);
+        File.Copy(bad.Certificate, own.Certificate, overwrite: true);
+        File.Copy(bad.Key, own.Key, overwrite: true);
+
+        Should.Throw<NodeStartException>(certificates.Reread).Message.ShouldContain(cause);
+
+        certificates.Tls.Expires.ShouldBe(before);
     }
 
     private Task<NodeFixture> StartAsync(TestCertificate own) =>

@@ -20,7 +20,7 @@ public sealed class NodeCertificatesTests
         Write(files, First, withKey: true);
         ManualTime time = new();
         using NodeCertificates certificates =
-            NodeCertificates.BetweenNodes(files, takesPlain: false, time, NullLogger<NodeCertificates>.Instance);
+            NodeCertificates.BetweenNodes(files, new NodeId(1), takesPlain: false, time, NullLogger<NodeCertificates>.Instance);
         certificates.Tls.Expires.ShouldBe(First);
 
         Write(files, First.AddYears(1), withKey: false);

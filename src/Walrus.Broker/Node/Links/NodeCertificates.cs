@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Peers;
@@ -12,18 +11,21 @@ namespace Walrus.Broker.Node.Links;
 /// </summary>
 internal sealed partial class NodeCertificates : IDisposable
 {
-    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
-
     private readonly PeerTlsFiles _files;
+    private readonly NodeId? _node;
     private readonly TimeProvider _time;
     private readonly string _flag;
     private readonly ILogger _log;
     private readonly ITimer _looks;
     private byte[]? _seen;
 
-    private NodeCertificates(PeerTlsFiles files, string flag, bool takesPlain, TimeProvider time, ILogger log)
+    /// <summary>True if the certificate in use had no defect when it was loaded. A defective one then cannot replace it.</summary>
+    private volatile bool _isSound;
+
+    private NodeCertificates(PeerTlsFiles files, NodeId? node, string flag, bool takesPlain, TimeProvider time, ILogger log)
     {
         _files = files;
+        _node = node;
         _time = time;
         _flag = flag;
         _log = log;
@@ -38,13 +40,14 @@ internal sealed partial class NodeCertificates : IDisposable
 
     /// <summary>Loads the certificates for peer connections.</summary>
     /// <exception cref="NodeStartException">The files are unusable.</exception>
-    public static NodeCertificates BetweenNodes(PeerTlsFiles files, bool takesPlain, TimeProvider time, ILogger<NodeCertificates> log) =>
-        new(files, "--peer-cert: the peer TLS files", takesPlain, time, log);
+    public static NodeCertificates BetweenNodes(
+        PeerTlsFiles files, NodeId node, bool takesPlain, TimeProvider time, ILogger<NodeCertificates> log) =>
+        new(files, node, "--peer-cert: the peer TLS files", takesPlain, time, log);
 
     /// <summary>Loads the certificates for client connections.</summary>
     /// <exception cref="NodeStartException">The files are unusable.</exception>
     public static NodeCertificates ForClients(PeerTlsFiles files, TimeProvider time, ILogger<NodeCertificates> log) =>
-        new(files, "--certs-dir: the client TLS files", takesPlain: false, time, log);
+        new(files, node: null, "--certs-dir: the client TLS files", takesPlain: false, time, log);
 
     /// <summary>Reloads the certificates for new connections.</summary>
     /// <exception cref="NodeStartException">The files are unusable. The previous certificates stay in use.</exception>
@@ -65,30 +68,27 @@ internal sealed partial class NodeCertificates : IDisposable
     {
         try
         {
-            if (FindDefect() is { } defect)
+            string? defect = CertificateDefects.Find(_files, _node, _time.GetUtcNow());
+            if (defect is not null && _isSound)
+            {
+                _seen = null; // The next poll tries again, because the certificate may be valid by then.
+                throw new CryptographicException($"{_files.Certificate} would be rejected. {defect}");
+            }
+
+            PeerTls tls = read();
+            _isSound = defect is null;
+            if (defect is not null)
             {
                 LogDefect(_files.Certificate, defect);
             }
 
-            return read();
+            return tls;
         }
         catch (Exception problem)
             when (problem is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new NodeStartException($"{_flag} cannot be used: {problem.Message}", problem);
         }
-    }
-
-    /// <summary>Returns why clients would reject the certificate although they trust its CA, or null.</summary>
-    private string? FindDefect()
-    {
-        using X509Certificate2 own = X509Certificate2.CreateFromPem(File.ReadAllText(_files.Certificate));
-        DateTimeOffset expires = new(own.NotAfter.ToUniversalTime());
-        bool isForServers = own.Extensions.OfType<X509EnhancedKeyUsageExtension>()
-            .All(static extension => extension.EnhancedKeyUsages[ServerAuthentication] is not null);
-        return expires < _time.GetUtcNow() ? $"it expired at {expires:u}. Renew it, or correct the clock"
-            : isForServers ? null
-            : "it does not allow server authentication. Use a node certificate";
     }
 
     private void Look()
@@ -130,7 +130,7 @@ internal sealed partial class NodeCertificates : IDisposable
         }
     }
 
-    [LoggerMessage(1419, LogLevel.Error, "Clients and nodes that verify the certificate {File} will reject it: {Defect}")]
+    [LoggerMessage(1419, LogLevel.Warning, "The certificate {File} can be rejected. {Defect}")]
     private partial void LogDefect(string file, string defect);
 
     [LoggerMessage(1410, LogLevel.Information, "Reloaded the certificate {File}; it expires at {Expires:u}")]

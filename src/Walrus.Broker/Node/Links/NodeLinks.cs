@@ -44,7 +44,8 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
     {
         IPEndPoint asked = await ListenEndPoint.ResolveAsync(options.Raft, "--raft-host", cancellationToken);
         NodeCertificates? certificates = options.PeerTls is { } files
-            ? NodeCertificates.BetweenNodes(files, options.PeerTlsTakesPlain, time, logging.CreateLogger<NodeCertificates>())
+            ? NodeCertificates.BetweenNodes(
+                files, options.NodeId, options.PeerTlsTakesPlain, time, logging.CreateLogger<NodeCertificates>())
             : null;
         try
         {
