@@ -10,6 +10,11 @@ const int Success = 0;
 const int Failure = 1;
 const int Usage = 2;
 
+if (OperatingSystem.IsWindows() && Console.IsErrorRedirected)
+{
+    Console.SetError(new StreamWriter(Console.OpenStandardError()) { AutoFlush = true }); // UTF-8 instead of the console's code page.
+}
+
 return OperatingSystem.IsWindows() && WindowsServiceHelpers.IsWindowsService()
     ? await WindowsService.RunAsync((report, stop) => RunAsync(args, isWindowsService: true, report, stop))
     : await RunAsync(args, isWindowsService: false, static error => Console.Error.WriteLine($"walrus: {error}"), CancellationToken.None);

@@ -28,7 +28,7 @@ internal sealed class FileLoggerProvider : ILoggerProvider
     /// <exception cref="IOException">The path cannot be opened.</exception>
     /// <exception cref="UnauthorizedAccessException">The path may not be written.</exception>
     public static FileStream Open(string path) =>
-        new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+        SharingRetry.Open(() => new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete));
 
     /// <summary>Reopens the path after log rotation. If this throws, logging continues to the previous file.</summary>
     public void Reopen()

@@ -18,9 +18,13 @@ public readonly partial record struct DiskSpace(long TotalBytes, long FreeBytes)
         }
 
         // DriveInfo knows only drive letters on Windows, so it would miss network shares and volumes that are mounted in a folder.
-        return GetDiskFreeSpace(ToWin32Path(path), out long free, out long total, out _)
-            ? new DiskSpace(total, free)
-            : throw new IOException(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetHRForLastWin32Error());
+        if (GetDiskFreeSpace(ToWin32Path(path), out long free, out long total, out _))
+        {
+            return new DiskSpace(total, free);
+        }
+
+        int error = Marshal.GetHRForLastWin32Error(); // Formatting the message overwrites the last error.
+        throw new IOException(Marshal.GetLastPInvokeErrorMessage(), error);
     }
 
     /// <summary>Adds the prefix that allows long paths, and the final separator that a network share needs.</summary>

@@ -43,7 +43,7 @@ public sealed class InspectionTests
 
         StoreDamage damage = found.Damages.Single(damage => damage.Path == path); // Where the journal ends nothing is damaged.
         (damage.Topic, damage.Partition, damage.Offset).ShouldBe((TestStore.Topic, 0, new Offset(7)));
-        found.Opening.Refusal.ShouldNotBeNull().ShouldContain("walrus-cli repair /store --to NEW");
+        found.Opening.Refusal.ShouldNotBeNull().ShouldContain($"walrus-cli repair {Path.GetFullPath("/store")} --to NEW");
         JournalFileInspection file = found.Journal.Single(file => file.Path == path);
         (file.Verdict, file.StopsAt).ShouldBe((JournalVerdict.Corrupt, damage.Position));
         file.Evidence.ShouldNotBeNull().ShouldContain("later record");

@@ -84,7 +84,7 @@ internal sealed class RandomStore
         new StoreInspector(disk, new InspectionOptions { Directory = root, Verify = verify }).Run(isInUse: false, null, default);
 
     public static IReadOnlyList<BatchInspection> Batches(SimFileSystem disk) =>
-        [.. new BatchListing(disk, new StoreFolders(Root), null).Run(default)];
+        [.. new BatchListing(disk, new StoreFolders(Path.GetFullPath(Root)), null).Run(default)];
 
     public bool IsTrue(long offset, ReadOnlySpan<byte> value) => _all.Contains((offset, Convert.ToBase64String(value)));
 
