@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
@@ -93,10 +94,11 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
         }
     }
 
-    private Task<string> DownloadAsync(HttpClient http, string url, CancellationToken cancellationToken) =>
-        new Uri(url) is var address && (address.Scheme == Uri.UriSchemeHttps || issuer.IsLoopback)
-            ? http.GetStringAsync(address, cancellationToken)
-            : throw new InvalidDataException($"{url} does not use HTTPS.");
+    /// <summary>JSON is always UTF-8, so the response's charset is ignored. Some issuers misspell it.</summary>
+    private async Task<string> DownloadAsync(HttpClient http, string url, CancellationToken cancellationToken) =>
+        new Uri(url) is var address && (address.Scheme is "https" || (address.Scheme is "http" && issuer.IsLoopback))
+            ? Encoding.UTF8.GetString(await http.GetByteArrayAsync(address, cancellationToken)).TrimStart('\uFEFF')
+            : throw new InvalidDataException($"{url} is not an HTTPS URL.");
 
     [LoggerMessage(1705, LogLevel.Warning, "The signing keys of {Issuer} could not be fetched. The previous keys stay in use. {Problem}")]
     private static partial void LogFailed(ILogger logger, Uri issuer, string problem);
