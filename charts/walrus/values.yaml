@@ -1,9 +1,13 @@
 # docs/kubernetes.md explains the Secrets and how to scale.
 
+# The name of the resources, and their app label. Empty uses the release's name. Set it in a subchart.
+fullnameOverride: ""
+
 # Build the image from the Dockerfile, and push it to your registry.
 image: walrus
 imagePullSecrets: []
 
+# Fewer than three nodes tolerate no failure and no restart.
 replicas: 3
 
 # Pod N has the node ID N + 1. A removed node's ID cannot be reused, so its pod needs a new one, such as {"3": 104}.

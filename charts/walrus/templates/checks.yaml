@@ -14,7 +14,7 @@
 {{- end }}
 {{- $ids := list }}
 {{- range until (int .Values.replicas) }}
-{{- $id := get $.Values.nodeIds (toString .) | default (add1 .) | int }}
+{{- $id := get ($.Values.nodeIds | default dict) (toString .) | default (add1 .) | int }}
 {{- if has $id $ids }}
 {{- fail (printf "nodeIds: two pods have the node ID %d. Give each pod its own." $id) }}
 {{- end }}

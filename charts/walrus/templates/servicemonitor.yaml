@@ -1,20 +1,21 @@
+{{- $name := .Values.fullnameOverride | default .Release.Name -}}
 {{- if .Values.serviceMonitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
   labels: {{ toJson .Values.serviceMonitor.labels }}
 spec:
   jobLabel: job
   selector:
-    matchLabels: {app: {{ .Release.Name }}, job: walrus}
+    matchLabels: {app: {{ $name }}, job: walrus}
   endpoints:
     - port: http
       path: /metrics
       {{- with .Values.tls.secretName }}
       scheme: https
       tlsConfig:
-        serverName: {{ $.Release.Name }}.{{ $.Release.Namespace }}.svc
+        serverName: {{ $name }}.{{ $.Release.Namespace }}.svc
         ca:
           secret: {name: {{ quote . }}, key: ca.crt}
       {{- end }}

@@ -1,9 +1,10 @@
+{{- $name := .Values.fullnameOverride | default .Release.Name -}}
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ $name }}
 spec:
-  selector: {app: {{ .Release.Name }}}
+  selector: {app: {{ $name }}}
   ports:
     - {name: clients, port: 8080}
     - {name: http, port: 8081}
@@ -12,20 +13,20 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-nodes
+  name: {{ $name }}-nodes
   # The alert rules select the job "walrus".
-  labels: {app: {{ .Release.Name }}, job: walrus}
+  labels: {app: {{ $name }}, job: walrus}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app: {{ .Release.Name }}}
+  selector: {app: {{ $name }}}
   ports:
     - {name: clients, port: 8080}
     - {name: http, port: 8081}
     - {name: nodes, port: 6000}
 {{- if .Values.external.domain }}
 {{- range until (int .Values.replicas) }}
-{{- $pod := printf "%s-%d" $.Release.Name . }}
+{{- $pod := printf "%s-%d" $name . }}
 ---
 apiVersion: v1
 kind: Service

@@ -1,4 +1,4 @@
-{{- $name := .Release.Name }}
+{{- $name := .Values.fullnameOverride | default .Release.Name }}
 {{- $domain := printf "%s-nodes.$(NAMESPACE).svc" $name -}}
 apiVersion: apps/v1
 kind: StatefulSet
