@@ -44,10 +44,7 @@ internal static class ImportRules
                 "Walrus.Primitives", "Walrus.Storage", "Walrus.Peers", "Walrus.Cluster", "Walrus.Broker", "Walrus.ObjectStorage",
                 "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure", "Walrus.Security",
             ],
-            [
-                "Microsoft.Extensions.Hosting.WindowsServices", "Microsoft.IdentityModel.JsonWebTokens",
-                "OpenTelemetry.Exporter.OpenTelemetryProtocol", "System.CommandLine",
-            ]),
+            ["Microsoft.Extensions.Hosting.WindowsServices", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "System.CommandLine"]),
         ["Walrus.Client"] = new(
             ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security"],
             ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks.Abstractions",
