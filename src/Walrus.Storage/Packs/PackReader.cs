@@ -15,7 +15,9 @@ internal sealed class PackReader : IDisposable
     private readonly PackHeader _header;
     private readonly PackRun[] _runs;
     private readonly RetainedFileReader? _retained;
-    private readonly CachedFile? _cached;
+
+    /// <summary>Null if reads use only the page cache.</summary>
+    private volatile CachedFile? _cached;
 
     private PackReader(IReadOnlyFile file, IReadOnlyFile? retained, in PackHeader header, PackRun[] runs, BlockCache? cache)
     {
@@ -222,9 +224,10 @@ internal sealed class PackReader : IDisposable
         }
 
         Span<byte> read = into[..(int)Math.Min(into.Length, run.End - position)];
-        if (_cached is not null)
+        CachedFile? cached = _cached;
+        if (cached is not null)
         {
-            _cached.ReadExactly(position, read, run.End);
+            cached.ReadExactly(position, read, run.End);
         }
         else
         {
@@ -240,6 +243,11 @@ internal sealed class PackReader : IDisposable
                 used += recordBytes;
                 batches++;
             }
+        }
+        catch (StoreCorruptException) when (cached is not null)
+        {
+            _cached = null; // The cache would keep returning the bytes of one bad read.
+            return ReadBatches(run, position, into);
         }
         catch (StoreCorruptException) when (batches > 0)
         {
