@@ -27,10 +27,13 @@ internal sealed class KeyOffsetMap(int maxKeys, long seed)
     /// <summary>The memory that the tables use.</summary>
     public long Bytes => _tables.Sum(table => (long)(table?.Capacity ?? 0) * BytesPerKey);
 
-    /// <summary>Returns how many keys fit in the given memory. Null selects a sixteenth of the heap limit, from 64 MiB to 1 GiB.</summary>
-    public static int CapacityFor(long? memoryBytes)
+    /// <summary>
+    /// Returns how many keys fit in the given memory. Null selects a sixteenth of the heap limit, from 64 MiB to 1 GiB. The map never gets
+    /// more than a quarter of the heap, because a pass that runs out of memory would stop the node after every restart.
+    /// </summary>
+    public static int CapacityFor(long? memoryBytes, long heapLimit)
     {
-        long bytes = memoryBytes ?? Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16, 64L << 20, 1L << 30);
+        long bytes = Math.Min(memoryBytes ?? Math.Clamp(heapLimit / 16, 64L << 20, 1L << 30), heapLimit / 4);
         return (int)(Math.Clamp(bytes, 1L << 20, MemoryBytesMax) / BytesPerKey);
     }
 

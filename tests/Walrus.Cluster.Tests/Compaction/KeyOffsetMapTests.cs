@@ -31,11 +31,18 @@ public sealed class KeyOffsetMapTests
     }
 
     [Theory]
+    [InlineData(null, 64, 16)]
+    [InlineData(null, 768, 64)]
+    [InlineData(2_000L, 128, 32)]
+    public void Capacity_InASmallHeap_IsAtMostAQuarterOfIt(long? configuredMiB, long heapMiB, int expectedMiB) =>
+        KeyOffsetMap.CapacityFor(configuredMiB << 20, heapMiB << 20).ShouldBe((expectedMiB << 20) / 32);
+
+    [Theory]
     [InlineData(1L << 30, 1_000, 64_000)]
     [InlineData(8_000_000, 300_000, 8_160_000)]
     public void Memory_AfterManyRecords_FollowsTheDistinctKeysUpToTheLimit(long limit, int keys, long expectedMax)
     {
-        KeyOffsetMap map = new(KeyOffsetMap.CapacityFor(limit), seed: 1);
+        KeyOffsetMap map = new(KeyOffsetMap.CapacityFor(limit, heapLimit: long.MaxValue), seed: 1);
         for (int offset = 0; offset < 300_000; offset++)
         {
             _ = map.TrySet(BitConverter.GetBytes(offset % keys), new Offset(offset));

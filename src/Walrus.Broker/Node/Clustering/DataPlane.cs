@@ -260,7 +260,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     {
         CompactionOptions options = hooks.ForCompaction(new CompactionOptions
         {
-            MaxKeys = KeyOffsetMap.CapacityFor(context.Options.CompactionMemoryBytes),
+            MaxKeys = KeyOffsetMap.CapacityFor(context.Options.CompactionMemoryBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
             BytesPerSecond = context.Options.CompactionBytesPerSecond,
             NewSeed = static () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))),
             SpareBytes = () => context.Engine.SpareBytes,
