@@ -38,12 +38,17 @@ internal static class CompactCommand
         var (startedAt, hasHinted) = (time.GetTimestamp(), false);
         while (true)
         {
-            var partitions = (await session.Client.DescribeAsync(topic, token)).Partitions;
-            var left = partitions.Zip(ends).Count(static pair =>
+            var described = await session.Client.DescribeAsync(topic, token);
+            var left = described.Partitions.Zip(ends).Count(static pair =>
                 Math.Max(pair.First.Compaction?.CleanEnd ?? 0, pair.First.Start ?? 0) < pair.Second.End);
             if (left == 0)
             {
                 return;
+            }
+
+            if (described.Configs?.GetValueOrDefault("cleanup.policy")?.Contains("compact", StringComparison.Ordinal) != true)
+            {
+                throw new CliException(ExitCode.Refused, $"{topic} is no longer compacted: set cleanup.policy=compact to continue");
             }
 
             if (!hasHinted && time.GetElapsedTime(startedAt) >= HintAfter)

@@ -28,6 +28,21 @@ public sealed class CompactionTests
     }
 
     [Fact]
+    public async Task CompactCommand_WhenThePolicyChangesWhileItWaits_Fails()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync();
+        await using WalrusClient client = Connect(broker.Address);
+        await client.CreateTableAsync("min.compaction.lag.ms=86400000");
+        await client.WriteAsync("a=1");
+        Task<string> command = WalrusCli.FailAsync("topics", "compact", Topic, "--addr", broker.Address);
+        await client.WaitForAsync(static partition => partition.Segments[^1].Base == 1);
+
+        await client.ConfigureAsync(Topic, new SettingsPatch().WithConfig("cleanup.policy", "delete"));
+
+        (await command.Soon()).ShouldContain("cleanup.policy=compact");
+    }
+
+    [Fact]
     public async Task ProducerRetry_AfterItsBatchWasCompactedAway_IsStillADuplicate()
     {
         using TempDirectory data = new();
