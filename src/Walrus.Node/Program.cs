@@ -21,7 +21,14 @@ return OperatingSystem.IsWindows() && WindowsServiceHelpers.IsWindowsService()
 
 static async Task<int> RunAsync(string[] args, bool isWindowsService, Action<string> report, CancellationToken stop)
 {
-    switch (CommandLine.Parse(args, Environment(), NodeVersion.Text))
+    Dictionary<string, string> environment = Environment();
+    if (HeapLimit.Apply(environment) is { } invalid)
+    {
+        report(invalid);
+        return Usage;
+    }
+
+    switch (CommandLine.Parse(args, environment, NodeVersion.Text))
     {
         case OptionsOutcome.Print print:
             Console.Out.WriteLine(print.Text);

@@ -44,6 +44,19 @@ public sealed class TrimmedFeatureTests : IDisposable
     }
 
     [Theory]
+    [InlineData("30000000")]
+    [InlineData("0x30000000")]
+    public async Task HeapLimit_WithOrWithoutAPrefix_SetsTheMemoryBudget(string limit)
+    {
+        await using NodeProcess node = await NodeProcess.StartAsync(
+            Settings with { Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = limit } });
+
+        string metrics = await _http.GetStringAsync(new Uri($"http://{node.Http}/metrics"));
+
+        metrics.ShouldContain($"walrus_state_limit_bytes{{kind=\"topics\"}} {(384L << 20) * 30 / 100}");
+    }
+
+    [Theory]
     [InlineData("AVRO", """{"type":"record","name":"R","fields":[{"name":"fish","type":"string"}]}""", "06636F64")]
     [InlineData("PROTOBUF", """syntax = "proto3"; message R { string fish = 1; }""", "000A03636F64")]
     [InlineData("JSON", """{"type":"object","properties":{"fish":{"type":"string"}}}""", "7B2266697368223A22636F64227D")]
