@@ -9,7 +9,7 @@ work=$(mktemp -d)
 mkdir -p "$cache"
 
 cleanup() { :; }
-trap 'cleanup; jobs -p | xargs -r kill -9 2>/dev/null || true; rm -rf "$work"' EXIT
+trap 'cleanup; { jobs -p | xargs -r kill -9; wait; } 2>/dev/null || true; rm -rf "$work"' EXIT
 
 fail() {
     echo "FAILED: $*" >&2
