@@ -101,7 +101,8 @@ public sealed class OsLockFileTests : IDisposable
         File.ReadAllText(Path).Trim().ShouldBe(Environment.ProcessId.ToString());
     }
 
-    private static void SkipWithoutFlock() => Skip.IfNot(OperatingSystem.IsLinux() && File.Exists("/usr/bin/flock"), "needs util-linux flock");
+    private static void SkipWithoutFlock() =>
+        Skip.IfNot(OperatingSystem.IsLinux() && File.Exists("/usr/bin/flock"), "needs util-linux flock");
 
     /// <summary>By a shell: .NET's own writes ask for a lock.</summary>
     private void Overwrite(string content)
