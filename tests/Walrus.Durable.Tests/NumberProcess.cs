@@ -11,7 +11,7 @@ internal static class NumberProcess
     public static async Task<(Process Process, string Said)> StartAsync(string folder, params string[] arguments)
     {
         ProcessStartInfo start = BuiltProgram.StartInfo("dotnet", [typeof(NumberProcess).Assembly.Location, .. arguments], folder);
-        start.RedirectStandardError = false;
+        (start.RedirectStandardError, start.StandardErrorEncoding) = (false, null);
         Process process = Process.Start(start)!;
         return (process,
             await process.StandardOutput.ReadLineAsync().WaitAsync(Wait.Timeout)

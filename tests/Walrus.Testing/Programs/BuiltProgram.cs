@@ -14,7 +14,7 @@ public static class BuiltProgram
     public static string PathOf(string project, string name)
     {
         // The aot and platforms parts of eng/test-all substitute other builds.
-        string file = OperatingSystem.IsWindows() ? name + ".exe" : name;
+        string file = OperatingSystem.IsWindows() && Path.GetExtension(name) != ".dll" ? name + ".exe" : name;
         if (Environment.GetEnvironmentVariable("WALRUS_PROGRAMS") is { Length: > 0 } folder
             && (name is "walrus" or "walrus-cli" || File.Exists(Path.Combine(folder, file))))
         {
