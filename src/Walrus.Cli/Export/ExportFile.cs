@@ -3,15 +3,18 @@ using Walrus.Cli.Terminal;
 
 namespace Walrus.Cli.Export;
 
-/// <summary>An output file that is written under a temporary name, flushed, and then renamed.</summary>
+/// <summary>
+/// An output file that is written under a temporary name, flushed, and then renamed. A device or a pipe is written directly, because the
+/// rename would replace it with a regular file.
+/// </summary>
 internal sealed class ExportFile : IAsyncDisposable
 {
     private readonly string _path;
-    private readonly string _temporary;
+    private readonly string? _temporary;
     private readonly FileStream _stream;
     private bool _isCommitted;
 
-    private ExportFile(string path, string temporary, FileStream stream)
+    private ExportFile(string path, string? temporary, FileStream stream)
     {
         _path = path;
         _temporary = temporary;
@@ -24,7 +27,6 @@ internal sealed class ExportFile : IAsyncDisposable
     /// <summary>Creates the temporary file.</summary>
     public static ExportFile Create(string path)
     {
-        var temporary = path + ".walrus-export.tmp";
         if (Directory.Exists(path))
         {
             throw new CliException(ExitCode.Usage, $"cannot write {path}: it is a directory");
@@ -32,6 +34,14 @@ internal sealed class ExportFile : IAsyncDisposable
 
         try
         {
+            if (TryOpenDevice(path) is { } device)
+            {
+                return new ExportFile(path, temporary: null, device);
+            }
+
+            // A link, such as /dev/stdout, must not be replaced either.
+            path = new FileInfo(path) is { LinkTarget: not null } link ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName : path;
+            var temporary = path + ".walrus-export.tmp";
             return new ExportFile(
                 path, temporary, new FileStream(temporary, FileMode.Create, FileAccess.Write, FileShare.Read, bufferSize: 0));
         }
@@ -44,6 +54,11 @@ internal sealed class ExportFile : IAsyncDisposable
     /// <summary>Flushes the file and renames it to its final path.</summary>
     public async Task CommitAsync()
     {
+        if (_temporary is null)
+        {
+            return;
+        }
+
         DiskFlush.File(_stream);
         await _stream.DisposeAsync();
         SharingRetry.Replace(_temporary, _path);
@@ -54,10 +69,40 @@ internal sealed class ExportFile : IAsyncDisposable
     /// <summary>Deletes the temporary file unless it was committed.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (!_isCommitted)
+        await _stream.DisposeAsync();
+        if (!_isCommitted && _temporary is not null)
         {
-            await _stream.DisposeAsync();
             File.Delete(_temporary);
+        }
+    }
+
+    /// <summary>Returns null for a regular or missing file. .NET reports no file type, but only a regular file can be truncated.</summary>
+    private static FileStream? TryOpenDevice(string path)
+    {
+        FileStream? stream = null;
+        try
+        {
+            stream = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+            if (!stream.CanSeek)
+            {
+                return stream;
+            }
+
+            if (stream.Length == 0)
+            {
+                stream.SetLength(0);
+            }
+
+            stream.Dispose();
+            return null;
+        }
+        catch (IOException) when (stream is not null)
+        {
+            return stream;
+        }
+        catch (Exception exception) when (exception is FileNotFoundException or UnauthorizedAccessException)
+        {
+            return null; // A read-only file can still be replaced.
         }
     }
 }

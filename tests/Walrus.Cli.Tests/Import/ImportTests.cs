@@ -354,6 +354,30 @@ public sealed class ImportTests
             """.ReplaceLineEndings("\n"));
     }
 
+    [SkippableTheory]
+    [InlineData("mknod out c 1 3", "test -c out")]
+    [InlineData("mkfifo out; timeout 2m cat out >copy 2>&1 &", "test -p out")]
+    [InlineData("touch target; ln -s target out", "test -L out && grep -qx a target")]
+    public async Task Export_ToADevicePipeOrLink_DoesNotReplaceIt(string create, string check)
+    {
+        using var directory = new TempDirectory();
+        await using var broker = new FakeBroker();
+        broker.Register("logs", 1);
+        broker.Put("logs", "a");
+        Skip.IfNot(OperatingSystem.IsLinux() && await RunAsync(create) == 0, "Needs Linux, and root for a device.");
+
+        var result = await OneShotTests.Run(broker, "export", "logs", directory.File("out"));
+
+        result.Code.ShouldBe(0, result.Error);
+        (await RunAsync(check)).ShouldBe(0);
+
+        async Task<int> RunAsync(string script)
+        {
+            await using var shell = Testing.Processes.ChildProcess.Start("sh", ["-c", script], directory.Path);
+            return await shell.WaitForExitAsync();
+        }
+    }
+
     [Fact]
     public async Task Export_Fails_LeavesNoFile()
     {
