@@ -29,6 +29,9 @@ internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable
     private bool _isHandedOn;
     private bool _isOver;
 
+    /// <summary>True once an append has failed, even if earlier ones are still in flight.</summary>
+    private volatile bool _hasFailedAppend;
+
     /// <summary>
     /// Starts from the state in <paramref name="log"/>. A snapshot of that state must already be committed in <paramref name="segment"/>.
     /// The expiry timer starts with the first <see cref="Update"/>.
@@ -189,6 +192,12 @@ internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable
 
         foreach (ICoordinatorRecord record in effects.Records)
         {
+            // Later changes depend on the failed one, so the log must not have them. Their requests fail with that append.
+            if (_hasFailedAppend)
+            {
+                break;
+            }
+
             _inFlight++;
             byte[] entry = new CoordinatorEnvelope(CoordinatorEntryKind.Change, _segment.Number, 0, record.Encode()).Encode();
             _stored = StoreAsync(_stored, _segment.AppendAsync(entry));
@@ -216,11 +225,16 @@ internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable
 
     private async Task StoreAsync(Task before, ValueTask<AppendOutcome> append)
     {
-        await before;
         bool isHere = false;
         try
         {
             AppendOutcome outcome = await append;
+            if (outcome.Status != AppendStatus.Acknowledged)
+            {
+                _hasFailedAppend = true;
+            }
+
+            await before;
             isHere = _segment.TryAcknowledge(outcome);
         }
         finally
