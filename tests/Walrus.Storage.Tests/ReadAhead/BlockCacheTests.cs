@@ -22,9 +22,11 @@ public sealed class BlockCacheTests : IDisposable
         using BlockCache cache = new(_disk, 64 * MiB, _time);
         CachedFile file = new(cache, _disk);
 
-        for (long position = 0; position < _disk.Length; position += rangeBytes)
+        for (int position = 0, bytes; position < _disk.Length; position += bytes)
         {
-            int bytes = (int)Math.Min(rangeBytes, _disk.Length - position);
+            // The last range includes the remainder. A read of a few bytes would use the page cache unless its prefetch had started.
+            int left = (int)_disk.Length - position;
+            bytes = left < 2 * rangeBytes ? left : rangeBytes;
             ShouldRead(file, position, bytes);
             ShouldRead(file, position, bytes);
         }
