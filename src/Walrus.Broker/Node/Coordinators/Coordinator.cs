@@ -24,13 +24,11 @@ internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private Task _stored = Task.CompletedTask;
+    private long _changes;
     private int _inFlight;
     private bool _isBroken;
     private bool _isHandedOn;
     private bool _isOver;
-
-    /// <summary>True once an append has failed, even if earlier ones are still in flight.</summary>
-    private volatile bool _hasFailedAppend;
 
     /// <summary>
     /// Starts from the state in <paramref name="log"/>. A snapshot of that state must already be committed in <paramref name="segment"/>.
@@ -192,14 +190,8 @@ internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable
 
         foreach (ICoordinatorRecord record in effects.Records)
         {
-            // Later changes depend on the failed one, so the log must not have them. Their requests fail with that append.
-            if (_hasFailedAppend)
-            {
-                break;
-            }
-
             _inFlight++;
-            byte[] entry = new CoordinatorEnvelope(CoordinatorEntryKind.Change, _segment.Number, 0, record.Encode()).Encode();
+            byte[] entry = new CoordinatorEnvelope(CoordinatorEntryKind.Change, _segment.Number, ++_changes, record.Encode()).Encode();
             _stored = StoreAsync(_stored, _segment.AppendAsync(entry));
             OnAppended(record, _stored);
         }
@@ -225,16 +217,11 @@ internal abstract class Coordinator<TTable> : ICoordinator<CoordinatorLog<TTable
 
     private async Task StoreAsync(Task before, ValueTask<AppendOutcome> append)
     {
+        await before;
         bool isHere = false;
         try
         {
             AppendOutcome outcome = await append;
-            if (outcome.Status != AppendStatus.Acknowledged)
-            {
-                _hasFailedAppend = true;
-            }
-
-            await before;
             isHere = _segment.TryAcknowledge(outcome);
         }
         finally

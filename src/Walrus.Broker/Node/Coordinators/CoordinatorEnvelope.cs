@@ -22,15 +22,15 @@ internal enum CoordinatorEntryKind : byte
 /// <summary>The header of each record in a Kafka coordinator's log.</summary>
 /// <param name="Kind">The record type.</param>
 /// <param name="Segment">The segment that the writer led. The record is ignored in any other segment, which fences stale writers.</param>
-/// <param name="Snapshot">The snapshot number, or 0 for a change.</param>
+/// <param name="Number">The snapshot's number, or the change's number since the snapshot. Earlier releases give all changes 0.</param>
 /// <param name="Record">The payload. Empty for snapshot markers.</param>
 internal readonly record struct CoordinatorEnvelope(
-    CoordinatorEntryKind Kind, SegmentNumber Segment, long Snapshot, ReadOnlyMemory<byte> Record)
+    CoordinatorEntryKind Kind, SegmentNumber Segment, long Number, ReadOnlyMemory<byte> Record)
 {
     private const byte Version = 1;
     private const int SegmentAt = 2;
-    private const int SnapshotAt = SegmentAt + sizeof(int);
-    private const int HeadBytes = SnapshotAt + sizeof(long);
+    private const int NumberAt = SegmentAt + sizeof(int);
+    private const int HeadBytes = NumberAt + sizeof(long);
 
     public byte[] Encode()
     {
@@ -38,7 +38,7 @@ internal readonly record struct CoordinatorEnvelope(
         bytes[0] = (byte)Kind;
         bytes[1] = Version;
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(SegmentAt), Segment.Value);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(SnapshotAt), Snapshot);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(NumberAt), Number);
         Record.Span.CopyTo(bytes.AsSpan(HeadBytes));
         return bytes;
     }
@@ -51,7 +51,7 @@ internal readonly record struct CoordinatorEnvelope(
             ? null : new CoordinatorEnvelope(
             (CoordinatorEntryKind)head[0],
             new SegmentNumber(BinaryPrimitives.ReadInt32LittleEndian(head[SegmentAt..])),
-            BinaryPrimitives.ReadInt64LittleEndian(head[SnapshotAt..]),
+            BinaryPrimitives.ReadInt64LittleEndian(head[NumberAt..]),
             bytes[HeadBytes..]);
     }
 }

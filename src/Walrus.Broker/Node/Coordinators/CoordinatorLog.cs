@@ -10,6 +10,7 @@ internal sealed class CoordinatorLog<TTable>(bool isWhole, Func<TTable> newTable
 {
     private TTable? _pending;
     private long _pendingNumber;
+    private long _lastChange;
 
     /// <inheritdoc/>
     public bool IsWhole { get; private set; } = isWhole;
@@ -35,18 +36,26 @@ internal sealed class CoordinatorLog<TTable>(bool isWhole, Func<TTable> newTable
         switch (entry.Kind)
         {
             case CoordinatorEntryKind.SnapshotBegins:
-                (_pending, _pendingNumber) = (newTable(), entry.Snapshot);
+                (_pending, _pendingNumber) = (newTable(), entry.Number);
                 return true;
             case CoordinatorEntryKind.SnapshotEnds:
-                if (_pending is { } whole && _pendingNumber == entry.Snapshot)
+                if (_pending is { } whole && _pendingNumber == entry.Number)
                 {
-                    (Table, _pending, IsWhole) = (whole, null, true);
+                    (Table, _pending, IsWhole, _lastChange) = (whole, null, true, 0);
                 }
 
                 return true;
+            case CoordinatorEntryKind.SnapshotRecord:
+                return _pending is null || _pendingNumber != entry.Number || _pending.TryApply(entry.Record, time.GetElapsedTime(0));
             default:
-                TTable? into = entry.Kind == CoordinatorEntryKind.Change ? Table : _pendingNumber == entry.Snapshot ? _pending : null;
-                return into?.TryApply(entry.Record, time.GetElapsedTime(0)) ?? true;
+                // An append can fail while later ones succeed. Those changes depend on the missing one, and no response has confirmed them.
+                if (entry.Number != 0 && entry.Number != _lastChange + 1)
+                {
+                    return true;
+                }
+
+                _lastChange = entry.Number;
+                return Table.TryApply(entry.Record, time.GetElapsedTime(0));
         }
     }
 
