@@ -97,17 +97,16 @@ internal sealed class RestartableListener : IAsyncDisposable
 
     private async Task AcceptAsync()
     {
-        try
+        while (!_stop.IsCancellationRequested)
         {
-            while (true)
+            try
             {
-                Socket client = await _listener.AcceptAsync(_stop.Token);
-                _ = ServeAsync(client);
+                _ = ServeAsync(await _listener.AcceptAsync(_stop.Token));
             }
-        }
-        catch (Exception stopped) when (stopped is OperationCanceledException or SocketException or ObjectDisposedException)
-        {
-            // The listener was disposed.
+            catch (Exception failure) when (failure is OperationCanceledException or SocketException or ObjectDisposedException)
+            {
+                // The listener was disposed. On Windows, an accept also fails if its client has already reset the connection.
+            }
         }
     }
 
