@@ -197,13 +197,24 @@ public static class RolloverPolicy
 
         // Rebalance only if this node leads clearly more partitions than the least loaded node, so that leadership does not oscillate.
         int least = placement.Leaders.Min(candidate => candidate.Leaderships);
-        if (self.Leaderships <= least + ImbalanceMax)
+        if (self.Leaderships <= Math.Max(least + ImbalanceMax, FairShareOf(own, placement)))
         {
             return null;
         }
 
         bool isCoordinator = state.FindTopic(open.Facts.Partition.Topic)!.IsInternal;
         return !isCoordinator || HasTooManyCoordinators(state, own, placement) ? RolloverReason.Balance : null;
+    }
+
+    /// <summary>
+    /// Returns the leaderships that a node keeps when it rebalances. Nodes decide at the same time, so if each drew level with the least
+    /// loaded node, they would overload it together. The shares add up to the total: the lowest node IDs take the remainder.
+    /// </summary>
+    private static int FairShareOf(NodeId node, PlacementFacts placement)
+    {
+        PlacementCandidate[] leaders = [.. placement.Leaders];
+        (int share, int remainder) = Math.DivRem(leaders.Sum(static leader => leader.Leaderships), leaders.Length);
+        return share + (leaders.Count(leader => leader.Incarnation.Node.Value < node.Value) < remainder ? 1 : 0);
     }
 
     /// <summary>

@@ -259,6 +259,24 @@ public sealed class RolloverPolicyTests
         RolloverPolicy.Decide(scene.State, Life(1), open, All).ShouldNotBeEmpty();
     }
 
+    [Theory]
+    [InlineData(3, 2)]
+    [InlineData(8, 6)]
+    [InlineData(20, 15)]
+    public void Decide_OnThreeNodesAtOnce_GivesAnIdleNodeOnlyItsShare(int each, int share)
+    {
+        Scene scene = Scene.Of(4);
+        for (int topic = 0; topic < 3 * each; topic++)
+        {
+            scene.Does(Create($"t{topic}", On(1 + (topic % 3), 1 + ((topic + 1) % 3), 4)));
+        }
+
+        OpenSegmentFacts[] open = [.. Enumerable.Range(1, 3 * each).Select(topic => Facts(topic, 0))];
+
+        Enumerable.Range(1, 3).SelectMany(node => RolloverPolicy.Decide(scene.State, Life(node), open, All))
+            .Select(decision => decision.Next.Leader).ShouldBe(Enumerable.Repeat(Life(4), share));
+    }
+
     /// <summary>Every node looks once and rolls what it should.</summary>
     private static int Round(Scene scene)
     {
