@@ -26,10 +26,21 @@ public readonly record struct SchemaFrame(int Id, Guid Guid, ReadOnlyMemory<byte
             ? frame with { Payload = frame.Payload.IsEmpty ? bytes : (byte[])[.. frame.Payload.Span, .. bytes.Span] }
             : bytes.Span is [0, ..] ? Find(bytes) : null;
 
+    /// <summary>Returns the schema ID at the start of a key or value, or 0 if there is none.</summary>
+    public static int IdOf(ReadOnlySpan<byte> bytes) =>
+        bytes is [0, ..] && bytes.Length >= IdBytes ? Math.Max(0, BinaryPrimitives.ReadInt32BigEndian(bytes[1..])) : 0;
+
+    /// <summary>Returns the key or value that consists of a schema ID and a payload.</summary>
+    public static byte[] Write(int id, ReadOnlySpan<byte> payload)
+    {
+        byte[] bytes = [.. new byte[IdBytes], .. payload];
+        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(1), id);
+        return bytes;
+    }
+
     private static SchemaFrame? Find(ReadOnlyMemory<byte> bytes) => bytes.Span switch
     {
-        [0, ..] when bytes.Length >= IdBytes && BinaryPrimitives.ReadInt32BigEndian(bytes.Span[1..]) is > 0 and var id =>
-            new SchemaFrame(id, Guid.Empty, bytes[IdBytes..]),
+        var prefixed when IdOf(prefixed) is > 0 and var id => new SchemaFrame(id, Guid.Empty, bytes[IdBytes..]),
         [1, ..] when bytes.Length >= GuidBytes =>
             new SchemaFrame(0, new Guid(bytes.Span[1..GuidBytes], bigEndian: true), bytes[GuidBytes..]),
         _ => null,

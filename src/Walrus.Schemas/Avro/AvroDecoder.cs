@@ -10,9 +10,6 @@ namespace Walrus.Schemas;
 /// </summary>
 internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
 {
-    /// <summary>A decimal with more bytes than this is output as raw bytes, because formatting a huge integer is slow.</summary>
-    private const int DecimalBytesMax = 64;
-
     /// <summary>Decodes a whole key or value. Confluent's serializers write top-level <c>bytes</c> without a length prefix.</summary>
     public void DecodePayload(AvroType root)
     {
@@ -131,7 +128,7 @@ internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
 
     private void WriteBytes(AvroType type, ReadOnlySpan<byte> bytes)
     {
-        if (type is { LogicalType: "decimal", Scale: >= 0 and <= 2 * DecimalBytesMax } && bytes.Length <= DecimalBytesMax)
+        if (AvroScalars.IsDecimal(type) && bytes.Length <= AvroScalars.DecimalBytesMax)
         {
             BigInteger unscaled = new(bytes, isUnsigned: false, isBigEndian: true);
             string digits = BigInteger.Abs(unscaled).ToString(CultureInfo.InvariantCulture).PadLeft(type.Scale + 1, '0');

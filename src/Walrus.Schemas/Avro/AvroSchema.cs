@@ -50,4 +50,7 @@ internal sealed class AvroSchema : Schema
 
     private protected override void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into) =>
         new AvroDecoder(new PayloadReader(payload), into).DecodePayload(_root);
+
+    private protected override byte[] Encode(JsonElement value, string? messageType, SchemaBudget budget) =>
+        new AvroEncoder(budget).EncodePayload(_root, value);
 }

@@ -74,6 +74,9 @@ internal sealed class JsonKeywords(
             case "required" when value.ValueKind is not (JsonValueKind.True or JsonValueKind.False): // Skip draft 3's boolean form.
                 rules.Required.UnionWith(NamesOf(keyword).Select(static required => ((string?)null, required)));
                 break;
+            case "format":
+                rules.Format = JsonText.AsString(value);
+                break;
             case "default":
                 rules.HasDefault = true;
                 break;

@@ -65,6 +65,9 @@ internal sealed class JsonRules
 
     public bool HasDefault { get; set; }
 
+    /// <summary>Applies only to values that are encoded, and not to compatibility.</summary>
+    public string? Format { get; set; }
+
     public Dictionary<string, JsonRules> Properties { get; } = new(StringComparer.Ordinal);
 
     public Dictionary<string, JsonRules> PatternProperties { get; } = new(StringComparer.Ordinal);

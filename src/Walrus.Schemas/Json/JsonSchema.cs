@@ -38,6 +38,11 @@ internal sealed class JsonSchema(string text, JsonRules root) : Schema(text)
         }
     }
 
+    private protected override byte[] Encode(JsonElement value, string? messageType, SchemaBudget budget) =>
+        new JsonValidator(budget).Check(root, value, SchemaPath.Root) is { } problem
+            ? throw problem.ToException()
+            : Encoding.UTF8.GetBytes(JsonText.Write(value.WriteTo));
+
     private static void CopyToken(ref Utf8JsonReader from, Utf8JsonWriter into)
     {
         switch (from.TokenType)

@@ -23,6 +23,27 @@ internal static class JsonText
         }
     }
 
+    /// <summary>Parses a value to encode. A repeated key is an error, because one of its values would be lost.</summary>
+    public static JsonElement ParseValue(ReadOnlyMemory<byte> json)
+    {
+        SchemaException.Require(json.Length <= Limits.DecodedBytesMax, $"the JSON exceeds {Limits.DecodedBytesMax} bytes");
+        try
+        {
+            JsonElement value = JsonElement.Parse(
+                PayloadReader.CheckUtf8(json.Span.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json),
+                new JsonDocumentOptions { MaxDepth = Limits.SchemaDepthMax, AllowDuplicateProperties = false });
+
+            // Writing fails on an invalid string escape, so that later reads cannot.
+            using Utf8JsonWriter check = new(Stream.Null);
+            value.WriteTo(check);
+            return value;
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
+        {
+            throw new SchemaException($"the text is not valid JSON: {failure.Message}");
+        }
+    }
+
     /// <summary>Creates a writer that leaves non-ASCII text readable. Its output is never embedded in HTML.</summary>
     public static Utf8JsonWriter CreateWriter(IBufferWriter<byte> into) =>
         new(into, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Walrus.Schemas;
 
 /// <summary>A position in a schema. A linked list, so that descending into a field copies no text.</summary>
@@ -6,9 +8,13 @@ internal sealed class SchemaPath(SchemaPath? parent, string name)
     private readonly SchemaPath? _parent = parent;
     private readonly string _name = name;
 
+    public static SchemaPath Root { get; } = new(null, "$");
+
     public int Depth { get; } = (parent?.Depth ?? 0) + 1;
 
     public SchemaPath Then(string next) => new(this, next);
+
+    public SchemaPath Then(int index) => new(this, $"[{index}]");
 
     public override string ToString()
     {
@@ -22,13 +28,30 @@ internal sealed class SchemaPath(SchemaPath? parent, string name)
     }
 }
 
-/// <summary>One reason why a reader schema cannot read data of a writer schema.</summary>
+/// <summary>One reason why a reader schema cannot read data of a writer schema, or why a value does not fit a schema.</summary>
 internal sealed record SchemaProblem(SchemaPath Path, string Reason)
 {
     private const int ExcerptCharsMax = 200;
 
     /// <summary>Shortens a client's text for a message.</summary>
     public static string Excerpt(string text) => text.Length <= ExcerptCharsMax ? text : text[..ExcerptCharsMax] + "…";
+
+    public static SchemaProblem Expected(SchemaPath path, string expected, JsonElement actual)
+    {
+        string found = actual.ValueKind switch
+        {
+            JsonValueKind.Object => "an object",
+            JsonValueKind.Array => "an array",
+            _ => Excerpt(actual.GetRawText()),
+        };
+        return new(path, $"expected {Excerpt(expected)}, but found {found}");
+    }
+
+    /// <summary>Checks items in order, and returns the first problem.</summary>
+    public static SchemaProblem? First<T>(IEnumerable<T> items, Func<T, SchemaProblem?> check) =>
+        items.Select(check).FirstOrDefault(static problem => problem is not null);
+
+    public SchemaException ToException() => new(ToString());
 
     public override string ToString() => $"{Path}: {Reason}";
 }

@@ -80,10 +80,38 @@ public abstract class Schema
         }
     }
 
+    /// <summary>
+    /// Encodes UTF-8 JSON, in the form that <see cref="TryDecode"/> returns, as a payload. On failure, <paramref name="problem"/> begins
+    /// with the path of the field that does not fit. <paramref name="messageType"/> selects a Protobuf message; null selects the first.
+    /// </summary>
+    public bool TryEncode(
+        ReadOnlyMemory<byte> json,
+        string? messageType,
+        [NotNullWhen(true)] out byte[]? payload,
+        [NotNullWhen(false)] out string? problem)
+    {
+        try
+        {
+            SchemaException.Require(messageType is null || this is ProtobufSchema, "only a Protobuf schema has message types");
+            (payload, problem) = (Encode(JsonText.ParseValue(json), messageType, new SchemaBudget()), null);
+            return true;
+        }
+        catch (SchemaException failure)
+        {
+            (payload, problem) = (null, failure.Message);
+            return false;
+        }
+    }
+
+    /// <summary>Returns the full name of the Protobuf message in a payload that decodes. Null for other formats.</summary>
+    public virtual string? MessageTypeOf(ReadOnlyMemory<byte> payload) => null;
+
     /// <summary>Returns what an earlier release stored for the same input, or null if it stored an equal schema.</summary>
     public virtual LegacyIdentity? FindLegacyIdentity() => null;
 
     private protected abstract ProblemList Compare(Schema writer, SchemaBudget budget);
 
     private protected abstract void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into);
+
+    private protected abstract byte[] Encode(JsonElement value, string? messageType, SchemaBudget budget);
 }

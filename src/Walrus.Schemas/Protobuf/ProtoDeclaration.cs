@@ -104,6 +104,9 @@ internal sealed class ProtoMessage : ProtoScope
 {
     private Dictionary<int, ProtoField>? _byNumber;
     private Dictionary<string, ProtoField>? _byName;
+    private ILookup<string, ProtoField>? _byJsonName;
+
+    public string FullName => Symbol.ToString()[1..];
 
     public List<ProtoField> Fields { get; } = [];
 
@@ -131,6 +134,9 @@ internal sealed class ProtoMessage : ProtoScope
             .ToDictionary(static one => one.Name, StringComparer.Ordinal);
         return _byName.GetValueOrDefault(name);
     }
+
+    public ProtoField? FindJsonField(string name) =>
+        (_byJsonName ??= Fields.ToLookup(static one => one.JsonName ?? one.DefaultJsonName, StringComparer.Ordinal))[name].FirstOrDefault();
 }
 
 internal sealed class ProtoOneof : ProtoDeclaration;

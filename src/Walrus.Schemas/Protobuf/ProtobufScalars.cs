@@ -9,14 +9,13 @@ internal static class ProtobufScalars
     public static int DigitOf(char one) => char.IsAsciiHexDigit(one) ? "0123456789abcdef".IndexOf(char.ToLowerInvariant(one)) : 16;
 
     /// <summary>Returns null if the token is not a value of the field's type.</summary>
-    public static WireValue? Parse(ProtoToken token, ProtoField field)
-    {
-        if (field.Type is ProtoType.String or ProtoType.Bytes)
-        {
-            return new WireValue(field.Number, WireType.Bytes, 0, token.ToBytes());
-        }
+    public static WireValue? Parse(ProtoToken token, ProtoField field) => field.Type is ProtoType.String or ProtoType.Bytes
+        ? new WireValue(field.Number, WireType.Bytes, 0, token.ToBytes())
+        : ParseNumeric(token.Text, field);
 
-        string text = token.Text;
+    /// <summary>Like <see cref="Parse"/>, for a number, a bool or an enum.</summary>
+    public static WireValue? ParseNumeric(string text, ProtoField field)
+    {
         Int128? bits = field.Type switch
         {
             ProtoType.Message or ProtoType.Group => null,

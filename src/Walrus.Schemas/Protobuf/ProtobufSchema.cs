@@ -67,6 +67,9 @@ internal sealed class ProtobufSchema(string text, string identity, ProtoFile? fi
         }
     }
 
+    public override string MessageTypeOf(ReadOnlyMemory<byte> payload) =>
+        (ReadMessageIndexes(new PayloadReader(payload)) ?? File.Messages[0]).FullName;
+
     private protected override ProblemList Compare(Schema writer, SchemaBudget budget) =>
         new ProtobufCompatibility(File, ((ProtobufSchema)writer).File, budget).Check();
 
@@ -79,6 +82,27 @@ internal sealed class ProtobufSchema(string text, string identity, ProtoFile? fi
         // The KafkaJS serializer writes no message indexes. Without them, decode the whole payload as the file's first message type.
         new ProtobufDecoder(into).Decode(indexed ?? File.Messages[0], indexed is null ? payload : from.Rest);
     }
+
+    private protected override byte[] Encode(JsonElement value, string? messageType, SchemaBudget budget)
+    {
+        SchemaException.Require(File.Messages.Count > 0, "the schema defines no message type");
+        (ProtoMessage? message, int[] indexes) = ListMessages(File, []).FirstOrDefault(one =>
+            messageType is null || one.Message.FullName == messageType || one.Message.FullName == $"{File.Package}.{messageType}");
+        if (message is null)
+        {
+            string known = string.Join(", ", ListMessages(File, []).Take(20).Select(static one => one.Message.FullName));
+            throw new SchemaException($"the schema has no message type '{SchemaProblem.Excerpt(messageType!)}': use one of {known}");
+        }
+
+        List<byte> prefix = [];
+        Array.ForEach(indexes is [0] ? indexes : [indexes.Length, .. indexes], index => prefix.AddZigzag(index));
+        return [.. prefix, .. new ProtobufEncoder(budget).Encode(message, value, SchemaPath.Root).ToArray()];
+    }
+
+    /// <summary>Returns the messages in a scope at any depth, with their message indexes.</summary>
+    private static IEnumerable<(ProtoMessage Message, int[] Indexes)> ListMessages(ProtoScope scope, int[] indexes) =>
+        scope.Messages.Index().Where(static one => !one.Item.IsMapEntry)
+            .SelectMany(one => ListMessages(one.Item, [.. indexes, one.Index]).Prepend((one.Item, [.. indexes, one.Index])));
 
     private static ProtobufCompilation? CompileWithLegacyLiterals(
         string text, List<(string Name, string Text)> dependencies, SchemaBudget budget)

@@ -46,7 +46,7 @@ internal sealed class ProtobufWriter
     public ProtobufWriter Messages(int number, IEnumerable<ProtobufWriter> values) =>
         values.Aggregate(this, (into, one) => into.Message(number, one));
 
-    private ProtobufWriter Scalar(WireValue value) => value.Wire switch
+    public ProtobufWriter Scalar(WireValue value) => value.Wire switch
     {
         WireType.Varint => Integer(value.Number, (long)value.Bits),
         WireType.Fixed32 => Tag(value.Number, value.Wire).Fixed(value.Bits, sizeof(uint)),
@@ -54,7 +54,14 @@ internal sealed class ProtobufWriter
         _ => Bytes(value.Number, value.Bytes.ToArray()),
     };
 
-    private ProtobufWriter Group(int number, ProtobufWriter value) =>
+    /// <summary>Writes numeric values as one packed field.</summary>
+    public ProtobufWriter Packed(int number, IEnumerable<WireValue> values) => Message(number, values.Aggregate(
+        new ProtobufWriter(),
+        static (into, one) => one.Wire == WireType.Varint
+            ? into.Varint(one.Bits)
+            : into.Fixed(one.Bits, one.Wire == WireType.Fixed32 ? sizeof(uint) : sizeof(ulong))));
+
+    public ProtobufWriter Group(int number, ProtobufWriter value) =>
         Tag(number, WireType.StartGroup).Append(value._bytes).Tag(number, WireType.EndGroup);
 
     private ProtobufWriter Tag(int number, WireType wire) => Varint(((ulong)number << 3) | (uint)wire);
@@ -63,12 +70,7 @@ internal sealed class ProtobufWriter
 
     private ProtobufWriter Varint(ulong value)
     {
-        for (; value >= 0x80; value >>= 7)
-        {
-            _bytes.Add((byte)(value | 0x80));
-        }
-
-        _bytes.Add((byte)value);
+        _bytes.AddVarint(value);
         return this;
     }
 

@@ -1,0 +1,83 @@
+using System.Numerics;
+using System.Text.Json;
+
+namespace Walrus.Schemas;
+
+/// <summary>Converts JSON to Avro's integers and bytes, with their logical types. Returns null for a value that does not fit.</summary>
+internal static class AvroScalars
+{
+    /// <summary>A decimal with more bytes than this is shown as raw bytes, because formatting a huge integer is slow.</summary>
+    public const int DecimalBytesMax = 64;
+
+    public static bool IsDecimal(AvroType type) =>
+        type is { LogicalType: "decimal", Scale: >= 0 and <= 2 * DecimalBytesMax, Size: <= DecimalBytesMax };
+
+    public static long? Integer(AvroType type, JsonElement value)
+    {
+        BigInteger? number = JsonText.AsString(value) is { } text ? Time(type, text) : JsonScalars.Scaled(JsonScalars.TextOf(value));
+        return number?.GetBitLength() < (type.Kind == AvroKind.Int ? 32 : 64) ? (long?)number : null;
+    }
+
+    public static byte[]? Bytes(AvroType type, JsonElement value)
+    {
+        if (type is { LogicalType: "uuid", Size: 16 })
+        {
+            return Guid.TryParseExact(JsonText.AsString(value), "D", out Guid uuid) ? uuid.ToByteArray(bigEndian: true) : null;
+        }
+
+        return IsDecimal(type) ? Decimal(type, value) : JsonScalars.Base64(value);
+    }
+
+    /// <summary>Describes the JSON values that a type accepts.</summary>
+    public static string Describe(AvroType type) => type switch
+    {
+        { Kind: AvroKind.Union } => string.Join(" or ", type.Members.Take(10).Select(Describe)),
+        { Kind: AvroKind.Enum } => $"one of {string.Join(", ", type.Symbols.Keys.Take(20))}",
+        _ when IsDecimal(type) => $"a decimal of at most {PrecisionOf(type)} digits, {type.Scale} of them after the point",
+        { LogicalType: "uuid" } => "a UUID",
+        { LogicalType: "date" } => "a date such as \"2026-01-31\"",
+        { LogicalType: "time-millis" or "time-micros" } => $"a {type.LogicalType} such as \"12:00:00.000\"",
+        { LogicalType: { } name } when name.Contains("timestamp", StringComparison.Ordinal) =>
+            $"a {name} such as \"2026-01-31T12:00:00.000{(name.StartsWith("local", StringComparison.Ordinal) ? "" : "Z")}\"",
+        { Kind: AvroKind.Fixed } => $"{type.Size} bytes in base64",
+        { Kind: AvroKind.Bytes } => "bytes in base64",
+        _ => type.ToString(),
+    };
+
+    private static BigInteger? Time(AvroType type, string text)
+    {
+        string[] words = (type.LogicalType ?? "").Split('-');
+        BigInteger? nanoseconds = words switch
+        {
+            ["date"] => JsonScalars.UnixNanoseconds($"{text}T00:00:00", hasZone: false),
+            ["time", "millis" or "micros"] => JsonScalars.UnixNanoseconds($"1970-01-01T{text}", hasZone: false),
+            ["timestamp", "millis" or "micros" or "nanos"] => JsonScalars.UnixNanoseconds(text, hasZone: true),
+            ["local", "timestamp", "millis" or "micros" or "nanos"] => JsonScalars.UnixNanoseconds(text, hasZone: false),
+            _ => null,
+        };
+        return JsonScalars.DivideExactly(nanoseconds, words[^1] switch
+        {
+            "date" => TimeSpan.SecondsPerDay * JsonScalars.NanosecondsPerSecond,
+            "millis" => 1_000_000,
+            "micros" => 1_000,
+            _ => 1,
+        });
+    }
+
+    private static byte[]? Decimal(AvroType type, JsonElement value)
+    {
+        if (JsonScalars.Scaled(JsonScalars.TextOf(value), type.Scale) is not { } unscaled
+            || BigInteger.Abs(unscaled) >= BigInteger.Pow(10, PrecisionOf(type)))
+        {
+            return null;
+        }
+
+        byte[] bytes = unscaled.ToByteArray(isUnsigned: false, isBigEndian: true);
+        return [.. Enumerable.Repeat((byte)(unscaled.Sign < 0 ? 0xFF : 0), Math.Max(0, type.Size - bytes.Length)), .. bytes];
+    }
+
+    private static int PrecisionOf(AvroType type) =>
+        type.Json.Find("precision") is { ValueKind: JsonValueKind.Number } given && given.TryGetInt32(out int digits)
+            ? Math.Clamp(digits, 1, 2 * DecimalBytesMax)
+            : 2 * DecimalBytesMax;
+}
