@@ -8,6 +8,8 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>Under a fault that never heals, whatever has a healthy majority must make progress, and leaders must settle.</summary>
 internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
 {
+    private const string Probe = "probe";
+
     private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(25);
 
@@ -22,6 +24,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
 
     public async Task RunAsync()
     {
+        world.Oracle.Entries.Sending(Probe); // A consumer's last Fetch may still be waiting.
         int sick = fault.Start(world);
         if (!HasMajority([.. world.Nodes], sick))
         {
@@ -131,7 +134,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
         return false;
 
         async ValueTask<bool> AppendAsync(SimNode node) =>
-            (await ClusterClients.Put(node, partition, "probe")).Outcome == RoutingOutcome.Acknowledged;
+            (await ClusterClients.Put(node, partition, Probe)).Outcome == RoutingOutcome.Acknowledged;
     }
 
     /// <summary>After the failover and without writes, a leader may move once more, but not twice.</summary>
