@@ -1,8 +1,14 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Broker.Hosting;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
+using Walrus.Protocol;
 using Walrus.Security;
 
 namespace Walrus.Broker;
@@ -10,9 +16,36 @@ namespace Walrus.Broker;
 /// <summary>A topic that an embedded broker creates at startup.</summary>
 /// <param name="Name">The topic's name.</param>
 /// <param name="Partitions">The number of partitions, from 1 to 1,024.</param>
-public sealed record WalrusTopic(string Name, int Partitions = 1);
+public sealed record WalrusTopic(string Name, int Partitions = 1)
+{
+    /// <summary>The topic's settings, by Kafka's or Walrus's names, such as <c>cleanup.policy</c> or <c>partitioner</c>.</summary>
+    public IReadOnlyDictionary<string, string> Settings { get; init; } = ImmutableDictionary<string, string>.Empty;
+}
 
-/// <summary>A user that an embedded broker creates at startup. It can log in with PLAIN or SCRAM, and has no grants at first.</summary>
+/// <summary>A permission of a <see cref="WalrusUser"/>, like a Kafka ACL.</summary>
+/// <param name="Operation">The operation, such as <c>read</c>, <c>write</c> or <c>alter-configs</c>.</param>
+/// <param name="Resource"><c>topic</c>, <c>group</c>, <c>transactional-id</c> or <c>cluster</c>.</param>
+/// <param name="Name">The resource's name. A final <c>*</c> matches any rest. It is ignored for the cluster.</param>
+public sealed record WalrusGrant(string Operation, string Resource, string Name = "*")
+{
+    /// <summary>Allows writing to a topic.</summary>
+    public static WalrusGrant Produce(string topic) => new("write", "topic", topic);
+
+    /// <summary>Allows reading a topic. A consumer in a group also needs <see cref="JoinGroup"/>.</summary>
+    public static WalrusGrant Consume(string topic) => new("read", "topic", topic);
+
+    /// <summary>Allows joining a consumer group and committing its offsets.</summary>
+    public static WalrusGrant JoinGroup(string group) => new("read", "group", group);
+
+    internal GrantDocument For(string user) => (Resource, Name) switch
+    {
+        ("cluster", _) => new(user, Operation, Resource, Grant.ClusterName),
+        (_, [_, .., '*']) => new(user, Operation, Resource, Name[..^1], IsPrefix: true),
+        _ => new(user, Operation, Resource, Name),
+    };
+}
+
+/// <summary>A user that an embedded broker creates at startup. It can log in with PLAIN or SCRAM.</summary>
 /// <param name="name">The user's name.</param>
 /// <param name="password">The user's password.</param>
 public sealed class WalrusUser(string name, string password)
@@ -25,6 +58,9 @@ public sealed class WalrusUser(string name, string password)
 
     /// <summary>Whether the user may do everything without grants.</summary>
     public bool IsAdministrator { get; init; }
+
+    /// <summary>The user's permissions.</summary>
+    public IReadOnlyList<WalrusGrant> Grants { get; init; } = [];
 }
 
 /// <summary>The topics and users of <see cref="WalrusBrokerOptions"/>.</summary>
@@ -43,17 +79,48 @@ internal static class InitialResources
         foreach (WalrusTopic topic in options.Topics)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Check($"topic '{topic.Name}'", await services.Log.Topics.EnsureAsync(new TopicName(topic.Name), topic.Partitions));
+            Check($"topic '{topic.Name}'", await CreateAsync(services.Log, topic));
         }
 
         foreach (WalrusUser wanted in options.Users)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            SetUser change = new(PasswordUsers.Create(wanted.Name, wanted.Password, wanted.IsAdministrator));
-            Check(
-                $"user '{wanted.Name}'",
-                await services.Access.UpdateAsync(session: null, state => state.Access.Users.ContainsKey(wanted.Name) ? [] : [change]));
+            Check($"user '{wanted.Name}'", await CreateAsync(services.Access, wanted));
         }
+    }
+
+    private static async ValueTask<BrokerError?> CreateAsync(LogServices services, WalrusTopic topic)
+    {
+        TopicName name = new(topic.Name);
+        if (topic.Settings.Count == 0)
+        {
+            return await services.Topics.EnsureAsync(name, topic.Partitions);
+        }
+
+        JsonObject json = [];
+        foreach ((string setting, string value) in topic.Settings)
+        {
+            json[setting] = !SettingNames.IsKafkaName(setting) && long.TryParse(value, CultureInfo.InvariantCulture, out long number)
+                ? number
+                : value;
+        }
+
+        ReadOnlySequence<byte> bytes = new(Encoding.UTF8.GetBytes(json.ToJsonString()));
+        BrokerError? error = SettingsPatchJson.TryRead(bytes, out SettingsPatch? patch, out string? problem)
+            ? await services.Topics.CreateAsync(name, topic.Partitions, patch)
+            : BrokerError.Invalid(problem);
+        return services.Lookup.Find(name) is null ? error : null;
+    }
+
+    private static async ValueTask<BrokerError?> CreateAsync(AccessService access, WalrusUser user)
+    {
+        AccessPatch patch = new() { Grants = [.. user.Grants.Select(grant => grant.For(user.Name))] };
+        (ImmutableArray<AccessChange> grants, string? problem) =
+            user.Grants.Count == 0 ? ([], null) : AccessMapper.Read(patch, AccessTable.Empty, FormatLevel.Newest);
+        SetUser creation = new(PasswordUsers.Create(user.Name, user.Password, user.IsAdministrator));
+        return problem is null
+            ? await access.UpdateAsync(session: null, state => state.Access.Users.ContainsKey(user.Name) ? [] : [creation, .. grants])
+            : BrokerError.Invalid(problem);
     }
 
     private static void Check(string resource, BrokerError? error)

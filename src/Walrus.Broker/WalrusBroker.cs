@@ -16,6 +16,7 @@ public sealed class WalrusBroker : IAsyncDisposable
     {
         _host = host;
         _own = own;
+        TestKit = new WalrusTestKit(() => host, options.KafkaPartitions);
         DataDirectory = options.DataDirectory;
         Address = host.Client.ToString();
         NodeAddress = host.Raft.ToString();
@@ -44,6 +45,9 @@ public sealed class WalrusBroker : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The broker was started without
     /// <see cref="WalrusBrokerOptions.SchemaRegistry"/>.</exception>
     public string SchemaRegistryUrl => RegistryUrlOf(HttpAddress);
+
+    /// <summary>Seeds records, waits for records and consumer groups, and resets the data between tests.</summary>
+    public WalrusTestKit TestKit { get; }
 
     /// <summary>Starts a broker and waits until it is ready. By default it uses free ports and a temporary directory.</summary>
     /// <exception cref="ArgumentException">An option is invalid.</exception>

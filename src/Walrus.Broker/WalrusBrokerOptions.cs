@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Cluster;
 using Walrus.ObjectStorage;
@@ -93,6 +94,9 @@ public sealed record WalrusBrokerOptions
     /// </summary>
     public IObjectStore? ObjectStore { get; init; }
 
+    /// <summary>Receives the broker's log, including the audit log. The caller disposes it. Null disables logging.</summary>
+    public ILoggerFactory? LoggerFactory { get; init; }
+
     internal int? EffectiveHttpPort => HttpPort ?? (SchemaRegistry ? 0 : null);
 
     internal NodeOptions ToNodeOptions(string? ownDirectory)
@@ -127,7 +131,8 @@ public sealed record WalrusBrokerOptions
             Join = Join is null ? null : member,
             JournalFileBytes = ownDirectory is null ? Limits.JournalFileBytesDefault : SmallJournalFileBytes,
             JournalFiles = ownDirectory is null ? Limits.JournalFilesDefault : Limits.JournalFilesMin,
-            LogLevels = new LogLevels(Microsoft.Extensions.Logging.LogLevel.None, []),
+            LogLevels = new LogLevels(LogLevel.None, []),
+            LoggerFactory = LoggerFactory,
             AdminPassword = AdminPassword,
             ClientTls = files,
             PeerTls = files,

@@ -24,6 +24,12 @@ public sealed partial class WalrusClient
             await AdminAsync(new TopicOffsetsRequest(topic, position, partitions), cancellationToken).ConfigureAwait(false),
             ProtocolJson.Default.OffsetsDocument).Partitions;
 
+    /// <summary>Permanently deletes the records before a position, and returns the new log start offsets.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<OffsetsDocument> DeleteRecordsAsync(
+        RecordDeletionRequest request, CancellationToken cancellationToken = default) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.OffsetsDocument);
+
     /// <summary>Lists the Kafka groups and native groups of the cluster, or those that read <paramref name="topic"/>.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<IReadOnlyList<GroupSummaryDocument>> ListGroupsAsync(
@@ -103,6 +109,35 @@ public sealed partial class WalrusClient
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<SchemaDocument?> GetSchemaAsync(SchemaRequest request, CancellationToken cancellationToken = default) =>
         ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.FoundSchemaDocument).Schema;
+
+    /// <summary>Registers a schema, or finds the subject's equal version.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<RegisteredSchemaDocument> RegisterSchemaAsync(
+        RegisterSchemaRequest request, CancellationToken cancellationToken = default) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.RegisteredSchemaDocument);
+
+    /// <summary>Checks a schema's compatibility with a subject.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<SchemaCheckDocument> CheckSchemaAsync(
+        CheckSchemaRequest request, CancellationToken cancellationToken = default) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SchemaCheckDocument);
+
+    /// <summary>Compares two versions of a subject.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<SchemaDiffDocument> CompareSchemasAsync(
+        CompareSchemasRequest request, CancellationToken cancellationToken = default) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SchemaDiffDocument);
+
+    /// <summary>Deletes a subject or one of its versions.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<DeletedVersionsDocument> DeleteSubjectAsync(
+        DeleteSubjectRequest request, CancellationToken cancellationToken = default) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.DeletedVersionsDocument);
+
+    /// <summary>Sets the compatibility level of a subject, or the registry's default.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public Task SetCompatibilityAsync(SetCompatibilityRequest request, CancellationToken cancellationToken = default) =>
+        AdminAsync(request, cancellationToken);
 
     /// <summary>Sends an <see cref="ImportSchemaRequest"/> or an <see cref="ImportSchemaSettingsRequest"/>.</summary>
     internal Task ImportSchemasAsync(AdminRequest request, CancellationToken cancellationToken) => AdminAsync(request, cancellationToken);

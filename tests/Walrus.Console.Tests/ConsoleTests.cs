@@ -121,7 +121,7 @@ public sealed class ConsoleTests(Scene scene)
             await scene.Client.PutAsync(topic, $"{{\"id\":9223372036854775807,\"text\":\"{Markup}\"}}");
             await using Visitor visitor = await scene.VisitAsync($"/topics?name={Uri.EscapeDataString(topic)}");
             await visitor.SeesAsync(topic);
-            await visitor.ClickAsync("a.button", "Messages");
+            await visitor.ClickAsync("a.button", "Records");
             await visitor.ClickAsync("button.entry", "9223372036854775807");
             await visitor.SeesAsync("\"id\": 9223372036854775807");
             await visitor.SeesAsync(Markup);
@@ -141,10 +141,10 @@ public sealed class ConsoleTests(Scene scene)
         await visitor.ClickAsync("button", "Compact now");
         await visitor.SubmitAsync("Compact");
 
-        await visitor.SeesAsync("1 entry");
+        await visitor.SeesAsync("1 record");
         await visitor.SeesNoMoreAsync("none yet");
         (await visitor.FindBarriersAsync()).ShouldBeEmpty();
-        await visitor.ClickAsync("a.button", "Messages");
+        await visitor.ClickAsync("a.button", "Records");
         await visitor.SeesAsync("current");
         (await visitor.TextAsync()).ShouldNotContain("outdated");
     }

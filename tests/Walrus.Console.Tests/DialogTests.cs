@@ -10,7 +10,7 @@ public sealed class DialogTests(Scene scene)
             document.querySelector('dialog form').requestSubmit();
             click('Cancel');
             await Promise.resolve();
-            click('New message');
+            click('New record');
         }
         """;
 
@@ -20,7 +20,7 @@ public sealed class DialogTests(Scene scene)
         Skip.If(Browser.Missing is not null, Browser.Missing);
         await scene.Client.RegisterAsync("dialogs");
         await using Visitor visitor = await scene.VisitAsync("/messages?topic=dialogs");
-        await visitor.ClickAsync("button", "New message");
+        await visitor.ClickAsync("button", "New record");
         await visitor.FillAsync(("value", "record"));
 
         await visitor.Page.EvaluateFunctionAsync(SendCancelAndReopen);

@@ -57,13 +57,13 @@ public sealed class KafkaTrafficTests(Scene scene)
         await visitor.SeesAsync("12 h");
         (await shop.ConfigAsync("retention.bytes"), await shop.ConfigAsync("segment.ms")).ShouldBe(("2147483648", "43200000"));
         await shop.ProduceOrdersAsync();
-        await visitor.UntilAsync(@"() => /30 entries, [1-9][\d.]* (bytes|KB)/.test(document.body.innerText)");
+        await visitor.UntilAsync(@"() => /30 records, [1-9][\d.]* (bytes|KB)/.test(document.body.innerText)");
 
         await SearchAsync(visitor);
 
         // The dialog names the partitioner only if the topic's document, which also lists the partitions, has arrived before it opens.
         await visitor.UntilAsync("() => document.querySelector('.controls option[value=\"2\"]') !== null");
-        await visitor.ClickAsync("button", "New message");
+        await visitor.ClickAsync("button", "New record");
         await visitor.SeesAsync("partitioner: Murmur2");
         await visitor.SubmitAsync("Send", ("partition", "2"), ("key", "k"), ("tombstone", "on"));
         await visitor.IsNotifiedAsync("Sent: partition 2, offset 10");

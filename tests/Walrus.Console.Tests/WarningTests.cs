@@ -51,7 +51,7 @@ public sealed class WarningTests(Scene scene)
         }
 
         await visitor.GoAsync("/messages?topic=doubts");
-        await visitor.ClickAsync("button", "New message");
+        await visitor.ClickAsync("button", "New record");
         await visitor.SubmitAsync("Send", ("key", "k"), ("tombstone", "on"));
         await visitor.IsNotifiedAsync("another partition");
 

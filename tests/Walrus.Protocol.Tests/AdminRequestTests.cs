@@ -27,6 +27,12 @@ public sealed class AdminRequestTests
         (RequestKind.BackupOffsets, """{"partition":3,"end":70}"""),
         (RequestKind.PauseCompaction, """{"duration_ms":30000}"""),
         (RequestKind.RotateSecret, "{}"),
+        (RequestKind.DeleteRecords, """{"topic":"a","before":"current-3","partitions":[0],"dry_run":true}"""),
+        (RequestKind.RegisterSchema, """{"subject":"a","schema":{"type":"JSON","text":"e30=","references":[]}}"""),
+        (RequestKind.CheckSchema, """{"subject":"a","schema":{"type":"JSON","text":"e30=","references":[]},"version":2}"""),
+        (RequestKind.CompareSchemas, """{"subject":"a","from":1,"to":2}"""),
+        (RequestKind.SetCompatibility, """{"compatibility":"FULL","subject":"a"}"""),
+        (RequestKind.DeleteSubject, """{"subject":"a","version":1,"permanent":true}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

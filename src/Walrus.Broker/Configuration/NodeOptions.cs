@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
 using OpenTelemetry.Metrics;
 using Walrus.Broker.Faults;
 using Walrus.Cluster;
@@ -40,6 +41,9 @@ internal sealed record NodeOptions
 
     /// <summary>Whether <see cref="Http"/> serves the schema registry's REST API.</summary>
     public ConsoleMode SchemaRegistry { get; init; } = ConsoleMode.On;
+
+    /// <summary>The embedding application's loggers. They apply their own levels.</summary>
+    public ILoggerFactory? LoggerFactory { get; init; }
 
     /// <summary>Like <see cref="IsConsoleSet"/>, for <see cref="SchemaRegistry"/>.</summary>
     public bool IsSchemaRegistrySet { get; init; }

@@ -98,21 +98,11 @@ internal static class AccessMapper
         return (changes.ToImmutable(), problem ?? (changes.Count == 0 ? "the request contains no changes" : null));
     }
 
-    /// <summary>Summarizes a patch for the audit log.</summary>
-    public static string Describe(AccessPatch patch) => string.Join(", ", new[]
-    {
-        Names("users set", patch.Users?.Select(user => user.Name)),
-        Names("users deleted", patch.DropUsers),
-        Names("users revoked", patch.RevokedUsers),
-        Names("granted", patch.Grants?.Select(Describe)),
-        Names("grants removed", patch.DropGrants?.Select(Describe)),
-        patch.Mode is null ? null : $"access {patch.Mode}",
-    }.OfType<string>());
+    /// <summary>Describes a grant for the audit log.</summary>
+    public static string Describe(Grant grant) => $"{grant.User} from {grant.Host} may {(grant.IsDenied ? "not " : "")}"
+        + $"{Describe(grant.Operation, grant.Resource, grant.Name)}{(grant.Pattern == NamePattern.Prefix ? "*" : "")}";
 
-    private static string? Names(string what, IEnumerable<string>? names) => names is null ? null : $"{what}: {string.Join("; ", names)}";
-
-    private static string Describe(GrantDocument grant) =>
-        $"{grant.User} {(grant.IsDenied ? "not " : "")}{grant.Operation} {grant.Resource} {grant.Name}{(grant.IsPrefix ? "*" : "")}";
+    public static string Describe(Operation operation, ResourceKind resource, string name) => $"{Word(operation)} {Word(resource)} {name}";
 
     private static string? Read(UserPatch patch, User? known, ImmutableArray<AccessChange>.Builder changes)
     {

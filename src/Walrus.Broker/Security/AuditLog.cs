@@ -2,10 +2,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Broker.Security;
 
-/// <summary>Logs logins, denied requests and changes to users and grants, under <see cref="Category"/>.</summary>
+/// <summary>Logs logins, denied requests and administrative changes, under <see cref="Category"/>.</summary>
 internal sealed partial class AuditLog(ILoggerFactory loggers)
 {
     public const string Category = "Walrus.Audit";
+
+    private const string Anonymous = "a client without a login";
 
     private readonly ILogger _log = loggers.CreateLogger(Category);
 
@@ -19,11 +21,14 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     public void NotLoggedIn(ClientSession session, string request) =>
         Rejected(session, session.User is null ? $"send {request}" : $"send {request}: the login has expired or the user was deleted");
 
-    public void Rejected(ClientSession session, string what) =>
-        LogRefused(_log, session.User ?? "a client without a login", session.Host, what);
+    public void Rejected(ClientSession session, string what) => LogRefused(_log, session.User ?? Anonymous, session.Host, what);
 
-    public void Changed(ClientSession session, string what) =>
-        LogChanged(_log, session.User ?? "a client without a login", session.Host, what);
+    /// <summary>Attributes the changes of the request that starts within the returned scope to the session's user.</summary>
+    public AuditScope Begin(ClientSession session) => new(this, session.User, session.Host.TrimStart('/'));
+
+    public void Changed(AuditScope by, string what) => LogAdministered(_log, by.User ?? Anonymous, by.Host, what);
+
+    public void ChangedAccess(AuditScope by, string what) => LogChanged(_log, by.User ?? Anonymous, by.Host, what);
 
     [LoggerMessage(1700, LogLevel.Debug, "{User} at {Host} logged in by {Mechanism}")]
     private static partial void LogLoggedIn(ILogger logger, string user, string host, string mechanism);
@@ -39,4 +44,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
 
     [LoggerMessage(1703, LogLevel.Information, "{User} at {Host} changed access: {What}")]
     private static partial void LogChanged(ILogger logger, string user, string host, string what);
+
+    [LoggerMessage(1750, LogLevel.Information, "{User} at {Host} {What}")]
+    private static partial void LogAdministered(ILogger logger, string user, string host, string what);
 }

@@ -74,6 +74,12 @@ internal readonly record struct RequestRight(
         [RequestKind.AbortTransaction] = new(Operation.Alter, ResourceKind.Cluster, "abort transactions"),
         [RequestKind.ListSubjects] = default, // The response is filtered instead.
         [RequestKind.GetSchema] = default, // Authorized later, against the subjects that use the schema.
+        [RequestKind.RegisterSchema] = default, // These five are authorized later, against their subject.
+        [RequestKind.CheckSchema] = default,
+        [RequestKind.CompareSchemas] = default,
+        [RequestKind.SetCompatibility] = default,
+        [RequestKind.DeleteSubject] = default,
+        [RequestKind.DeleteRecords] = new(Operation.Delete, ResourceKind.Topic, "delete records of"),
         [RequestKind.ImportSchema] = new(Operation.Alter, ResourceKind.Cluster, "import schemas"),
         [RequestKind.ImportSchemaSettings] = new(Operation.Alter, ResourceKind.Cluster, "import schemas"),
         [RequestKind.RotateSecret] = new(Operation.Alter, ResourceKind.Cluster, "rotate the cluster secret"),

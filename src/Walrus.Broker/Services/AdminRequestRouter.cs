@@ -10,9 +10,9 @@ namespace Walrus.Broker.Services;
 
 /// <summary>
 /// Passes an already authorized <see cref="AdminRequest"/> to its service and encodes the result as JSON, which the native protocol and the
-/// HTTP API both return. <paramref name="authorizer"/> is used only to remove forbidden items from lists.
+/// HTTP API both return. <paramref name="authorizer"/> removes forbidden items from lists, and authorizes subjects.
 /// </summary>
-internal sealed class AdminRequestRouter(BrokerServices services, Authorizer authorizer, AuditLog audit)
+internal sealed class AdminRequestRouter(BrokerServices services, Authorizer authorizer)
 {
     /// <summary>Executes a request. <paramref name="topic"/> is its validated topic, or <c>default</c> if it names none.</summary>
     public async ValueTask<Result<byte[]>> ExecuteAsync(ClientSession session, AdminRequest request, TopicName topic)
@@ -31,14 +31,15 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
                 (await groups.ListAsync(filter, Shows))
                     .Map(all => new GroupListDocument([.. all.Where(group => authorizer.ShowsGroup(session, group.Group))])),
                 ProtocolJson.Default.GroupListDocument),
-            GroupDetailsRequest describe =>
-                Encode(await groups.DescribeAsync(describe.Group, filter, Shows), ProtocolJson.Default.GroupDetailsDocument),
+            GroupDetailsRequest describe => Encode(
+                await services.Blockers.AddAsync(await groups.DescribeAsync(describe.Group, filter, Shows), ShowsTransaction),
+                ProtocolJson.Default.GroupDetailsDocument),
             ResetOffsetsRequest reset => Encode(await groups.ResetAsync(topic, reset), ProtocolJson.Default.OffsetsDocument),
             DeleteGroupRequest delete => Encode(await groups.DeleteKafkaGroupAsync(delete.Group)),
             DeleteOffsetsRequest delete => Encode(await groups.DeleteOffsetsAsync(topic, delete)),
             CompactTopicRequest => Encode(await CompactAsync(topic), ProtocolJson.Default.OffsetsDocument),
             TransactionListRequest list => Encode(
-                await services.Transactions.ListAsync(list, id => authorizer.ShowsTransaction(session, id), Shows),
+                await services.Transactions.ListAsync(list, ShowsTransaction, Shows),
                 ProtocolJson.Default.TransactionListDocument),
             AbortTransactionRequest abort => Encode(await services.Transactions.AbortAsync(abort.TransactionalId)),
             BackupCutRequest => Encode(await services.BackupCuts.TakeAsync(), ProtocolJson.Default.BackupCutDocument),
@@ -48,11 +49,22 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             SchemaRequest get => Encode(await Schemas().FindAsync(get), ProtocolJson.Default.FoundSchemaDocument),
             ImportSchemaRequest import => Encode(await Schemas().ImportAsync(import)),
             ImportSchemaSettingsRequest import => Encode(await Schemas().ImportAsync(import)),
-            RotateSecretRequest => Encode(await services.Secret.RotateAsync(session, audit), ProtocolJson.Default.SecretRotationDocument),
+            RegisterSchemaRequest add => Encode(await Subjects().RegisterAsync(add), ProtocolJson.Default.RegisteredSchemaDocument),
+            CheckSchemaRequest check => Encode(await Subjects().CheckAsync(check), ProtocolJson.Default.SchemaCheckDocument),
+            CompareSchemasRequest compare => Encode(await Subjects().CompareAsync(compare), ProtocolJson.Default.SchemaDiffDocument),
+            SetCompatibilityRequest set => Encode(await Subjects().SetCompatibilityAsync(set)),
+            DeleteSubjectRequest delete => Encode(await Subjects().DeleteAsync(delete), ProtocolJson.Default.DeletedVersionsDocument),
+            RecordDeletionRequest delete =>
+                Encode(await services.RecordDeletion.DeleteAsync(topic, delete), ProtocolJson.Default.OffsetsDocument),
+            RotateSecretRequest => Encode(await services.Secret.RotateAsync(), ProtocolJson.Default.SecretRotationDocument),
             _ => throw new UnreachableException(),
         };
 
         bool Shows(TopicName name) => authorizer.Shows(session, name);
+
+        bool ShowsTransaction(string id) => authorizer.ShowsTransaction(session, id);
+
+        SubjectAdmin Subjects() => new(services.Schemas, new SchemaAccess(authorizer, session));
 
         SchemaAdmin Schemas() => new(services.Schemas, new SchemaAccess(authorizer, session));
     }
@@ -65,8 +77,14 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             is { } error ? error : new OffsetsDocument(ends.Value.Offsets);
     }
 
-    private static Result<byte[]> Encode(BrokerError? error) => error is null ? "{}"u8.ToArray() : error;
+    /// <summary>Prefixes a registry error with "invalid request", because native clients classify an error by its first words.</summary>
+    private static Result<byte[]> Encode(BrokerError? error) => error switch
+    {
+        null => "{}"u8.ToArray(),
+        { RegistryCode: null } => error,
+        _ => BrokerError.Invalid($"invalid request: {error.Message}"),
+    };
 
     private static Result<byte[]> Encode<T>(Result<T> result, JsonTypeInfo<T> type) =>
-        result.Map(document => JsonSerializer.SerializeToUtf8Bytes(document, type));
+        result.Error is null ? JsonSerializer.SerializeToUtf8Bytes(result.Value, type) : Encode(result.Error);
 }

@@ -18,12 +18,14 @@ internal sealed class BrokerServices
         KafkaGroupClient kafkaGroups = new(view, kafka);
         Transactions = new TransactionAdminService(view, lookup, kafka, time);
         Offsets = new OffsetResolver(lookup, data.Ends, data.Reader);
+        RecordDeletion = new RecordDeletionService(Offsets, Log.Topics);
+        Blockers = new BlockingTransactions(Log, Transactions, kafka);
         Sizes = data.Contents;
         Groups = new GroupAdminService(lookup, data.Groups, data.Ends, data.Committed);
         ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync, data.Budgets);
-        Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync);
+        Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync) { IsReadOnly = options.SchemaRegistry == ConsoleMode.ReadOnly };
         Secret = new SecretService(view, lookup, Log.Metadata);
         Status = new ClusterStatusService(
             node.Group, view, data.ReportAsync, node.LevelOf)
@@ -45,6 +47,10 @@ internal sealed class BrokerServices
     public LogServices Log { get; }
 
     public OffsetResolver Offsets { get; }
+
+    public RecordDeletionService RecordDeletion { get; }
+
+    public BlockingTransactions Blockers { get; }
 
     public SegmentContents Sizes { get; }
 

@@ -20,7 +20,7 @@ internal sealed class LogServices
     {
         Lookup = lookup;
         FetchResolver = ResolverFor(ClientRequest.Fetch);
-        Metadata = new MetadataUpdater(proposer, time);
+        Metadata = new MetadataUpdater(view, proposer, time);
         Topics = new TopicService(view, lookup, Metadata, data.Ends, time) { Tiering = tiering, Budget = data.Budgets.Topics };
         Produce = new ProduceService(view, lookup, ResolverFor(ClientRequest.Produce), data.Router, Metadata, time);
         Transactional = new TransactionalAppender(Produce, join => data.Transactions.SendAsync(join));

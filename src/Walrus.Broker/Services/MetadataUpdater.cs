@@ -1,10 +1,11 @@
 using Walrus.Broker.Results;
+using Walrus.Broker.Security;
 using Walrus.Cluster;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Proposes the metadata changes that clients request, and waits for the result with a timeout.</summary>
-internal sealed class MetadataUpdater(IMetadataProposer proposer, TimeProvider time)
+/// <summary>Proposes the metadata changes that clients request, waits for the result with a timeout, and audits it.</summary>
+internal sealed class MetadataUpdater(IClusterView view, IMetadataProposer proposer, TimeProvider time)
 {
     public async ValueTask<BrokerError?> ChangeAsync(MetadataCommand command) => (await ProposeAsync(command)).Error;
 
@@ -17,7 +18,22 @@ internal sealed class MetadataUpdater(IMetadataProposer proposer, TimeProvider t
     /// <summary>Starts a timeout that several proposals of one request can share.</summary>
     public CancellationTokenSource StartTimeout() => new(Limits.RouteWaitMax, time);
 
-    public async ValueTask<Result<MetadataResult>> ProposeAsync(MetadataCommand command, CancellationToken timeout)
+    public ValueTask<Result<MetadataResult>> ProposeAsync(MetadataCommand command, CancellationToken timeout) =>
+        AuditScope.Current is { } audit ? AuditAsync(audit, command, timeout) : CommitAsync(command, timeout);
+
+    private async ValueTask<Result<MetadataResult>> AuditAsync(AuditScope audit, MetadataCommand command, CancellationToken timeout)
+    {
+        ClusterMetadata before = view.State;
+        Result<MetadataResult> result = await CommitAsync(command, timeout);
+        if (result.Error is null or { Rejection: MetadataError.None })
+        {
+            MetadataAudit.Record(audit, before, command, isConfirmed: result.Error is null);
+        }
+
+        return result;
+    }
+
+    private async ValueTask<Result<MetadataResult>> CommitAsync(MetadataCommand command, CancellationToken timeout)
     {
         try
         {

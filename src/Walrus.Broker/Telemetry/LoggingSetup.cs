@@ -44,6 +44,12 @@ internal static class LoggingSetup
             json.TimestampFormat = TimeFormat.TrimEnd();
         });
         logging.Services.Configure<ConsoleLoggerOptions>(console => console.FormatterName = formatter);
+        if (options.LoggerFactory is { } outer)
+        {
+            logging.Services.AddSingleton<ILoggerProvider>(_ => new Forwarder(outer));
+            logging.AddFilter<Forwarder>(category: null, LogLevel.Trace).AddFilter<Forwarder>("Microsoft", LogLevel.Warning);
+        }
+
         if (file is not null)
         {
             logging.Services.AddSingleton<ILoggerProvider>(services => new FileLoggerProvider(file, FindFormatter(services, formatter)));
@@ -52,4 +58,13 @@ internal static class LoggingSetup
 
     private static ConsoleFormatter FindFormatter(IServiceProvider services, string name) =>
         services.GetServices<ConsoleFormatter>().First(candidate => candidate.Name == name);
+
+    private sealed class Forwarder(ILoggerFactory outer) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) => outer.CreateLogger(categoryName);
+
+        public void Dispose()
+        {
+        }
+    }
 }

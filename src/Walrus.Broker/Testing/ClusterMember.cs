@@ -18,7 +18,9 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         shared.EffectiveHttpPort is { } port ? new ListenAddress("127.0.0.1", port == 0 ? 0 : port + node - 1) : null;
     private readonly RestartableListener _clients = new();
     private volatile NodeHost? _host;
+    private volatile bool _isPaused;
     private NodeFaults _faults = new(node, links, errors);
+    private MemberLoggers? _loggers;
     private Task _dying = Task.CompletedTask;
 
     public int Node => node;
@@ -33,6 +35,10 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
     public Uri? Console => _http is { } http ? new Uri($"http://{http.Host}:{http.Port}") : null;
 
     public bool IsRunning => _host is not null;
+
+    public NodeHost? Host => _host;
+
+    public bool IsConnected => !_isPaused && Part?.View.HasMajority == true;
 
     public bool IsDiskFull
     {
@@ -51,7 +57,9 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         await _dying; // The killed instance holds the data directory until it is disposed.
         _faults = new NodeFaults(node, links, errors);
         links.Rejoin(node);
-        WalrusBrokerOptions options = shared with { NodeId = node, Join = join };
+        _isPaused = false;
+        _loggers = shared.LoggerFactory is { } loggers ? new MemberLoggers(loggers, node) : null;
+        WalrusBrokerOptions options = shared with { NodeId = node, Join = join, LoggerFactory = _loggers };
         NodeHost host = await NodeHost.StartAsync(
             options.ToNodeOptions(directory) with
             {
@@ -78,6 +86,7 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
         }
 
         _host = null;
+        _loggers?.Dispose();
         _clients.Close();
         links.Isolate(node);
         _faults.Disk.CutOff();
@@ -86,6 +95,7 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
 
     public void Pause()
     {
+        _isPaused = true;
         _clients.Hold();
         links.Isolate(node);
     }
@@ -93,6 +103,7 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
     public void Resume()
     {
         links.Rejoin(node);
+        _isPaused = false;
         _clients.Resume();
     }
 
@@ -120,6 +131,7 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
 
     public async ValueTask DisposeAsync()
     {
+        _loggers?.Dispose();
         await _dying;
         await _clients.DisposeAsync();
     }

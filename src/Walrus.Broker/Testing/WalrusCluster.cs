@@ -27,6 +27,7 @@ public sealed class WalrusCluster : IAsyncDisposable
             .. Enumerable.Range(1, nodes)
             .Select(node => new ClusterMember(node, Path.Combine(_folder.FullName, $"node-{node}"), _links, _errors, options)),
         ];
+        TestKit = new WalrusTestKit(ChooseHost, options.DefaultPartitions);
     }
 
     /// <summary>The comma-separated client addresses, for Kafka's <c>bootstrap.servers</c> or <c>WalrusClientOptions.Address</c>.</summary>
@@ -42,6 +43,9 @@ public sealed class WalrusCluster : IAsyncDisposable
 
     /// <summary>The number of nodes, including killed ones.</summary>
     public int Nodes => _members.Length;
+
+    /// <summary>Seeds records, waits for records and consumer groups, and resets the data between tests.</summary>
+    public WalrusTestKit TestKit { get; }
 
     /// <summary>Starts a cluster. When the task completes, the cluster is ready and tolerates the failure of any minority.</summary>
     /// <param name="nodes">The number of nodes, from 1 to 7.</param>
@@ -203,6 +207,10 @@ public sealed class WalrusCluster : IAsyncDisposable
             await Task.Delay(LookInterval, TimeProvider.System, cancellationToken);
         }
     }
+
+    private NodeHost ChooseHost() =>
+        _members.MaxBy(static member => (member.IsConnected, member.IsRunning))?.Host
+        ?? throw new InvalidOperationException("No node of the cluster is running; restart one.");
 
     private ClusterMember Member(int node)
     {

@@ -11,6 +11,17 @@ public sealed record DescribeProducersRequest(IReadOnlyList<TopicItems<int>> Top
         from.EndStruct();
         return request;
     }
+
+    /// <summary>Encodes the request body.</summary>
+    public void Write(KafkaWriter to)
+    {
+        to.Structs(Topics, static (at, topic) =>
+        {
+            at.Text(topic.Topic);
+            at.Values(topic.Partitions, static (inner, partition) => inner.Int32(partition));
+        });
+        to.EndStruct();
+    }
 }
 
 /// <summary>A producer's state in a partition. The last sequence number and the open transaction's first offset are -1 if absent.</summary>
@@ -22,6 +33,16 @@ public sealed record PartitionProducers(int Partition, KafkaError Error, IReadOn
 /// <summary>The DescribeProducers response.</summary>
 public sealed record DescribeProducersResponse(IReadOnlyList<TopicItems<PartitionProducers>> Topics) : IKafkaResponse
 {
+    /// <summary>Decodes the response body.</summary>
+    public static DescribeProducersResponse Read(ref KafkaReader from)
+    {
+        _ = from.Int32();
+        DescribeProducersResponse response =
+            new(from.Structs(static (ref KafkaReader at) => new TopicItems<PartitionProducers>(at.Text(), at.Structs(ReadPartition))));
+        from.EndStruct();
+        return response;
+    }
+
     /// <inheritdoc/>
     public void Write(KafkaWriter to)
     {
@@ -42,5 +63,15 @@ public sealed record DescribeProducersResponse(IReadOnlyList<TopicItems<Partitio
             });
         });
         to.EndStruct();
+    }
+
+    private static PartitionProducers ReadPartition(ref KafkaReader from)
+    {
+        (int partition, KafkaError error, _) = (from.Int32(), (KafkaError)from.Int16(), from.NullableText());
+        return new(partition, error, from.Structs(static (ref KafkaReader at) =>
+        {
+            (long id, int epoch, int sequence, long time, _) = (at.Int64(), at.Int32(), at.Int32(), at.Int64(), at.Int32());
+            return new DescribedProducer(new ProducerIdentity(id, (short)epoch), sequence, time, at.Int64());
+        }));
     }
 }

@@ -60,9 +60,14 @@ public sealed record GroupMemberDocument(string MemberId, string? InstanceId, st
 /// <param name="End">The high watermark, or null while the partition has no leader.</param>
 /// <param name="Lag">The number of unconsumed offsets, from the log start if none is committed. Null if the end is null.</param>
 /// <param name="MemberId">The member that the partition is assigned to, or null.</param>
-public sealed record GroupOffsetDocument(string Topic, int Partition, long? Offset, long? End, long? Lag, string? MemberId);
+public sealed record GroupOffsetDocument(string Topic, int Partition, long? Offset, long? End, long? Lag, string? MemberId)
+{
+    /// <summary>The transactional ID whose open transaction begins at the group's offset, and so blocks read-committed consumers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? BlockedBy { get; init; }
+}
 
-/// <summary>The response to LIST-OFFSETS and RESET-OFFSETS.</summary>
+/// <summary>The response to LIST-OFFSETS, RESET-OFFSETS and DELETE-RECORDS.</summary>
 /// <param name="Partitions">The requested partitions, in ascending order.</param>
 public sealed record OffsetsDocument(IReadOnlyList<PartitionOffsetDocument> Partitions);
 
@@ -70,7 +75,7 @@ public sealed record OffsetsDocument(IReadOnlyList<PartitionOffsetDocument> Part
 /// <param name="Partition">The partition number.</param>
 /// <param name="Offset">The offset, from the log start offset to <paramref name="End"/>.</param>
 /// <param name="End">The high watermark.</param>
-/// <param name="Previous">For RESET-OFFSETS, the group's offset before the reset. Otherwise null.</param>
+/// <param name="Previous">The group's offset before RESET-OFFSETS, or the log start offset before DELETE-RECORDS.</param>
 public sealed record PartitionOffsetDocument(int Partition, long Offset, long End, long? Previous = null);
 
 /// <summary>The response to <c>ROTATE-SECRET</c>.</summary>

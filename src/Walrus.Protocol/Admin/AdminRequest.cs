@@ -49,6 +49,14 @@ public sealed record DeleteGroupRequest(string Group) : AdminRequest;
 /// <param name="Partitions">The partitions, or null for all.</param>
 public sealed record DeleteOffsetsRequest(string Group, string Topic, IReadOnlyList<int>? Partitions = null) : AdminRequest;
 
+/// <summary><c>DELETE-RECORDS</c>: advances the log start offsets of a topic.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Before">The first record to keep.</param>
+/// <param name="Partitions">The partitions, or null for all. An offset needs a list, unless the topic has one partition.</param>
+/// <param name="DryRun">Whether to return the new log start offsets without deleting anything.</param>
+public sealed record RecordDeletionRequest(string Topic, LogPosition Before, IReadOnlyList<int>? Partitions = null, bool DryRun = false)
+    : AdminRequest;
+
 /// <summary>Requests compaction of a topic's current records, regardless of <c>min.cleanable.dirty.ratio</c>.</summary>
 public sealed record CompactTopicRequest(string Topic) : AdminRequest;
 

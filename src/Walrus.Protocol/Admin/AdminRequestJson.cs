@@ -32,4 +32,10 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(BackupCutRequest))]
 [JsonSerializable(typeof(BackupOffsetsRequest))]
 [JsonSerializable(typeof(PauseCompactionRequest))]
+[JsonSerializable(typeof(RecordDeletionRequest))]
+[JsonSerializable(typeof(RegisterSchemaRequest))]
+[JsonSerializable(typeof(CheckSchemaRequest))]
+[JsonSerializable(typeof(CompareSchemasRequest))]
+[JsonSerializable(typeof(SetCompatibilityRequest))]
+[JsonSerializable(typeof(DeleteSubjectRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

@@ -18,14 +18,17 @@ public enum LogPositionKind
 
     /// <summary>The first record whose timestamp is at least <see cref="LogPosition.Value"/>, in Unix milliseconds.</summary>
     Time,
+
+    /// <summary>A group's committed offset, plus <see cref="LogPosition.Value"/>. Valid only for a reset of that group.</summary>
+    Current,
 }
 
 /// <summary>
-/// A position in a partition. Its text form is <c>start</c>, <c>end</c>, an offset (<c>42</c>), a distance from the end (<c>-10</c>) or a
-/// Unix time in milliseconds (<c>@1767225600000</c>).
+/// A position in a partition. Its text form is <c>start</c>, <c>end</c>, an offset (<c>42</c>), a distance from the end (<c>-10</c>), a
+/// Unix time in milliseconds (<c>@1767225600000</c>) or a distance from a group's offset (<c>current+1</c>, <c>current-10</c>).
 /// </summary>
 /// <param name="Kind">How the position is resolved.</param>
-/// <param name="Value">The distance from the end, the offset or the timestamp. Never negative.</param>
+/// <param name="Value">The distance, the offset or the timestamp. Only a distance from a group's offset can be negative.</param>
 [JsonConverter(typeof(LogPositionConverter))]
 public readonly record struct LogPosition(LogPositionKind Kind, long Value = 0)
 {
@@ -36,6 +39,8 @@ public readonly record struct LogPosition(LogPositionKind Kind, long Value = 0)
         "end" => new(LogPositionKind.End),
         ['-', .. var distance] => Of(LogPositionKind.End, distance),
         ['@', .. var timestamp] => Of(LogPositionKind.Time, timestamp),
+        _ when text?.Split('+') is ["current", var ahead] => Of(LogPositionKind.Current, ahead),
+        _ when text?.Split('-') is ["current", var back] && Of(LogPositionKind.Current, back) is { } at => at with { Value = -at.Value },
         _ => Of(LogPositionKind.Offset, text),
     };
 
@@ -45,6 +50,7 @@ public readonly record struct LogPosition(LogPositionKind Kind, long Value = 0)
         LogPositionKind.Start => "start",
         LogPositionKind.End => Value == 0 ? "end" : $"-{Value}",
         LogPositionKind.Time => $"@{Value}",
+        LogPositionKind.Current => string.Create(CultureInfo.InvariantCulture, $"current{Value:+0;-0}"),
         _ => Value.ToString(CultureInfo.InvariantCulture),
     };
 

@@ -29,6 +29,12 @@ public static class AdminCommands
         (RequestKind.BackupOffsets, "BACKUP-OFFSETS", typeof(BackupOffsetsRequest)),
         (RequestKind.PauseCompaction, "PAUSE-COMPACTION", typeof(PauseCompactionRequest)),
         (RequestKind.RotateSecret, "ROTATE-SECRET", typeof(RotateSecretRequest)),
+        (RequestKind.DeleteRecords, "DELETE-RECORDS", typeof(RecordDeletionRequest)),
+        (RequestKind.RegisterSchema, "REGISTER-SCHEMA", typeof(RegisterSchemaRequest)),
+        (RequestKind.CheckSchema, "CHECK-SCHEMA", typeof(CheckSchemaRequest)),
+        (RequestKind.CompareSchemas, "COMPARE-SCHEMAS", typeof(CompareSchemasRequest)),
+        (RequestKind.SetCompatibility, "SET-COMPATIBILITY", typeof(SetCompatibilityRequest)),
+        (RequestKind.DeleteSubject, "DELETE-SUBJECT", typeof(DeleteSubjectRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

@@ -180,4 +180,22 @@ public enum RequestKind
 
     /// <summary><c>ROTATE-SECRET</c>: see <see cref="RotateSecretRequest"/>.</summary>
     RotateSecret,
+
+    /// <summary><c>DELETE-RECORDS json</c>: see <see cref="RecordDeletionRequest"/>.</summary>
+    DeleteRecords,
+
+    /// <summary><c>REGISTER-SCHEMA json</c>: see <see cref="RegisterSchemaRequest"/>.</summary>
+    RegisterSchema,
+
+    /// <summary><c>CHECK-SCHEMA json</c>: see <see cref="CheckSchemaRequest"/>.</summary>
+    CheckSchema,
+
+    /// <summary><c>COMPARE-SCHEMAS json</c>: see <see cref="CompareSchemasRequest"/>.</summary>
+    CompareSchemas,
+
+    /// <summary><c>SET-COMPATIBILITY json</c>: see <see cref="SetCompatibilityRequest"/>.</summary>
+    SetCompatibility,
+
+    /// <summary><c>DELETE-SUBJECT json</c>: see <see cref="DeleteSubjectRequest"/>.</summary>
+    DeleteSubject,
 }

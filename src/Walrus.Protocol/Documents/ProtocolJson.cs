@@ -31,4 +31,8 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(TransactionDocument))]
 [JsonSerializable(typeof(SubjectListDocument))]
 [JsonSerializable(typeof(FoundSchemaDocument))]
+[JsonSerializable(typeof(RegisteredSchemaDocument))]
+[JsonSerializable(typeof(SchemaCheckDocument))]
+[JsonSerializable(typeof(SchemaDiffDocument))]
+[JsonSerializable(typeof(DeletedVersionsDocument))]
 public sealed partial class ProtocolJson : JsonSerializerContext;

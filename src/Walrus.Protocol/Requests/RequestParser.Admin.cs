@@ -11,7 +11,8 @@ public static partial class RequestParser
     /// <summary>Parses the JSON argument of one of the <see cref="AdminCommands"/>. Never throws on malformed input.</summary>
     public static Request ParseAdmin(RequestKind kind, in ReadOnlySequence<byte> json)
     {
-        int bytesMax = kind == RequestKind.ImportSchema ? 2 * Limits.SchemaBytesMax : AdminBytesMax;
+        bool hasSchema = kind is RequestKind.ImportSchema or RequestKind.RegisterSchema or RequestKind.CheckSchema;
+        int bytesMax = hasSchema ? 2 * Limits.SchemaBytesMax : AdminBytesMax;
         if (json.Length > bytesMax)
         {
             return InvalidAdmin(kind, $"the argument is longer than {bytesMax} bytes");
@@ -43,6 +44,7 @@ public static partial class RequestParser
         GroupDetailsRequest describe => describe.Topic,
         ResetOffsetsRequest reset => reset.Topic,
         DeleteOffsetsRequest delete => delete.Topic,
+        RecordDeletionRequest delete => delete.Topic,
         CompactTopicRequest compact => compact.Topic,
         _ => null,
     };

@@ -8,7 +8,7 @@ namespace Walrus.Schemas;
 /// <summary>
 /// Converts Avro's binary encoding to human-readable JSON: unions are unwrapped, bytes are base64, and times are ISO 8601.
 /// </summary>
-internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
+internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into, bool namesBranches)
 {
     /// <summary>Decodes a whole key or value. Confluent's serializers write top-level <c>bytes</c> without a length prefix.</summary>
     public void DecodePayload(AvroType root)
@@ -53,7 +53,7 @@ internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
                 into.WriteStringValue(type.Symbols.GetAt(ReadIndex(type.Symbols.Count, type)).Key);
                 break;
             case AvroKind.Union:
-                Decode(type.Members[ReadIndex(type.Members.Count, type)]);
+                DecodeUnion(type);
                 break;
             case AvroKind.Array:
                 into.WriteStartArray();
@@ -76,6 +76,23 @@ internal sealed class AvroDecoder(PayloadReader from, Utf8JsonWriter into)
                 into.WriteEndObject();
                 break;
         }
+    }
+
+    private void DecodeUnion(AvroType union)
+    {
+        AvroType branch = union.Members[ReadIndex(union.Members.Count, union)];
+        bool isEvident =
+            branch.Kind == AvroKind.Null || union.Members is [_] or [{ Kind: AvroKind.Null }, _] or [_, { Kind: AvroKind.Null }];
+        if (!namesBranches || isEvident)
+        {
+            Decode(branch);
+            return;
+        }
+
+        into.WriteStartObject();
+        into.WritePropertyName(branch.ToString());
+        Decode(branch);
+        into.WriteEndObject();
     }
 
     private int ReadIndex(int count, AvroType type) =>

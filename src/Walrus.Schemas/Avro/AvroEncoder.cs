@@ -79,30 +79,44 @@ internal sealed class AvroEncoder(SchemaBudget budget)
     private SchemaProblem? WriteUnion(AvroType type, JsonElement value, SchemaPath path)
     {
         budget.Spend(type.Members.Count);
-        IEnumerable<(int Index, JsonElement Value)> candidates =
-            type.Members.Index().OrderBy(branch => _isInDefault ? 0 : RankOf(branch.Item)).Select(branch => (branch.Index, value));
+        (int start, SchemaProblem? deepest) = (_bytes.Count, null);
         if (!_isInDefault && value.ValueKind == JsonValueKind.Object && value.GetPropertyCount() == 1)
         {
             JsonProperty only = value.EnumerateObject().First();
-            candidates = type.Members.Index().Where(branch => only.NameEquals(branch.Item.ToString()))
-                .Select(branch => (branch.Index, only.Value)).Concat(candidates);
+            if (type.Members.Index().Any(branch => only.NameEquals(branch.Item.ToString()) && TryWrite(branch.Index, only.Value)))
+            {
+                return null;
+            }
         }
 
-        int start = _bytes.Count;
-        SchemaProblem? deepest = null;
-        foreach ((int index, JsonElement member) in candidates)
+        AvroType? chosen = null;
+        foreach ((int index, AvroType branch) in type.Members.Index().OrderBy(one => _isInDefault ? 0 : RankOf(one.Item)))
+        {
+            // Two records or enums can have the same JSON and different meanings, such as Created and Cancelled.
+            bool isRival = !_isInDefault && branch.Kind == chosen?.Kind;
+            if ((chosen is null || isRival) && TryWrite(index, value))
+            {
+                chosen = chosen is null
+                    ? branch
+                    : throw new SchemaProblem(path, $"the value fits {chosen} and {branch}: write {{\"TYPE\": value}}").ToException();
+                start = _bytes.Count;
+            }
+        }
+
+        return chosen is null ? deepest ?? SchemaProblem.Expected(path, AvroScalars.Describe(type), value) : null;
+
+        bool TryWrite(int index, JsonElement member)
         {
             _bytes.AddZigzag(index);
             if (Write(type.Members[index], member, path) is not { } problem)
             {
-                return null;
+                return true;
             }
 
             CollectionsMarshal.SetCount(_bytes, start);
             deepest = problem.Path.Depth > (deepest?.Path ?? path).Depth ? problem : deepest;
+            return false;
         }
-
-        return deepest ?? SchemaProblem.Expected(path, AvroScalars.Describe(type), value);
     }
 
     private SchemaProblem? WriteBlock<T>(T[] items, Func<T, SchemaProblem?> write)

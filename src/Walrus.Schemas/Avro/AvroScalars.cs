@@ -15,7 +15,13 @@ internal static class AvroScalars
     public static long? Integer(AvroType type, JsonElement value)
     {
         BigInteger? number = JsonText.AsString(value) is { } text ? Time(type, text) : JsonScalars.Scaled(JsonScalars.TextOf(value));
-        return number?.GetBitLength() < (type.Kind == AvroKind.Int ? 32 : 64) ? (long?)number : null;
+        bool isOutsideTheDay = type.LogicalType switch
+        {
+            "time-millis" => number < 0 || number >= TimeSpan.MillisecondsPerDay,
+            "time-micros" => number < 0 || number >= TimeSpan.MicrosecondsPerDay,
+            _ => false,
+        };
+        return !isOutsideTheDay && number?.GetBitLength() < (type.Kind == AvroKind.Int ? 32 : 64) ? (long?)number : null;
     }
 
     public static byte[]? Bytes(AvroType type, JsonElement value)

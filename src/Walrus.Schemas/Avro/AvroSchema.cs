@@ -48,8 +48,8 @@ internal sealed class AvroSchema : Schema
     private protected override ProblemList Compare(Schema writer, SchemaBudget budget) =>
         new AvroCompatibility(budget).Check(_root, ((AvroSchema)writer)._root, new SchemaPath(null, _root.ToString()));
 
-    private protected override void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into) =>
-        new AvroDecoder(new PayloadReader(payload), into).DecodePayload(_root);
+    private protected override void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into, bool namesBranches) =>
+        new AvroDecoder(new PayloadReader(payload), into, namesBranches).DecodePayload(_root);
 
     private protected override byte[] Encode(JsonElement value, string? messageType, SchemaBudget budget) =>
         new AvroEncoder(budget).EncodePayload(_root, value);

@@ -24,6 +24,8 @@ public abstract class Schema
     /// </summary>
     public string? Defect { get; private protected init; }
 
+    private protected virtual bool HasMessageTypes => false;
+
     /// <summary>The base64 <c>FileDescriptorProto</c> of a Protobuf schema without a defect. Otherwise null.</summary>
     public virtual string? Serialize() => null;
 
@@ -56,7 +58,15 @@ public abstract class Schema
     }
 
     /// <summary>Decodes a payload to compact UTF-8 JSON. On failure, returns false and sets <paramref name="problem"/>.</summary>
-    public bool TryDecode(ReadOnlyMemory<byte> payload, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? problem)
+    public bool TryDecode(ReadOnlyMemory<byte> payload, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? problem) =>
+        TryDecode(payload, namesBranches: false, out json, out problem);
+
+    /// <summary>
+    /// Decodes a payload. With <paramref name="namesBranches"/>, an Avro union of several types besides null is written as
+    /// <c>{"type": value}</c>, so that encoding selects the same branch.
+    /// </summary>
+    public bool TryDecode(
+        ReadOnlyMemory<byte> payload, bool namesBranches, out ReadOnlyMemory<byte> json, [NotNullWhen(false)] out string? problem)
     {
         ArrayBufferWriter<byte> bytes = new();
         using Utf8JsonWriter writer = JsonText.CreateWriter(bytes);
@@ -67,7 +77,7 @@ public abstract class Schema
                 throw new SchemaException($"the payload exceeds {Limits.DecodedBytesMax} bytes");
             }
 
-            Decode(payload, writer);
+            Decode(payload, writer, namesBranches);
             JsonText.CheckLimits(writer);
             writer.Flush();
             (json, problem) = (bytes.WrittenMemory, null);
@@ -81,7 +91,7 @@ public abstract class Schema
     }
 
     /// <summary>
-    /// Encodes UTF-8 JSON, in the form that <see cref="TryDecode"/> returns, as a payload. On failure, <paramref name="problem"/> begins
+    /// Encodes UTF-8 JSON, in the form that decoding returns, as a payload. On failure, <paramref name="problem"/> begins
     /// with the path of the field that does not fit. <paramref name="messageType"/> selects a Protobuf message; null selects the first.
     /// </summary>
     public bool TryEncode(
@@ -92,7 +102,7 @@ public abstract class Schema
     {
         try
         {
-            SchemaException.Require(messageType is null || this is ProtobufSchema, "only a Protobuf schema has message types");
+            SchemaException.Require(messageType is null || HasMessageTypes, "only a Protobuf schema has message types");
             (payload, problem) = (Encode(JsonText.ParseValue(json), messageType, new SchemaBudget()), null);
             return true;
         }
@@ -111,7 +121,7 @@ public abstract class Schema
 
     private protected abstract ProblemList Compare(Schema writer, SchemaBudget budget);
 
-    private protected abstract void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into);
+    private protected abstract void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into, bool namesBranches);
 
     private protected abstract byte[] Encode(JsonElement value, string? messageType, SchemaBudget budget);
 }

@@ -10,6 +10,8 @@ internal sealed class ProtobufSchema(string text, string identity, ProtoFile? fi
 {
     public override string Identity => identity;
 
+    private protected override bool HasMessageTypes => true;
+
     private ProtoFile File => file ?? throw new SchemaException(Defect!);
 
     public static ProtobufSchema Parse(string text, List<(string Name, string Text)> dependencies, bool normalizes, SchemaBudget budget)
@@ -73,7 +75,7 @@ internal sealed class ProtobufSchema(string text, string identity, ProtoFile? fi
     private protected override ProblemList Compare(Schema writer, SchemaBudget budget) =>
         new ProtobufCompatibility(File, ((ProtobufSchema)writer).File, budget).Check();
 
-    private protected override void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into)
+    private protected override void Decode(ReadOnlyMemory<byte> payload, Utf8JsonWriter into, bool namesBranches)
     {
         SchemaException.Require(File.Messages.Count > 0, "the schema defines no message type");
         PayloadReader from = new(payload);

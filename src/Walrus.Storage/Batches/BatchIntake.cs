@@ -53,6 +53,9 @@ public readonly record struct IntakeRules()
 
     /// <summary>The timestamp to assign to all entries, as with Kafka's LogAppendTime. Null keeps the producer's timestamps.</summary>
     public EntryTimestamp? AppendTime { get; init; }
+
+    /// <summary>Is called for each entry until it returns false. It lets the caller check more without decompressing again.</summary>
+    public EntryPredicate? Visitor { get; init; }
 }
 
 /// <summary>The result of validating a batch.</summary>
@@ -150,6 +153,11 @@ public sealed class BatchIntake : IDisposable
         if (reader.IsMalformed || fault != IntakeFault.None)
         {
             return new IntakeResult(reader.IsMalformed ? IntakeFault.Entries : fault, default, rejected ?? []);
+        }
+
+        if (rules.Visitor is { } visit)
+        {
+            _ = BatchFilter.Scan(plain, visit);
         }
 
         if (rules.AppendTime is { } now)

@@ -1,5 +1,6 @@
 using System.Text;
 using Walrus.Broker.Frontends.Http.Api;
+using Walrus.Protocol;
 using Walrus.Storage;
 
 namespace Walrus.Node.Tests.Http;
@@ -37,6 +38,6 @@ public sealed class EntryFormatterTests
             Key = "key-1"u8.ToArray(),
             Headers = [new EntryHeader("empty", null), new EntryHeader("trace", "t-7"u8.ToArray())],
         };
-        new EntryFilter(sought).Matches(entry).ShouldBe(isThere);
+        new EntryFilter(new RecordFilter(sought, RecordParts.All)).Matches(entry).ShouldBe(isThere);
     }
 }

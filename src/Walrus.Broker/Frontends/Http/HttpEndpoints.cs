@@ -67,10 +67,9 @@ internal sealed class HttpEndpoints(
             return;
         }
 
-        if (!await login.Value.MayDescribeAsync(context))
+        if (await login.Value.AuthorizeMetricsAsync(context) is { } denial)
         {
-            await WriteAsync(context, context.Response.StatusCode, PlainText,
-                "log in as a user with the describe permission on the cluster\n");
+            await WriteAsync(context, context.Response.StatusCode, PlainText, denial + "\n");
             return;
         }
 

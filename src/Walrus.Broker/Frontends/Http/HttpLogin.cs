@@ -13,16 +13,16 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
     private const string Basic = "Basic ";
     private const string CookieName = "walrus";
 
-    /// <summary>Whether the client has the Describe permission on the cluster. If not, sets the response status to 401 or 403.</summary>
-    public async ValueTask<bool> MayDescribeAsync(HttpContext context)
+    /// <summary>Returns null if the client may read the metrics. Otherwise sets the status 401 or 403, and returns the reason.</summary>
+    public async ValueTask<string?> AuthorizeMetricsAsync(HttpContext context)
     {
         ClientSession session = await SessionOfAsync(context);
         if (security.Authorizer.ShowsCluster(session))
         {
-            return true;
+            return null;
         }
 
-        security.Audit.Rejected(session, "read the metrics");
+        security.Audit.Rejected(session, session.IsSecure ? "read the metrics" : "read the metrics: a login needs TLS");
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
         if (security.Authorizer.NeedsLogin(session))
         {
@@ -30,7 +30,9 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
             context.Response.Headers.WWWAuthenticate = "Basic realm=\"walrus\"";
         }
 
-        return false;
+        return session.IsSecure
+            ? "log in as a user with the describe permission on the cluster"
+            : "the metrics need a login, which this node accepts only over TLS: use https, and start the node with --certs-dir";
     }
 
     /// <summary>Authenticates a request by its Authorization header, else its cookie, else its client certificate.</summary>

@@ -59,7 +59,6 @@ internal sealed class RegistryEndpoints(
         (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[1..]);
         ApiCall call =
             new() { Method = context.Request.Method, Path = path, Query = QueryHelpers.ParseQuery(query), Session = session, Body = body };
-        return await new RegistryHandler(services.Value.Schemas, security.Value, call, options.SchemaRegistry == ConsoleMode.ReadOnly)
-            .HandleAsync();
+        return await new RegistryHandler(services.Value.Schemas, security.Value, call).HandleAsync();
     }
 }

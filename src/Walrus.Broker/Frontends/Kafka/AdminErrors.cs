@@ -16,7 +16,7 @@ internal static class AdminErrors
         MetadataError.InternalTopic => KafkaError.InvalidTopic,
         MetadataError.PartitionCountDiffers => KafkaError.TopicAlreadyExists,
         MetadataError.InvalidPartitionCount => KafkaError.InvalidPartitions,
-        MetadataError.TooManyTopics or MetadataError.TooManySegments => KafkaError.PolicyViolation,
+        MetadataError.TooManyTopics or MetadataError.TooManySegments or MetadataError.TopicProtected => KafkaError.PolicyViolation,
         MetadataError.InvalidConfiguration => KafkaError.InvalidConfig,
         // These conflicts are transient, so the client should retry.
         MetadataError.ConfigurationChanged or MetadataError.UnknownNode or MetadataError.NodeNotActive or MetadataError.StaleIncarnation =>

@@ -1,3 +1,4 @@
+using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
@@ -39,6 +40,8 @@ internal sealed class KafkaDispatcher
         }
     }
 
+    public AuditLog? Audit { get; init; }
+
     /// <inheritdoc cref="IKafkaHandler.HandleAsync"/>
     public ValueTask<KafkaReply> HandleAsync(KafkaCall call) => call.Fields switch
     {
@@ -47,8 +50,16 @@ internal sealed class KafkaDispatcher
         ApiVersionsRequest { HasValidNames: false } =>
             new ValueTask<KafkaReply>(new KafkaReply(new ApiVersionsResponse(KafkaError.InvalidRequest, []))),
         ApiVersionsRequest request => new ValueTask<KafkaReply>(ListVersions(request, call)),
+        not (ProduceRequest or FetchRequest or OffsetCommitRequest { Member.Generation: >= 0 }) when Audit is { } audit =>
+            HandleAsync(call, audit),
         _ => _handlers[call.Header.Range.Key].HandleAsync(call),
     };
+
+    private async ValueTask<KafkaReply> HandleAsync(KafkaCall call, AuditLog audit)
+    {
+        using AuditScope scope = audit.Begin(call.Session);
+        return await _handlers[call.Header.Range.Key].HandleAsync(call);
+    }
 
     private KafkaReply ListVersions(ApiVersionsRequest request, KafkaCall call)
     {

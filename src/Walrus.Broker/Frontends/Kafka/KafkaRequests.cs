@@ -28,11 +28,13 @@ internal static class KafkaRequests
         TimeProvider time)
     {
         KafkaContext context = new(node.View, services.Log, node.Data, time, options);
-        return new KafkaAuthorizer(CreateDispatcher(context, shutdown, () => node.Group.Status), context, security, services.Access);
+        KafkaDispatcher dispatcher = CreateDispatcher(context, shutdown, () => node.Group.Status, security.Audit);
+        return new KafkaAuthorizer(dispatcher, context, security, services.Access);
     }
 
     /// <summary>The handlers, without authorization. They also serve the requests that other nodes relay.</summary>
-    public static KafkaDispatcher CreateDispatcher(KafkaContext context, ControlledShutdown shutdown, Func<RaftStatus> raft)
+    public static KafkaDispatcher CreateDispatcher(
+        KafkaContext context, ControlledShutdown shutdown, Func<RaftStatus> raft, AuditLog? audit = null)
     {
         Brokers brokers = new(context);
         TopicCreation creation = new(context);
@@ -51,10 +53,10 @@ internal static class KafkaRequests
             new FindCoordinatorHandler(context, brokers),
             ForGroups(new MembersHandler(context.Data.KafkaGroups)),
             ForGroups(new GroupOffsetsHandler(context, context.Data.KafkaGroups)),
-            ForGroups(new GroupsHandler(context.Data.KafkaGroups)),
+            ForGroups(new GroupsHandler(context.Data.KafkaGroups, new GroupAudit(context))),
             ForTransactions(new TransactionsHandler(context)),
             ForTransactions(new TransactionAdminHandler(context)),
-        ], KafkaAuthorizer.Keys, context.View);
+        ], KafkaAuthorizer.Keys, context.View) { Audit = audit };
         context.Data.KafkaRelay.Serve(new RelayTarget(dispatcher));
         return dispatcher;
 

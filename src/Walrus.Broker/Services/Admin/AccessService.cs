@@ -13,8 +13,8 @@ internal sealed class AccessService(
 {
     private readonly ConditionalUpdater _updater = new(view, metadata, catchUp, MetadataError.AccessChanged);
 
-    /// <summary>Applies a patch from the native protocol or the HTTP API, and audits it.</summary>
-    public async ValueTask<BrokerError?> ApplyAsync(ClientSession session, AccessPatch patch, AuditLog audit)
+    /// <summary>Applies a patch from the native protocol or the HTTP API.</summary>
+    public async ValueTask<BrokerError?> ApplyAsync(ClientSession session, AccessPatch patch)
     {
         string? problem = null;
         BrokerError? error = await UpdateAsync(session, state =>
@@ -22,11 +22,6 @@ internal sealed class AccessService(
             (ImmutableArray<AccessChange> changes, problem) = AccessMapper.Read(patch, state.Access, state.Level);
             return problem is null ? changes : [];
         });
-        if (problem is null && error is null)
-        {
-            audit.Changed(session, AccessMapper.Describe(patch));
-        }
-
         return problem is null ? error : BrokerError.Invalid(AccessErrors.InvalidAccess(problem));
     }
 

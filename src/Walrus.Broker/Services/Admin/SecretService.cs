@@ -1,5 +1,4 @@
 using Walrus.Broker.Results;
-using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Peers;
 using Walrus.Protocol;
@@ -19,7 +18,7 @@ internal sealed class SecretService(IClusterView view, TopicLookup lookup, Metad
     /// Creates a new secret and waits for the reachable members to store it. An earlier rotation must finish first. It never substitutes
     /// for this one, because a node that was removed since then may know its secret.
     /// </summary>
-    public async ValueTask<Result<SecretRotationDocument>> RotateAsync(ClientSession session, AuditLog audit)
+    public async ValueTask<Result<SecretRotationDocument>> RotateAsync()
     {
         using CancellationTokenSource timeout = metadata.StartTimeout();
         if (await lookup.CatchUpAsync() is { } stale)
@@ -36,7 +35,6 @@ internal sealed class SecretService(IClusterView view, TopicLookup lookup, Metad
                 return error;
             }
 
-            audit.Changed(session, $"started rotation {command.Generation} of the cluster secret");
             state = await WaitForMembersAsync(timeout.Token);
         }
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
+using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Protocol;
@@ -85,6 +86,8 @@ internal sealed class RestoreService(
             {
                 return GroupAdminService.ErrorOf(place.Status, new TopicName(cursor.Topic), place.Reason);
             }
+
+            AuditScope.Current?.Record($"restored cursor {name} of {cursor.Topic}/{cursor.Partition} at offset {cursor.Position}");
         }
 
         foreach (SavedGroupDocument group in positions.Groups)
@@ -106,6 +109,8 @@ internal sealed class RestoreService(
             {
                 return GroupAdminService.ErrorOf(change, new TopicName(group.Topic));
             }
+
+            AuditScope.Current?.Record($"restored native group {name} of {group.Topic}/{group.Partition} at offset {group.Position}");
         }
 
         foreach (IGrouping<string, SavedCommitDocument> group in
@@ -147,6 +152,8 @@ internal sealed class RestoreService(
                     ? BrokerError.Invalid(SavingErrors.Invalid($"group {saved.Group}: {reason}"))
                     : BrokerError.Unavailable($"no coordinator responded for group {saved.Group}; retry later");
             }
+
+            AuditScope.Current?.Record($"restored the configs of group {saved.Group}: {string.Join(", ", saved.Configs)}");
         }
 
         return null;

@@ -64,13 +64,21 @@ internal sealed class ConsumerGroupService(
             return BrokerError.Invalid(GroupErrors.InvalidGroupName(request.Group));
         }
 
-        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> targets = GroupAdminService.CheckName(name, view.State.Level)
+        Result<GroupDetailDocument[]> current = GroupAdminService.CheckName(name, view.State.Level)
             ?? await CheckTimeUnitAsync(topic, request)
-            ?? await offsets.ResolveAsync(topic, request.To, request.Partitions);
-        Result<GroupDetailDocument[]> current = targets.Error ?? (request.Kind == GroupKind.Native
-            ? await DescribeNativeAsync(topic, name)
-            : await DescribeKafkaAsync(request.Group, other => other == topic));
-        BrokerError? error = current.Error
+            ?? (request.Kind == GroupKind.Native
+                ? await DescribeNativeAsync(topic, name)
+                : await DescribeKafkaAsync(request.Group, other => other == topic));
+        if (current.Error is { } unknown)
+        {
+            return unknown;
+        }
+
+        Dictionary<int, long?> previous =
+            current.Value.SelectMany(static group => group.Offsets).ToDictionary(static at => at.Partition, static at => at.Offset);
+        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> targets =
+            await offsets.ResolveAsync(topic, request.To, request.Partitions, previous);
+        BrokerError? error = targets.Error
             ?? (current.Value is [{ Members.Count: > 0 }] ? KafkaGroupClient.ErrorOf(request.Group, KafkaError.NonEmptyGroup)
                 : request.DryRun ? null
                 : request.Kind == GroupKind.Native
@@ -81,8 +89,6 @@ internal sealed class ConsumerGroupService(
             return error;
         }
 
-        Dictionary<int, long?> previous =
-            current.Value.SelectMany(static group => group.Offsets).ToDictionary(static at => at.Partition, static at => at.Offset);
         return new OffsetsDocument(
             [.. targets.Value.Offsets.Select(at => at with { Previous = previous.GetValueOrDefault(at.Partition) })]);
 
@@ -232,7 +238,7 @@ internal sealed class ConsumerGroupService(
             ]);
     }
 
-    private async Task<GroupOffsetDocument> AddLagAsync(GroupOffsetDocument row)
+    public async Task<GroupOffsetDocument> AddLagAsync(GroupOffsetDocument row)
     {
         if (log.Lookup.Find(new TopicName(row.Topic)) is not { } topic || (uint)row.Partition >= topic.Partitions.Length
             || await log.Fetch.FindEndAsync(topic.PartitionId(row.Partition), CancellationToken.None) is not { Value: var end })

@@ -1,4 +1,5 @@
 using Walrus.Broker.Results;
+using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Protocol;
 
@@ -85,7 +86,9 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
     public async ValueTask<BrokerError?> DeleteAsync(TopicName name, CursorName group)
     {
         TopicSearch search = await topics.FindAsync(name);
-        return search.Topic is { } topic ? ErrorOf(await groups.DeleteAsync(topic.Id, group, CancellationToken.None), name) : search.Error;
+        return search.Topic is { } topic ? await AuditAsync(topic, group, positions: null, SendAsync) : search.Error;
+
+        async ValueTask<BrokerError?> SendAsync() => ErrorOf(await groups.DeleteAsync(topic.Id, group, CancellationToken.None), name);
     }
 
     public async ValueTask<BrokerError?> SeekAsync(TopicName name, GroupRequest group)
@@ -139,7 +142,37 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
     }
 
     /// <summary>Sets the group's position in each listed partition, one after another.</summary>
-    public async ValueTask<BrokerError?> MoveAsync(TopicMetadata topic, CursorName group, (int Partition, Offset Offset)[] positions)
+    public ValueTask<BrokerError?> MoveAsync(TopicMetadata topic, CursorName group, (int Partition, Offset Offset)[] positions) =>
+        AuditAsync(topic, group, positions, () => SeekEachAsync(topic, group, positions));
+
+    /// <summary>Runs a change that moves a group to <paramref name="positions"/>, or deletes it if they are null.</summary>
+    private async ValueTask<BrokerError?> AuditAsync(
+        TopicMetadata topic, CursorName group, (int Partition, Offset Offset)[]? positions, Func<ValueTask<BrokerError?>> change)
+    {
+        if (AuditScope.Current is not { } audit)
+        {
+            return await change();
+        }
+
+        GroupRpcResponse before = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
+        bool existed = before.Status != CursorStatus.Empty;
+        BrokerError? error = (existed ? ErrorOf(before, topic.Name) : null) ?? await change();
+        if (error is null or { Code: BrokerErrorCode.OutcomeUnknown } && (existed || positions is not null))
+        {
+            IEnumerable<(int Partition, Offset)> old = existed ? before.Places.Select(static at => (at.Partition.Value, at.Position)) : [];
+            string? offsets = AuditScope.Differences(
+                old.Where(at => positions?.Any(moved => moved.Partition == at.Partition) != false).Select(Name),
+                (positions ?? []).Select(Name));
+            string action = positions is null ? "deleted" : "set the offsets of";
+            audit.Record($"{action} native group {group} of {topic.Name}: {offsets ?? "no offset changed"}", isConfirmed: error is null);
+        }
+
+        return error;
+
+        (string, string?) Name((int Partition, Offset Offset) at) => ($"{topic.Name}/{at.Partition}", $"{at.Offset}");
+    }
+
+    private async ValueTask<BrokerError?> SeekEachAsync(TopicMetadata topic, CursorName group, (int Partition, Offset Offset)[] positions)
     {
         for (int index = 0; index < positions.Length; index++)
         {

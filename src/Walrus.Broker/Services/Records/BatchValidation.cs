@@ -12,4 +12,7 @@ internal readonly record struct BatchValidation(IntakeFault Fault, string? Reaso
 
     /// <summary>The indexes of the invalid records within the batch.</summary>
     public IReadOnlyList<int> RejectedRecords { get; init; } = [];
+
+    /// <summary>Set for a valid batch if its topic validates schema IDs. If it has a problem, the batch must not be appended.</summary>
+    public SchemaIdCheck? SchemaIds { get; init; }
 }

@@ -14,7 +14,8 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
     private const long AheadMillisecondsDefault = 3_600_000;
 
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
-    public BatchValidation Validate(TopicConfiguration topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, BatchKind alsoAllowed)
+    public BatchValidation Validate(
+        TopicConfiguration topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, BatchKind alsoAllowed, SchemaIdCheck? schemaIds)
     {
         int bytesMax = topic.Extra.MessageBytesMax ?? defaultBytesMax;
         if (batch.Length > bytesMax)
@@ -29,10 +30,11 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
         {
             AllowsTransactional = alsoAllowed == BatchKind.Transactional,
             AllowsPlaceholder = alsoAllowed == BatchKind.Placeholder,
+            Visitor = schemaIds is null ? null : schemaIds.Add,
         };
         IntakeResult result = intake.Take(batch, rules);
         return result.Fault == IntakeFault.None
-            ? new BatchValidation(IntakeFault.None, null) { Batch = result.Batch, AppendTime = rules.AppendTime }
+            ? new BatchValidation(IntakeFault.None, null) { Batch = result.Batch, AppendTime = rules.AppendTime, SchemaIds = schemaIds }
             : new BatchValidation(result.Fault, Describe(result.Fault)) { RejectedRecords = [.. result.Refused] };
     }
 

@@ -7,6 +7,9 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
+/// <summary>A well-formed native or HTTP batch, with its partition and the result of its schema ID check.</summary>
+internal readonly record struct PreparedBatch(PartitionId Partition, BatchAppend Append, SchemaIdCheck? SchemaIds);
+
 /// <summary>
 /// Appends records. Every append method submits its records to the partition router before its first await, so records are stored in call
 /// order.
@@ -61,12 +64,25 @@ internal sealed class ProduceService(
 
     /// <summary>Appends one value to the next partition in round-robin order.</summary>
     public ValueTask<RoutedAppend> AppendValueAsync(TopicMetadata topic, in ReadOnlySequence<byte> value) =>
-        router.AppendAsync(topic.PartitionId(_valueRotation.Next(topic)), value);
+        CheckValues(topic, [(int)value.Length], value) is { Problem: not null } failed
+            ? RejectAsync(failed)
+            : router.AppendAsync(topic.PartitionId(_valueRotation.Next(topic)), value);
 
     /// <summary>Appends the values of an idempotent native producer.</summary>
     public ValueTask<RoutedAppend> AppendValuesAsync(
-        PartitionId partition, in ProducerStamp producer, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
-        router.AppendAsync(partition, producer, lengths, values);
+        TopicMetadata topic, int partition, in ProducerStamp producer, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
+        CheckValues(topic, lengths, values) is { Problem: not null } failed
+            ? RejectAsync(failed)
+            : router.AppendAsync(topic.PartitionId(partition), producer, lengths, values);
+
+    /// <summary>
+    /// Returns the outcome for records that have failed their schema ID check. It is retriable if this node's registry may have been
+    /// stale, because a serializer can register its schema at another node a moment before.
+    /// </summary>
+    public async ValueTask<RoutedAppend> RejectAsync(SchemaIdCheck failed) =>
+        failed.Revision is { } revision && (!await topics.TryCatchUpAsync() || view.State.Schemas.Revision != revision)
+            ? new RoutedAppend(RoutingOutcome.Unavailable, default, "this node does not know the record's schema ID yet; retry")
+            : new RoutedAppend(RoutingOutcome.Failed, default, BatchTexts.Invalid(failed.Problem!));
 
     /// <inheritdoc cref="BatchValidator.Validate"/>
     public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, bool isFromKafka) =>
@@ -74,10 +90,11 @@ internal sealed class ProduceService(
             topic.Configuration,
             batch,
             defaultBytesMax,
-            view.State.Level < FormatLevel.Two ? BatchKind.Plain : isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder);
+            view.State.Level < FormatLevel.Two ? BatchKind.Plain : isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder,
+            StartSchemaIdCheck(topic));
 
     /// <summary>Validates a native or HTTP batch, and chooses its partition if the client did not.</summary>
-    public Result<(PartitionId Partition, BatchAppend Append)> Prepare(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch)
+    public Result<PreparedBatch> Prepare(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch)
     {
         if (partition != Request.AnyPartition && (uint)partition >= topic.Partitions.Length)
         {
@@ -99,10 +116,12 @@ internal sealed class ProduceService(
         }
 
         int chosen = partition == Request.AnyPartition ? Choose(topic, validation.Batch.Bytes) : partition;
-        return (topic.PartitionId(chosen), new BatchAppend(validation.Batch with { Gap = gap }, AckPolicy.Quorum));
+        BatchAppend append = new(validation.Batch with { Gap = gap }, AckPolicy.Quorum);
+        return new PreparedBatch(topic.PartitionId(chosen), append, validation.SchemaIds);
     }
 
-    public ValueTask<RoutedAppend> AppendBatchAsync(PartitionId partition, in BatchAppend append) => router.AppendAsync(partition, append);
+    public ValueTask<RoutedAppend> AppendBatchAsync(in PreparedBatch batch) =>
+        batch.SchemaIds is { Problem: not null } failed ? RejectAsync(failed) : router.AppendAsync(batch.Partition, batch.Append);
 
     /// <summary>
     /// Appends a batch. If this node loses the cluster or its followers meanwhile, returns an unknown outcome at once. The client can then
@@ -135,6 +154,26 @@ internal sealed class ProduceService(
 
     /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
     public bool IsCutOffFrom(PartitionId partition) => view.State.FindPartition(partition) is { } metadata && view.IsCutOffFrom(metadata);
+
+    private SchemaIdCheck? StartSchemaIdCheck(TopicMetadata topic) =>
+        topic.Configuration.Extra.ValidatesSchemaIds ? new SchemaIdCheck(topic, view.State.Schemas) : null;
+
+    private SchemaIdCheck? CheckValues(TopicMetadata topic, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values)
+    {
+        if (StartSchemaIdCheck(topic) is not { } check)
+        {
+            return null;
+        }
+
+        ReadOnlySpan<byte> rest = values.IsSingleSegment ? values.FirstSpan : values.ToArray();
+        foreach (int length in lengths)
+        {
+            check.Add(rest[..length]);
+            rest = rest[length..];
+        }
+
+        return check;
+    }
 
     private bool LacksFollowers(PartitionId partition, AckPolicy acks) =>
         acks == AckPolicy.Quorum && view.State.FindPartition(partition)?.Last is { } last

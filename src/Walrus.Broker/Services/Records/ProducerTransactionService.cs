@@ -1,5 +1,6 @@
 using Walrus.Broker.Faults;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Security;
 using Walrus.Kafka;
 using Walrus.Kafka.Transactions;
 
@@ -12,13 +13,34 @@ internal sealed class ProducerTransactionService(IDataPlane data, ProduceService
 
     /// <summary>Assigns the producer ID and epoch of a transactional ID, which fences its earlier producers.</summary>
     public Task<TransactionResult> InitializeAsync(
-        string id, InitProducerIdRequest request, Guid connection, CancellationToken stopWaiting) =>
-        RunAsync(
-            id,
-            connection,
-            (table, call) => table.Initialize(id, request.Timeout, request.Producer, call),
-            awaitsMarkers: false,
-            stopWaiting);
+        string id, InitProducerIdRequest request, Guid connection, CancellationToken stopWaiting)
+    {
+        TransactionState? aborted = null;
+        Task<TransactionResult> initializing = RunAsync(id, connection, Initialize, awaitsMarkers: false, stopWaiting);
+        return AuditScope.Current is { } scope ? AuditAsync(scope, initializing) : initializing;
+
+        TransactionResult Initialize(TransactionTable table, TransactionCall call)
+        {
+            TransactionState? before = table.Find(id);
+            TransactionResult result = table.Initialize(id, request.Timeout, request.Producer, call);
+            aborted ??= before?.Phase == TransactionPhase.Ongoing && table.Find(id)?.Phase != TransactionPhase.Ongoing ? before : null;
+            return result;
+        }
+
+        // Every front end aborts a transaction by fencing its producer.
+        async Task<TransactionResult> AuditAsync(AuditScope audit, Task<TransactionResult> running)
+        {
+            TransactionResult result = await running;
+            if (aborted is { Producer: var producer })
+            {
+                audit.Record(
+                    $"aborted the open transaction of {id}, and fenced producer {producer.Id} with epoch {producer.Epoch}",
+                    isConfirmed: result.Error is KafkaError.None or KafkaError.ConcurrentTransactions);
+            }
+
+            return result;
+        }
+    }
 
     /// <summary>Adds partitions or a consumer group to the producer's transaction.</summary>
     public Task<TransactionResult> AddAsync(

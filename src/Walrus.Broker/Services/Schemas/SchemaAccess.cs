@@ -57,6 +57,22 @@ internal sealed class SchemaAccess(Authorizer authorizer, ClientSession session)
         Shows(at.Subject) || table.ReferrersOf(at).Any(id => Shows(table, id))
             ? null : authorizer.Deny(session, $"read subject {at.Subject}");
 
+    /// <summary>Builds a client's schema. A reference without a version means the latest. The client must be allowed to read it.</summary>
+    public Result<SchemaContent> Resolve(
+        SchemaTable table, string? type, string text, IEnumerable<(string? Name, string? Subject, int? Version)> references)
+    {
+        SchemaReference[] resolved =
+        [
+            .. from sent in references.Take(Limits.SchemaReferencesMax + 1)
+               let subject = sent.Subject ?? ""
+               let version = sent.Version > 0 ? sent.Version.Value : table.Subject(subject).Numbers(includesDeleted: false).LastOrDefault()
+               select new SchemaReference(sent.Name ?? "", new SubjectVersion(subject, version)),
+        ];
+        return resolved.Select(one => AuthorizeRead(table, one.Target)).FirstOrDefault(static denied => denied is not null)
+            ?? SchemaQueries.Parse<SchemaType>(type, RegistryError.InvalidSchema)
+                .Map(given => new SchemaContent(given ?? SchemaType.Avro, text, [.. resolved]));
+    }
+
     private static string TopicOf(string subject) =>
         subject.EndsWith("-value", StringComparison.Ordinal) ? subject[..^"-value".Length]
         : subject.EndsWith("-key", StringComparison.Ordinal) ? subject[..^"-key".Length]

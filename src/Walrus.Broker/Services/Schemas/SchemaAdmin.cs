@@ -27,7 +27,7 @@ internal sealed class SchemaAdmin(SchemaService schemas, SchemaAccess access)
         Result<SchemaType?> type = Parse<SchemaType>(request.Schema.Type, RegistryError.InvalidSchema);
         if (type.Error is not null || request.Schema.References.Contains(null))
         {
-            return ForNative(type.Error ?? BrokerError.Of(RegistryError.InvalidSchema, "a reference is null"));
+            return type.Error ?? BrokerError.Of(RegistryError.InvalidSchema, "a reference is null");
         }
 
         SchemaContent content = new(
@@ -42,14 +42,14 @@ internal sealed class SchemaAdmin(SchemaService schemas, SchemaAccess access)
             IsDeleted = request.Version.Deleted,
             Guid = request.Schema.Guid,
         };
-        return ForNative((await schemas.UpdateAsync(table => SchemaPlans.Restore(table, registration))).Error);
+        return (await schemas.UpdateAsync(table => SchemaPlans.Restore(table, registration))).Error;
     }
 
     public async ValueTask<BrokerError?> ImportAsync(ImportSchemaSettingsRequest request)
     {
         Result<CompatibilityLevel?> level = Parse<CompatibilityLevel>(request.Settings.Compatibility, RegistryError.InvalidLevel);
         Result<SchemaMode?> mode = Parse<SchemaMode>(request.Settings.Mode, RegistryError.InvalidMode);
-        return ForNative(level.Error ?? mode.Error ?? (await schemas.UpdateAsync(Plan)).Error);
+        return level.Error ?? mode.Error ?? (await schemas.UpdateAsync(Plan)).Error;
 
         Result<SchemaPlan<SchemaSettings>> Plan(SchemaTable table) => SchemaPlans
             .Configure(table, request.Subject,
@@ -57,10 +57,6 @@ internal sealed class SchemaAdmin(SchemaService schemas, SchemaAccess access)
             .Map(plan => request.NextId > table.NextId
                 ? plan with { Changes = plan.Changes.Add(new ReserveSchemaIds(request.NextId.Value)) } : plan);
     }
-
-    /// <summary>Prefixes a registry error with "invalid request", because native clients classify an error by its first words.</summary>
-    private static BrokerError? ForNative(BrokerError? error) =>
-        error?.RegistryCode is null ? error : BrokerError.Invalid($"invalid request: {error.Message}");
 
     private static SubjectListDocument ListOf(SchemaTable table, Func<string, bool> shows) => new(
         table.NextId,

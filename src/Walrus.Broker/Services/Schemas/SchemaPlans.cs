@@ -92,7 +92,7 @@ internal static class SchemaPlans
         return subject.Versions.IsEmpty ? SchemaQueries.UnknownSubject(name)
             : isPermanent && isLive
                 ? BrokerError.Of(
-                    RegistryError.SubjectNotSoftDeleted, $"subject '{name}' is not soft-deleted: delete it without permanent=true first")
+                    RegistryError.SubjectNotSoftDeleted, $"subject '{name}' is not soft-deleted: delete it without 'permanent' first")
             : !isPermanent && !isLive
                 ? BrokerError.Of(RegistryError.SubjectSoftDeleted, $"subject '{name}' is soft-deleted: use permanent=true to remove it")
             : Delete(table, name, [.. subject.Numbers(includesDeleted: isPermanent)], isPermanent);
@@ -105,7 +105,7 @@ internal static class SchemaPlans
         {
             (false, true) => BrokerError.Of(
                 RegistryError.VersionNotSoftDeleted,
-                $"version {at.Version} of subject '{name}' is not soft-deleted: delete it without permanent=true first"),
+                $"version {at.Version} of subject '{name}' is not soft-deleted: delete it without 'permanent' first"),
             (true, false) => BrokerError.Of(
                 RegistryError.VersionSoftDeleted,
                 $"version {at.Version} of subject '{name}' is soft-deleted: use permanent=true to remove it"),

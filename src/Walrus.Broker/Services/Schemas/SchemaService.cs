@@ -15,6 +15,8 @@ internal sealed class SchemaService(IClusterView view, MetadataUpdater metadata,
     /// <summary>This node's copy of the schema registry, which may be stale.</summary>
     public SchemaTable Local => view.State.Schemas;
 
+    public bool IsReadOnly { get; init; }
+
     public SchemaWorkspace Workspace { get; } = new();
 
     /// <summary>Runs work that parses schemas in the <see cref="Workspace"/>. Fails if its turn does not come in time.</summary>
@@ -61,6 +63,23 @@ internal sealed class SchemaService(IClusterView view, MetadataUpdater metadata,
         (SchemaTable Table, StoredSchema? Schema) Find(SchemaTable table) =>
             (table, id is { } number ? table.Schemas.GetValueOrDefault(number) : table.Find(guid.GetValueOrDefault()));
     }
+
+    /// <summary>Reads the current table in the <see cref="Workspace"/>.</summary>
+    public async ValueTask<Result<T>> ParseAsync<T>(Func<SchemaTable, Result<T>> read)
+    {
+        Result<SchemaTable> table = await ReadAsync();
+        return table.Error ?? await RunAsync(() => read(table.Value));
+    }
+
+    /// <summary>Like <see cref="UpdateAsync"/>, but applies the quotas and this node's read-only mode. Imports are exempt.</summary>
+    public ValueTask<Result<T>> ChangeAsync<T>(Func<SchemaTable, Result<SchemaPlan<T>>> plan) => UpdateAsync(table =>
+        plan(table).Then<SchemaPlan<T>>(planned =>
+        {
+            BrokerError? error = IsReadOnly && !planned.Changes.IsEmpty
+                ? BrokerError.Of(RegistryError.NotPermitted, "this node runs with --schema-registry read-only: use another node")
+                : planned.Changes.Select(change => SchemaQuota.Check(table, change)).FirstOrDefault(static full => full is not null);
+            return error is null ? planned : error;
+        }));
 
     /// <summary>Commits a plan. <paramref name="plan"/> runs again whenever the table has changed meanwhile.</summary>
     public async ValueTask<Result<T>> UpdateAsync<T>(Func<SchemaTable, Result<SchemaPlan<T>>> plan)

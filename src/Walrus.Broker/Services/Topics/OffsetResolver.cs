@@ -32,9 +32,10 @@ internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, Par
 
     /// <summary>
     /// Resolves a position to one offset per partition, clamped to that partition's range. Fails if any partition cannot be resolved.
+    /// <paramref name="current"/> has a group's committed offsets, by partition.
     /// </summary>
     public async ValueTask<Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)>> ResolveAsync(
-        TopicName name, LogPosition position, IReadOnlyList<int>? partitions)
+        TopicName name, LogPosition position, IReadOnlyList<int>? partitions, IReadOnlyDictionary<int, long?>? current = null)
     {
         Result<(TopicMetadata Topic, int[] Partitions)> selected = await SelectAsync(name, partitions);
         if (selected.Error is { } error)
@@ -43,11 +44,24 @@ internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, Par
         }
 
         (TopicMetadata topic, int[] numbers) = selected.Value;
-        PartitionOffsetDocument?[] offsets = await Task.WhenAll(numbers.Select(number => ResolveAsync(topic, number, position)));
+        if (position.Kind == LogPositionKind.Current)
+        {
+            // A shift of all partitions leaves out those that the group has never read.
+            int[] missing = [.. numbers.Where(number => current?.GetValueOrDefault(number) is null)];
+            numbers = [.. numbers.Except(missing)];
+            if (numbers.Length == 0 || (missing.Length > 0 && partitions is not null))
+            {
+                return BrokerError.Invalid(
+                    $"invalid request: there is no committed offset to shift in partition {missing[0]} of {name}; use another position");
+            }
+        }
+
+        PartitionOffsetDocument?[] offsets =
+            await Task.WhenAll(numbers.Select(number => ResolveAsync(topic, number, position, current?.GetValueOrDefault(number))));
         return offsets.Contains(null) ? BrokerError.EndUnavailable : (topic, offsets.OfType<PartitionOffsetDocument>().ToArray());
     }
 
-    private async Task<PartitionOffsetDocument?> ResolveAsync(TopicMetadata topic, int number, LogPosition position)
+    private async Task<PartitionOffsetDocument?> ResolveAsync(TopicMetadata topic, int number, LogPosition position, long? current)
     {
         // Read the end offset before searching by timestamp, so that a record that arrives during the search is not skipped.
         if (await ends.FindStableAsync(topic.PartitionId(number), CancellationToken.None) is not { } committed)
@@ -62,6 +76,7 @@ internal sealed class OffsetResolver(TopicLookup topics, CommittedEnds ends, Par
             LogPositionKind.Start => start,
             LogPositionKind.End => end - position.Value,
             LogPositionKind.Offset => position.Value,
+            LogPositionKind.Current => current + position.Value,
             _ => await reader.FindTimeAsync(topic.PartitionId(number), new EntryTimestamp(position.Value), CancellationToken.None) switch
             {
                 { Status: PartitionReadStatus.Entries } match => match.Offset.Value,

@@ -23,7 +23,9 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
     /// <summary>Returns why a client may not change a topic's settings in this way, or null. Restores skip this check.</summary>
     public string? FindConfigProblem(TopicConfiguration before, TopicConfiguration after) =>
-        TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
+        view.State.Level < FormatLevel.Three && (after.Extra.IsProtected || after.Extra.ValidatesSchemaIds)
+            ? "deletion protection and schema validation need format level 3: run `walrus-cli cluster level 3`"
+            : TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
 
     /// <summary>Lists the non-internal topics, sorted by name.</summary>
     public async ValueTask<Result<TopicMetadata[]>> ListAsync() => await topics.CatchUpAsync() is { } stale
@@ -159,7 +161,13 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         return search.Topic is { } topic ? await DeleteAsync(topic) : search.Error;
     }
 
-    public ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic) => CommitDeletionAsync(new DeleteTopic(topic.Id));
+    public async ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic)
+    {
+        BrokerError? error = await CommitDeletionAsync(new DeleteTopic(topic.Id));
+        return error?.Rejection == MetadataError.TopicProtected
+            ? error with { Message = $"invalid request: topic {topic.Name} is protected; set deletion.protection=false to delete it" }
+            : error;
+    }
 
     /// <summary>Requests compaction up to each partition's offset in <paramref name="highWatermarks"/>.</summary>
     public ValueTask<BrokerError?> CompactAsync(TopicMetadata topic, IEnumerable<long> highWatermarks) =>

@@ -147,4 +147,7 @@ public enum MetadataError
 
     /// <summary>The cluster is bound to another object store.</summary>
     OtherTier = 62,
+
+    /// <summary>The topic has <see cref="ExtraTopicSettings.DeletionProtection"/>.</summary>
+    TopicProtected = 63,
 }

@@ -20,6 +20,7 @@ public static class MetadataErrorTexts
             "this feature requires a higher format level; upgrade all nodes, then raise the format level with `walrus-cli cluster level`",
         MetadataError.AccessChanged => "users and grants were changed concurrently; try again",
         MetadataError.SecretChanged => "the cluster secret was changed concurrently; try again",
+        MetadataError.TopicProtected => "the topic is protected against deletion",
         MetadataError.SchemasChanged => "the schema registry was changed concurrently; try again",
         MetadataError.TooManySchemas => $"the schema registry holds at most {Limits.SchemaVersionsMax} versions and "
             + $"{Limits.SchemaRegistryBytesMax} bytes; permanently delete unused subjects",

@@ -20,6 +20,15 @@ public sealed record ExtraTopicSettings
     /// </summary>
     public const string PartitionerName = "partitioner";
 
+    /// <summary>The name of the setting that makes the deletion of a topic fail.</summary>
+    public const string DeletionProtection = "deletion.protection";
+
+    /// <summary>The name of Confluent's setting that requires a schema ID in each key.</summary>
+    public const string KeyValidation = "confluent.key.schema.validation";
+
+    /// <summary>The name of Confluent's setting that requires a schema ID in each value.</summary>
+    public const string ValueValidation = "confluent.value.schema.validation";
+
     private const char EndOfName = '=';
     private const char EndOfSetting = '\n';
 
@@ -34,6 +43,7 @@ public sealed record ExtraTopicSettings
         IsCompacted = policy.Contains("compact", StringComparer.Ordinal);
         Partitioner = Partitioners.Find(Find(PartitionerName));
         MessageBytesMax = int.TryParse(Find(MaxMessageBytes), CultureInfo.InvariantCulture, out int bytes) ? bytes : null;
+        ValidatesSchemaIds = Find(KeyValidation) == "true" || Find(ValueValidation) == "true";
     }
 
     /// <summary>Nothing is set.</summary>
@@ -53,6 +63,12 @@ public sealed record ExtraTopicSettings
 
     /// <summary>The topic's partitioner, or null if the topic does not set it.</summary>
     public Partitioner? Partitioner { get; }
+
+    /// <summary>True if <see cref="KeyValidation"/> or <see cref="ValueValidation"/> is on.</summary>
+    public bool ValidatesSchemaIds { get; }
+
+    /// <summary>True if <see cref="DeletionProtection"/> is on.</summary>
+    public bool IsProtected => Find(DeletionProtection) == "true";
 
     /// <summary>The names of the stored settings.</summary>
     public IEnumerable<string> Names => _values.Keys;

@@ -37,6 +37,11 @@ internal static class TopicTransitions
             return MetadataTransition.Unchanged(state, MetadataResult.Reject(MetadataError.InternalTopic) with { Topic = topic.Id });
         }
 
+        if (topic.Configuration.Extra.IsProtected && state.Level >= FormatLevel.Three)
+        {
+            return MetadataTransition.Unchanged(state, MetadataResult.Reject(MetadataError.TopicProtected) with { Topic = topic.Id });
+        }
+
         ClusterMetadata after = state with
         {
             Topics = state.Topics.Remove(topic.Id),

@@ -92,7 +92,8 @@ internal sealed class SchemaWorkload(ClusterWorld world) : IWorkload
         where T : class
     {
         ImmutableArray<Result<T>>? response = world.Any() is not { HasEntered: true } node ? null : await node.AskAsync(
-            async at => ImmutableArray.Create(await request(new SchemaService(at.View, new(at.Proposer, at.Clock), at.CatchUpAsync))),
+            async at => ImmutableArray.Create(
+                await request(new SchemaService(at.View, new(at.View, at.Proposer, at.Clock), at.CatchUpAsync))),
             world.Clock,
             RequestTimeout);
         return response is [{ Error: null } result] ? result.Value : null;

@@ -119,7 +119,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
                 bool HasVote(NodeId node) => asked.Members is { } members && GroupMembers.HasVote(members, node);
                 ClusterAdminService admin = new(
                     asked.View,
-                    new MetadataUpdater(asked.Proposer, asked.Clock),
+                    new MetadataUpdater(asked.View, asked.Proposer, asked.Clock),
                     HasVote,
                     static _ => null,
                     asked.Logs.CreateLogger("admin"));

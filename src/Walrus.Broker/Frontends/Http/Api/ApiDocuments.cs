@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Walrus.Broker.Services;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Http.Api;
@@ -108,7 +109,12 @@ internal sealed record ApiBytes(string? Text, string? Base64, int Bytes)
 /// <summary>
 /// A decoded key or value. <c>Json</c> is truncated like the raw bytes. If decoding fails, <c>Problem</c> gives the reason.
 /// </summary>
-internal sealed record ApiDecoded(int? SchemaId, string? Type, string? Json, string? Problem);
+internal sealed record ApiDecoded(int? SchemaId, string? Type, string? Json, string? Problem)
+{
+    /// <summary>The full name of a Protobuf message.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MessageType { get; init; }
+}
 
 /// <summary>A record. <c>Time</c> is its timestamp in Unix milliseconds. A tombstone has an empty <c>Value</c>.</summary>
 internal sealed record ApiEntry(
@@ -116,7 +122,7 @@ internal sealed record ApiEntry(
 
 internal sealed record ApiHeader(string Name, ApiBytes? Value);
 
-/// <summary>A record to produce. A text field takes precedence over its base64 variant.</summary>
+/// <summary>A record to produce. A text field takes precedence over its base64 variant. With a schema, it is JSON.</summary>
 internal sealed record NewEntry(
     string? Value = null,
     string? ValueBase64 = null,
@@ -124,7 +130,9 @@ internal sealed record NewEntry(
     string? KeyBase64 = null,
     IReadOnlyList<NewHeader>? Headers = null,
     int? Partition = null,
-    bool Tombstone = false);
+    bool Tombstone = false,
+    SchemaChoice? KeySchema = null,
+    SchemaChoice? ValueSchema = null);
 
 internal sealed record NewHeader(string Name, string? Value = null, string? ValueBase64 = null);
 

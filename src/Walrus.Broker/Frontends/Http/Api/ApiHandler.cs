@@ -60,8 +60,8 @@ internal sealed class ApiHandler(
                     formatter.One(runtime.View.State.FindTopic(one.Id) ?? one, options.BatchBytesMax), ApiJson.Plain.ApiTopic);
             case ["topics", var name, "entries"]:
                 TopicMetadata source = await FindAsync(call, name, RequestKind.Fetch);
-                EntryDecoder decoder =
-                    new(services.Schemas.Local, services.Schemas.Workspace, new SchemaAccess(security.Authorizer, call.Session));
+                SchemaAccess access = new(security.Authorizer, call.Session);
+                EntryDecoder decoder = new(services.Schemas.Local, services.Schemas.Workspace, access, call.Parameter("unions") == "named");
                 return ApiResponse.Of(await _entries.ReadAsync(call, source, decoder), ApiJson.Plain.ApiEntries);
             case ["groups"]:
                 Check(call, RequestKind.Topics); // Requires only a login. The list omits groups that the client may not see.
@@ -75,6 +75,9 @@ internal sealed class ApiHandler(
                 return await _mutations.ExecuteAsync(call, new SubjectListRequest(), default);
             case ["schemas", var id] when int.TryParse(id, System.Globalization.CultureInfo.InvariantCulture, out int number):
                 return await _mutations.ExecuteAsync(call, new SchemaRequest(number), default);
+            case ["schema-diff"]:
+                CompareSchemasRequest compare = new(call.Parameter("subject") ?? "", VersionOf(call, "from"), VersionOf(call, "to"));
+                return await _mutations.ExecuteAsync(call, compare, default);
             case ["access"]:
                 Check(call, RequestKind.Access);
                 return ApiResponse.Of(AccessMapper.Of(runtime.View.State.Access), ProtocolJson.Default.AccessDocument);
@@ -173,6 +176,8 @@ internal sealed class ApiHandler(
             throw new ApiException(ApiResponse.StatusOf(rejected), rejected.Message);
         }
     }
+
+    private static int? VersionOf(ApiCall call, string name) => call.Parameter(name) is null ? null : call.Number(name, 0, 0, int.MaxValue);
 
     private static TopicName Named(string name) =>
         TopicName.TryParse(name, out TopicName topic) ? topic : throw new ApiException(400, $"'{name}' is not a valid topic name");

@@ -16,10 +16,14 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     public const string PasswordNeedsTls =
         "Passwords are accepted only over TLS or from localhost: start the node with --certs-dir (docs/security.md)";
 
-    private readonly AdminRequestRouter _admin = new(services, authorizer, audit);
+    private readonly AdminRequestRouter _admin = new(services, authorizer);
 
     /// <summary>Executes a request. Returns null if no route matches.</summary>
-    public async Task<ApiResponse?> HandleAsync(ApiCall call) => (await RouteAsync(call))?.WithWarnings(call.Warnings);
+    public async Task<ApiResponse?> HandleAsync(ApiCall call)
+    {
+        using AuditScope scope = audit.Begin(call.Session);
+        return (await RouteAsync(call))?.WithWarnings(call.Warnings);
+    }
 
     private async Task<ApiResponse?> RouteAsync(ApiCall call) => (call.Method, call.Path) switch
     {
@@ -58,7 +62,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     }
 
     private async ValueTask<BrokerError?> ChangeAccessAsync(ApiCall call) => authorizer.Authorize(call.Session, RequestKind.SetAccess)
-        ?? await services.Access.ApplyAsync(call.Session, call.Read(ProtocolJson.Default.AccessPatch), audit);
+        ?? await services.Access.ApplyAsync(call.Session, call.Read(ProtocolJson.Default.AccessPatch));
 
     /// <summary>Derives the credentials on the node, because browsers offer no cryptography to pages that are served without TLS.</summary>
     private async ValueTask<BrokerError?> SetPasswordAsync(ApiCall call)
@@ -79,7 +83,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             IsAdministrator = user.IsAdministrator,
             Credentials = AccessMapper.CredentialsOf(PasswordUsers.Create(user.Name, user.Password, isAdministrator: false)),
         };
-        return await services.Access.ApplyAsync(call.Session, new AccessPatch { Users = [patch] }, audit);
+        return await services.Access.ApplyAsync(call.Session, new AccessPatch { Users = [patch] });
     }
 
     private async ValueTask<BrokerError?> CreateTopicAsync(ApiCall call)
@@ -158,9 +162,12 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             return ApiResponse.Error(400, "keys, headers and tombstones need format level 1: run `walrus-cli cluster level 1`");
         }
 
-        if (authorizer.Authorize(call.Session, RequestKind.Append, name) is { } denied)
+        Result<BatchRecord> encoded = authorizer.Authorize(call.Session, RequestKind.Append, name)
+            ?? await new EntryEncoder(services.Schemas, new(authorizer, call.Session))
+                .EncodeAsync(record, entry.KeySchema, entry.ValueSchema);
+        if (encoded.Error is { } rejection)
         {
-            return ApiResponse.Of(denied);
+            return ApiResponse.Of(rejection);
         }
 
         await services.Log.Produce.WaitForCapacityAsync();
@@ -171,7 +178,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         ValueTask<ApiResponse> AppendAsync(Result<TopicMetadata> topic) =>
             topic.Error is { } error ? new(ApiResponse.Of(error))
             : isValueOnly ? AppendValueAsync(topic.Value, value.GetValueOrDefault())
-            : AppendBatchAsync(topic.Value, entry.Partition ?? Request.AnyPartition, RecordBatchWriter.Write([record]));
+            : AppendBatchAsync(topic.Value, entry.Partition ?? Request.AnyPartition, RecordBatchWriter.Write([encoded.Value]));
     }
 
     private async ValueTask<ApiResponse> AppendValueAsync(TopicMetadata topic, ReadOnlyMemory<byte> value) =>
@@ -182,13 +189,13 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
 
     private async ValueTask<ApiResponse> AppendBatchAsync(TopicMetadata topic, int partition, ReadOnlyMemory<byte> bytes)
     {
-        Result<(PartitionId Partition, BatchAppend Append)> batch = services.Log.Produce.Prepare(topic, partition, bytes);
+        Result<PreparedBatch> batch = services.Log.Produce.Prepare(topic, partition, bytes);
         if (batch.Error is { } error)
         {
             return ApiResponse.Of(error);
         }
 
-        RoutedAppend result = await services.Log.Produce.AppendBatchAsync(batch.Value.Partition, batch.Value.Append);
+        RoutedAppend result = await services.Log.Produce.AppendBatchAsync(batch.Value);
         return Encode(topic, result, new RecordPositionDocument(batch.Value.Partition.Number.Value, result.Offset.Value));
     }
 

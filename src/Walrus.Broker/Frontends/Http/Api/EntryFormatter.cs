@@ -34,7 +34,7 @@ internal static class EntryFormatter
         decoded.SchemaId,
         decoded.Type is { } type ? SchemaQueries.WordOf(type) : null,
         decoded.Json is { } json ? Of(json.Span, bytesMax).Text : null,
-        decoded.Problem);
+        decoded.Problem) { MessageType = decoded.MessageType };
 
     /// <summary>Removes a trailing UTF-8 character that the truncation has split.</summary>
     private static ReadOnlySpan<byte> WithoutHalfRune(ReadOnlySpan<byte> bytes)

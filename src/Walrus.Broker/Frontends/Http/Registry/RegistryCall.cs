@@ -80,21 +80,11 @@ internal static class RegistryCall
     }
 
     /// <summary>Returns the schema in a request body. Fails if the client may not read one of the schemas that it references.</summary>
-    public static Result<SchemaContent> ContentIn(this RegistryBody body, SchemaTable table, SchemaAccess access)
-    {
-        Result<SchemaType?> type =
-            SchemaQueries.Parse<SchemaType>(body.SchemaType is "" ? null : body.SchemaType, RegistryError.InvalidSchema);
-        SchemaReference[] references = [.. (body.References ?? []).Take(Limits.SchemaReferencesMax + 1).Select(Resolve)];
-        return references.Select(one => access.AuthorizeRead(table, one.Target)).FirstOrDefault(static denied => denied is not null)
-            ?? type.Map(given => new SchemaContent(given ?? SchemaType.Avro, body.Schema ?? "", [.. references]));
-
-        SchemaReference Resolve(RegistryReference? sent)
-        {
-            string subject = sent?.Subject ?? "";
-            int version = sent is { Version: > 0 } ? sent.Version : table.Subject(subject).Numbers(includesDeleted: false).LastOrDefault();
-            return new SchemaReference(sent?.Name ?? "", new SubjectVersion(subject, version));
-        }
-    }
+    public static Result<SchemaContent> ContentIn(this RegistryBody body, SchemaTable table, SchemaAccess access) => access.Resolve(
+        table,
+        body.SchemaType is "" ? null : body.SchemaType,
+        body.Schema ?? "",
+        (body.References ?? []).Select(static sent => (sent?.Name, sent?.Subject, sent?.Version)));
 
     private static bool IsEmpty(JsonElement value) => value.ValueKind switch
     {

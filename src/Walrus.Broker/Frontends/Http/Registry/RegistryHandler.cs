@@ -12,7 +12,7 @@ using static Walrus.Broker.Frontends.Http.Registry.RegistryDocuments;
 namespace Walrus.Broker.Frontends.Http.Registry;
 
 /// <summary>Handles one request to the schema registry's REST API, which is Confluent's.</summary>
-internal sealed partial class RegistryHandler(SchemaService schemas, SecurityContext security, ApiCall call, bool isReadOnly)
+internal sealed partial class RegistryHandler(SchemaService schemas, SecurityContext security, ApiCall call)
 {
     private readonly SchemaAccess _access = new(security.Authorizer, call.Session);
 
@@ -64,11 +64,11 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
         ("GET", ["subjects", var subject, "versions", var version]) => await GetVersionAsync(subject, version),
         ("GET", ["subjects", var subject, "versions", var version, "referencedby"]) =>
             await ReadAsync(table => FindVersion(table, subject, version).Map(at => ListReferrers(table, at))),
-        ("POST", ["subjects", var subject]) => MayDescribe(subject) ?? await ParseAsync(table => Lookup(table, subject)),
+        ("POST", ["subjects", var subject]) => MayDescribe(subject) ?? await schemas.ParseAsync(table => Lookup(table, subject)),
         ("POST", ["subjects", var subject, "versions"]) =>
             _access.Authorize(Operation.Write, subject, "register in") ?? await RegisterAsync(subject),
         ("POST", ["compatibility", "subjects", var subject, "versions", .. { Length: <= 1 } version]) =>
-            MayDescribe(subject) ?? await ParseAsync(table => Check(table, subject, version.FirstOrDefault())),
+            MayDescribe(subject) ?? await schemas.ParseAsync(table => Check(table, subject, version.FirstOrDefault())),
         ("DELETE", ["subjects", var subject]) => MayDelete(subject) ?? await DeleteSubjectAsync(subject),
         ("DELETE", ["subjects", var subject, "versions", var version]) => MayDelete(subject) ?? await DeleteVersionAsync(subject, version),
         (_, ["config", .. { Length: <= 1 } subject]) => await ConfigAsync(subject.FirstOrDefault()),
@@ -82,32 +82,10 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
 
     private async ValueTask<Result<JsonNode>> ReadAsync(Func<SchemaTable, Result<JsonNode>> read) => (await schemas.ReadAsync()).Then(read);
 
-    /// <summary>Like <see cref="ReadAsync"/>, for a read that parses schemas.</summary>
-    private async ValueTask<Result<JsonNode>> ParseAsync(Func<SchemaTable, Result<JsonNode>> read)
-    {
-        Result<SchemaTable> table = await schemas.ReadAsync();
-        return table.Error ?? await schemas.RunAsync(() => read(table.Value));
-    }
-
     private async ValueTask<Result<T>> UpdateAsync<T>(Func<SchemaTable, Result<SchemaPlan<T>>> plan)
     {
-        bool changes = false;
-        Result<T> result = await schemas.UpdateAsync(table => plan(table).Then(planned => Admit(table, planned)));
-        if (changes && result.Error is null)
-        {
-            security.Audit.Changed(call.Session, $"the schema registry: {call.Method} /{string.Join('/', call.Path)}");
-        }
-
-        return result;
-
-        Result<SchemaPlan<T>> Admit(SchemaTable table, SchemaPlan<T> planned)
-        {
-            changes = !planned.Changes.IsEmpty;
-            BrokerError? error = changes && isReadOnly
-                ? BrokerError.Of(RegistryError.NotPermitted, "this node runs with --schema-registry read-only: use another node")
-                : planned.Changes.Select(change => SchemaQuota.Check(table, change)).FirstOrDefault(static full => full is not null);
-            return error is null ? planned : error;
-        }
+        using AuditScope scope = security.Audit.Begin(call.Session);
+        return await schemas.ChangeAsync(plan);
     }
 
     private async ValueTask<Result<JsonNode>> RegisterAsync(string subject)

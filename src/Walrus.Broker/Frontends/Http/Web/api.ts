@@ -119,7 +119,7 @@ export interface Bytes {
     base64: string | null;
     bytes: number;
     /** The decoded form. Present only if the bytes carry a schema ID or GUID. */
-    decoded?: { schema_id: number | null; type: string | null; json: string | null; problem: string | null };
+    decoded?: { schema_id: number | null; type: string | null; json: string | null; problem: string | null; message_type?: string };
 }
 export interface Entry {
     offset: number;
@@ -169,6 +169,7 @@ export interface GroupOffset {
     end: number | null;
     lag: number | null;
     member_id: string | null;
+    blocked_by?: string;
 }
 export interface GroupDetail {
     group: string;

@@ -5,6 +5,7 @@ import { GroupsPage } from "./groups.js";
 import { MessagesPage } from "./messages.js";
 import { field, link, type Frame, type Page } from "./page.js";
 import { SchemaPage, SubjectsPage } from "./schemas.js";
+import { SubjectPage } from "./subject.js";
 import { TopicPage, TopicsPage } from "./topics.js";
 import { TransactionsPage } from "./transactions.js";
 import { UsersPage } from "./users.js";
@@ -12,7 +13,7 @@ import { UsersPage } from "./users.js";
 const pages: [string, string][] = [
     ["/", "Cluster"],
     ["/topics", "Topics"],
-    ["/messages", "Messages"],
+    ["/messages", "Records"],
     ["/groups", "Groups"],
     ["/transactions", "Transactions"],
     ["/registry", "Schemas"],
@@ -28,6 +29,8 @@ let answers = true;
 let told: { text: string; isBad: boolean } | null = null;
 let silence = 0;
 let dialog: Piece | null = null;
+/** The last error of the open dialog. It stays, so that the user can correct the input. */
+let dialogProblem = "";
 let isDrawn = true;
 let opened = 0;
 
@@ -41,6 +44,7 @@ const frame: Frame = {
     },
     tell: (text, isBad = false) => {
         told = { text, isBad };
+        dialogProblem = isBad ? text : dialogProblem;
         clearTimeout(silence);
         silence = window.setTimeout(
             () => {
@@ -53,6 +57,7 @@ const frame: Frame = {
     },
     ask: content => {
         dialog = content;
+        dialogProblem = "";
         draw();
         const element = document.querySelector("dialog");
         if (content === null) {
@@ -123,7 +128,7 @@ function view(): Child[] {
             // The close event is delivered later, when the next dialog may already be open.
             { key: "dialog", onclose: (event: Event) => (event.target as HTMLDialogElement).open || frame.ask(null) },
             dialog,
-            dialog && told?.isBad && h("p", { class: "problem", role: "alert" }, told.text),
+            dialog && dialogProblem !== "" && h("p", { class: "problem", role: "alert" }, dialogProblem),
         ),
         h("p", { key: "told", class: `told${told?.isBad ? " bad" : ""}${told ? "" : " gone"}`, role: "status" }, told?.text ?? ""),
     ];
@@ -177,8 +182,13 @@ function open(isNew: boolean): void {
         "/messages": () => new MessagesPage(frame, query),
         "/groups": () => new GroupsPage(frame, query),
         "/topics": () => (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame, query)),
-        "/transactions": () => new TransactionsPage(frame),
-        "/registry": () => (query.has("id") ? new SchemaPage(query.get("id")!) : new SubjectsPage(frame)),
+        "/transactions": () => new TransactionsPage(frame, query.get("id")),
+        "/registry": () =>
+            query.has("id")
+                ? new SchemaPage(query.get("id")!)
+                : query.has("subject")
+                  ? new SubjectPage(frame, query.get("subject")!)
+                  : new SubjectsPage(frame),
         "/users": () => new UsersPage(frame),
     };
     page = create[location.pathname]?.() ?? new ClusterPage(frame);

@@ -14,7 +14,7 @@ export interface Query {
     partition: number | null;
     from: string;
     contains: string;
-    /** The field to search: `key`, `header`, `value`, or empty for all. */
+    /** The field to search: `key`, `header`, `value`, or empty for all. `exact-` and a parameter of the API compares exactly. */
     field: string;
     until: number | null;
 }
@@ -178,8 +178,10 @@ export class Browser {
     #read(partition: number, from: string, more: Record<string, number>, signal?: AbortSignal): Promise<Entries> {
         const { topic, contains, field, until } = this.query;
         const place = from.startsWith("t") ? { time: from.slice(1) } : { from };
+        const search = field.startsWith("exact-") ? { [field.slice("exact-".length)]: contains } : { contains, in: field };
+        const since = until !== null && this.query.from.startsWith("t") ? this.query.from.slice(1) : null;
         return ask<Entries>(
-            path(["topics", topic, "entries"], { partition, contains, in: field, until, ...place, value_bytes: previewBytes, ...more }),
+            path(["topics", topic, "entries"], { partition, ...search, since, until, ...place, value_bytes: previewBytes, ...more }),
             signal ? { signal } : {},
         );
     }

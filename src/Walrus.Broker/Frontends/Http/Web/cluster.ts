@@ -178,7 +178,7 @@ export class ClusterPage implements Page {
                                 "span",
                                 { class: "facts" },
                                 [
-                                    count(topic.entries, "entry", "entries"),
+                                    count(topic.entries, "record"),
                                     bytes(topic.bytes),
                                     rate(topic.rate),
                                     topic.groups > 0 && count(topic.groups, "group"),
@@ -332,7 +332,7 @@ function verdict(status: Cluster, nodes: Node[]): Piece {
                 count(nodes.length, "node"),
                 count(cluster.topics, "topic"),
                 count(cluster.segments, "segment"),
-                entries !== null && entries > 0 && `${rate(entries).replace("/", " entries/")}`,
+                entries !== null && entries > 0 && `${rate(entries).replace("/", " records/")}`,
             ]
                 .filter(Boolean)
                 .join(", "),

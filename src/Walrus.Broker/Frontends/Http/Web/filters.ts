@@ -8,6 +8,13 @@ const valueOf = (event: Event): string => (event.target as HTMLInputElement).val
 const timeOf = (event: Event): number | null => new Date(valueOf(event)).getTime() || null;
 const initialFrom = (place: string): string => ({ offset: "0", time: `t${Date.now() - 3_600_000}` })[place] ?? place;
 
+/** The labels of the search box for the exact searches. */
+const exactModes: Record<string, string> = {
+    "exact-key": "Key equals",
+    "exact-header": "Header, as name=value",
+    "exact-field": "Field, as customer.id=7",
+};
+
 /** Reads the message filters from a URL. */
 export function queryOf(url: URLSearchParams): Query {
     const from = url.get("from") ?? "newest";
@@ -101,14 +108,22 @@ export function filters(
         h(
             "label",
             { class: "field search", key: "contains" },
-            h("span", null, "Contains"),
+            h("span", null, exactModes[query.field] ?? "Contains"),
             h("input", { type: "search", value: query.contains, spellcheck: "false", oninput: (event: Event) => type(valueOf(event)) }),
         ),
         field(
             "In",
             select(
                 { value: query.field, onchange: (event: Event) => change({ field: valueOf(event) }) },
-                { "": "any field", key: "key", header: "headers", value: "value" },
+                {
+                    "": "any field",
+                    key: "key",
+                    header: "headers",
+                    value: "value",
+                    "exact-key": "exact key",
+                    "exact-header": "exact header",
+                    "exact-field": "exact field of the value",
+                },
             ),
         ),
     ];

@@ -5,6 +5,7 @@ import { count, duration, number } from "./format.js";
 import { deleteForm, resetForm } from "./offsets.js";
 import { incomplete, link, messagesLink, topicLink, type Frame, type Page } from "./page.js";
 import { table } from "./table.js";
+import { transactionLink } from "./transactions.js";
 
 const linesMax = 5;
 const keyOf = (group: Group): string => `${group.topic} ${group.group} ${group.kafka}`;
@@ -58,8 +59,7 @@ export class GroupsPage implements Page {
                     groups.total > 0 &&
                         `${count(groups.total, "group")}, ${count(
                             groups.groups.reduce((sum, group) => sum + group.lag, 0),
-                            "entry",
-                            "entries",
+                            "record",
                         )} to go`,
                 ),
                 (groups.total > 8 || this.#find) &&
@@ -204,6 +204,11 @@ export class GroupsPage implements Page {
         const partitionsOf = (id: string): number[] => detail.offsets.filter(at => at.member_id === id).map(at => at.partition);
         return [
             group.kafka && h("p", { class: "facts" }, detail.state, detail.assignor && `, ${detail.assignor} assignor`),
+            detail.offsets.map(
+                ({ partition, blocked_by: id }) =>
+                    id !== undefined &&
+                    h("p", { class: "fair" }, `Partition ${partition} is blocked by the open transaction of `, transactionLink(id), "."),
+            ),
             detail.members.length > 0 &&
                 table(detail.members, member => member.member_id, [
                     ["Client", "strong", member => member.client_id],

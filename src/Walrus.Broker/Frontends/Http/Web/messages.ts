@@ -9,7 +9,7 @@ import { preview, sendForm } from "./send.js";
 
 /** Browses, searches and produces the records of a topic. */
 export class MessagesPage implements Page {
-    readonly title = "Messages";
+    readonly title = "Records";
     #query: Query;
     #browser: Browser;
     #known: Topic | null = null;
@@ -54,12 +54,12 @@ export class MessagesPage implements Page {
 
         this.#known = topic && "partitions" in topic && topic.name === this.#query.topic ? topic : null;
         return [
-            h("h1", { class: "hidden" }, "Messages"),
+            h("h1", { class: "hidden" }, "Records"),
             this.#controls(all),
             h(
                 "div",
                 { class: `reader${this.#chosen === null ? "" : " chosen"}` },
-                h("section", { class: "card found", "aria-label": "Messages" }, this.#status(), this.#list(), this.#more()),
+                h("section", { class: "card found", "aria-label": "Records" }, this.#status(), this.#list(), this.#more()),
                 this.#chosen && this.#detail(this.#chosen),
             ),
         ];
@@ -89,7 +89,7 @@ export class MessagesPage implements Page {
                 },
             ),
             h("button", { type: "button", "aria-pressed": String(this.#isLive), class: "live", onclick: () => this.#follow() }, "Live"),
-            this.frame.session.may_change && h("button", { type: "button", onclick: () => this.#send(null) }, "New message"),
+            this.frame.session.may_change && h("button", { type: "button", onclick: () => this.#send(null) }, "New record"),
         );
     }
 
@@ -102,10 +102,10 @@ export class MessagesPage implements Page {
             (isSearch
                 ? `${number(scanned)} read, ${number(rows.length)} found in ${scope}`
                 : rows.length > 0
-                  ? `${count(rows.length, "message")} from ${scope}`
+                  ? `${count(rows.length, "record")} from ${scope}`
                   : isBusy
                     ? "Reading…"
-                    : "No messages here");
+                    : "No records here");
         const stops = [...this.#browser.openTransactions].map(([partition, offset]) => `partition ${partition}, offset ${number(offset)}`);
         const total = scanned + (this.#known === null ? 0 : this.#browser.remaining(this.#known));
         return h(
@@ -250,13 +250,12 @@ export class MessagesPage implements Page {
     async #choose(partition: number, offset: number): Promise<void> {
         const wanted = (this.#wanted = keyOf({ partition, offset }));
         try {
-            const { entries } = await ask<Entries>(
-                path(["topics", this.#query.topic, "entries"], { partition, from: offset, limit: 1, value_bytes: shownBytes }),
-            );
+            const query = { partition, from: offset, limit: 1, value_bytes: shownBytes, unions: "named" };
+            const { entries } = await ask<Entries>(path(["topics", this.#query.topic, "entries"], query));
             if (this.#wanted === wanted) {
                 this.#chosen = entries[0] ? { ...entries[0], partition } : null;
                 if (entries[0]?.offset !== offset) {
-                    this.frame.tell(`Partition ${partition} has no readable message at offset ${number(offset)}`, true);
+                    this.frame.tell(`Partition ${partition} has no readable record at offset ${number(offset)}`, true);
                 }
             }
         } catch (problem) {
@@ -315,6 +314,9 @@ export class MessagesPage implements Page {
                 this.#reload();
             }
         };
-        this.frame.ask(sendForm(this.frame, this.#query.topic, this.#known, row && { entry: row, partition: row.partition }, onSent));
+        sendForm(this.frame, this.#query.topic, this.#known, row && { entry: row, partition: row.partition }, onSent).then(
+            dialog => this.frame.ask(dialog),
+            (problem: Error) => this.frame.tell(problem.message, true),
+        );
     }
 }

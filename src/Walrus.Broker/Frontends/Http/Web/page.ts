@@ -45,7 +45,7 @@ export function ribbon(topic: string, partition: Partition, nodes: Node[], chose
     const all = segments.reduce((sum, segment) => sum + segment.entries, 0);
     const open = segments.at(-1);
     const label =
-        `Partition ${partition.partition}: ${count(partition.end - partition.start, "entry", "entries")} ` +
+        `Partition ${partition.partition}: ${count(partition.end - partition.start, "record")} ` +
         `in ${count(segments.length + partition.earlier, "segment")}, led by ${open ? name(open.leader) : "no node"}`;
     return h(
         "div",
@@ -72,7 +72,7 @@ export function ribbon(topic: string, partition: Partition, nodes: Node[], chose
                     `${all === 0 ? " empty" : ""}${isDim ? " dim" : isHeld ? " held" : ""}`,
                 style: { "flex-grow": String(Math.max(segment.entries, all / 60, 1)) },
                 title:
-                    `Segment ${segment.segment}, ${segment.status}: ${count(segment.entries, "entry", "entries")} ` +
+                    `Segment ${segment.segment}, ${segment.status}: ${count(segment.entries, "record")} ` +
                     `from offset ${number(segment.base)}\n` +
                     (segment.replicas.length === 0
                         ? "in object storage"

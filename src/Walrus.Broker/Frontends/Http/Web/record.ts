@@ -57,11 +57,11 @@ export function recordView(row: Row, form: Form, actions: RecordActions): Piece 
     const time = Number.isNaN(new Date(row.time).getTime()) ? row.time : new Date(row.time).toISOString();
     return h(
         "article",
-        { class: "card detail", "aria-label": `Message ${row.offset}` },
+        { class: "card detail", "aria-label": `Record ${row.offset}` },
         h(
             "header",
             null,
-            h("button", { class: "quiet back", onclick: actions.close }, "‹ Messages"),
+            h("button", { class: "quiet back", onclick: actions.close }, "‹ Records"),
             h("h2", null, `offset ${number(row.offset)}`),
             h("span", { class: "facts" }, `partition ${row.partition}, ${size}`),
             h(
@@ -102,7 +102,7 @@ export function recordView(row: Row, form: Form, actions: RecordActions): Piece 
             "footer",
             null,
             h("button", { onclick: () => actions.copy(text ?? row.value.base64 ?? "", "The value") }, "Copy"),
-            h("button", { onclick: () => actions.copy(actions.link, "A link to this message") }, "Copy link"),
+            h("button", { onclick: () => actions.copy(actions.link, "A link to this record") }, "Copy link"),
             actions.sendAgain && !isCut && h("button", { onclick: actions.sendAgain }, "Send again…"),
         ),
     );

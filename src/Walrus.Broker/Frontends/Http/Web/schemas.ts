@@ -2,6 +2,7 @@ import { path, type Failure, type FoundSchema, type Subject, type Subjects } fro
 import { h, type Child } from "./dom.js";
 import { count, json } from "./format.js";
 import { field, link, type Frame, type Page } from "./page.js";
+import { levelForm, registerForm, subjectLink, textOf } from "./register.js";
 import { scrolling, table } from "./table.js";
 
 const rowsMax = 200;
@@ -39,6 +40,10 @@ export class SubjectsPage implements Page {
                 h("h1", null, live.length === 0 ? "No schemas" : count(live.length, "subject")),
                 h("p", null, rows.length > rowsMax && `Showing the first ${rowsMax}`),
                 live.length > 0 && field("Filter", h("input", { type: "search", oninput: filter })),
+                this.frame.session.may_change && [
+                    h("button", { onclick: () => this.frame.ask(levelForm(this.frame, null, list.defaults)) }, "Default compatibility…"),
+                    h("button", { class: "primary", onclick: () => this.frame.ask(registerForm(this.frame, "", null)) }, "New schema"),
+                ],
             ),
             live.length === 0
                 ? h("p", { class: "wait" }, `Use ${location.origin} as the schema registry URL of your serializers.`)
@@ -53,7 +58,7 @@ export class SubjectsPage implements Page {
                 .slice(-versionsMax)
                 .map(version => [schemaLink(version.id, `v${version.version}`), " "]);
         return table(rows, row => row.subject, [
-            ["Subject", "", row => row.subject],
+            ["Subject", "", row => link(subjectLink(row.subject), null, row.subject)],
             ["Type", "", row => row.type ?? ""],
             ["Compatibility", "wide", row => row.settings.compatibility ?? level],
             ["Latest versions", "", versions],
@@ -80,7 +85,7 @@ export class SchemaPage implements Page {
         }
 
         const { type, references } = found.schema;
-        const text = new TextDecoder().decode(Uint8Array.from(atob(found.schema.text), char => char.charCodeAt(0)));
+        const text = textOf(found.schema);
         const tokens = type === "PROTOBUF" ? null : json(text);
         return h(
             "article",

@@ -1,5 +1,6 @@
 import { ask, path, type Bytes, type Entry, type Topic } from "./api.js";
 import { h, type Piece } from "./dom.js";
+import { encodingOf, findSubjects, schemaField } from "./encoding.js";
 import { count, number } from "./format.js";
 import { field, form, type Frame } from "./page.js";
 import { partitionerOf } from "./settings.js";
@@ -17,21 +18,22 @@ export interface Original {
  * The dialog that produces a record. Form controls cannot hold binary data, null or every kind of line break, so when a record is resent,
  * each field that the user leaves unchanged is sent with its original bytes.
  */
-export function sendForm(frame: Frame, topic: string, known: Topic | null, original: Original | null, onSent: Sent): Piece {
+export async function sendForm(frame: Frame, topic: string, known: Topic | null, original: Original | null, onSent: Sent): Promise<Piece> {
+    const subjects = await findSubjects();
     const entry = original?.entry;
     const edited = new Set<string>();
     const control = (tag: string, name: string, value: Bytes | null | undefined, props: Record<string, unknown>): Piece =>
         h(tag, {
             ...props,
             name,
-            value: value?.text ?? "",
-            placeholder: value?.text === null ? `${preview(value)}, sent unchanged` : null,
+            value: value?.decoded?.json ?? value?.text ?? "",
+            placeholder: value?.text === null && !value.decoded?.json ? `${preview(value)}, sent unchanged` : null,
             spellcheck: "false",
             oninput: () => edited.add(name),
         });
 
     return form(
-        entry === undefined ? "New message" : "Send again",
+        entry === undefined ? "New record" : "Send again",
         [
             field("Topic", h("input", { name: "topic", list: "topics", required: true, value: topic, spellcheck: "false" })),
             field(
@@ -39,8 +41,10 @@ export function sendForm(frame: Frame, topic: string, known: Topic | null, origi
                 h("input", { name: "partition", type: "number", min: "0", value: String(original?.partition ?? "") }),
                 `leave empty to hash the key with the topic's partitioner${known ? `: ${partitionerOf(known)}` : ""}`,
             ),
-            field("Key", control("input", "key", entry?.key, { autocomplete: "off" }), "messages of one key stay in order"),
+            field("Key", control("input", "key", entry?.key, { autocomplete: "off" }), "records of one key stay in order"),
+            schemaField("key", topic, subjects, entry?.key, () => edited.add("key")),
             field("Value", control("textarea", "value", entry?.value, { rows: 8 })),
+            schemaField("value", topic, subjects, entry?.tombstone ? null : entry?.value, () => edited.add("value")),
             h(
                 "label",
                 { class: "check" },
@@ -57,8 +61,9 @@ export function sendForm(frame: Frame, topic: string, known: Topic | null, origi
         async values => {
             const text = (name: string): string => String(values.get(name));
             const isKept = (name: string): boolean => entry !== undefined && !edited.has(name);
-            const key = isKept("key") ? exact("key", entry!.key) : text("key") === "" ? {} : { key: text("key") };
-            const value = isKept("value") ? exact("value", entry!.value) : { value: text("value") };
+            const typed = (name: "key" | "value"): object => ({ [name]: text(name), ...encodingOf(name, values, entry?.[name]) });
+            const key = isKept("key") ? exact("key", entry!.key) : text("key") === "" ? {} : typed("key");
+            const value = isKept("value") ? exact("value", entry!.value) : typed("value");
             const place = await ask<{ partition: number; offset: number }>(path(["topics", text("topic"), "entries"]), {
                 method: "POST",
                 body: {
@@ -70,6 +75,11 @@ export function sendForm(frame: Frame, topic: string, known: Topic | null, origi
             });
             const sent = place.offset < 0 ? "Sent" : `Sent: partition ${place.partition}, offset ${number(place.offset)}`;
             const warnings = await review(values, Object.keys(key).length > 0);
+            const subject = `${text("topic")}-value`;
+            if (!isKept("value") && !values.has("tombstone") && !values.get("value_schema") && subjects.includes(subject)) {
+                warnings.push(`The value was not encoded with ${subject}, so deserializers cannot read it`);
+            }
+
             frame.tell([sent, ...warnings].join(". "), warnings.length > 0);
             onSent(text("topic"));
         },

@@ -138,3 +138,43 @@ export function settingsForm(frame: Frame, topic: Topic): Piece {
         frame,
     );
 }
+
+const initialNames = ["replication_factor", "retention_age", "retention_bytes"];
+const switches = {
+    "deletion.protection": "Protect against deletion",
+    "confluent.value.schema.validation": "Reject values without a schema ID of the topic's subject",
+};
+
+/** The settings in the dialog that creates a topic. */
+export const initialSettingsFields = (): Child => [
+    initialNames.map(name =>
+        field(
+            labels[name]!,
+            h("input", { name, placeholder: "default", autocomplete: "off" }),
+            { retention_age: "such as 7 d, or unlimited", retention_bytes: "such as 10 GiB" }[name],
+        ),
+    ),
+    field("Cleanup policy", select({ name: "cleanup.policy" }, { "": "delete" }, ["compact", "compact,delete"])),
+    Object.entries(switches).map(([name, label]) =>
+        h("label", { class: "check" }, h("input", { name, type: "checkbox" }), label),
+    ),
+    field("Other settings", h("textarea", { name: "others", rows: 2, spellcheck: "false" }), "one per line, such as segment.ms=1 h"),
+];
+
+/** Reads the fields of `initialSettingsFields`. */
+export function initialSettings(values: FormData): Record<string, string | number> {
+    const lines = [...initialNames, "cleanup.policy", ...Object.keys(switches)]
+        .filter(name => String(values.get(name) ?? "").trim() !== "")
+        .map(name => `${name}=${name in switches ? "true" : String(values.get(name))}`);
+    const settings = new Map<string, string | number>();
+    for (const line of [...lines, ...String(values.get("others")).split("\n")].filter(one => one.trim() !== "")) {
+        const [, name, text] = /^\s*([^=\s]+)\s*=(.*)$/su.exec(line) ?? [];
+        if (name === undefined || settings.has(name)) {
+            throw new Error(name === undefined ? `Write “${line}” as name=value.` : `${name} is set twice.`);
+        }
+
+        settings.set(name, parse(name, text!.trim()));
+    }
+
+    return Object.fromEntries(settings);
+}

@@ -2,8 +2,9 @@ import { admin, ask, path, type Cluster, type Failure, type Groups, type Id, typ
 import { compactionView } from "./compaction.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, number, rate } from "./format.js";
+import { deleteRecordsForm } from "./offsets.js";
 import { field, form, incomplete, link, messagesLink, ribbon, topicLink, type Frame, type Page } from "./page.js";
-import { settingsForm, settingsView } from "./settings.js";
+import { initialSettings, initialSettingsFields, settingsForm, settingsView } from "./settings.js";
 import { scrolling, table } from "./table.js";
 
 /** The topic list. */
@@ -63,7 +64,7 @@ export class TopicsPage implements Page {
                                   null,
                                   h("th", null, "Topic"),
                                   h("th", { class: "number wide" }, "Partitions"),
-                                  h("th", { class: "number" }, "Entries"),
+                                  h("th", { class: "number" }, "Records"),
                                   h("th", { class: "number wide" }, "Size"),
                                   h("th", { class: "number" }, "Rate"),
                                   h("th", { class: "number wide" }, "Groups"),
@@ -114,11 +115,13 @@ export class TopicsPage implements Page {
             [
                 field("Name", h("input", { name: "name", required: true, autocomplete: "off", spellcheck: "false" })),
                 field("Partitions", h("input", { name: "partitions", type: "number", min: 1, max: 1024, value: "1", required: true })),
+                initialSettingsFields(),
             ],
             "Create",
             async values => {
                 const name = String(values.get("name"));
-                await admin("create-topic", { topic: name, partitions: Number(values.get("partitions")) });
+                const settings = initialSettings(values);
+                await admin("create-topic", { topic: name, partitions: Number(values.get("partitions")), settings });
                 this.frame.go(topicLink(name));
             },
             this.frame,
@@ -152,14 +155,15 @@ export class TopicPage implements Page {
                 "div",
                 { class: "verdict" },
                 h("h1", null, topic.name),
-                h("p", null, [count(topic.entries, "entry", "entries"), bytes(topic.bytes), rate(topic.rate)].filter(Boolean).join(", ")),
+                h("p", null, [count(topic.entries, "record"), bytes(topic.bytes), rate(topic.rate)].filter(Boolean).join(", ")),
                 h(
                     "div",
                     { class: "actions" },
-                    link(messagesLink(topic.name), { class: "button primary" }, "Messages"),
+                    link(messagesLink(topic.name), { class: "button primary" }, "Records"),
                     this.frame.session.may_change && [
                         h("button", { onclick: () => this.frame.ask(settingsForm(this.frame, topic)) }, "Settings…"),
                         h("button", { onclick: () => this.frame.ask(this.#grow(topic)) }, "Add partitions…"),
+                        h("button", { onclick: () => this.frame.ask(deleteRecordsForm(this.frame, topic)) }, "Delete records…"),
                         h("button", { class: "danger quiet", onclick: () => this.frame.ask(this.#delete(topic)) }, "Delete…"),
                     ],
                 ),
@@ -224,7 +228,7 @@ export class TopicPage implements Page {
         return form(
             `Delete ${topic.name}?`,
             [
-                h("p", null, `${count(topic.entries, "entry", "entries")} will be deleted permanently from all nodes.`),
+                h("p", null, `${count(topic.entries, "record")} will be deleted permanently from all nodes.`),
                 field(
                     "Type the topic name to confirm",
                     h("input", { name: "name", required: true, autocomplete: "off", spellcheck: "false" }),

@@ -1,17 +1,22 @@
 import { admin, path, type Failure, type Transaction, type Transactions } from "./api.js";
 import { h, type Child } from "./dom.js";
 import { count, duration } from "./format.js";
-import { form, type Frame, type Page } from "./page.js";
+import { form, link, type Frame, type Page } from "./page.js";
 import { scrolling, table } from "./table.js";
 
 const rowsMax = 200;
 
-/** Lists Kafka transactions, oldest first. */
+export const transactionLink = (id: string): Child => link(`/${path(["transactions"], { id })}`, null, id);
+
+/** Lists Kafka transactions, oldest first, or only that of one transactional ID. */
 export class TransactionsPage implements Page {
     readonly title = "Transactions";
     #showsAll = false;
 
-    constructor(private readonly frame: Frame) {}
+    constructor(
+        private readonly frame: Frame,
+        private readonly only: string | null,
+    ) {}
 
     documents(): string[] {
         return [path(["transactions"], { all: this.#showsAll ? "true" : null })];
@@ -22,7 +27,9 @@ export class TransactionsPage implements Page {
             return h("p", { class: "wait" }, list?.error ?? "Loading transactions…");
         }
 
-        const rows = [...list.transactions].sort((left, right) => (right.age_ms ?? -1) - (left.age_ms ?? -1));
+        const rows = list.transactions
+            .filter(row => this.only === null || row.transactional_id === this.only)
+            .sort((left, right) => (right.age_ms ?? -1) - (left.age_ms ?? -1));
         const open = rows.filter(row => row.age_ms !== null).length;
         const toggle = (): void => {
             this.#showsAll = !this.#showsAll;
@@ -34,6 +41,7 @@ export class TransactionsPage implements Page {
                 { class: "verdict" },
                 h("h1", null, open === 0 ? "No open transactions" : count(open, "open transaction")),
                 h("p", null, rows.length > rowsMax && `Showing the first ${rowsMax} of ${count(rows.length, "transactional ID")}`),
+                this.only !== null && h("p", null, `Only ${this.only}. `, link("/transactions", null, "Show all")),
                 h("button", { onclick: toggle }, this.#showsAll ? "Hide idle producers" : "Show idle producers"),
             ),
             rows.length === 0

@@ -142,13 +142,8 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
 
     private async ValueTask<KafkaError> ChangeAsync(KafkaCall call, Func<AccessTable, ImmutableArray<AccessChange>> plan)
     {
-        ImmutableArray<AccessChange> changes = [];
-        BrokerError? error = await updater.UpdateAsync(call.Session, state => changes = plan(state.Access));
-        if (error is null && !changes.IsEmpty)
-        {
-            audit.Changed(call.Session, $"{call.Header.Range.Key}, {changes.Length} changes");
-        }
-
+        using AuditScope scope = audit.Begin(call.Session);
+        BrokerError? error = await updater.UpdateAsync(call.Session, state => plan(state.Access));
         return error switch
         {
             null => KafkaError.None,

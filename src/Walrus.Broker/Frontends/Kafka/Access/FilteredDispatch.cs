@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Broker.Security;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
@@ -6,7 +7,7 @@ namespace Walrus.Broker.Frontends.Kafka.Access;
 /// <summary>
 /// Executes the authorized items of a Kafka request. The caller can then add errors for the denied items to the response.
 /// </summary>
-internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTopics)
+internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTopics, AuditLog audit)
 {
     /// <summary>
     /// The lowest OffsetFetch version that <see cref="OffsetFetchRequest.Write"/> encodes. It can express requests of all earlier versions.
@@ -76,6 +77,11 @@ internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTop
         if (reply.EndsConnection || reply.Answer is not MetadataResponse response)
         {
             return reply;
+        }
+
+        if (response.Topics.FirstOrDefault(static topic => topic.Error == KafkaError.UnknownTopicOrPartition) is { Name: { } missing })
+        {
+            audit.Rejected(call.Session, $"create topic {missing} (Metadata request)");
         }
 
         IEnumerable<MetadataTopic> others = response.Topics.Select(static topic =>

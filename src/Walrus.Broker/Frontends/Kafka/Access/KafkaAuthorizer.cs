@@ -22,7 +22,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
 
     private readonly KafkaLogin _login = new(security.Authenticator);
     private readonly AclHandler _acls = new(context, updater, security.Audit);
-    private readonly FilteredDispatch _filtered = new(requests, context.Options.CreatesTopics);
+    private readonly FilteredDispatch _filtered = new(requests, context.Options.CreatesTopics, security.Audit);
 
     /// <inheritdoc cref="Authorizer.RequestBytesMax"/>
     public int RequestBytesMax(ClientSession session, int limit) => security.Authorizer.RequestBytesMax(session, limit);
@@ -74,7 +74,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
     {
         if (RejectedWhole(call.Fields, call.Header.Version, may) is { } rejected)
         {
-            security.Audit.Rejected(call.Session, call.Header.Range.Key.ToString());
+            AuditDenials(call, may, ids: null);
             return call.Fields is ProduceRequest { Acks: 0 } ? new KafkaReply(null) { EndsConnection = true } : new KafkaReply(rejected);
         }
 
@@ -87,7 +87,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         (object allowed, Func<IKafkaResponse, IKafkaResponse>? add) = KafkaRequestFilter.Split(call.Fields, may, ids);
         if (add is not null)
         {
-            security.Audit.Rejected(call.Session, $"access some of the resources in a {call.Header.Range.Key} request");
+            AuditDenials(call, may, ids);
         }
 
         KafkaReply reply = await _filtered.HandleAsync(call, allowed, may);
@@ -95,6 +95,22 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
             ? reply with { Answer = KafkaRequestFilter.Show(add?.Invoke(response) ?? response, call.Fields, may) }
             // With acks=0 there is no response, so closing the connection is the only way to report a denied topic.
             : reply with { EndsConnection = reply.EndsConnection || add is not null };
+    }
+
+    /// <summary>Repeats the authorization of a rejected request or its items, to name the denied resources.</summary>
+    private void AuditDenials(KafkaCall call, KafkaRights may, TopicIds? ids)
+    {
+        const int NamedMax = 10;
+        List<string> denials = [];
+        may = may with { Denials = denials };
+        _ = ids is { } names
+            ? KafkaRequestFilter.Split(call.Fields, may, names).Request
+            : RejectedWhole(call.Fields, call.Header.Version, may);
+        if (denials.Distinct(StringComparer.Ordinal).ToArray() is [_, ..] all)
+        {
+            string more = all.Length > NamedMax ? $", and {all.Length - NamedMax} more" : "";
+            security.Audit.Rejected(call.Session, $"{string.Join(", ", all.Take(NamedMax))}{more} ({call.Header.Range.Key} request)");
+        }
     }
 
     /// <summary>The response to a request that is rejected as a whole; null when its items are authorized one by one.</summary>

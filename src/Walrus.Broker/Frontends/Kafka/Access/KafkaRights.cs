@@ -21,15 +21,18 @@ internal readonly record struct KafkaRights(ClientSession Session, AccessTable T
 
     private static readonly Operation[] OfGroups = [Operation.Read, Operation.Delete, Operation.Describe];
 
-    public bool CreateTopic(string name) => Cluster(Operation.Create) || Topic(Operation.Create, name);
+    /// <summary>If set, collects the operations that are denied.</summary>
+    public List<string>? Denials { get; init; }
 
-    public bool Topic(Operation operation, string name) => Session.May(Table, operation, ResourceKind.Topic, name);
+    public bool CreateTopic(string name) => (this with { Denials = null }).Cluster(Operation.Create) || Topic(Operation.Create, name);
 
-    public bool Group(Operation operation, string name) => Session.May(Table, operation, ResourceKind.Group, name);
+    public bool Topic(Operation operation, string name) => May(operation, ResourceKind.Topic, name);
 
-    public bool Transaction(Operation operation, string name) => Session.May(Table, operation, ResourceKind.TransactionalId, name);
+    public bool Group(Operation operation, string name) => May(operation, ResourceKind.Group, name);
 
-    public bool Cluster(Operation operation) => Session.May(Table, operation, ResourceKind.Cluster, Grant.ClusterName);
+    public bool Transaction(Operation operation, string name) => May(operation, ResourceKind.TransactionalId, name);
+
+    public bool Cluster(Operation operation) => May(operation, ResourceKind.Cluster, Grant.ClusterName);
 
     public bool AnyTopic(Operation operation) => Session.MayAny(Table, operation, ResourceKind.Topic);
 
@@ -52,5 +55,16 @@ internal readonly record struct KafkaRights(ClientSession Session, AccessTable T
     {
         KafkaRights may = this;
         return OfCluster.Where(operation => may.Cluster(operation)).Sum(static operation => 1 << (int)operation);
+    }
+
+    private bool May(Operation operation, ResourceKind resource, string name)
+    {
+        bool isAllowed = Session.May(Table, operation, resource, name);
+        if (!isAllowed)
+        {
+            Denials?.Add(AccessMapper.Describe(operation, resource, name[..Math.Min(name.Length, Limits.NameCharsMax)]));
+        }
+
+        return isAllowed;
     }
 }

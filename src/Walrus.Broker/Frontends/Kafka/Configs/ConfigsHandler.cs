@@ -1,6 +1,7 @@
 using System.Globalization;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
+using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
@@ -103,7 +104,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
     {
         if (changes.Type == ConfigResource.Group)
         {
-            GroupConfigResult group = await SendAsync(new(changes.Name, changes.Changes, request.ReplacesAll, request.ValidateOnly));
+            GroupConfigResult group = await ChangeAsync(new(changes.Name, changes.Changes, request.ReplacesAll, request.ValidateOnly));
             return (group.Error, group.Reason);
         }
 
@@ -128,6 +129,30 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
 
         BrokerError? failure = await context.Services.Topics.ConfigureAsync(topic, configuration);
         return (AdminErrors.Of(failure), failure?.Message);
+    }
+
+    private async ValueTask<GroupConfigResult> ChangeAsync(GroupConfigRequest request)
+    {
+        if (request.ValidateOnly || AuditScope.Current is not { } audit)
+        {
+            return await SendAsync(request);
+        }
+
+        GroupConfigResult before = await SendAsync(new GroupConfigRequest(request.Group, []));
+        GroupConfigResult after = before.Error == KafkaError.None ? await SendAsync(request) : before;
+        if (after.Error == KafkaError.None && AuditScope.Differences(ValuesOf(before), ValuesOf(after)) is { } changes)
+        {
+            audit.Record($"configured group {request.Group}: {changes}");
+        }
+        else if (before.Error == KafkaError.None && after.Error == KafkaError.RequestTimedOut)
+        {
+            audit.Record($"configured group {request.Group}", isConfirmed: false);
+        }
+
+        return after;
+
+        IEnumerable<(string, string?)> ValuesOf(GroupConfigResult group) =>
+            group.Settings.Describe(context.Options.ConsumerHeartbeatInterval).Select(static config => (config.Name, config.Value));
     }
 
     private async ValueTask<(TopicMetadata? Topic, KafkaError Error, string? Reason)> FindAsync(string name)

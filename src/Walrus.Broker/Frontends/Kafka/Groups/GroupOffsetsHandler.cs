@@ -19,13 +19,15 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     /// <summary>The first OffsetCommit version that members of a KIP-848 consumer group may send.</summary>
     private const short EpochsFrom = 9;
 
+    private readonly GroupAudit _audit = new(context);
+
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.OffsetCommit, ApiKey.TxnOffsetCommit, ApiKey.OffsetFetch, ApiKey.OffsetDelete];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
     {
-        OffsetCommitRequest commit => await CommitAsync(commit, KindOf(call), call.StopWaiting),
+        OffsetCommitRequest commit => await CommitAsync(commit, KindOf(call), _audit.IsReset(call, commit), call.StopWaiting),
         TxnOffsetCommitRequest commit => await StageAsync(commit, call),
         OffsetFetchRequest fetch => new OffsetFetchResponse(
             await Task.WhenAll(fetch.Groups.Select(query => FetchAsync(query, fetch.RequiresStable, call.StopWaiting)))),
@@ -40,14 +42,16 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         _ => CommitKind.WithGeneration,
     };
 
-    private async Task<IKafkaResponse> CommitAsync(OffsetCommitRequest request, CommitKind kind, CancellationToken stopWaiting)
+    private async Task<IKafkaResponse> CommitAsync(
+        OffsetCommitRequest request, CommitKind kind, bool isReset, CancellationToken stopWaiting)
     {
         if (await ValidateAsync(request.Topics) is not { } commit)
         {
             return CoordinatorErrors.Reject(request, KafkaError.CoordinatorNotAvailable);
         }
 
-        return await groups.AskAsync(
+        return await _audit.AskAsync(
+            isReset ? "set the offsets of" : null,
             request.Group,
             (table, now, effects, _) => Answer(table.Commit(request.Group, request.Member, commit.Positions, now, effects, kind)),
             Answer,
@@ -176,7 +180,8 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
                 (topic.Topic, new PositionKey(known?.Find(new PartitionNumber(partition)) is null ? TopicId.None : known.Id, partition))));
         }
 
-        return await groups.AskAsync(
+        return await _audit.AskAsync(
+            "deleted offsets of",
             request.Group,
             (table, _, effects, _) =>
             {

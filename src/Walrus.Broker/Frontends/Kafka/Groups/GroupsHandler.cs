@@ -4,7 +4,7 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
 /// <summary>Handles DescribeGroups, ConsumerGroupDescribe, ListGroups and DeleteGroups.</summary>
-internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
+internal sealed class GroupsHandler(GroupHost groups, GroupAudit audit) : IKafkaHandler
 {
     // The authorized-operations bits for READ, DELETE and DESCRIBE. The authorizer narrows them for an authenticated user.
     private const int AllRights = 0b1_0100_1000;
@@ -42,7 +42,8 @@ internal sealed class GroupsHandler(GroupHost groups) : IKafkaHandler
             stopWaiting)).Groups[0] with { Rights = wantsRights ? AllRights : MetadataResponse.RightsNotRequested };
 
     private async Task<DeletedGroup> DeleteAsync(string group, CancellationToken stopWaiting) =>
-        ((DeleteGroupsResponse)await groups.AskAsync(
+        ((DeleteGroupsResponse)await audit.AskAsync(
+            "deleted",
             group,
             (table, _, effects, _) => new DeleteGroupsResponse([new DeletedGroup(group, table.Delete(group, effects))]),
             error => new DeleteGroupsResponse([new DeletedGroup(group, error)]),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
@@ -40,7 +41,7 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
             return new NewStart(asked.Partition, -1, KafkaError.UnknownTopicOrPartition);
         }
 
-        if (topic.Configuration.Extra is { IsCompacted: true, KeepsEverything: true })
+        if (!RecordDeletionService.IsAllowedIn(topic))
         {
             return new NewStart(asked.Partition, -1, KafkaError.PolicyViolation);
         }

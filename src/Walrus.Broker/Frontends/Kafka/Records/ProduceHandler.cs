@@ -130,10 +130,31 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             return Reject(partition, KafkaError.TransactionalIdAuthorizationFailed, "a transactional batch requires a transactional ID");
         }
 
+        if (validation.SchemaIds is { Problem: not null } failed)
+        {
+            return RejectAsync(topic.PartitionId(partition.Partition), validation.Batch, failed, call.InFlightBatches);
+        }
+
         BatchAppend append =
             new(validation.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader);
         Sender sender = new(call.InFlightBatches, request.TransactionalId, call.Header.Version);
         return AppendAsync(topic.PartitionId(partition.Partition), append, sender, metadata, validation.AppendTime?.UnixMilliseconds ?? -1);
+    }
+
+    private async Task<ProducedPartition> RejectAsync(PartitionId partition, ReadyBatch batch, SchemaIdCheck failed, InFlightBatches? open)
+    {
+        if (failed.Revision is not null && batch.Producer is { } stamp)
+        {
+            _ = open?.Add(partition, stamp, batch.Count); // The producer may retry this batch, so its next one must not overtake it.
+        }
+
+        return await produce.RejectAsync(failed) is { Outcome: RoutingOutcome.Unavailable } stale
+            ? new ProducedPartition(partition.Number.Value, KafkaError.NotEnoughReplicas) { Reason = stale.Reason }
+            : new ProducedPartition(partition.Number.Value, KafkaError.InvalidRecord)
+            {
+                Reason = failed.Problem,
+                Rejected = [.. failed.Rejected.Select(index => new RejectedRecord(index, failed.Problem!))],
+            };
     }
 
     private async Task<ProducedPartition> AppendAsync(

@@ -14,13 +14,27 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher) : IRelayTarget
 {
     /// <inheritdoc/>
     public async ValueTask<ReadOnlyMemory<byte>> ExecuteAsync(ReadOnlyMemory<byte> frame) =>
-        await DispatchAsync(Decode(frame, new(RelayOrigin.InternalHost), CancellationToken.None)!.Value with { Frame = frame });
+        await DispatchAsync(Decode(frame, OriginOf(frame), CancellationToken.None)!.Value with { Frame = frame });
 
     /// <inheritdoc/>
     public async ValueTask<ReadOnlyMemory<byte>?> ExecuteRelayedAsync(
         RelayOrigin origin, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken) =>
         Decode(frame, origin, cancellationToken) is { } call
             ? await DispatchAsync(call with { IsRelayed = true }) : default(ReadOnlyMemory<byte>?);
+
+    /// <summary>Names the client on whose behalf the broker sends a request, for the coordinator's audit log.</summary>
+    private static RelayOrigin OriginOf(ReadOnlyMemory<byte> frame)
+    {
+        if (AuditScope.Current is not { } client)
+        {
+            return new(RelayOrigin.InternalHost);
+        }
+
+        bool isRestore = RequestHeader.TryRead(frame, out RequestHeader header, out _) && header.ClientId == RelayOrigin.RestoreClientId;
+        return new(
+            isRestore ? RelayOrigin.InternalHost : $"/{client.Host}",
+            Principal: client.User is { } user ? new(user, Subject: null, client.Host) : null);
+    }
 
     private static KafkaCall? Decode(ReadOnlyMemory<byte> frame, RelayOrigin origin, CancellationToken cancellationToken)
     {

@@ -7,14 +7,14 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Frontends.Native.Commands;
 
 /// <summary>ACCESS lists or changes users and grants.</summary>
-internal sealed class AccessCommands(AccessService access, TopicLookup lookup, IClusterView view, AuditLog audit) : ICommandHandler
+internal sealed class AccessCommands(AccessService access, TopicLookup lookup, IClusterView view) : ICommandHandler
 {
     public IEnumerable<RequestKind> Kinds => [RequestKind.Access, RequestKind.SetAccess];
 
     public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left) => request.Kind switch
     {
         RequestKind.Access => DescribeAsync(),
-        RequestKind.SetAccess => Reply.OfAsync(access.ApplyAsync(session, request.Access!, audit)),
+        RequestKind.SetAccess => Reply.OfAsync(access.ApplyAsync(session, request.Access!)),
         _ => throw new UnreachableException(),
     };
 

@@ -25,8 +25,20 @@ internal sealed class AuthorizingDispatcher(CommandDispatcher commands, Security
             return new ValueTask<Reply>(Reply.Of(rejection));
         }
 
-        return request.Login is { } login ? LogInAsync(session, login) : commands.DispatchAsync(session, request, left);
+        return request.Login is { } login ? LogInAsync(session, login)
+            : MovesRecords(request.Kind) ? commands.DispatchAsync(session, request, left)
+            : DispatchAuditedAsync(session, request, left);
     }
+
+    private async ValueTask<Reply> DispatchAuditedAsync(ClientSession session, Request request, CancellationToken left)
+    {
+        using AuditScope scope = security.Audit.Begin(session);
+        return await commands.DispatchAsync(session, request, left);
+    }
+
+    private static bool MovesRecords(RequestKind kind) => kind
+        is RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Fetch or RequestKind.Read
+        or RequestKind.Take or RequestKind.Receive or RequestKind.Ack or RequestKind.Release or RequestKind.Extend;
 
     private async ValueTask<Reply> LogInAsync(ClientSession session, LoginRequest login)
     {

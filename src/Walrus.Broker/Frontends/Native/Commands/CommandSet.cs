@@ -15,9 +15,9 @@ internal static class CommandSet
             new DeliveryCommands(services.Deliveries),
             new GroupCommands(services.Groups, security.Authorizer),
             new TopicCommands(services.Log.Topics, services.Sizes, node.View, security.Authorizer),
-            new AdminCommandHandler(new AdminRequestRouter(services, security.Authorizer, security.Audit)),
+            new AdminCommandHandler(new AdminRequestRouter(services, security.Authorizer)),
             new ClusterCommands(services, node),
-            new AccessCommands(services.Access, services.Log.Lookup, node.View, security.Audit),
+            new AccessCommands(services.Access, services.Log.Lookup, node.View),
         ],
         () => node.View.State.Level)
     {

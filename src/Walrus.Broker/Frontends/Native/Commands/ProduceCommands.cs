@@ -46,18 +46,17 @@ internal sealed class ProduceCommands(ProduceService produce) : ICommandHandler
             return new(Reply.Of(BrokerError.UnknownPartition(topic.Name, request.Partition)));
         }
 
-        PartitionId partition = topic.PartitionId(request.Partition);
-        return EncodeAsync(topic.Name, null, produce.AppendValuesAsync(partition, request.Producer, request.Lengths.Span, request.Payload));
+        return EncodeAsync(
+            topic.Name, null, produce.AppendValuesAsync(topic, request.Partition, request.Producer, request.Lengths.Span, request.Payload));
     }
 
     private ValueTask<Reply> AppendBatchAsync(TopicMetadata topic, in Request request)
     {
         ReadOnlyMemory<byte> bytes = request.Payload.IsSingleSegment ? request.Payload.First : request.Payload.ToArray();
-        Result<(PartitionId Partition, BatchAppend Append)> batch = produce.Prepare(topic, request.Partition, bytes);
+        Result<PreparedBatch> batch = produce.Prepare(topic, request.Partition, bytes);
         return batch.Error is { } error
             ? new(Reply.Of(error))
-            : EncodeAsync(
-                topic.Name, batch.Value.Partition.Number.Value, produce.AppendBatchAsync(batch.Value.Partition, batch.Value.Append));
+            : EncodeAsync(topic.Name, batch.Value.Partition.Number.Value, produce.AppendBatchAsync(batch.Value));
     }
 
     private static Reply EncodePut(RoutedAppend result, TopicName topic) =>

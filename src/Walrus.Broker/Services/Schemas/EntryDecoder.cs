@@ -1,13 +1,13 @@
 using Walrus.Broker.Results;
-using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Schemas;
 using Walrus.Storage;
 
-namespace Walrus.Broker.Frontends.Http.Api;
+namespace Walrus.Broker.Services;
 
 /// <summary>A key or value with a schema: its UTF-8 JSON, or the reason why it cannot be decoded.</summary>
-internal sealed record DecodedBytes(int? SchemaId, SchemaType? Type, ReadOnlyMemory<byte>? Json, string? Problem);
+internal sealed record DecodedBytes(
+    int? SchemaId, SchemaType? Type, ReadOnlyMemory<byte>? Json, string? Problem, string? MessageType = null);
 
 /// <summary>A record's decoded key and value. Each is null if it carries no schema ID or GUID.</summary>
 internal readonly record struct DecodedEntry(DecodedBytes? Key, DecodedBytes? Value);
@@ -15,7 +15,7 @@ internal readonly record struct DecodedEntry(DecodedBytes? Key, DecodedBytes? Va
 /// <summary>
 /// Decodes the records of one request. It uses this node's copy of the schema registry, so records stay readable during an outage.
 /// </summary>
-internal sealed class EntryDecoder(SchemaTable table, SchemaWorkspace workspace, SchemaAccess access)
+internal sealed class EntryDecoder(SchemaTable table, SchemaWorkspace workspace, SchemaAccess access, bool namesBranches = false)
 {
     private readonly Dictionary<int, BrokerError?> _denials = [];
 
@@ -56,8 +56,8 @@ internal sealed class EntryDecoder(SchemaTable table, SchemaWorkspace workspace,
 
         Result<Schema> schema = denied ?? workspace.Parse(table, stored);
         return schema.Error is { } error ? new DecodedBytes(stored.Id, null, null, error.Message)
-            : schema.Value.TryDecode(frame.Payload, out ReadOnlyMemory<byte> json, out string? problem)
-                ? new DecodedBytes(stored.Id, stored.Content.Type, json, null)
+            : schema.Value.TryDecode(frame.Payload, namesBranches, out ReadOnlyMemory<byte> json, out string? problem)
+                ? new DecodedBytes(stored.Id, stored.Content.Type, json, null, schema.Value.MessageTypeOf(frame.Payload))
             : new DecodedBytes(stored.Id, stored.Content.Type, null, problem);
     }
 }

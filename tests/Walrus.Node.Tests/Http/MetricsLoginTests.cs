@@ -1,0 +1,28 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Broker.Frontends.Http;
+using Walrus.Broker.Security;
+using Walrus.Cluster;
+using Walrus.Security;
+
+namespace Walrus.Node.Tests.Http;
+
+public sealed class MetricsLoginTests
+{
+    [Theory]
+    [InlineData("http", "only over TLS")]
+    [InlineData("https", "describe permission")]
+    public async Task Metrics_ForARemoteClientWithoutALogin_NameTheCause(string scheme, string cause)
+    {
+        AccessTable table = AccessTable.Empty with { Mode = AccessMode.Required };
+        SecurityContext open =
+            SecurityContext.Of(() => ClusterMetadata.Empty, false, null, NullLoggerFactory.Instance, TimeProvider.System);
+        HttpLogin login = new(open with { Authorizer = new(() => table, recovers: false, open.Audit) }, null, TimeProvider.System);
+        DefaultHttpContext request =
+            new() { Connection = { RemoteIpAddress = IPAddress.Parse("192.0.2.1") }, Request = { Scheme = scheme } };
+
+        (await login.AuthorizeMetricsAsync(request)).ShouldNotBeNull().ShouldContain(cause);
+        request.Response.StatusCode.ShouldBe(401);
+    }
+}
