@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Walrus.Cli.Access;
 using Walrus.Cli.Commands;
@@ -53,17 +54,16 @@ internal static class RootCommands
             "Command-line client for Walrus. Without a command, starts a shell or runs commands from standard input.");
         root.Directives.Clear();
         globals.AddTo(root);
+        Command[] original =
+        [
+            RegisterCommand.Create(runner), PutCommand.Create(runner), GetCommand.Create(runner), StateCommand.Create(runner),
+            MetricsCommand.Create(runner),
+        ];
         Command[] commands =
         [
-            RegisterCommand.Create(runner),
-            PutCommand.Create(runner),
-            GetCommand.Create(runner),
+            TopicsCommand.Create(runner),
             ProduceCommand.Create(runner),
             ConsumeCommand.Create(runner),
-            FetchCommand.Create(runner),
-            StateCommand.Create(runner),
-            MetricsCommand.Create(runner),
-            TopicsCommand.Create(runner),
             GroupsCommand.Create(runner),
             TransactionsCommand.Create(runner),
             SchemasCommand.Create(runner),
@@ -75,6 +75,7 @@ internal static class RootCommands
             CertsCommand.Create(runner),
             ImportCommand.Create(runner),
             TailCommand.Create(runner),
+            FetchCommand.Create(runner),
             ExportCommand.Create(runner),
             BackupCommand.Create(runner),
             RestoreCommand.Create(runner),
@@ -83,12 +84,15 @@ internal static class RootCommands
             RepairCommand.Create(runner),
             AddressesCommand.Create(runner),
             CompletionCommand.Create(runner, line => root.Parse(line)),
+            .. original,
         ];
         foreach (var command in commands)
         {
             root.Subcommands.Add(command);
         }
 
+        var help = root.Options.OfType<HelpOption>().Single();
+        help.Action = new GroupedHelp((HelpAction)help.Action!, original);
         runner.Bind(root, (session, _, cancellationToken) => new ShellSession(session, OneShot).RunAsync(cancellationToken));
         return root;
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
@@ -32,18 +31,7 @@ internal sealed class ConsumeCommand
     };
 
     private readonly Option<bool> _decode = RecordOptions.Decode();
-
-    private readonly Option<string?> _contains = new("--contains")
-    {
-        Description = "Without a group, print only records whose key or value contains this text, after --decode (default: all)",
-        HelpName = "TEXT",
-    };
-
-    private readonly Option<string?> _recordKey = new("--record-key", "-k")
-    {
-        Description = "Without a group, print only records with exactly this key, after --decode (default: all)",
-        HelpName = "KEY",
-    };
+    private readonly SearchOptions _search = new();
 
     private readonly Option<string?> _group = new("--group", "-g")
     {
@@ -64,9 +52,10 @@ internal sealed class ConsumeCommand
         var own = new ConsumeCommand();
         var command = new Command("consume", "Print the records of a topic")
         {
-            own._topic, own._from, own._partitions, own._follow, own._count, own._format, own._decode, own._contains,
-            own._recordKey, own._group, own._ack, own._visibility,
+            own._topic, own._from, own._partitions, own._follow, own._count, own._format, own._decode,
+            own._group, own._ack, own._visibility,
         };
+        Array.ForEach(own._search.All, command.Add);
         command.Validators.Add(result =>
         {
             var group = result.GetResult(own._group) is { Tokens: [var name] } ? name.Value : null;
@@ -78,9 +67,9 @@ internal sealed class ConsumeCommand
                         ? $"{wrong.Name} needs --group"
                         : $"{wrong.Name} cannot be used with --group: set the group's offsets with `groups reset`");
             }
-            else if (group is not null && (result.GetResult(own._contains) ?? result.GetResult(own._recordKey)) is { } filter)
+            else if (group is not null && own._search.All.FirstOrDefault(option => result.GetResult(option) is not null) is { } filter)
             {
-                result.AddError($"{filter.Option.Name} cannot be used with --group: the group would skip the records that do not match");
+                result.AddError($"{filter.Name} cannot be used with --group: the group would skip the records that do not match");
             }
             else if (group is not null)
             {
@@ -111,15 +100,14 @@ internal sealed class ConsumeCommand
         var from = PositionOption.Read(result, _from, session) ?? new LogPosition(LogPositionKind.Start);
         var reader = new TopicReader(
             session, result.GetRequiredValue(_topic), Arguments.PartitionsOf(result, _partitions), result.GetValue(_follow));
-        var decoder = result.GetValue(_decode) ? new RecordDecoder(session) : null;
-        var sought = result.GetValue(_contains) is { } text ? Encoding.UTF8.GetBytes(text) : null;
-        var key = result.GetValue(_recordKey) is { } typed ? Encoding.UTF8.GetBytes(typed) : null;
+        var filter = _search.Read(result, session, from);
+        var decoder = result.GetValue(_decode) || filter?.Fields.Count > 0 ? new RecordDecoder(session) : null;
         await foreach (var block in reader.ReadAsync(from, cancellationToken))
         {
             foreach (var stored in block)
             {
                 var record = decoder is null ? stored : stored with { Data = await decoder.DecodeAsync(stored.Data, cancellationToken) };
-                if (!HasKey(record.Data) || (sought is not null && !Contains(record.Data.Key) && !Contains(record.Data.Value)))
+                if (filter is not null && !filter.Matches(RecordOf(record.Data), isKeyDecoded: !record.Data.Key.Equals(stored.Data.Key)))
                 {
                     continue;
                 }
@@ -141,9 +129,8 @@ internal sealed class ConsumeCommand
 
         return ExitCode.Done;
 
-        bool HasKey(EntryData data) => key is null || (data.Key is { } actual && actual.Span.SequenceEqual(key));
-
-        bool Contains(ReadOnlyMemory<byte>? bytes) => bytes.GetValueOrDefault().Span.IndexOf(sought) >= 0;
+        static BatchRecord RecordOf(EntryData data) =>
+            new(data.Value) { Key = data.Key, Headers = data.Headers, Timestamp = data.Timestamp.GetValueOrDefault() };
     }
 
     /// <summary>Flushes each record before acknowledging it or requesting the next, so that none is lost in a buffer.</summary>

@@ -34,7 +34,7 @@ internal static class ExportCommand
             Description = "With --data-dir, also export transactions that are open or whose marker is missing",
         };
         var decode = RecordOptions.Decode();
-        var command = new Command("export", "Export all entries of a topic, one per line, without consuming them")
+        var command = new Command("export", "Export all records of a topic, one per line, without consuming them")
         {
             topic, file, quiet, directory, undecided, decode,
         };

@@ -12,9 +12,9 @@ internal static class GetCommand
     {
         var topic = Arguments.Topic();
         var count =
-            Arguments.Number("--count", "Maximum number of entries (default: 1, or unlimited with --follow)", "N", 1, long.MaxValue, "-n");
-        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
-        var command = new Command("get", "Consume entries through the topic's shared cursor, at most once") { topic, count, follow };
+            Arguments.Number("--count", "Maximum number of records (default: 1, or unlimited with --follow)", "N", 1, long.MaxValue, "-n");
+        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new records instead of stopping at the end" };
+        var command = new Command("get", "Consume records through the topic's shared cursor, at most once") { topic, count, follow };
         runner.BindConnected(command, (session, result, cancellationToken) =>
             RunAsync(session, result.GetRequiredValue(topic), result.GetValue(count), result.GetValue(follow), cancellationToken));
         return command;

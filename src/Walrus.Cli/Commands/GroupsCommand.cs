@@ -221,18 +221,28 @@ internal static class GroupsCommand
 
     private static Command CreateReset(CommandRunner runner)
     {
-        var (group, kind, to) = (GroupArgument(), KindOption(), PositionOption.Create("--to", "The new position"));
+        var (group, kind) = (GroupArgument(), KindOption());
+        var to = PositionOption.Create("--to", "The new position (default: use --shift-by)");
         var topic = TopicOption("Topic to reset (default: every topic in which the group has offsets)");
         var partitions = Arguments.Partitions("Partitions to reset, such as 0,2 (default: all)");
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the new offsets without storing them" };
-        to.Required = true;
-        var reset =
-            new Command(
-                "reset", "Reset a group's offsets. A Kafka group must have no members") { group, to, topic, partitions, dryRun, kind };
+        var shift = Arguments.Number(
+            "--shift-by", "Move by N offsets, such as -5 (default: use --to)", "N", -Limits.MetadataNumberMax, Limits.MetadataNumberMax);
+        var reset = new Command("reset", "Reset a group's offsets. A Kafka group must have no members")
+        {
+            group, to, shift, topic, partitions, dryRun, kind,
+        };
+        reset.Validators.Add(result =>
+        {
+            if (result.GetResult(to) is null == result.GetResult(shift) is null)
+            {
+                result.AddError("either --to or --shift-by is required");
+            }
+        });
         runner.BindConnected(reset, (session, result, cancellationToken) => new GroupOperations(session).ResetAsync(
             new GroupSelection(
                 result.GetRequiredValue(group), KindOf(result, kind), result.GetValue(topic), Arguments.PartitionsOf(result, partitions)),
-            PositionOption.Read(result, to, session)!.Value,
+            PositionOption.Read(result, to, session) ?? new LogPosition(LogPositionKind.Current, result.GetValue(shift)!.Value),
             result.GetValue(dryRun),
             cancellationToken));
         return reset;

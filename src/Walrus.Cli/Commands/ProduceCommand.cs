@@ -4,6 +4,7 @@ using Walrus.Cli.Common;
 using Walrus.Cli.Import;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
+using Walrus.Cli.Schemas;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -17,6 +18,8 @@ internal sealed class ProduceCommand
     private readonly Option<string[]> _headers = RecordOptions.Headers();
     private readonly Option<TimeSpan?> _retryFor = RecordOptions.RetryFor();
     private readonly Option<long?> _frameBytes = RecordOptions.FrameBytes();
+    private readonly SchemaEncoding _keys = new("key", "--key-");
+    private readonly SchemaEncoding _values = new("value", "--");
     private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "Do not print each record's partition and offset" };
 
     private readonly Option<string?> _delimiter = new("--key-delimiter", "-K")
@@ -36,6 +39,7 @@ internal sealed class ProduceCommand
         var command = new Command("produce", "Produce each line of standard input as a record")
         {
             own._topic, own._key, own._delimiter, own._headers, own._partition, own._tombstone, own._retryFor, own._frameBytes, own._quiet,
+            own._values.Schema, own._values.Type, own._keys.Schema, own._keys.Type,
         };
         runner.BindConnected(command, own.RunAsync);
         return command;
@@ -44,8 +48,8 @@ internal sealed class ProduceCommand
     private async Task<ExitCode> RunAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
     {
         var topic = result.GetRequiredValue(_topic);
-        var convert = Converter(session, result);
         var frameBytes = (int)(result.GetValue(_frameBytes) ?? Limits.FrameBytesDefault);
+        var records = await OpenInputAsync(session, result, frameBytes, cancellationToken);
         var isQuiet = result.GetValue(_quiet);
         var json = session.Settings.Format == OutputFormat.Json ? new JsonResults(session.Output) : null;
         var state = await session.Client.StateAsync(topic, cancellationToken);
@@ -53,7 +57,7 @@ internal sealed class ProduceCommand
         try
         {
             await sender.SendAsync(
-                token => InputLines.ReadBinaryAsync(session.Context.Console.Input, frameBytes, token).Select(convert),
+                records,
                 state,
                 (produced, hasMore) => isQuiet ? ValueTask.CompletedTask : ReportAsync(produced, hasMore),
                 cancellationToken);
@@ -85,6 +89,43 @@ internal sealed class ProduceCommand
             });
             return hasMore ? session.Output.FlushIfFullAsync(cancellationToken) : new(session.Output.FlushAsync(cancellationToken));
         }
+    }
+
+    private async Task<Func<CancellationToken, IAsyncEnumerable<InputRecord>>> OpenInputAsync(
+        CommandSession session, ParseResult result, int frameBytes, CancellationToken cancellationToken)
+    {
+        var (input, convert, subject) = (session.Context.Console.Input, Converter(session, result), $"{result.GetValue(_topic)}-value");
+        var keys = await _keys.CreateAsync(session, result, cancellationToken);
+        var values = await _values.CreateAsync(session, result, cancellationToken);
+        if (keys is not null && result.GetValue(_delimiter) is null && result.GetValue(_key) is null or [])
+        {
+            throw new CliException(ExitCode.Usage, "--key-schema needs --key or --key-delimiter");
+        }
+
+        if (values is not null)
+        {
+            // JSON is text, so its encoding, line endings and blank lines do not matter.
+            return token => InputLines.ReadTextAsync(input, encoding: null, frameBytes, token)
+                .Where(line => !line.IsBlank || (result.GetValue(_tombstone) && result.GetValue(_delimiter) is null))
+                .Select(convert).Select(Encode);
+        }
+
+        var registered = await session.Client.ListSubjectsAsync(subject, cancellationToken).OrUnknownAsync();
+        if (!result.GetValue(_tombstone) && registered?.Subjects.SelectMany(static one => one.Versions).Any(one => !one.Deleted) == true)
+        {
+            session.Warn($"values are stored as typed, although the topic has a schema: to encode JSON, pass --schema {subject}");
+        }
+
+        return token => InputLines.ReadBinaryAsync(input, frameBytes, token).Select(convert).Select(Encode);
+
+        InputRecord Encode(InputRecord one) => one with
+        {
+            Record = one.Record with
+            {
+                Key = keys is not null && one.Record.Key is { } key ? keys(one.Line, key) : one.Record.Key,
+                Value = values is not null && one.Record.Value is { } value ? values(one.Line, value) : one.Record.Value,
+            },
+        };
     }
 
     private Func<InputLine, InputRecord> Converter(CommandSession session, ParseResult result)

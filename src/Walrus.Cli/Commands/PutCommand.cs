@@ -18,14 +18,14 @@ internal static class PutCommand
         var topic = Arguments.Topic();
         var payload = new Argument<string?>("PAYLOAD")
         {
-            Description = "Value of the entry, or - to read it from standard input",
+            Description = "Value of the record, or - to read it from standard input",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var (key, headers) = (RecordOptions.Key(), RecordOptions.Headers());
         var isNull = new Option<bool>("--null") { Description = "Append a tombstone (null value) instead of PAYLOAD" };
         var retryFor = GlobalOptions.DurationOption(
             "--retry-for", "How long to retry. Retries are idempotent (default: no retries)");
-        var command = new Command("put", "Append an entry") { topic, payload, key, headers, isNull, retryFor };
+        var command = new Command("put", "Append a record") { topic, payload, key, headers, isNull, retryFor };
         command.Validators.Add(result =>
         {
             if (result.GetResult(topic)?.Tokens.Count > 0)

@@ -15,8 +15,11 @@ namespace Walrus.Cli.Commands;
 /// <summary>The <c>schemas</c> commands.</summary>
 internal static class SchemasCommand
 {
-    public static Command Create(CommandRunner runner) =>
-        new("schemas", "Inspect and import the schemas of the schema registry") { List(runner), Get(runner), Import(runner) };
+    public static Command Create(CommandRunner runner) => new("schemas", "Manage the schema registry")
+    {
+        List(runner), Get(runner), SubjectCommands.Register(runner), SubjectCommands.Check(runner), SubjectCommands.Diff(runner),
+        SubjectCommands.Compatibility(runner), SubjectCommands.Delete(runner), Import(runner),
+    };
 
     private static Command List(CommandRunner runner)
     {
@@ -65,17 +68,15 @@ internal static class SchemasCommand
 
     private static Command Get(CommandRunner runner)
     {
-        var subject = new Argument<string>("SUBJECT") { Description = "The subject, such as orders-value" };
+        var subject = SubjectCommands.Subject();
         var number = Arguments.Number("--schema-version", "The version (default: the latest)", "N", 1, int.MaxValue);
         var get = new Command("get", "Print a schema") { subject, number };
         runner.BindConnected(get, async (session, result, cancellationToken) =>
         {
             var (name, wanted) = (result.GetRequiredValue(subject), result.GetValue(number));
-            var version = (await session.Client.ListSubjectsAsync(name, cancellationToken)).Subjects.SelectMany(static one => one.Versions)
-                .LastOrDefault(one => wanted is null ? !one.Deleted : one.Version == wanted);
-            var schema = (version is null ? null : await session.Client.GetSchemaAsync(new SchemaRequest(version.Id), cancellationToken))
-                ?? throw new CliException(
-                    ExitCode.Refused, $"unknown subject '{GroupTables.Printable(name)}' or version: see `schemas list`");
+            var id = await new RegisteredSchemas(session).FindIdAsync(name, wanted, cancellationToken);
+            var schema = await session.Client.GetSchemaAsync(new SchemaRequest(id), cancellationToken)
+                ?? throw new CliException(ExitCode.Refused, $"schema {id} has just been deleted: see `schemas list`");
             session.Output.WriteLine(session.Settings.Format == OutputFormat.Json
                 ? JsonSerializer.Serialize(schema, ProtocolJson.Default.SchemaDocument)
                 : Encoding.UTF8.GetString(schema.Text.Span).TrimEnd('\n'));

@@ -14,13 +14,13 @@ internal static class TailCommand
     public static Command Create(CommandRunner runner)
     {
         var topic = Arguments.Topic();
-        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new entries instead of stopping at the end" };
-        var from = Arguments.Number("--from", "Offset to start at (default: show the last entries)", "OFFSET", 0);
+        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for new records instead of stopping at the end" };
+        var from = Arguments.Number("--from", "Offset to start at (default: show the last records)", "OFFSET", 0);
         var lines = Arguments.Number(
-            "--lines", $"Number of entries to show (default: {LinesDefault}, or all with --from)", "N", 0, long.MaxValue, "-n");
+            "--lines", $"Number of records to show (default: {LinesDefault}, or all with --from)", "N", 0, long.MaxValue, "-n");
         var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
         var command =
-            new Command("tail", "Show the last entries of a topic without consuming them") { topic, follow, from, lines, partition };
+            new Command("tail", "Show the last records of a topic without consuming them") { topic, follow, from, lines, partition };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
             session,
             new TailRequest(

@@ -22,7 +22,7 @@ internal static class TopicsCommand
             describe,
             (session, result, cancellationToken) => DescribeAsync(session, result.GetRequiredValue(described), cancellationToken));
         var deleted = Arguments.Topic();
-        var delete = new Command("delete", "Permanently delete a topic and its entries") { deleted };
+        var delete = new Command("delete", "Permanently delete a topic and its records") { deleted };
         runner.BindConnected(
             delete, (session, result, cancellationToken) => DeleteAsync(session, result.GetRequiredValue(deleted), cancellationToken));
         var trimmed = Arguments.Topic();
@@ -45,7 +45,8 @@ internal static class TopicsCommand
             ConfigureAsync(session, result.GetRequiredValue(configured), Arguments.PatchOf(result.GetValue(settings))!, cancellationToken));
         var command = new Command("topics", "List or manage topics")
         {
-            list, describe, CreateCreate(runner), CreateAddPartitions(runner), configure, CompactCommand.Create(runner), trim, delete,
+            list, describe, CreateCreate(runner), CreateAddPartitions(runner), configure, CompactCommand.Create(runner),
+            DeleteRecordsCommand.Create(runner), trim, delete,
         };
         runner.BindConnected(command, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         return command;

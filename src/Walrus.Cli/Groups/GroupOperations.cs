@@ -31,9 +31,9 @@ internal sealed class GroupOperations(CommandSession session)
         if (IsJson)
         {
             var json = new JsonResults(session.Output);
-            foreach (var group in groups)
+            foreach (var (group, lag) in await AddLagAsync(groups, topic, cancellationToken))
             {
-                json.WriteObject(fields => GroupTables.Write(fields, group, topic));
+                json.WriteObject(fields => GroupTables.Write(fields, group, lag, topic));
             }
         }
         else if (groups.Count == 0)
@@ -45,7 +45,7 @@ internal sealed class GroupOperations(CommandSession session)
             // When a topic's groups are listed to a pipe, print one name per line, because scripts rely on that format.
             session.Output.Write(topic is not null && !session.Context.Console.Facts.OutputIsTerminal
                 ? string.Concat(groups.Select(static group => GroupTables.Printable(group.Group) + "\n"))
-                : GroupTables.Of(groups, session.OutputText));
+                : GroupTables.Of(await AddLagAsync(groups, topic, cancellationToken), session.OutputText));
         }
 
         return ExitCode.Done;
@@ -62,6 +62,12 @@ internal sealed class GroupOperations(CommandSession session)
             if (!IsJson && group.Offsets.Any(static row => row is { Offset: null, Lag: > 0 }))
             {
                 session.Note("the lag counts from the log start where no offset is committed");
+            }
+
+            foreach (var row in group.Offsets.Where(row => !IsJson && row.BlockedBy is not null))
+            {
+                session.Warn(GroupTables.Printable($"partition {row.Partition} of '{row.Topic}' is blocked by the open transaction of "
+                    + $"'{row.BlockedBy}': see `transactions describe {row.BlockedBy}`"));
             }
         }
 
@@ -192,6 +198,22 @@ internal sealed class GroupOperations(CommandSession session)
         .. (await session.Client.DescribeGroupAsync(selection.Group, selection.Topic, cancellationToken))
             .Where(group => selection.Kind is null || group.Kind == selection.Kind),
     ];
+
+    /// <summary>A group's lag is null if it has no offsets, if a partition has no leader, or if the user may not describe it.</summary>
+    private async Task<(GroupSummaryDocument Group, long? Lag)[]> AddLagAsync(
+        IReadOnlyList<GroupSummaryDocument> groups, string? topic, CancellationToken cancellationToken)
+    {
+        var rows = new (GroupSummaryDocument, long?)[groups.Count];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = 16, CancellationToken = cancellationToken };
+        await Parallel.ForAsync(0, rows.Length, options, async (index, token) =>
+        {
+            var group = groups[index];
+            var selection = new GroupSelection(group.Group, group.Kind, topic ?? (group.Topics is [var only] ? only : null));
+            var offsets = (await FindAsync(selection, token).OrUnknownAsync())?.FirstOrDefault()?.Offsets;
+            rows[index] = (group, offsets is [_, ..] ? offsets.Aggregate((long?)0, static (sum, row) => sum + row.Lag) : null);
+        });
+        return rows;
+    }
 
     private void WriteReset(List<(string Topic, PartitionOffsetDocument Offsets)> rows, bool isDryRun)
     {

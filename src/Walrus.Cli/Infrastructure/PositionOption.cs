@@ -46,10 +46,11 @@ internal static class PositionOption
     /// <summary>Warns if the broker has replaced a requested offset with the nearest one in the partition.</summary>
     public static void WarnIfClamped(CommandSession session, string topic, LogPosition requested, PartitionOffsetDocument resolved)
     {
-        if (requested.Kind == LogPositionKind.Offset && requested.Value != resolved.Offset)
+        var offset = requested.Value + (requested.Kind == LogPositionKind.Current ? resolved.Previous : 0);
+        if (requested.Kind is LogPositionKind.Offset or LogPositionKind.Current && offset != resolved.Offset)
         {
             session.Warn(
-                $"offset {requested.Value} is outside the readable range of partition {resolved.Partition} of '{topic}': "
+                $"offset {offset} is outside the readable range of partition {resolved.Partition} of '{topic}': "
                     + $"using offset {resolved.Offset}");
         }
     }

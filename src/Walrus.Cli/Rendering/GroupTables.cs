@@ -28,14 +28,14 @@ internal static class GroupTables
         return $"{render.Markup(title)}\n{render.Render(table)}";
     }
 
-    public static string Of(IEnumerable<GroupSummaryDocument> groups, SpectreText render)
+    public static string Of(IEnumerable<(GroupSummaryDocument Group, long? Lag)> groups, SpectreText render)
     {
-        var table = render.Table("group", "kind", "state", "members", "topics");
-        foreach (var group in groups)
+        var table = render.Table("group", "kind", "state", "members", "topics", "lag");
+        foreach (var (group, lag) in groups)
         {
             table.AddRow(
                 $"[cyan]{Text(group.Group)}[/]", NameOf(group.Kind), Text(group.State), Cell(group.Members),
-                Text(string.Join(", ", group.Topics)));
+                Text(string.Join(", ", group.Topics)), Cell(lag));
         }
 
         return render.Render(table);
@@ -80,7 +80,7 @@ internal static class GroupTables
         return render.Render(table);
     }
 
-    public static void Write(Utf8JsonWriter json, GroupSummaryDocument group, string? topic)
+    public static void Write(Utf8JsonWriter json, GroupSummaryDocument group, long? lag, string? topic)
     {
         if (topic is not null)
         {
@@ -98,6 +98,7 @@ internal static class GroupTables
         }
 
         json.WriteEndArray();
+        JsonResults.WriteNumber(json, "lag", lag);
     }
 
     public static void Write(Utf8JsonWriter json, string topic, PartitionOffsetDocument reset, bool isDryRun)

@@ -1,4 +1,3 @@
-using System.Text;
 using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 using Walrus.Protocol;
@@ -14,10 +13,7 @@ internal sealed class RecordDecoder(CommandSession session)
 {
     private const int NotesMax = 10;
 
-    private readonly SchemaCache<SchemaRequest> _parsed = new();
-
-    /// <summary>The texts of registered schemas, which the size of the registry bounds.</summary>
-    private readonly Dictionary<SchemaRequest, SchemaSource> _sources = [];
+    private readonly RegisteredSchemas _schemas = new(session);
     private readonly HashSet<string> _noted = new(StringComparer.Ordinal);
 
     public async ValueTask<EntryData> DecodeAsync(EntryData data, CancellationToken cancellationToken) => data.With(
@@ -33,7 +29,7 @@ internal sealed class RecordDecoder(CommandSession session)
         }
 
         var (schema, problem) =
-            await ParseAsync(frame.Id > 0 ? new SchemaRequest(frame.Id) : new SchemaRequest(Guid: frame.Guid), cancellationToken);
+            await _schemas.ParseAsync(frame.Id > 0 ? new SchemaRequest(frame.Id) : new SchemaRequest(Guid: frame.Guid), cancellationToken);
         if (schema is not null && schema.TryDecode(frame.Payload, out var json, out problem))
         {
             return json;
@@ -46,46 +42,5 @@ internal sealed class RecordDecoder(CommandSession session)
         }
 
         return bytes;
-    }
-
-    private async ValueTask<(Schema? Schema, string? Problem)> ParseAsync(SchemaRequest request, CancellationToken cancellationToken)
-    {
-        if (_parsed.Find(request) is { } known)
-        {
-            return known;
-        }
-
-        try
-        {
-            return await FindAsync(request, depth: 0, cancellationToken) is { } source
-                ? _parsed.Add(request, source)
-                : _parsed.AddProblem(request, "the schema is not registered");
-        }
-        catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
-        {
-            return _parsed.AddProblem(request, denied.Message);
-        }
-    }
-
-    private async Task<SchemaSource?> FindAsync(SchemaRequest request, int depth, CancellationToken cancellationToken)
-    {
-        if (_sources.TryGetValue(request, out var known)
-            || await session.Client.GetSchemaAsync(request, cancellationToken) is not { } found)
-        {
-            return known;
-        }
-
-        // Stop following references beyond the depth limit. The parser then rejects the schema.
-        var references = new List<KeyValuePair<string, SchemaSource>>();
-        foreach (var reference in depth > Limits.SchemaDepthMax ? [] : found.References)
-        {
-            if (await FindAsync(new SchemaRequest(reference.Id), depth + 1, cancellationToken) is { } referenced)
-            {
-                references.Add(new(reference.Name, referenced));
-            }
-        }
-
-        return _sources[request] =
-            new(Enum.Parse<SchemaType>(found.Type, ignoreCase: true), Encoding.UTF8.GetString(found.Text.Span), references);
     }
 }

@@ -93,8 +93,8 @@ public sealed class GroupCommandTests
 
         (await Run(broker, "groups", "list", "logs")).Out.ShouldBe("a\nb\n");
         (await Run(broker, "groups", "list", "logs", "--output", "json")).Out.ShouldBe("""
-            {"topic":"logs","group":"a","kind":"native","state":null,"members":null,"topics":["logs"]}
-            {"topic":"logs","group":"b","kind":"native","state":null,"members":null,"topics":["logs"]}
+            {"topic":"logs","group":"a","kind":"native","state":null,"members":null,"topics":["logs"],"lag":null}
+            {"topic":"logs","group":"b","kind":"native","state":null,"members":null,"topics":["logs"],"lag":null}
 
             """.ReplaceLineEndings("\n"));
         (await Run(broker, "groups", "list", "none")).Error.ShouldMention("'none'", "no", "groups");

@@ -18,6 +18,19 @@ internal static class HelpReference
     public static string List(IEnumerable<(string Name, string Description)> rows) =>
         string.Concat(rows.Select(row => Wrap($"- `{row.Name}`: {row.Description}", indent: "  ")));
 
+    /// <summary>Like <see cref="List"/>, but only names the rows that an earlier command has described.</summary>
+    public static string ListOnce(
+        string command, Dictionary<(string Name, string Description), string> firstUse, IEnumerable<(string Name, string Description)> rows)
+    {
+        ILookup<string, (string Name, string Description)> byOwner =
+            rows.ToLookup(row => firstUse.TryAdd(row, command) ? command : firstUse[row], StringComparer.Ordinal);
+        return List(byOwner[command]) + string.Concat(
+            from same in byOwner
+            where same.Key != command
+            let names = same.Select(row => $"`{row.Name.Split(", ")[^1].Split(' ')[0]}`")
+            select Wrap($"- As in `{same.Key}`: {string.Join(", ", names)}", indent: "  "));
+    }
+
     public static string Wrap(string text, string indent = "")
     {
         StringBuilder lines = new();

@@ -21,16 +21,19 @@ public sealed class ReferenceTests
     {
         string root = await HelpAsync([]);
         StringBuilder page = new($"## Global options\n\n{List(Rows(root, "Options:"))}");
+        Dictionary<(string Name, string Description), string> firstUse = [];
         await AddCommandsAsync([], root);
         Check("docs/cli-reference.md", page.ToString());
 
         async Task AddCommandsAsync(string[] parents, string parentHelp)
         {
-            foreach ((string usage, string description) in Rows(parentHelp, "Commands:"))
+            foreach ((string usage, string description) in
+                Rows(parentHelp, "Commands:").Concat(Rows(parentHelp, "Commands of the original Walrus:")))
             {
                 string[] path = [.. parents, usage.Split(' ', ',')[0]];
                 string help = await HelpAsync(path);
-                string options = List(Rows(help, "Arguments:").Where(row => row.Name != "<TOPIC>")
+                string options = ListOnce(string.Join(' ', path), firstUse, Rows(help, "Arguments:")
+                    .Where(row => row.Name is not ("<TOPIC>" or "<GROUP>" or "<SUBJECT>"))
                     .Concat(Rows(help, "Options:").Except(Rows(root, "Options:"))));
                 page.Append($"\n#{new string('#', path.Length)} `{string.Join(' ', [.. parents, usage])}`\n\n")
                     .Append(Wrap(description))

@@ -17,17 +17,17 @@ internal sealed class BenchOptions
         Number("--connections", "Number of connections (default: 8)", Limits.BenchConnectionsMax, "-c");
     private readonly Option<long?> _depth = Number("--depth", "Requests in flight per connection (default: 1)", Limits.BenchDepthMax, "-d");
     private readonly Option<long?> _size = Arguments.Number(
-        "--size", "Entry size in bytes (default: 100)", "BYTES", Limits.BenchEntryBytesMin, Limits.BenchEntryBytesMax, "-s");
+        "--size", "Record size in bytes (default: 100)", "BYTES", Limits.BenchEntryBytesMin, Limits.BenchEntryBytesMax, "-s");
     private readonly Option<long?> _topics = Number("--topics", "Number of topics (default: 1)", Limits.BenchTopicsMax);
     private readonly Option<long?> _partitions = Number("--partitions", "Partitions per topic (default: 1)", Limits.TopicPartitionsMax);
     private readonly Option<long?> _batch = Number(
         "--batch",
-        "Entries per operation. Above 1, uses PRODUCE and TAKE instead of PUT and GET (default: 1)",
+        "Records per operation. Above 1, uses PRODUCE and TAKE instead of PUT and GET (default: 1)",
         Limits.BenchBatchEntriesMax);
     private readonly Option<long?> _rate =
         Number("--rate", "Total operations per second, sent on a fixed schedule (default: as fast as possible)", Limits.BenchRateMax);
     private readonly Option<long?> _entries =
-        Number("--entries", "Entries to write before the consume workload starts (default: 200000)", Limits.BenchEntriesMax);
+        Number("--entries", "Records to write before the consume workload starts (default: 200000)", Limits.BenchEntriesMax);
     private readonly Option<AckMode?> _acks = new("--acks")
     {
         Description = "Acknowledgement mode of the benchmark topics (default: the cluster's)",

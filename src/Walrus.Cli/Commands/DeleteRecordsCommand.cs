@@ -1,0 +1,58 @@
+using System.CommandLine;
+using Spectre.Console;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
+using Walrus.Protocol;
+using static Walrus.Cli.Rendering.GroupTables;
+
+namespace Walrus.Cli.Commands;
+
+/// <summary><c>topics delete-records TOPIC</c></summary>
+internal static class DeleteRecordsCommand
+{
+    public static Command Create(CommandRunner runner)
+    {
+        var (topic, partitions) = (Arguments.Topic(), Arguments.Partitions("The partitions, such as 0,2 (default: all)"));
+        var before = PositionOption.Create("--before", "The first record to keep");
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only show the new log start offsets" };
+        before.Required = true;
+        var command = new Command("delete-records", "Permanently delete the oldest records") { topic, before, partitions, dryRun };
+        runner.BindConnected(command, async (session, result, cancellationToken) =>
+        {
+            var request = new RecordDeletionRequest(
+                result.GetRequiredValue(topic),
+                PositionOption.Read(result, before, session)!.Value,
+                Arguments.PartitionsOf(result, partitions),
+                result.GetValue(dryRun));
+            Print(session, request, [.. (await session.Client.DeleteRecordsAsync(request, cancellationToken)).Partitions]);
+            await OpenTransactions.WarnAsync(session, request.Topic, request.Partitions, cancellationToken);
+            return ExitCode.Done;
+        });
+        return command;
+    }
+
+    private static void Print(CommandSession session, RecordDeletionRequest request, List<PartitionOffsetDocument> rows)
+    {
+        if (session.Settings.Format == OutputFormat.Json)
+        {
+            var json = new JsonResults(session.Output);
+            rows.ForEach(row => json.WriteObject(fields => Write(fields, request.Topic, row, request.DryRun)));
+        }
+        else
+        {
+            var table = session.OutputText.Table("partition", "previous start", "start", "end");
+            rows.ForEach(row => table.AddRow(Cell(row.Partition), Cell(row.Previous), Cell(row.Offset), Cell(row.End)));
+            session.Output.Write(session.OutputText.Render(table));
+        }
+
+        if (request.DryRun)
+        {
+            session.Note("dry run: no record was deleted");
+        }
+        else if (rows.TrueForAll(static row => row.Previous == row.Offset))
+        {
+            session.NoteUnchanged("no record precedes this position");
+        }
+    }
+}
