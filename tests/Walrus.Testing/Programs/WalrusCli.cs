@@ -28,7 +28,8 @@ public static class WalrusCli
     /// <summary>Returns what it writes to standard error.</summary>
     public static async Task<string> NotesAsync(params IEnumerable<string> arguments) => (await EndAsync(default, arguments)).Errors;
 
-    private static async Task<(int Code, string Output, string Errors)> EndAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
+    /// <summary>Returns the exit code and both outputs.</summary>
+    public static async Task<(int Code, string Output, string Errors)> EndAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
     {
         // On a busy machine, a TLS handshake and a login can take longer than the CLI's default connect timeout.
         string[] all = [.. arguments];

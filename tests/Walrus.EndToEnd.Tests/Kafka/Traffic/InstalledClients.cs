@@ -11,6 +11,9 @@ internal static class InstalledClients
     /// <summary>A Python of its own, with confluent-kafka and librdkafka 1.9.2.</summary>
     public static string OldPython => RepositoryFile.PathOf("out/kafka-clients/librdkafka-1.9.2/bin/python");
 
+    /// <summary>A Python with a current confluent-kafka, its serializers and protoc.</summary>
+    public static string Python => RepositoryFile.PathOf("out/kafka-clients/python/bin/python");
+
     /// <summary>Why kafkajs cannot run; null when it can.</summary>
     public static string? KafkaJsMissing => Directory.Exists(Path.Combine(NodeModules, "kafkajs")) ? null : Missing("kafkajs");
 
