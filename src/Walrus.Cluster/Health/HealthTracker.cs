@@ -18,6 +18,7 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
     private TimeSpan? _slowSince;
     private TimeSpan? _assessedAt;
     private long _sequence;
+    private bool _hadDiskFault;
 
     /// <summary>Stores a peer's report. Returns false if it is outdated.</summary>
     public bool Receive(HealthReport report, TimeSpan now)
@@ -43,7 +44,10 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
 
         NodeCondition? fault = FindDiskFault(disk.Delay, peers, now)
             ?? (IsCauseOfBrokenLink(own.Node, now - timeouts.Confirmation) ? NodeCondition.BrokenLinks : null);
-        if (members.Count > 1 && (fault is not null || WasAbsent(members.Count, now)))
+
+        // A fault needs confirmation. During the recovery from one, a single stall shows that the disk is not healthy yet.
+        _hadDiskFault = fault is NodeCondition.DiskSlow or NodeCondition.DiskHung || (_hadDiskFault && _recovery.IsRunning(now));
+        if (members.Count > 1 && (fault is not null || (_hadDiskFault && _slowSince is not null) || WasAbsent(members.Count, now)))
         {
             _recovery.Restart(now);
         }

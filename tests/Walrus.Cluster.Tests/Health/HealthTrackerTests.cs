@@ -50,6 +50,23 @@ public sealed class HealthTrackerTests
     }
 
     [Fact]
+    public void Recovery_OfADiskThatStillStalls_WaitsUntilTheStallsEnd()
+    {
+        ReportingCluster cluster = new(3);
+        Stall(cluster, seconds: 4);
+        for (int stall = 0; stall < 10; stall++)
+        {
+            cluster.Run(seconds: 5);
+            Stall(cluster, seconds: 1);
+
+            cluster.Conditions().ShouldBe("1 Recovering");
+        }
+
+        cluster.Run(seconds: 15);
+        cluster.Conditions().ShouldBeEmpty();
+    }
+
+    [Fact]
     public void Recovery_AfterEachRelapse_TakesTwiceAsLongUntilTheNodeStaysHealthy()
     {
         ReportingCluster cluster = new(3);
