@@ -130,12 +130,21 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         }
 
         return state.Partitions.All(partition => partition.EndOffset == 0)
-            ? new Present(Begun: null, IsUnused: true)
+            ? await CheckEmptyTopicAsync(name, cancellationToken)
             : throw new BackupException(resumes
                 ? $"topic '{name}' has entries, but no restore of this backup created it: use --as NAME, or run `topics delete {name}`; "
                     + $"nothing was changed"
                 : $"topic '{name}' exists and has entries: use --as NAME, run `topics delete {name}`, "
                     + $"or continue an interrupted restore with --resume; nothing was changed");
+    }
+
+    private async Task<Present> CheckEmptyTopicAsync(string name, CancellationToken cancellationToken)
+    {
+        var topic = await retrying.RetryAsync(client => client.DescribeAsync(name, cancellationToken), cancellationToken);
+        return topic.Configs?.GetValueOrDefault("deletion.protection") == "true"
+            ? throw new BackupException($"topic '{name}' is protected, and a restore replaces an empty topic: use --as NAME, "
+                + "or set deletion.protection=false; nothing was changed")
+            : new Present(Begun: null, IsUnused: true);
     }
 
     private async Task CopyAsync(

@@ -23,6 +23,10 @@ public sealed class SafeguardTests
             .ShouldBe(KafkaError.PolicyViolation);
         bench.TakeAudit().ShouldBeEmpty();
 
+        (await bench.Cluster.CallAsync(1, "AlterConfigs", 2, "'resources':[{'type':2,'name':'orders','configs':[]}]")).Error()
+            .ShouldBe(KafkaError.None);
+        (await bench.Cluster.CommandAsync(1, "DELETE orders")).ShouldNotBeNull().ShouldContain("protected");
+
         await bench.Client.ConfigureAsync("orders", new SettingsPatch().WithConfig("deletion.protection", null));
         (await bench.Cluster.CommandAsync(1, "DELETE orders")).ShouldBe("OK");
     }
@@ -105,6 +109,15 @@ public sealed class SafeguardTests
 
         (await bench.Kit.WaitForRecordsAsync("copy")).ShouldHaveSingleItem().Value.ShouldBe("old");
         (await bench.Cluster.CommandAsync(1, "PUT copy new")).ShouldNotBeNull().ShouldContain("no schema ID");
+    }
+
+    [Fact]
+    public async Task Restore_OverAnEmptyProtectedTopic_ExplainsWhyItFails()
+    {
+        await using Workbench bench = await StartAsync("deletion.protection");
+        await bench.CliAsync("backup ~/backup");
+
+        (await bench.CliAsync("restore ~/backup orders", code: 1)).ShouldMention("replaces an empty topic", "nothing was changed");
     }
 
     private static async Task<Workbench> StartAsync(string setting, int nodes = 1)

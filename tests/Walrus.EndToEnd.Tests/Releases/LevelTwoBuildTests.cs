@@ -29,6 +29,24 @@ public sealed class LevelTwoBuildTests(LevelTwoBuild older) : MixedBuildsTests(o
     }
 
     [Fact]
+    public async Task ProtectedTopic_RestoredAtLevelTwo_CannotBeDeleted()
+    {
+        await using TestCluster source = await TestCluster.StartAsync(1);
+        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = OlderProgram });
+        (await cluster.StopAsync(1)).ShouldBe(0);
+        cluster.Configure(1, settings => settings with { Program = null });
+        await cluster.RestartAsync(1);
+        (string address, string backup) = (cluster.ClientAddress(1), Path.Combine(source.Folder, "backup"));
+        await WalrusCli.RunAsync("topics", "create", Topic, "deletion.protection=true", "--addr", source.ClientAddress(1));
+        await WalrusCli.RunAsync("backup", backup, "--addr", source.ClientAddress(1));
+
+        await WalrusCli.RunAsync("restore", backup, "--addr", address);
+
+        (await WalrusCli.FailAsync("topics", "delete", Topic, "--addr", address)).ShouldMention("protected");
+        (await WalrusCli.FailAsync("topics", "create", "new", "deletion.protection=true", "--addr", address)).ShouldMention("level 3");
+    }
+
+    [Fact]
     public async Task Data_WrittenByThisBuildAtLevelTwo_SurvivesARollback()
     {
         await using TestCluster cluster =

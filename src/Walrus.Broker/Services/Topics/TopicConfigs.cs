@@ -34,7 +34,10 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
                 Retention = null,
                 InheritedRetention = RetentionLimits.None,
                 SegmentBytesMax = null,
-                Extra = ExtraTopicSettings.None.With(own.Extra.Partitioner)!,
+
+                // A tool that replaces all configs does not know Walrus's own.
+                Extra = ExtraTopicSettings.None.With(own.Extra.Partitioner)!
+                    .With(ExtraTopicSettings.DeletionProtection, own.Extra.Find(ExtraTopicSettings.DeletionProtection))!,
             }
             : own;
         foreach (ConfigChange change in changes)

@@ -23,7 +23,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
     /// <summary>Returns why a client may not change a topic's settings in this way, or null. Restores skip this check.</summary>
     public string? FindConfigProblem(TopicConfiguration before, TopicConfiguration after) =>
-        view.State.Level < FormatLevel.Three && (after.Extra.IsProtected || after.Extra.ValidatesSchemaIds)
+        view.State.Level < FormatLevel.Three
+        && ((after.Extra.IsProtected && !before.Extra.IsProtected) || (after.Extra.ValidatesSchemaIds && !before.Extra.ValidatesSchemaIds))
             ? "deletion protection and schema validation need format level 3: run `walrus-cli cluster level 3`"
             : TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
 
@@ -163,7 +164,10 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
     public async ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic)
     {
-        BrokerError? error = await CommitDeletionAsync(new DeleteTopic(topic.Id));
+        // Below level 3 the metadata ignores the setting, as older nodes do, but a restored topic can have it.
+        BrokerError? error = view.State.Level < FormatLevel.Three && topic.Configuration.Extra.IsProtected
+            ? BrokerError.Rejected(MetadataResult.Reject(MetadataError.TopicProtected))
+            : await CommitDeletionAsync(new DeleteTopic(topic.Id));
         return error?.Rejection == MetadataError.TopicProtected
             ? error with { Message = $"invalid request: topic {topic.Name} is protected; set deletion.protection=false to delete it" }
             : error;
