@@ -133,6 +133,7 @@ public sealed class RegistryToolTests
             POST subjects/z-base {} -> 40301
             POST compatibility/subjects/z-base/versions {} -> 40301
             PUT config/orders-key {'compatibility':'BACKWARD'} -> {
+            GET config/orders-key -> 40408
             PUT config/orders-key {'compatibility':'NONE'} -> 40301
             DELETE config/orders-key -> 40301
             PUT config {'compatibility':'BACKWARD'} -> 40301

@@ -62,12 +62,14 @@ internal sealed partial class RegistryHandler
             ?? (await UpdateAsync(table => Plan(table, read.Value))).Map(_ => Of(read.Value, "compatibility"));
 
         // After its first registration, KafkaJS sets the compatibility level to the value that is already in effect. Such a request needs
-        // only the Write permission, which a producer has.
+        // only the Write permission. It then stores nothing, or a producer could exempt its subject from a later, stricter default.
         Result<SchemaPlan<SchemaSettings>> Plan(SchemaTable table, SchemaSettings given) =>
             (given == new SchemaSettings(table.EffectiveSettings(subject).Level, null, null) && _access.May(Operation.Write, subject)
                 ? null : MayConfigure(subject))
             ?? table.CheckWritable(subject)
-            ?? SchemaPlans.Configure(table, subject, own => new(given.Level ?? own.Level, own.Mode, given.Normalizes ?? own.Normalizes));
+            ?? SchemaPlans.Configure(table, subject, own => _access.May(Operation.AlterConfigs, subject)
+                ? new(given.Level ?? own.Level, own.Mode, given.Normalizes ?? own.Normalizes)
+                : own);
     }
 
     private async ValueTask<Result<JsonNode>> SetModeAsync(string? subject)
