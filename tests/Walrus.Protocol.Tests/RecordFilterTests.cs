@@ -28,6 +28,13 @@ public sealed class RecordFilterTests
         Matches(new(null, RecordParts.All) { Fields = [NamedCondition.Parse(condition)] }).ShouldBe(matches);
 
     [Theory]
+    [InlineData("2026-01-01T10:00:00Z", true)]
+    [InlineData("2026-01-01T11:00:00+01:00", true)]
+    [InlineData("2026-01-01T10:00:00.001Z", false)]
+    public void Field_WithATime_MatchesTheSameInstant(string time, bool matches) =>
+        JsonSearch.HasFields("""{"at":"2026-01-01T10:00:00.000Z"}"""u8.ToArray(), [new("at", time)]).ShouldBe(matches);
+
+    [Theory]
     [InlineData("c-15", "trace=12", 1_000, 1_000, true)]
     [InlineData("c-15", "flag", 0, 2_000, true)]
     [InlineData("c-1", "flag", 0, 2_000, false)]

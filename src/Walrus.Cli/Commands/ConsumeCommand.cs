@@ -101,17 +101,21 @@ internal sealed class ConsumeCommand
         var reader = new TopicReader(
             session, result.GetRequiredValue(_topic), Arguments.PartitionsOf(result, _partitions), result.GetValue(_follow));
         var filter = _search.Read(result, session, from);
-        var decoder = result.GetValue(_decode) || filter?.Fields.Count > 0 ? new RecordDecoder(session) : null;
+        var (decoder, decodes) = (new RecordDecoder(session), result.GetValue(_decode) || filter?.Fields.Count > 0);
+        var hasMatched = false;
         await foreach (var block in reader.ReadAsync(from, cancellationToken))
         {
             foreach (var stored in block)
             {
-                var record = decoder is null ? stored : stored with { Data = await decoder.DecodeAsync(stored.Data, cancellationToken) };
-                if (filter is not null && !filter.Matches(RecordOf(record.Data), isKeyDecoded: !record.Data.Key.Equals(stored.Data.Key)))
+                var record = decodes ? stored with { Data = await decoder.DecodeAsync(stored.Data, cancellationToken) } : stored;
+                if (!Matches(record.Data, stored.Data)
+                    && (decodes || filter?.Key is null
+                        || !Matches(await decoder.DecodeKeyAsync(stored.Data, cancellationToken), stored.Data)))
                 {
                     continue;
                 }
 
+                hasMatched = true;
                 if (format is null)
                 {
                     session.Results.Record(record.Topic, record.Partition, record.Offset, record.Data);
@@ -127,10 +131,16 @@ internal sealed class ConsumeCommand
             await session.Output.FlushAsync(cancellationToken);
         }
 
+        if (filter?.Fields.Count > 0 && !hasMatched)
+        {
+            session.Note("no record matches: --field takes names and values as --decode prints them");
+        }
+
         return ExitCode.Done;
 
-        static BatchRecord RecordOf(EntryData data) =>
-            new(data.Value) { Key = data.Key, Headers = data.Headers, Timestamp = data.Timestamp.GetValueOrDefault() };
+        bool Matches(EntryData data, EntryData stored) => filter is null || filter.Matches(
+            new BatchRecord(data.Value) { Key = data.Key, Headers = data.Headers, Timestamp = data.Timestamp.GetValueOrDefault() },
+            isKeyDecoded: !data.Key.Equals(stored.Key));
     }
 
     /// <summary>Flushes each record before acknowledging it or requesting the next, so that none is lost in a buffer.</summary>

@@ -20,6 +20,9 @@ internal sealed class RecordDecoder(CommandSession session)
         await DecodeAsync(data.Key, data, SchemaFrame.KeyHeader, cancellationToken),
         await DecodeAsync(data.Value, data, SchemaFrame.ValueHeader, cancellationToken));
 
+    public async ValueTask<EntryData> DecodeKeyAsync(EntryData data, CancellationToken cancellationToken) =>
+        data.With(await DecodeAsync(data.Key, data, SchemaFrame.KeyHeader, cancellationToken), data.Value);
+
     private async ValueTask<ReadOnlyMemory<byte>?> DecodeAsync(
         ReadOnlyMemory<byte>? bytes, EntryData record, string header, CancellationToken cancellationToken)
     {

@@ -56,9 +56,14 @@ internal static partial class JsonSearch
 
     private static bool IsEqual(JsonElement value, string wanted) => value.GetRawText() == wanted || value.ValueKind switch
     {
-        JsonValueKind.String => value.ValueEquals(wanted),
+        JsonValueKind.String => value.ValueEquals(wanted) || (InstantOf(wanted) is { } instant && instant == InstantOf(value.GetString())),
         JsonValueKind.Number => value.TryGetDecimal(out decimal number)
             && decimal.TryParse(wanted, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal other) && number == other,
         _ => false,
     };
+
+    private static DateTimeOffset? InstantOf(string? text) => DateTimeOffset.TryParseExact(
+        text, "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset instant)
+        ? instant
+        : null;
 }

@@ -7,6 +7,17 @@ public sealed class RecordCommandTests
     private static readonly WalrusBrokerOptions Orders = new() { Topics = [new("orders", 2)] };
 
     [Fact]
+    public async Task Consume_ByAKeyWithASchema_MatchesWithoutDecodingTheOutput()
+    {
+        await using Workbench bench = await Workbench.StartAsync();
+        await bench.Client.RegisterSchemaAsync(new("t-key", new("AVRO", "\"long\""u8.ToArray(), [])));
+        WalrusRecord record = new("7", "seven") { KeySubject = "t-key" };
+        await bench.Kit.SeedAsync("t", record, record with { Key = "8", Value = "eight" });
+
+        (await bench.CliAsync("consume t -k 8 --format %K:%v")).ShouldBe("6:eight");
+    }
+
+    [Fact]
     public async Task Consume_WithAKeyAHeaderAndATimeRange_PrintsOnlyExactMatches()
     {
         await using Workbench bench = await Workbench.StartAsync();
