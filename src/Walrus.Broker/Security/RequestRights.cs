@@ -71,7 +71,7 @@ internal readonly record struct RequestRight(
         [RequestKind.DeleteOffsets] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Delete),
         [RequestKind.Compact] = new(Operation.Alter, ResourceKind.Topic, "compact"),
         [RequestKind.ListTransactions] = default, // The response is filtered instead.
-        [RequestKind.AbortTransaction] = new(Operation.Alter, ResourceKind.Cluster, "abort transactions"),
+        [RequestKind.AbortTransaction] = new(Operation.Alter, ResourceKind.Cluster, "alter the cluster to abort a transaction"),
         [RequestKind.ListSubjects] = default, // The response is filtered instead.
         [RequestKind.GetSchema] = default, // Authorized later, against the subjects that use the schema.
         [RequestKind.RegisterSchema] = default, // These five are authorized later, against their subject.

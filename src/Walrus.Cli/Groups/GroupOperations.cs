@@ -38,7 +38,9 @@ internal sealed class GroupOperations(CommandSession session)
         }
         else if (groups.Count == 0)
         {
-            session.Note($"{(topic is null ? "the cluster" : $"'{topic}'")} has no consumer groups: a group's first consumer creates it");
+            var visible = session.Settings.Security is { User: null, Token: null, Certificate: null } ? "" : " that you may describe";
+            session.Note(
+                $"{(topic is null ? "the cluster" : $"'{topic}'")} has no consumer groups{visible}: a group's first consumer creates it");
         }
         else
         {

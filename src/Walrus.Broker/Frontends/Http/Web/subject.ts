@@ -71,6 +71,7 @@ export class SubjectPage implements Page {
 
     #comparison(subject: Subject, diff: Diff | Failure | undefined): Piece {
         const known = diff !== undefined && "lines" in diff ? diff : undefined;
+        const chosen = (this.#from !== null && this.#to !== null) || subject.versions.filter(one => !one.deleted).length > 1;
         const choice = (label: string, value: number | null | undefined, set: (version: number) => void): Piece => {
             const onchange = (event: Event): void => {
                 set(Number((event.target as HTMLSelectElement).value));
@@ -90,7 +91,7 @@ export class SubjectPage implements Page {
             ),
             known
                 ? h("pre", { class: "card", tabindex: "0", "aria-label": "Differences" }, known.lines.map(lineOf))
-                : h("p", { class: "wait" }, diff && "error" in diff ? diff.error : "Comparing…"),
+                : h("p", { class: "wait" }, diff && "error" in diff ? (chosen ? diff.error : "Choose two versions.") : "Comparing…"),
         );
     }
 
