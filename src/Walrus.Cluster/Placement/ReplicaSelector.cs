@@ -26,9 +26,10 @@ internal static class ReplicaSelector
         {
             PlacementCandidate best = left
                 .OrderByDescending(candidate => facts.CanFollow(candidate, leader))
-                .ThenBy(static candidate => candidate.Impairment)
+                .ThenBy(candidate => IsRecoveringInUnusedZone(candidate) ? 0 : candidate.Impairment)
                 .ThenBy(PlacementFacts.IsAvoided)
                 .ThenBy(candidate => facts.Zones.Neighbors(candidate.Incarnation.Node, chosen))
+                .ThenBy(static candidate => candidate.Impairment)
                 .ThenBy(DiskPressure)
                 .ThenBy(static candidate => candidate.Replicas)
                 .ThenBy(candidate => candidate.Incarnation.Node <= leader)
@@ -37,6 +38,12 @@ internal static class ReplicaSelector
             chosen.Add(best.Incarnation.Node);
             yield return best.Incarnation.Node;
         }
+
+        // Such a node can follow. Without it, one zone could hold the majority that a failover needs.
+        bool IsRecoveringInUnusedZone(PlacementCandidate candidate) => !leader.IsNone
+            && candidate is { Condition: NodeCondition.Recovering, IsFull: false, Incarnation.Node: var node }
+            && facts.Zones.RackOf(node) is not null
+            && facts.Zones.Neighbors(node, chosen) == 0;
     }
 
     /// <summary>

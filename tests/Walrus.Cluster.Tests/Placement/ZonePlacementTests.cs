@@ -18,10 +18,20 @@ public sealed class ZonePlacementTests
         placed.CountBy(one => one.Leader).ShouldAllBe(leader => leader.Value == 2);
     }
 
-    [Fact]
-    public void ForTopic_TheOnlyNodeOfAZoneIsUnhealthy_LeavesItOut() =>
-        SegmentPlacement.ForTopic(Facts(InZones("aabc")).Considering(Recovering(4)), 4, 3)!.Value
-            .ShouldAllBe(one => one.Replicas.Equals(Nodes(1, 2, 3)));
+    [Theory]
+    [InlineData("aabc", NodeCondition.DiskSlow, false)]
+    [InlineData("aabc", NodeCondition.BrokenLinks, false)]
+    [InlineData("abcc", NodeCondition.Recovering, false)]
+    [InlineData("----", NodeCondition.Recovering, false)]
+    [InlineData("aabc", NodeCondition.Recovering, true)]
+    public void ForTopic_WithAnUnhealthyNode_UsesItOnlyWhileRecoveringAsItsZonesOnlyFollower(string racks, NodeCondition state, bool isUsed)
+    {
+        NodeId node = new(4);
+        ClusterHealth health = new() { Conditions = ClusterHealth.AllHealthy.Conditions.Add(node, state) };
+
+        SegmentPlacement.ForTopic(Facts(InZones(racks)).Considering(health), 4, 3)!.Value
+            .ShouldAllBe(one => one.Replicas.Count == 3 && one.Replicas.Contains(node) == isUsed && one.Leader.Node != node);
+    }
 
     [Theory]
     [InlineData("---", 30, 2)]
