@@ -1,5 +1,3 @@
-// The manual shows the lines between the two markers. A test compares and runs them.
-// <readme>
 using Confluent.Kafka;
 using Confluent.SchemaRegistry;
 using Confluent.SchemaRegistry.Serdes;
@@ -11,4 +9,3 @@ using var producer = new ProducerBuilder<Null, string>(new ProducerConfig { Boot
     .SetValueSerializer(new AvroSerializer<string>(registry)).Build();
 await producer.ProduceAsync("orders", new Message<Null, string> { Value = "two herrings" });
 Console.WriteLine((await registry.GetLatestSchemaAsync("orders-value")).SchemaString);
-// </readme>

@@ -1,5 +1,3 @@
-// docs/testing.md shows the lines between the two markers.
-// <readme>
 using Confluent.Kafka;
 using Walrus.Broker;
 using Walrus.Kafka;
@@ -49,4 +47,3 @@ public sealed class OrderTests
         Assert.Equal(1, (await producer.ProduceAsync("orders", new() { Value = 2 })).Offset.Value);
     }
 }
-// </readme>

@@ -1,3 +1,5 @@
+// docs/testing.md shows the lines between the two markers.
+// <readme>
 using Microsoft.AspNetCore.Mvc.Testing;
 using Walrus.Samples.Shop;
 
@@ -20,3 +22,4 @@ public sealed class ShopTests
         Assert.Equal(["invoice for herring", "invoice for mussels"], invoices.Select(record => record.Value));
     }
 }
+// </readme>

@@ -28,10 +28,10 @@ public sealed partial class CommandLineTests : IDisposable
             [.. Steps(RepositoryFile.Read("docs/cli.md").Split('\n')).Where(step => !NotHere.Any(step.Command.Contains))];
         steps.Count.ShouldBeGreaterThan(12);
 
-        // The first of them is shown without a broker.
-        Finished alone = await RunAsync(steps[0]);
+        Finished alone = await RunAsync(new TourStep("walrus-cli get logs", []));
         alone.ExitCode.ShouldBe(3);
-        Skeleton(alone.Errors).ShouldBe(Skeleton(string.Join('\n', steps[0].Expected)));
+        Skeleton(alone.Errors).ShouldBe(
+            Skeleton("walrus-cli: cannot connect to 127.0.0.1:8080 (connection refused): start a broker with `walrus`, or set --addr"));
 
         await File.WriteAllLinesAsync(Path.Combine(_sandbox.Folder, "access.log"), Enumerable.Range(0, 2_000).Select(i => $"line {i}"));
         await File.WriteAllLinesAsync(Path.Combine(_sandbox.Folder, "customers.csv"), ["id,name", "7,Walrus"]);
@@ -39,7 +39,7 @@ public sealed partial class CommandLineTests : IDisposable
         (await RunAsync(new TourStep("walrus-cli put logs 'hello world' && walrus-cli consume logs --group billing", []))).ExitCode
             .ShouldBe(0);
         List<string> differences = [];
-        foreach (TourStep step in steps.Skip(1))
+        foreach (TourStep step in steps)
         {
             Finished run = await RunAsync(step);
             string said = Skeleton(run.Output + run.Errors);

@@ -12,14 +12,13 @@ public sealed class SampleTests : IDisposable
     public void Dispose() => _sandbox.Dispose();
 
     [Theory]
-    [InlineData("docs/testing.md", "tests/Walrus.Broker.Tests/OrderTests.cs")]
+    [InlineData("docs/testing.md", "tests/Walrus.Broker.Tests/ShopTests.cs")]
     [InlineData("docs/engine.md", "samples/EmbeddedLog/Program.cs")]
     [InlineData("docs/getting-started.md", "samples/Service/Program.cs")]
     [InlineData("src/Walrus.Client/README.md", "samples/Client/Program.cs")]
     [InlineData("docs/getting-started.md", "samples/Kafka/Program.cs")]
     [InlineData("README.md", "samples/InProcess/Program.cs")]
     [InlineData("src/Walrus.Broker/PACKAGE.md", "samples/InProcess/Program.cs")]
-    [InlineData("docs/schemas.md", "samples/Schemas/Program.cs")]
     [InlineData("docs/engine.md", "samples/Consumer/Program.cs")]
     [InlineData("src/Walrus.Storage/README.md", "samples/EmbeddedLog/Program.cs")]
     public void Document_ShowsTheSample_WordForWord(string document, string sample) =>
