@@ -297,7 +297,7 @@ internal sealed class CommandDraw(System.Random random)
             : null,
         Extra = Chance(20)
             ? ExtraTopicSettings.TryCreate([KeyValuePair.Create(ExtraTopicSettings.CleanupPolicy, "compact")])!
-            : ExtraTopicSettings.None,
+            : ExtraTopicSettings.None.With(ExtraTopicSettings.DeletionProtection, Chance(20) ? "true" : null)!,
     };
 
     private AddPartitions AddPartitions(ClusterMetadata state)
