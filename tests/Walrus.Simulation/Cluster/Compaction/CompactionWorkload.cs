@@ -60,6 +60,12 @@ internal sealed class CompactionWorkload
             }
         }
 
+        // A node serves the inputs of the last pass until its metadata has the swap.
+        await _world.UntilAsync(
+            () => _world.Up.Values.All(node => node.View.State.FindPartition(_partition)?.Compaction.Last == Partition.Compaction.Last),
+            "all nodes to apply the last compaction",
+            EndTimeout);
+
         // Reading through one node at a time compares the replicas.
         foreach (int node in _world.Nodes)
         {
