@@ -171,7 +171,7 @@ public sealed class KafkaTrafficTests(Scene scene)
         using (IConsumer<byte[]?, byte[]?> member = shop.Join())
         {
             (await CliAsync("groups list"))
-                .ShouldMatch(@"\narchive +native +- +- +by-cli\n[\s\S]*by-cli-billing +kafka +Stable +1 +by-cli\n");
+                .ShouldMatch(@"\narchive +native +- +- +by-cli +29\n[\s\S]*by-cli-billing +kafka +Stable +1 +by-cli +18\n");
             (await CliAsync($"groups describe {shop.Group}"))
                 .ShouldMatch(@"kafka, Stable, assignor range, lag 18[\s\S]*by-cli +2 +4 +10 +6 +till-7");
             (await FailAsync($"groups reset {shop.Group} --to start")).ShouldContain(GroupErrors.NotEmpty);
