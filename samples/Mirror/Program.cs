@@ -24,11 +24,17 @@ using IConsumer<byte[], byte[]> consumer = new ConsumerBuilder<byte[], byte[]>(
     new ConsumerConfig(from) { GroupId = "mirror", EnableAutoCommit = false, EnablePartitionEof = true }).Build();
 using IProducer<byte[], byte[]> producer = new ProducerBuilder<byte[], byte[]>(
     new ProducerConfig(to) { EnableIdempotence = true, CompressionType = CompressionType.Lz4, LingerMs = 20 }).Build();
+int exitCode = 0;
 foreach (string topic in topics)
 {
     TopicPartition[] partitions =
         [.. source.GetMetadata(topic, timeout).Topics[0].Partitions.Select(partition => new TopicPartition(topic, partition.PartitionId))];
-    await MakeRoomAsync(topic, partitions.Length);
+    if (!await TryMakeRoomAsync(topic, partitions.Length))
+    {
+        Console.Error.WriteLine($"{topic}: skipped, because the target topic has records. Delete it to copy the topic.");
+        exitCode = 1;
+        continue;
+    }
 
     // Offsets are read first. Records that are committed during the copy are then redelivered, not skipped.
     Dictionary<TopicPartition, List<Place>> places = partitions.ToDictionary(partition => partition, _ => new List<Place>());
@@ -56,7 +62,7 @@ foreach (string topic in topics)
     Console.WriteLine($"{topic}: {copied} entries, positions of {(placed == 1 ? "1 group" : $"{placed} groups")}");
 }
 
-return 0;
+return exitCode;
 
 static ClientConfig Settings(string where) => File.Exists(where)
     ? new ClientConfig(
@@ -67,7 +73,7 @@ static ClientConfig Settings(string where) => File.Exists(where)
     : new ClientConfig { BootstrapServers = where };
 
 // Accepts an existing empty topic, because the user may lack the grant to create one.
-async Task MakeRoomAsync(string topic, int partitions)
+async Task<bool> TryMakeRoomAsync(string topic, int partitions)
 {
     if (target.GetMetadata(timeout).Topics.All(known => known.Topic != topic))
     {
@@ -75,11 +81,8 @@ async Task MakeRoomAsync(string topic, int partitions)
     }
 
     using IConsumer<Ignore, Ignore> look = new ConsumerBuilder<Ignore, Ignore>(new ConsumerConfig(to) { GroupId = "mirror" }).Build();
-    if (Enumerable.Range(0, partitions)
-        .Any(partition => look.QueryWatermarkOffsets(new TopicPartition(topic, partition), timeout).High > 0))
-    {
-        throw new InvalidOperationException($"Topic {topic} has entries there already: delete it first.");
-    }
+    return Enumerable.Range(0, partitions)
+        .All(partition => look.QueryWatermarkOffsets(new TopicPartition(topic, partition), timeout).High == 0);
 }
 
 // Copies each partition up to its current end. Delivery reports give the new offsets for the groups.

@@ -40,6 +40,25 @@ public sealed class MirrorTests
         member.Committed([new TopicPartition(Topic, 0)], Wait.Timeout).ShouldHaveSingleItem().Offset.Value.ShouldBe(Position);
     }
 
+    [Fact]
+    public async Task Sample_WhenATargetTopicHasRecords_SkipsItAndCopiesTheNext()
+    {
+        WalrusBrokerOptions options = new() { Topics = [new("taken")] };
+        await using WalrusBroker source = await WalrusBroker.StartAsync(options);
+        await using WalrusBroker target = await WalrusBroker.StartAsync(options);
+        Fill(source.Address);
+        await target.TestKit.SeedAsync("taken", "kept");
+
+        await using ChildProcess sample = ChildProcess.Start(
+            BuiltProgram.PathOf("samples/Mirror", "Walrus.Samples.Mirror"), [source.Address, target.Address, "taken", Topic],
+            Path.GetTempPath());
+
+        Finished end = await sample.FinishAsync();
+        end.ExitCode.ShouldBe(1);
+        end.Errors.ShouldContain("taken: skipped");
+        Read(target.Address).ShouldBe(Read(source.Address));
+    }
+
     private static void Fill(string address)
     {
         using IProducer<byte[], byte[]> producer =
