@@ -142,7 +142,7 @@ public sealed partial class WalrusClient
     /// <summary>Sends an <see cref="ImportSchemaRequest"/> or an <see cref="ImportSchemaSettingsRequest"/>.</summary>
     internal Task ImportSchemasAsync(AdminRequest request, CancellationToken cancellationToken) => AdminAsync(request, cancellationToken);
 
-    private Task<byte[]> AdminAsync(AdminRequest request, CancellationToken cancellationToken)
+    internal Task<byte[]> AdminAsync(AdminRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
         ArrayBufferWriter<byte> frame = new();

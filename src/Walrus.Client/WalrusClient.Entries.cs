@@ -51,7 +51,7 @@ public sealed partial class WalrusClient
         return null;
     }
 
-    /// <summary>Sends a serialized APPEND request. Requests are sent in call order.</summary>
+    /// <summary>Sends a serialized APPEND or APPEND-AT request. Requests are sent in call order.</summary>
     /// <exception cref="WalrusException">The request failed. If the connection broke, the outcome is unknown.</exception>
     internal async Task<ProducedEntry> AppendAsync(TopicName topic, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {

@@ -33,6 +33,11 @@ public sealed class AdminRequestTests
         (RequestKind.CompareSchemas, """{"subject":"a","from":1,"to":2}"""),
         (RequestKind.SetCompatibility, """{"compatibility":"FULL","subject":"a"}"""),
         (RequestKind.DeleteSubject, """{"subject":"a","version":1,"permanent":true}"""),
+        (RequestKind.ListMirrors, """{"patterns":["a*"]}"""),
+        (RequestKind.SyncMirror, """{"topic":"a","source":"c/t","starts":[5],"configs":{"retention.ms":"9"},"caught_up_ms":1}"""),
+        (RequestKind.MirrorTails, """{"topic":"a","id":3,"ends":{"0":7}}"""),
+        (RequestKind.MirrorOffsets, """{"topic":"a","id":3,"group":"g","offsets":{"0":7}}"""),
+        (RequestKind.PromoteMirror, """{"topic":"a","id":3,"end":7}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

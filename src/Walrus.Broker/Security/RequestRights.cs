@@ -82,6 +82,12 @@ internal readonly record struct RequestRight(
         [RequestKind.DeleteRecords] = new(Operation.Delete, ResourceKind.Topic, "delete records of"),
         [RequestKind.ImportSchema] = new(Operation.Alter, ResourceKind.Cluster, "import schemas"),
         [RequestKind.ImportSchemaSettings] = new(Operation.Alter, ResourceKind.Cluster, "import schemas"),
+        [RequestKind.ListMirrors] = new(Operation.Alter, ResourceKind.Cluster, "alter the cluster to mirror topics"),
+        [RequestKind.SyncMirror] = new(Operation.Alter, ResourceKind.Cluster, "alter the cluster to mirror topics"),
+        [RequestKind.MirrorTails] = new(Operation.Alter, ResourceKind.Cluster, "alter the cluster to mirror topics"),
+        [RequestKind.MirrorOffsets] = new(Operation.Alter, ResourceKind.Cluster, "alter the cluster to mirror topics"),
+        [RequestKind.PromoteMirror] = new(Operation.Alter, ResourceKind.Cluster, "alter the cluster to mirror topics"),
+        [RequestKind.AppendAt] = new(Operation.Alter, ResourceKind.Cluster, "alter the cluster to copy records"),
         [RequestKind.RotateSecret] = new(Operation.Alter, ResourceKind.Cluster, "rotate the cluster secret"),
         [RequestKind.Level] = new(Operation.Alter, ResourceKind.Cluster, "change the cluster"),
     };

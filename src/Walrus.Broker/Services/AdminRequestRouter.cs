@@ -57,6 +57,7 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             RecordDeletionRequest delete =>
                 Encode(await services.RecordDeletion.DeleteAsync(topic, delete), ProtocolJson.Default.OffsetsDocument),
             RotateSecretRequest => Encode(await services.Secret.RotateAsync(), ProtocolJson.Default.SecretRotationDocument),
+            MirrorRequest mirror => await services.Mirrors.ExecuteAsync(mirror),
             _ => throw new UnreachableException(),
         };
 

@@ -39,6 +39,7 @@ internal sealed class BrokerServices
         BackupCuts = new BackupCutService(view, Log, data.Transactions.SendAsync, data.CompactionPause, time);
         Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups, new AdoptionService(view, Log, data.Tiering?.Ownership));
         data.Tiering?.Manifests.Describe = new TierManifestSource(view, lookup, Backup, time).DescribeAsync;
+        Mirrors = new MirrorService(view, Log, data, kafkaGroups);
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
 
         bool HasVote(NodeId member) => GroupMembers.HasVote(node.Group.Status.Members, member);
@@ -77,6 +78,8 @@ internal sealed class BrokerServices
     public BackupCutService BackupCuts { get; }
 
     public RestoreService Restore { get; }
+
+    public MirrorService Mirrors { get; }
 
     public MessageSizeLimits MessageSizes { get; }
 }

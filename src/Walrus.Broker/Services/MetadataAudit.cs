@@ -122,6 +122,7 @@ internal static class MetadataAudit
             Setting("acks", SettingsMapper.Of(all).Acks, own.Acks is not null),
             Setting("segment_entries", $"{all.SegmentEntriesMax}", own.SegmentEntriesMax is not null),
             Setting("partitioner", Partitioners.NameOf(all.Partitioner), own.Extra.Partitioner is not null),
+            ("mirror", own.Extra.Mirror is { PromotedEnd: null } mirror ? mirror.Source : null),
             .. new TopicConfigs(defaults).Describe(own)
                 .Select(static one => Setting(one.Name, one.Value, one.Source == ConfigSource.Topic)),
         ];

@@ -33,7 +33,7 @@ public interface IPartitionAppender
 
 /// <summary>
 /// An encoded batch to append. <paramref name="Acks"/> can weaken the topic's <see cref="AckPolicy"/>, but not strengthen it.
-/// Transactional batches and markers always wait for a quorum.
+/// Transactional batches, markers and batches with an expected log end always wait for a quorum.
 /// </summary>
 public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
 {
@@ -54,6 +54,9 @@ public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
     /// forwarded to other nodes.
     /// </summary>
     internal bool IsFromKafka { get; init; }
+
+    /// <summary>True if the batch has an expected log end, and must be rejected unless the topic is still a mirror.</summary>
+    internal bool IsMirrored { get; init; }
 }
 
 /// <summary>The status of an append.</summary>
@@ -108,6 +111,9 @@ public enum AppendStatus
 
     /// <summary>Rejected: the batch's transaction has ended.</summary>
     TransactionEnded = 12,
+
+    /// <summary>Rejected: the log does not end at the expected offset, or a mirror's topic has been promoted.</summary>
+    ConditionFailed = 13,
 }
 
 /// <summary>

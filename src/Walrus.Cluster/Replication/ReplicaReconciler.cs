@@ -261,6 +261,7 @@ internal sealed class ReplicaReconciler(
         {
             Nodes = [.. lease.Replicas.Nodes.Select(state.FindNode).OfType<NodeMetadata>()],
         };
+        leader.SetMirror(topic.IsMirror);
         if (!copy.TryLead(leader))
         {
             return; // A failover has already fenced the replica.
@@ -292,7 +293,11 @@ internal sealed class ReplicaReconciler(
         AckPolicy acks = state.SettingsOf(topic).Acks;
         for (int number = 0; number < topic.Partitions.Length; number++)
         {
-            _leaders.GetValueOrDefault(topic.PartitionId(number))?.SetPolicy(acks);
+            if (_leaders.TryGetValue(topic.PartitionId(number), out SegmentLeader? leader))
+            {
+                leader.SetPolicy(acks);
+                leader.SetMirror(topic.IsMirror);
+            }
         }
     }
 

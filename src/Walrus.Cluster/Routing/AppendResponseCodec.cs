@@ -36,7 +36,7 @@ internal static class AppendResponseCodec
     {
         SpanReader reader = new(bytes);
         reader.Require(Version);
-        AppendStatus status = (AppendStatus)reader.Byte((byte)AppendStatus.TransactionEnded);
+        AppendStatus status = (AppendStatus)reader.Byte((byte)AppendStatus.ConditionFailed);
         Offset offset = new(reader.Natural(status is AppendStatus.OutOfOrder or AppendStatus.Fenced ? int.MaxValue : long.MaxValue));
         SegmentNumber segment = new(reader.Int32(int.MaxValue));
         SegmentEpoch epoch = new(reader.Natural());

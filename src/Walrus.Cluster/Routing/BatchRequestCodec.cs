@@ -24,8 +24,15 @@ internal static class BatchRequestCodec
     /// </summary>
     private const byte TransactionFlag = 4;
 
-    /// <summary>Bytes before the batch.</summary>
+    /// <summary>Set if <see cref="ReadyBatch.ExpectedEnd"/> precedes the batch. Requires format level 3.</summary>
+    private const byte ExpectedEndFlag = 8;
+
+    private const byte MirroredFlag = 16;
+
+    /// <summary>Bytes before a batch that has no expected log end.</summary>
     public const int HeadBytes = FlagsAt + sizeof(byte);
+
+    public static int HeadBytesOf(in BatchAppend append) => HeadBytes + (append.Batch.ExpectedEnd is null ? 0 : sizeof(long));
 
     public static void Write(Span<byte> into, in AppendRequestHeader header, in BatchAppend append)
     {
@@ -33,6 +40,11 @@ internal static class BatchRequestCodec
         into[AcksAt] = (byte)append.Acks;
         into[FlagsAt] = (byte)((append.TakesUnknownProducers ? TakesUnknownFlag : 0)
             | (append.Transaction > 0 ? TransactionFlag : append.Batch.Gap > 0 ? GapFlag : 0));
+        if (append.Batch.ExpectedEnd is { } end)
+        {
+            into[FlagsAt] |= (byte)(ExpectedEndFlag | (append.IsMirrored ? MirroredFlag : 0));
+            BinaryPrimitives.WriteInt64BigEndian(into[HeadBytes..], end.Value);
+        }
     }
 
     /// <summary>Returns false if the request is malformed. The batch is a slice of <paramref name="request"/>.</summary>
@@ -40,20 +52,23 @@ internal static class BatchRequestCodec
     {
         append = default;
         ReadOnlySpan<byte> bytes = request.Span;
+        bool isConditional = bytes.Length > HeadBytes + sizeof(long) && (bytes[FlagsAt] & ExpectedEndFlag) != 0;
         if (!AppendRequestCodec.TryRead(bytes, out header)
             || bytes.Length < HeadBytes
             || bytes[AcksAt] > (byte)AckPolicy.Quorum
-            || bytes[FlagsAt] > (TakesUnknownFlag | TransactionFlag)
-            || !ReadyBatch.TryTrust(request[HeadBytes..], out ReadyBatch batch))
+            || (bytes[FlagsAt] & ~(isConditional ? ExpectedEndFlag | MirroredFlag : 0)) > (TakesUnknownFlag | TransactionFlag)
+            || !ReadyBatch.TryTrust(request[(HeadBytes + (isConditional ? sizeof(long) : 0))..], out ReadyBatch batch))
         {
             return false;
         }
 
+        batch = batch with { ExpectedEnd = isConditional ? new Offset(BinaryPrimitives.ReadInt64BigEndian(bytes[HeadBytes..])) : null };
         long field = BinaryPrimitives.ReadInt64BigEndian(batch.Bytes.Span);
         append = new BatchAppend(batch with { Gap = (bytes[FlagsAt] & GapFlag) != 0 ? field : 0 }, (AckPolicy)bytes[AcksAt])
         {
             Transaction = (bytes[FlagsAt] & TransactionFlag) != 0 ? field : 0,
             TakesUnknownProducers = (bytes[FlagsAt] & TakesUnknownFlag) != 0,
+            IsMirrored = (bytes[FlagsAt] & MirroredFlag) != 0,
         };
         return true;
     }

@@ -10,14 +10,14 @@ internal sealed class PendingBatch : PendingCall
     private readonly BatchAppend _append;
 
     public PendingBatch(PartitionRouter router, PartitionId partition, in BatchAppend append)
-        : base(router, partition, BatchRequestCodec.HeadBytes, append.Batch.Bytes.Length, append.Batch.Producer?.Id)
+        : base(router, partition, BatchRequestCodec.HeadBytesOf(append), append.Batch.Bytes.Length, append.Batch.Producer?.Id)
     {
         append.Batch.Bytes.Span.CopyTo(Values.Span);
 
         // The leader assigns the base offset, so that field is free to carry the transaction number or the number of offsets to skip.
         BinaryPrimitives.WriteInt64BigEndian(Values.Span, append.Transaction > 0 ? append.Transaction : append.Batch.Gap);
         _ = ReadyBatch.TryTrust(Values, out ReadyBatch own);
-        _append = append with { Batch = own with { Gap = append.Batch.Gap } };
+        _append = append with { Batch = own with { Gap = append.Batch.Gap, ExpectedEnd = append.Batch.ExpectedEnd } };
     }
 
     /// <summary>

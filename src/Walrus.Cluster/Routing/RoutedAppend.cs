@@ -40,6 +40,9 @@ public enum RoutingOutcome
 
     /// <inheritdoc cref="AppendStatus.TransactionEnded"/>
     TransactionEnded = 10,
+
+    /// <inheritdoc cref="AppendStatus.ConditionFailed"/>
+    ConditionFailed = 11,
 }
 
 /// <summary>The result of a routed append: the base offset on success, or an error message.</summary>
@@ -64,6 +67,7 @@ public readonly record struct RoutedAppend(RoutingOutcome Outcome, Offset Offset
         AppendStatus.UnknownProducer => new RoutedAppend(RoutingOutcome.UnknownProducer),
         AppendStatus.Unverified => new RoutedAppend(RoutingOutcome.Unverified),
         AppendStatus.TransactionEnded => new RoutedAppend(RoutingOutcome.TransactionEnded),
+        AppendStatus.ConditionFailed => new RoutedAppend(RoutingOutcome.ConditionFailed),
         AppendStatus.Failed => new RoutedAppend(RoutingOutcome.Failed, default, outcome.Failure?.Message ?? "the store failed"),
         _ => new RoutedAppend(RoutingOutcome.Unavailable, default, "this node lost leadership before it accepted the entry"),
     };

@@ -294,4 +294,7 @@ public enum CommitKind
 
     /// <summary>The restore of a backup, to which no limit applies.</summary>
     Restore,
+
+    /// <summary>A mirror's copy. It never lowers an offset, so that a delayed request cannot undo a later one.</summary>
+    Mirror,
 }

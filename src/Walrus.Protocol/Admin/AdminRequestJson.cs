@@ -38,4 +38,9 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(CompareSchemasRequest))]
 [JsonSerializable(typeof(SetCompatibilityRequest))]
 [JsonSerializable(typeof(DeleteSubjectRequest))]
+[JsonSerializable(typeof(MirrorListRequest))]
+[JsonSerializable(typeof(MirrorSyncRequest))]
+[JsonSerializable(typeof(MirrorTailsRequest))]
+[JsonSerializable(typeof(MirrorOffsetsRequest))]
+[JsonSerializable(typeof(MirrorPromotionRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

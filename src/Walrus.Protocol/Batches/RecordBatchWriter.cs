@@ -46,7 +46,11 @@ public static class RecordBatchWriter
     /// The idempotent producer and the first record's sequence number. If null, the broker does not deduplicate retries.
     /// </param>
     /// <exception cref="ArgumentException">There are no records or too many, or a header's name has a lone surrogate.</exception>
-    public static byte[] Write(IReadOnlyList<BatchRecord> records, ProducerStamp? producer = null)
+    public static byte[] Write(IReadOnlyList<BatchRecord> records, ProducerStamp? producer = null) =>
+        Write(records, producer, keepsOffsets: false, attributes: 0);
+
+    /// <summary>Encodes a batch. With <paramref name="keepsOffsets"/>, the distances between the records' offsets are preserved.</summary>
+    internal static byte[] Write(IReadOnlyList<BatchRecord> records, ProducerStamp? producer, bool keepsOffsets, short attributes)
     {
         ArgumentNullException.ThrowIfNull(records);
         ArgumentOutOfRangeException.ThrowIfLessThan(records.Count, 1, nameof(records));
@@ -58,7 +62,7 @@ public static class RecordBatchWriter
         {
             long time = records[index].Timestamp.UnixMilliseconds;
             last = Math.Max(last, time);
-            long body = BodyBytes(records[index], unchecked(time - first), index);
+            long body = BodyBytes(records[index], unchecked(time - first), Delta(index));
             bytes += VarInt.Length(body) + body;
         }
 
@@ -66,17 +70,19 @@ public static class RecordBatchWriter
         int at = HeaderBytes;
         for (int index = 0; index < records.Count; index++)
         {
-            at += WriteRecord(batch.AsSpan(at), records[index], unchecked(records[index].Timestamp.UnixMilliseconds - first), index);
+            at += WriteRecord(batch.AsSpan(at), records[index], unchecked(records[index].Timestamp.UnixMilliseconds - first), Delta(index));
         }
 
-        WriteHeader(batch, records.Count, records.Count - 1, first, last, producer);
+        BinaryPrimitives.WriteInt16BigEndian(batch.AsSpan(ChecksumFrom), attributes);
+        WriteHeader(batch, records.Count, Delta(records.Count - 1), first, last, producer);
         return batch;
+
+        int Delta(int index) => keepsOffsets ? checked((int)(records[index].Offset - records[0].Offset)) : index;
     }
 
     /// <summary>Fills in the header and the CRC of a batch whose attributes and records are already written.</summary>
     internal static void WriteHeader(Span<byte> batch, int count, int lastOffsetDelta, long first, long last, ProducerStamp? producer)
     {
-        BinaryPrimitives.WriteInt32BigEndian(batch[8..], batch.Length - UncountedBytes);
         batch[16] = Version;
         BinaryPrimitives.WriteInt32BigEndian(batch[23..], lastOffsetDelta);
         BinaryPrimitives.WriteInt64BigEndian(batch[BaseTimeAt..], first);
@@ -85,6 +91,13 @@ public static class RecordBatchWriter
         BinaryPrimitives.WriteInt16BigEndian(batch[51..], producer?.Epoch.Value ?? NoProducer);
         BinaryPrimitives.WriteInt32BigEndian(batch[53..], producer?.First.Value ?? NoProducer);
         BinaryPrimitives.WriteInt32BigEndian(batch[57..], count);
+        Seal(batch);
+    }
+
+    /// <summary>Sets the length and the CRC of an otherwise complete batch.</summary>
+    internal static void Seal(Span<byte> batch)
+    {
+        BinaryPrimitives.WriteInt32BigEndian(batch[8..], batch.Length - UncountedBytes);
         BinaryPrimitives.WriteUInt32BigEndian(batch[ChecksumAt..], Crc32C.Compute(batch[ChecksumFrom..]));
     }
 

@@ -35,6 +35,11 @@ public static class AdminCommands
         (RequestKind.CompareSchemas, "COMPARE-SCHEMAS", typeof(CompareSchemasRequest)),
         (RequestKind.SetCompatibility, "SET-COMPATIBILITY", typeof(SetCompatibilityRequest)),
         (RequestKind.DeleteSubject, "DELETE-SUBJECT", typeof(DeleteSubjectRequest)),
+        (RequestKind.ListMirrors, "LIST-MIRRORS", typeof(MirrorListRequest)),
+        (RequestKind.SyncMirror, "SYNC-MIRROR", typeof(MirrorSyncRequest)),
+        (RequestKind.MirrorTails, "MIRROR-TAILS", typeof(MirrorTailsRequest)),
+        (RequestKind.MirrorOffsets, "MIRROR-OFFSETS", typeof(MirrorOffsetsRequest)),
+        (RequestKind.PromoteMirror, "PROMOTE-MIRROR", typeof(MirrorPromotionRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

@@ -66,6 +66,7 @@ internal static class CommandWords
         : word.SequenceEqual(Fetch) ? RequestKind.Fetch
         : word.SequenceEqual(Produce) ? RequestKind.Produce
         : word.SequenceEqual(Append) ? RequestKind.Append
+        : word.SequenceEqual("APPEND-AT"u8) ? RequestKind.AppendAt
         : word.SequenceEqual(Read) ? RequestKind.Read
         : word.SequenceEqual(Register) ? RequestKind.Register
         : word.SequenceEqual(State) ? RequestKind.State

@@ -198,4 +198,22 @@ public enum RequestKind
 
     /// <summary><c>DELETE-SUBJECT json</c>: see <see cref="DeleteSubjectRequest"/>.</summary>
     DeleteSubject,
+
+    /// <summary><c>LIST-MIRRORS json</c>: describes mirror topics.</summary>
+    ListMirrors,
+
+    /// <summary><c>SYNC-MIRROR json</c>: creates or updates a mirror topic.</summary>
+    SyncMirror,
+
+    /// <summary><c>MIRROR-TAILS json</c>: identifies a mirror topic's last records.</summary>
+    MirrorTails,
+
+    /// <summary><c>MIRROR-OFFSETS json</c>: raises a group's offsets in a mirror topic.</summary>
+    MirrorOffsets,
+
+    /// <summary><c>PROMOTE-MIRROR json</c>: makes a mirror topic writable.</summary>
+    PromoteMirror,
+
+    /// <summary><c>APPEND-AT topic id end MIRROR|RESTORE partition batch</c>: appends only if the log ends at that offset.</summary>
+    AppendAt,
 }

@@ -30,6 +30,7 @@ public static class RequestKinds
         RequestKind.Producer => "PRODUCER",
         RequestKind.Produce => "PRODUCE",
         RequestKind.Append => "APPEND",
+        RequestKind.AppendAt => "APPEND-AT",
         RequestKind.Read => "READ",
         _ => GroupKinds.WordOf(kind) ?? AdminCommands.WordOf(kind)
             ?? throw new ArgumentOutOfRangeException(nameof(kind), kind, "This request kind has no command name in the native protocol."),

@@ -27,6 +27,10 @@ public sealed record DescriptionDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Configs { get; init; }
 
+    /// <summary>The source of a read-only mirror topic, as <c>CLUSTER-ID/TOPIC-ID</c>. Null for any other topic.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MirrorOf { get; init; }
+
     /// <summary>The topic's partitions, in ascending order.</summary>
     public required IReadOnlyList<DescribedPartitionDocument> Partitions { get; init; }
 }

@@ -87,7 +87,7 @@ public static class ErrorTexts
     {
         RequestKind.Register or RequestKind.Put or RequestKind.Get or RequestKind.Fetch or RequestKind.State
             or RequestKind.Describe or RequestKind.Delete or RequestKind.Trim or RequestKind.Configure or RequestKind.Produce
-            or RequestKind.Append or RequestKind.Read => $"{RequestKinds.WordOf(kind)} requires a topic",
+            or RequestKind.Append or RequestKind.AppendAt or RequestKind.Read => $"{RequestKinds.WordOf(kind)} requires a topic",
         >= RequestKind.Take and <= RequestKind.Forget => $"{RequestKinds.WordOf(kind)} requires a topic",
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This command takes no topic."),
     };
@@ -107,7 +107,8 @@ public static class ErrorTexts
     /// <summary>Text follows the command's last argument.</summary>
     public static string TooManyArguments(RequestKind kind) => kind switch
     {
-        RequestKind.Put or RequestKind.Configure or RequestKind.SetDefaults or RequestKind.Produce or RequestKind.Append =>
+        RequestKind.Put or RequestKind.Configure or RequestKind.SetDefaults or RequestKind.Produce or RequestKind.Append
+            or RequestKind.AppendAt =>
             throw new ArgumentOutOfRangeException(
                 nameof(kind), kind, "This command ends with a free-form payload, so it cannot have too many arguments."),
         _ => $"{RequestKinds.WordOf(kind)} takes no further arguments",

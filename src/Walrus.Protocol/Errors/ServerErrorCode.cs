@@ -74,4 +74,7 @@ public enum ServerErrorCode
 
     /// <summary>The next record belongs to an open transaction. A retry succeeds when the transaction has ended.</summary>
     OpenTransaction,
+
+    /// <summary>An APPEND-AT stored nothing, because the log has another end offset, or the topic was recreated or promoted.</summary>
+    ConditionFailed,
 }

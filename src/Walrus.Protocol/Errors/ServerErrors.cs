@@ -37,6 +37,7 @@ public static class ServerErrors
     private static ServerErrorCode? ClassifyFixedText(string message) => message switch
     {
         ErrorTexts.UnknownCommand => ServerErrorCode.UnknownCommand,
+        MirrorTexts.ConditionFailed => ServerErrorCode.ConditionFailed,
         ErrorTexts.InvalidUtf8 => ServerErrorCode.InvalidUtf8,
         ErrorTexts.TooManyConnections => ServerErrorCode.TooManyConnections,
         ProducerTexts.TooManyProducers => ServerErrorCode.TooManyProducers,

@@ -98,5 +98,7 @@ public readonly struct Request
     /// <summary>The error message for an invalid request, without the <c>ERR </c> prefix. Otherwise null.</summary>
     public string? Error { get; init; }
 
+    internal AppendCondition? Condition { get; init; }
+
     internal static Request Rejected(string error) => new() { Kind = RequestKind.Invalid, Error = error };
 }

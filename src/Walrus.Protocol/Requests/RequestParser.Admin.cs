@@ -46,6 +46,10 @@ public static partial class RequestParser
         DeleteOffsetsRequest delete => delete.Topic,
         RecordDeletionRequest delete => delete.Topic,
         CompactTopicRequest compact => compact.Topic,
+        MirrorSyncRequest sync => sync.Topic,
+        MirrorTailsRequest tails => tails.Topic,
+        MirrorOffsetsRequest offsets => offsets.Topic,
+        MirrorPromotionRequest promote => promote.Topic,
         _ => null,
     };
 

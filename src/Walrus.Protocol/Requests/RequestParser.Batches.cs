@@ -19,6 +19,18 @@ public static partial class RequestParser
             : Request.Rejected(BatchTexts.AppendRequiresPartition);
     }
 
+    private static Request ParseAppendAt(TopicName topic, in ReadOnlySequence<byte> body, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)
+    {
+        bool hasId = TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out long id);
+        bool hasEnd = TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out long end);
+        ReadOnlySpan<byte> mode = NextWord(ref rest);
+        bool isMirrored = mode.SequenceEqual("MIRROR"u8);
+        return hasId && hasEnd && (isMirrored || mode.SequenceEqual("RESTORE"u8))
+            && ParseAppend(topic, body, head, rest) is { Kind: RequestKind.Append, Partition: >= 0 } append
+            ? append with { Kind = RequestKind.AppendAt, Condition = new(new TopicId(id), new Offset(end), isMirrored) }
+            : Request.Rejected(MirrorTexts.AppendAtRequiresAll);
+    }
+
     private static Request ParseRead(TopicName topic, ReadOnlySpan<byte> rest)
     {
         ReadOnlySpan<byte> partitionWord = NextWord(ref rest);

@@ -26,7 +26,7 @@ public static partial class RequestParser
     /// </summary>
     public static Request Parse(in ReadOnlySequence<byte> body, TopicNameCache? names = null)
     {
-        bool isBinary = BeginsWith(body, "APPEND "u8);
+        bool isBinary = BeginsWith(body, "APPEND "u8) || BeginsWith(body, "APPEND-AT "u8);
         if (!isBinary && !Utf8Validation.IsValid(body))
         {
             return Request.Rejected(ErrorTexts.InvalidUtf8);
@@ -125,9 +125,9 @@ public static partial class RequestParser
             return ParseProduce(topic, body, head, rest);
         }
 
-        if (kind == RequestKind.Append)
+        if (kind is RequestKind.Append or RequestKind.AppendAt)
         {
-            return ParseAppend(topic, body, head, rest);
+            return kind == RequestKind.Append ? ParseAppend(topic, body, head, rest) : ParseAppendAt(topic, body, head, rest);
         }
 
         if (kind == RequestKind.Configure)

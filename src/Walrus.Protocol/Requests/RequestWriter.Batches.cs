@@ -23,7 +23,21 @@ public static partial class RequestWriter
         ArgumentNullException.ThrowIfNull(output);
         ArgumentOutOfRangeException.ThrowIfLessThan(partition, Request.AnyPartition);
         string word = partition == Request.AnyPartition ? "-" : partition.ToString(CultureInfo.InvariantCulture);
-        byte[] head = Encoding.UTF8.GetBytes($"APPEND {topic.Value} {word} ");
+        WriteBatch(output, $"APPEND {topic.Value} {word} ", batch);
+    }
+
+    internal static void WriteAppendAt(
+        IBufferWriter<byte> output, TopicName topic, int partition, AppendCondition condition, ReadOnlySpan<byte> batch)
+    {
+        string mode = condition.IsMirrored ? "MIRROR" : "RESTORE";
+        WriteBatch(
+            output, string.Create(CultureInfo.InvariantCulture, $"APPEND-AT {topic} {condition.Topic} {condition.End} {mode} {partition} "),
+            batch);
+    }
+
+    private static void WriteBatch(IBufferWriter<byte> output, string command, ReadOnlySpan<byte> batch)
+    {
+        byte[] head = Encoding.UTF8.GetBytes(command);
         int bodyBytes = checked(head.Length + batch.Length);
         Span<byte> frame = output.GetSpan(FrameWriter.HeaderBytes + bodyBytes);
         FrameWriter.WriteHeader(frame, bodyBytes);

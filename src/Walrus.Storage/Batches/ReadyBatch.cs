@@ -40,6 +40,9 @@ public readonly struct ReadyBatch
     /// </summary>
     public long Gap { get; init; }
 
+    /// <summary>If set, the append fails with <see cref="UnexpectedLogEndException"/> unless the log ends at this offset.</summary>
+    public Offset? ExpectedEnd { get; init; }
+
     /// <summary>The number of entries.</summary>
     public int Count { get; }
 

@@ -41,11 +41,12 @@ internal abstract class QueuedAppend(EngineContext context) : StagedWork
     protected void Begin(PartitionLog log, int budgetBytes) => (_log, BudgetBytes, IsWritten, Rejection) = (log, budgetBytes, false, null);
 
     /// <summary>True if the append must fail with <see cref="Rejection"/> instead of being written.</summary>
-    protected bool IsRejected()
+    protected bool IsRejected(Offset? expectedEnd = null)
     {
         Rejection = Log.Index.IsDeleted ? new TopicDeletedException(Log.Topic)
             : Producer is { } producer ? Log.FailedSequences?.Check(producer)
             : null;
+        Rejection ??= expectedEnd is { } end && end != Log.Index.Next ? new UnexpectedLogEndException(end, Log.Index.Next) : null;
         return Rejection is not null;
     }
 

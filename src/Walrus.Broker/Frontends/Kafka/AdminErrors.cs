@@ -7,7 +7,7 @@ namespace Walrus.Broker.Frontends.Kafka;
 /// <summary>Maps the result of a metadata change to a Kafka error code.</summary>
 internal static class AdminErrors
 {
-    public static KafkaError Of(BrokerError? error) => error is null ? KafkaError.None : Of(error.Rejection);
+    public static KafkaError Of(BrokerError? error) => error is null ? KafkaError.None : error.KafkaCode ?? Of(error.Rejection);
 
     private static KafkaError Of(MetadataError rejection) => rejection switch
     {

@@ -17,6 +17,9 @@ internal sealed record RelayOrigin(string Host, Guid Connection = default, Group
     /// <summary>The client ID of an internal request that restores a backup.</summary>
     public const string RestoreClientId = "walrus-restore";
 
+    /// <summary>The client ID of an internal request that copies offsets for a mirror.</summary>
+    public const string MirrorClientId = "walrus-mirror";
+
     /// <summary>Removes the origin from the start of a payload. Returns null if it is malformed.</summary>
     public static RelayOrigin? Take(ref ReadOnlyMemory<byte> payload, bool isHostOnly)
     {

@@ -57,7 +57,7 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
                         topic.Uuid.Value,
                         topic.Partitions.Length,
                         SettingsMapper.Of(topic.Configuration),
-                        topic.Configuration.Extra.Text)),
+                        topic.Configuration.Extra.With(MirrorState.SettingName, null)!.Text)),
             ],
             AccessMapper.Save(state.Access));
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
@@ -29,7 +30,7 @@ internal sealed class RestoreService(
     {
         ReadOnlySequence<byte> json = new(JsonSerializer.SerializeToUtf8Bytes(saved, ProtocolJson.Default.OwnSettingsDocument));
         return SettingsPatchJson.TryRead(json, out SettingsPatch? settings, out string? problem)
-            && ExtraTopicSettings.TryParse(extraText) is { } extra
+            && ExtraTopicSettings.TryParse(extraText) is { Mirror: null } extra
             ? SettingsMapper.Apply(settings, TopicConfiguration.Default, state.Configuration.TopicDefaults)
                 .Map(own => own with { Extra = extra })
             : BrokerError.Invalid(SavingErrors.Invalid(problem ?? $"topic {name} has invalid partitions or settings"));
@@ -123,7 +124,7 @@ internal sealed class RestoreService(
                     topic.Key,
                     [.. topic.Select(static commit => new CommittedPosition(commit.Partition, commit.Position, -1, commit.Metadata))])),
             ];
-            if (await kafkaGroups.CommitAsync(group.Key, items, isRestore: true) is { } problem)
+            if (await kafkaGroups.CommitAsync(group.Key, items, RelayOrigin.RestoreClientId) is { } problem)
             {
                 return problem;
             }

@@ -34,11 +34,10 @@ internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient cl
 
     /// <summary>Commits offsets for a group without members. Creates the group if needed.</summary>
     public async ValueTask<BrokerError?> CommitAsync(
-        string group, IReadOnlyList<TopicItems<CommittedPosition>> positions, bool isRestore = false)
+        string group, IReadOnlyList<TopicItems<CommittedPosition>> positions, string? clientId = null)
     {
         await CreateGroupLogAsync(group);
         OffsetCommitRequest request = new(group, new MemberReference("", null, -1), positions);
-        string? clientId = isRestore ? RelayOrigin.RestoreClientId : null;
         return await ChangeAsync(group, async () => FirstError(
             (await client.SendAsync(ApiKey.OffsetCommit, version: 2, request.Write, OffsetCommitResponse.Read, null, clientId))?.Topics));
     }

@@ -32,6 +32,18 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
             AllowsPlaceholder = alsoAllowed == BatchKind.Placeholder,
             Visitor = schemaIds is null ? null : schemaIds.Add,
         };
+        return Validate(batch, rules, schemaIds);
+    }
+
+    /// <summary>Checks only the format. The source has accepted these records, possibly under other topic settings.</summary>
+    public BatchValidation ValidateMirrored(ReadOnlyMemory<byte> batch)
+    {
+        BatchValidation validation = Validate(batch, new IntakeRules { AllowsPlaceholder = true }, schemaIds: null);
+        return validation.Batch.Producer is null ? validation : new(IntakeFault.Marks, "a mirrored batch must not have a producer ID");
+    }
+
+    private BatchValidation Validate(ReadOnlyMemory<byte> batch, in IntakeRules rules, SchemaIdCheck? schemaIds)
+    {
         IntakeResult result = intake.Take(batch, rules);
         return result.Fault == IntakeFault.None
             ? new BatchValidation(IntakeFault.None, null) { Batch = result.Batch, AppendTime = rules.AppendTime, SchemaIds = schemaIds }

@@ -31,9 +31,10 @@ internal sealed class MessageSizeLimits(Func<ClusterMetadata> metadata, int fram
     /// <summary>The longest request that appends to <paramref name="topic"/>.</summary>
     public int Of(TopicName topic) => Of(metadata().FindTopic(topic));
 
-    private int Of(TopicMetadata? topic) => topic?.Configuration.Extra.MessageBytesMax is { } bytes && bytes > frameBytes
-        ? Math.Min(bytes, Limits.BatchBytesMax) + CommandBytesMax
-        : frameBytes;
+    private int Of(TopicMetadata? topic) =>
+        (topic?.IsMirror == true ? Limits.BatchBytesMax : topic?.Configuration.Extra.MessageBytesMax) is { } bytes && bytes > frameBytes
+            ? Math.Min(bytes, Limits.BatchBytesMax) + CommandBytesMax
+            : frameBytes;
 
     private sealed record Largest(object? Topics, int Bytes);
 }

@@ -8,7 +8,7 @@ using Walrus.Storage;
 namespace Walrus.Broker.Services;
 
 /// <summary>A well-formed native or HTTP batch, with its partition and the result of its schema ID check.</summary>
-internal readonly record struct PreparedBatch(PartitionId Partition, BatchAppend Append, SchemaIdCheck? SchemaIds);
+internal readonly record struct PreparedBatch(PartitionId Partition, BatchAppend Append, SchemaIdCheck? SchemaIds, TopicMetadata Topic);
 
 /// <summary>
 /// Appends records. Every append method submits its records to the partition router before its first await, so records are stored in call
@@ -42,6 +42,7 @@ internal sealed class ProduceService(
         RoutingOutcome.Fenced => BrokerError.Invalid(ProducerTexts.Fenced(end.Number)),
         RoutingOutcome.UnknownProducer => BrokerError.OutcomeUnknown(ProducerTexts.UnknownProducer),
         RoutingOutcome.TooManyProducers => BrokerError.Invalid(ProducerTexts.TooManyProducers),
+        RoutingOutcome.ConditionFailed => BrokerError.Invalid(MirrorTexts.ConditionFailed),
         _ => BrokerError.Unavailable(end.Reason),
     };
 
@@ -64,16 +65,16 @@ internal sealed class ProduceService(
 
     /// <summary>Appends one value to the next partition in round-robin order.</summary>
     public ValueTask<RoutedAppend> AppendValueAsync(TopicMetadata topic, in ReadOnlySequence<byte> value) =>
-        CheckValues(topic, [(int)value.Length], value) is { Problem: not null } failed
-            ? RejectAsync(failed)
-            : router.AppendAsync(topic.PartitionId(_valueRotation.Next(topic)), value);
+        topic.IsMirror ? RejectReadOnlyAsync(topic)
+        : CheckValues(topic, [(int)value.Length], value) is { Problem: not null } failed ? RejectAsync(failed)
+        : router.AppendAsync(topic.PartitionId(_valueRotation.Next(topic)), value);
 
     /// <summary>Appends the values of an idempotent native producer.</summary>
     public ValueTask<RoutedAppend> AppendValuesAsync(
         TopicMetadata topic, int partition, in ProducerStamp producer, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
-        CheckValues(topic, lengths, values) is { Problem: not null } failed
-            ? RejectAsync(failed)
-            : router.AppendAsync(topic.PartitionId(partition), producer, lengths, values);
+        topic.IsMirror ? RejectReadOnlyAsync(topic)
+        : CheckValues(topic, lengths, values) is { Problem: not null } failed ? RejectAsync(failed)
+        : router.AppendAsync(topic.PartitionId(partition), producer, lengths, values);
 
     /// <summary>
     /// Returns the outcome for records that have failed their schema ID check. It is retriable if this node's registry may have been
@@ -84,7 +85,13 @@ internal sealed class ProduceService(
             ? new RoutedAppend(RoutingOutcome.Unavailable, default, "this node does not know the record's schema ID yet; retry")
             : new RoutedAppend(RoutingOutcome.Failed, default, BatchTexts.Invalid(failed.Problem!));
 
-    /// <inheritdoc cref="BatchValidator.Validate"/>
+    /// <summary>Returns the outcome of a write to a mirror topic. It is retriable if this node may have missed the promotion.</summary>
+    public async ValueTask<RoutedAppend> RejectReadOnlyAsync(TopicMetadata topic) =>
+        await topics.TryCatchUpAsync() && view.State.FindTopic(topic.Id) is { IsMirror: true }
+            ? new RoutedAppend(RoutingOutcome.Failed, default, MirrorTexts.ReadOnly(topic.Name))
+            : new RoutedAppend(RoutingOutcome.Unavailable, default, $"this node's metadata of topic {topic.Name} may be stale; retry");
+
+    /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
     public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, bool isFromKafka) =>
         _validator.Validate(
             topic.Configuration,
@@ -94,8 +101,15 @@ internal sealed class ProduceService(
             StartSchemaIdCheck(topic));
 
     /// <summary>Validates a native or HTTP batch, and chooses its partition if the client did not.</summary>
-    public Result<PreparedBatch> Prepare(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch)
+    public Result<PreparedBatch> Prepare(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch, AppendCondition? condition = null)
     {
+        if (condition is not null && (view.State.Level < FormatLevel.Three || condition.Topic != topic.Id))
+        {
+            return view.State.Level < FormatLevel.Three ? BrokerError.Invalid(MirrorTexts.NeedsLevel)
+                : condition.Topic < topic.Id ? BrokerError.Invalid(MirrorTexts.ConditionFailed)
+                : BrokerError.Unavailable($"this node does not know ID {condition.Topic} of topic {topic.Name} yet; retry");
+        }
+
         if (partition != Request.AnyPartition && (uint)partition >= topic.Partitions.Length)
         {
             return BrokerError.UnknownPartition(topic.Name, partition);
@@ -109,19 +123,24 @@ internal sealed class ProduceService(
         }
 
         // No default size limit is passed, because the front end has already enforced the frame size limit.
-        BatchValidation validation = Validate(topic, batch, int.MaxValue, isFromKafka: false);
+        bool isMirrored = condition?.IsMirrored == true;
+        BatchValidation validation =
+            isMirrored ? _validator.ValidateMirrored(batch) : Validate(topic, batch, int.MaxValue, isFromKafka: false);
         if (validation.Reason is { } reason)
         {
             return BrokerError.Invalid(BatchTexts.Invalid(reason));
         }
 
         int chosen = partition == Request.AnyPartition ? Choose(topic, validation.Batch.Bytes) : partition;
-        BatchAppend append = new(validation.Batch with { Gap = gap }, AckPolicy.Quorum);
-        return new PreparedBatch(topic.PartitionId(chosen), append, validation.SchemaIds);
+        BatchAppend append =
+            new(validation.Batch with { Gap = gap, ExpectedEnd = condition?.End }, AckPolicy.Quorum) { IsMirrored = isMirrored };
+        return new PreparedBatch(topic.PartitionId(chosen), append, validation.SchemaIds, topic);
     }
 
     public ValueTask<RoutedAppend> AppendBatchAsync(in PreparedBatch batch) =>
-        batch.SchemaIds is { Problem: not null } failed ? RejectAsync(failed) : router.AppendAsync(batch.Partition, batch.Append);
+        batch.Topic.IsMirror && !batch.Append.IsMirrored ? RejectReadOnlyAsync(batch.Topic)
+        : batch.SchemaIds is { Problem: not null } failed ? RejectAsync(failed)
+        : router.AppendAsync(batch.Partition, batch.Append);
 
     /// <summary>
     /// Appends a batch. If this node loses the cluster or its followers meanwhile, returns an unknown outcome at once. The client can then

@@ -37,6 +37,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
 
                 // A tool that replaces all configs does not know Walrus's own.
                 Extra = ExtraTopicSettings.None.With(own.Extra.Partitioner)!
+                    .With(MirrorState.SettingName, own.Extra.Find(MirrorState.SettingName))!
                     .With(ExtraTopicSettings.DeletionProtection, own.Extra.Find(ExtraTopicSettings.DeletionProtection))!,
             }
             : own;

@@ -91,7 +91,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
 
         try
         {
-            bool isExempt = topic.Starts is not null || topic.Name.IsReserved || view.State.FindTopic(topic.Name) is not null;
+            bool isRestored = topic.Starts is not null && topic.Configuration.Extra.Mirror is null;
+            bool isExempt = isRestored || topic.Name.IsReserved || view.State.FindTopic(topic.Name) is not null;
             if (!isExempt && CheckMemory(topic.Name, topic.Assignments) is { } full)
             {
                 return full;
@@ -122,8 +123,14 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         }
     }
 
-    public async ValueTask<BrokerError?> AddPartitionsAsync(TopicMetadata topic, int count, ImmutableArray<SegmentAssignment>? requested)
+    public async ValueTask<BrokerError?> AddPartitionsAsync(
+        TopicMetadata topic, int count, ImmutableArray<SegmentAssignment>? requested, bool isMirrored = false)
     {
+        if (topic.IsMirror && !isMirrored)
+        {
+            return BrokerError.Invalid(MirrorTexts.ReadOnly(topic.Name)) with { KafkaCode = KafkaError.PolicyViolation };
+        }
+
         if ((requested ?? await _placer.BeginAsync(count, view.State.SettingsOf(topic).ReplicationFactor)) is not { } assignments)
         {
             return TooFewNodes;

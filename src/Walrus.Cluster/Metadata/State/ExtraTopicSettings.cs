@@ -44,6 +44,7 @@ public sealed record ExtraTopicSettings
         Partitioner = Partitioners.Find(Find(PartitionerName));
         MessageBytesMax = int.TryParse(Find(MaxMessageBytes), CultureInfo.InvariantCulture, out int bytes) ? bytes : null;
         ValidatesSchemaIds = Find(KeyValidation) == "true" || Find(ValueValidation) == "true";
+        Mirror = MirrorState.TryParse(Find(MirrorState.SettingName));
     }
 
     /// <summary>Nothing is set.</summary>
@@ -69,6 +70,8 @@ public sealed record ExtraTopicSettings
 
     /// <summary>True if <see cref="DeletionProtection"/> is on.</summary>
     public bool IsProtected => Find(DeletionProtection) == "true";
+
+    internal MirrorState? Mirror { get; }
 
     /// <summary>The names of the stored settings.</summary>
     public IEnumerable<string> Names => _values.Keys;

@@ -29,6 +29,9 @@ public sealed record TopicMetadata
     /// </summary>
     public bool IsInternal => Name.IsReserved;
 
+    /// <summary>True for a mirror topic that has not been promoted. Only its mirror may append to it.</summary>
+    internal bool IsMirror => Configuration.Extra.Mirror is { PromotedEnd: null };
+
     /// <summary>The partition of that number, or null.</summary>
     public PartitionMetadata? Find(PartitionNumber number) =>
         number.Value >= 0 && number.Value < Partitions.Length ? Partitions[number.Value] : null;

@@ -63,6 +63,9 @@ internal static class TopicTransitions
         MetadataResult? unchanged = !command.Configuration.IsValid ? MetadataResult.Reject(MetadataError.InvalidConfiguration)
             : topic.Configuration == command.Configuration ? new MetadataResult(MetadataOutcome.AlreadyApplied)
             : topic.ConfigurationVersion != command.Expected ? MetadataResult.Reject(MetadataError.ConfigurationChanged)
+            : state.Level >= FormatLevel.Three
+                && !MirrorState.MayChange(topic.Configuration.Extra.Mirror, command.Configuration.Extra.Mirror)
+                ? MetadataResult.Reject(MetadataError.InvalidConfiguration)
             : null;
         if (unchanged is not null)
         {

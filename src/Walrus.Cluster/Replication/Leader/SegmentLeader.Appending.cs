@@ -39,7 +39,9 @@ internal sealed partial class SegmentLeader
             // Records are replicated before the local flush, so followers may have a record whose local write failed. The outcome is
             // therefore unknown, unless the error means that nothing was written.
             bool isNowhere = failure.IsTransient || failure is TopicDeletedException;
-            Complete(waiter, new AppendOutcome(isNowhere ? AppendStatus.Failed : AppendStatus.Unknown, Failure: failure));
+            Complete(waiter, failure is UnexpectedLogEndException
+                ? new AppendOutcome(AppendStatus.ConditionFailed)
+                : new AppendOutcome(isNowhere ? AppendStatus.Failed : AppendStatus.Unknown, Failure: failure));
             return;
         }
 
@@ -66,11 +68,19 @@ internal sealed partial class SegmentLeader
         return append;
     }
 
+    private ValueTask<AppendOutcome> AppendMirrored(PartitionLog log, in BatchAppend append)
+    {
+        lock (_openGate)
+        {
+            return _isMirror ? Append(log, append) : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.ConditionFailed));
+        }
+    }
+
     /// <summary>Appends a non-idempotent batch.</summary>
     private ValueTask<AppendOutcome> Append(PartitionLog log, in BatchAppend append)
     {
-        AckPolicy policy = Weaken(append.Acks);
-        if (Enter(policy, out bool isForQuorum) is { } rejected)
+        AckPolicy policy = PolicyOf(append);
+        if (Enter(policy, out bool isForQuorum, append.IsMirrored) is { } rejected)
         {
             return new ValueTask<AppendOutcome>(rejected);
         }
@@ -103,13 +113,25 @@ internal sealed partial class SegmentLeader
         }
     }
 
-    /// <summary>Returns the weaker of the topic's and the request's acks settings.</summary>
-    private AckPolicy Weaken(AckPolicy requested) => _policy < requested ? _policy : requested;
+    /// <summary>
+    /// Returns the weaker of the topic's and the request's acks settings. Transactions and conditional appends always wait for a quorum, so
+    /// that a failover cannot lose part of a committed transaction or of a copy.
+    /// </summary>
+    private AckPolicy PolicyOf(in BatchAppend append) =>
+        append.Batch is { Kind: BatchKind.Transactional or BatchKind.Marker } or { ExpectedEnd: not null } ? AckPolicy.Quorum
+        : _policy < append.Acks ? _policy
+        : append.Acks;
 
     /// <summary>Counts an append as in flight. Returns null if it may proceed, or otherwise the error for the producer.</summary>
-    private AppendOutcome? Enter(AckPolicy policy, out bool isForQuorum)
+    private AppendOutcome? Enter(AckPolicy policy, out bool isForQuorum, bool isMirrored = false)
     {
         isForQuorum = _step is not null && policy == AckPolicy.Quorum;
+        if (_isMirror && !isMirrored)
+        {
+            // The sender has seen a promotion that this node has not applied yet.
+            return new AppendOutcome(AppendStatus.Unprepared);
+        }
+
         if (!_fence.TryEnter())
         {
             return new AppendOutcome(_fence.IsEnded ? AppendStatus.NotLeader : AppendStatus.RollingOver);

@@ -39,11 +39,9 @@ internal sealed partial class SegmentLeader
     {
         if (ProducerBatch.Of(append.Batch) is { } sequenced)
         {
-            // Transactional batches and markers always wait for a quorum, so that a failover cannot lose part of a committed transaction.
             ReadyBatch batch = append.Batch;
-            AckPolicy policy = batch.Kind is BatchKind.Transactional or BatchKind.Marker ? AckPolicy.Quorum : Weaken(append.Acks);
             SequenceContext context = new(append.TakesUnknownProducers, append.Transaction);
-            return AppendSequenced(sequenced, log => log.AppendAsync(batch), policy, context);
+            return AppendSequenced(sequenced, log => log.AppendAsync(batch), PolicyOf(append), context);
         }
 
         if (append.IsFromKafka)
@@ -52,7 +50,7 @@ internal sealed partial class SegmentLeader
         }
 
         return Log is { } log
-            ? Append(log, append)
+            ? append.IsMirrored ? AppendMirrored(log, append) : Append(log, append)
             : new ValueTask<AppendOutcome>(new AppendOutcome(_fence.IsEnded ? AppendStatus.NotLeader : AppendStatus.Unprepared));
     }
 

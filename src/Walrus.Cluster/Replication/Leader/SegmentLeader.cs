@@ -27,6 +27,7 @@ internal sealed partial class SegmentLeader
     private PartitionLog? _storage;
     private PartitionLog? _log;
     private volatile AckPolicy _policy;
+    private volatile bool _isMirror;
     private bool _isOver;
     private int _pending;
 
@@ -89,6 +90,15 @@ internal sealed partial class SegmentLeader
 
     /// <summary>Changes the ack policy for later appends.</summary>
     public void SetPolicy(AckPolicy policy) => _policy = policy;
+
+    /// <summary>Sets whether only a mirror may append. After a promotion, no mirrored batch can follow an ordinary one.</summary>
+    public void SetMirror(bool isMirror)
+    {
+        lock (_openGate)
+        {
+            _isMirror = isMirror;
+        }
+    }
 
     /// <summary>Attaches the local log, writes the buffered appends and starts replication.</summary>
     public void Open(PartitionLog log)

@@ -27,7 +27,7 @@ internal sealed class BatchAppendCommand(EngineContext context) : PooledAppend<A
     /// <inheritdoc/>
     public override bool TryWrite(JournalWriter writer)
     {
-        if (IsRejected())
+        if (IsRejected(_batch.ExpectedEnd))
         {
             return true;
         }

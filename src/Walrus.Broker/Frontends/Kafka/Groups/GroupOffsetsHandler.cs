@@ -38,6 +38,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
     private static CommitKind KindOf(KafkaCall call) => call switch
     {
         { Header.ClientId: RelayOrigin.RestoreClientId, Client.HostText: RelayOrigin.InternalHost } => CommitKind.Restore,
+        { Header.ClientId: RelayOrigin.MirrorClientId, Client.HostText: RelayOrigin.InternalHost } => CommitKind.Mirror,
         { Header.Version: >= EpochsFrom } => CommitKind.WithEpoch,
         _ => CommitKind.WithGeneration,
     };

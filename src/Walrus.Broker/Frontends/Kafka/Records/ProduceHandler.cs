@@ -130,6 +130,11 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             return Reject(partition, KafkaError.TransactionalIdAuthorizationFailed, "a transactional batch requires a transactional ID");
         }
 
+        if (topic.IsMirror)
+        {
+            return RejectReadOnlyAsync(topic, partition.Partition, validation.Batch, call.InFlightBatches);
+        }
+
         if (validation.SchemaIds is { Problem: not null } failed)
         {
             return RejectAsync(topic.PartitionId(partition.Partition), validation.Batch, failed, call.InFlightBatches);
@@ -155,6 +160,18 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
                 Reason = failed.Problem,
                 Rejected = [.. failed.Rejected.Select(index => new RejectedRecord(index, failed.Problem!))],
             };
+    }
+
+    private async Task<ProducedPartition> RejectReadOnlyAsync(TopicMetadata topic, int partition, ReadyBatch batch, InFlightBatches? open)
+    {
+        if (batch.Producer is { } stamp)
+        {
+            _ = open?.Add(topic.PartitionId(partition), stamp, batch.Count); // The next batch must not overtake a retry of this one.
+        }
+
+        RoutedAppend rejection = await produce.RejectReadOnlyAsync(topic);
+        KafkaError error = rejection.Outcome == RoutingOutcome.Failed ? KafkaError.PolicyViolation : KafkaError.NotEnoughReplicas;
+        return new ProducedPartition(partition, error) { Reason = rejection.Reason };
     }
 
     private async Task<ProducedPartition> AppendAsync(

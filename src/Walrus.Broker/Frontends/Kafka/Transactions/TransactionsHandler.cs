@@ -59,7 +59,9 @@ internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
         if (participants.Contains(null))
         {
             return request.Respond((topic, partition) =>
-                Find(topic, partition) is null ? KafkaError.UnknownTopicOrPartition : KafkaError.OperationNotAttempted);
+                Find(topic, partition) is not null ? KafkaError.OperationNotAttempted
+                : context.FindLocally(new TopicReference(Guid.Empty, topic)) is { IsMirror: true } ? KafkaError.PolicyViolation
+                : KafkaError.UnknownTopicOrPartition);
         }
 
         KafkaError error = await AddAsync(request.TransactionalId, request.Producer, participants.OfType<Participant>(), call);
@@ -69,8 +71,9 @@ internal sealed class TransactionsHandler(KafkaContext context) : IKafkaHandler
             [.. request.Topics.SelectMany(static topic => topic.Partitions, (topic, number) => Find(topic.Topic, number))];
     }
 
+    /// <summary>A mirror topic cannot join a transaction, because even an abort marker would take an offset.</summary>
     private Participant? Find(string topic, int partition) =>
-        context.FindLocally(new TopicReference(Guid.Empty, topic)) is { IsInternal: false } known
+        context.FindLocally(new TopicReference(Guid.Empty, topic)) is { IsInternal: false, IsMirror: false } known
             && (uint)partition < known.Partitions.Length
             ? new Participant(known.Id, partition)
             : null;

@@ -15,11 +15,12 @@ internal sealed class ProduceCommands(ProduceService produce) : ICommandHandler
 {
     private readonly TaskMap<RoutedAppend, TopicName, Reply> _putReplies = new(EncodePut, Limits.PooledRequestsMax);
 
-    public IEnumerable<RequestKind> Kinds => [RequestKind.Put, RequestKind.Produce, RequestKind.Append, RequestKind.Producer];
+    public IEnumerable<RequestKind> Kinds =>
+        [RequestKind.Put, RequestKind.Produce, RequestKind.Append, RequestKind.AppendAt, RequestKind.Producer];
 
     public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left) => request.Kind switch
     {
-        RequestKind.Put or RequestKind.Produce or RequestKind.Append =>
+        RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.AppendAt =>
             produce.TryResolveInOrder(request.Topic) is { } topic ? AppendAsync(topic, request) : ResolveAndAppendAsync(request),
         RequestKind.Producer =>
             Reply.OfAsync(
@@ -53,7 +54,7 @@ internal sealed class ProduceCommands(ProduceService produce) : ICommandHandler
     private ValueTask<Reply> AppendBatchAsync(TopicMetadata topic, in Request request)
     {
         ReadOnlyMemory<byte> bytes = request.Payload.IsSingleSegment ? request.Payload.First : request.Payload.ToArray();
-        Result<PreparedBatch> batch = produce.Prepare(topic, request.Partition, bytes);
+        Result<PreparedBatch> batch = produce.Prepare(topic, request.Partition, bytes, request.Condition);
         return batch.Error is { } error
             ? new(Reply.Of(error))
             : EncodeAsync(topic.Name, batch.Value.Partition.Number.Value, produce.AppendBatchAsync(batch.Value));

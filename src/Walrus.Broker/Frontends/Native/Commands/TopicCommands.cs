@@ -109,6 +109,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             OwnSettings = SettingsMapper.Described(topic.Configuration, view.State.Configuration.TopicDefaults),
             InheritedRetention = SettingsMapper.InheritedRetentionOf(topic.Configuration),
             Configs = SettingsMapper.ConfigsOf(topic.Configuration),
+            MirrorOf = topic.IsMirror ? topic.Configuration.Extra.Mirror!.Source : null,
             Partitions = [.. topic.Partitions.Select((partition, number) =>
                 new DescribedPartitionDocument(
                     number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]?.HighWatermark) with

@@ -176,7 +176,7 @@ internal sealed class RequestReader(
 
     private Request CheckLargeRequest(in Request request, uint length)
     {
-        bool isAppend = request.Kind is RequestKind.Put or RequestKind.Produce or RequestKind.Append;
+        bool isAppend = request.Kind is RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.AppendAt;
         int limit = isAppend ? services.MessageSizes.Of(request.Topic) : services.FrameBytesMax;
         return length <= limit ? request : new Request { Kind = RequestKind.Invalid, Error = ErrorTexts.FrameTooLong(length, limit) };
     }

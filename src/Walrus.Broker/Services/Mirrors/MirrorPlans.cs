@@ -1,0 +1,73 @@
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Decides how a mirror's requests change the metadata, without side effects.</summary>
+internal static class MirrorPlans
+{
+    public static BrokerError NotAMirror(string topic) => BrokerError.Invalid(
+        $"invalid request: topic {topic} has been promoted or deleted, or does not mirror this source; see `walrus-cli mirror status`");
+
+    public static Result<TopicDefinition> Define(ClusterMetadata state, MirrorSyncRequest request) =>
+        KafkaNames.IsReserved(request.Topic) ? BrokerError.Invalid($"invalid request: {KafkaNames.ReservedReason(request.Topic)}")
+        : request.Starts.Count is < 1 or > Limits.TopicPartitionsMax || request.Starts.Any(static start => start < 0)
+            ? BrokerError.Invalid($"invalid request: topic {request.Topic} needs 1 to {Limits.TopicPartitionsMax} partitions")
+        : Configure(state, TopicConfiguration.Default, request).Map(configuration =>
+            new TopicDefinition(new TopicName(request.Topic), request.Starts.Count)
+            {
+                Starts = [.. request.Starts.Select(static start => new Offset(start))],
+                Configuration = configuration,
+            });
+
+    public static Result<MetadataCommand?> Update(
+        ClusterMetadata state, MirrorSyncRequest request, Func<TopicConfiguration, TopicConfiguration, string?> findProblem)
+    {
+        if (state.FindTopic(new TopicName(request.Topic)) is not { IsMirror: true, Configuration: var before } topic
+            || before.Extra.Mirror!.Source != request.Source)
+        {
+            return NotAMirror(request.Topic);
+        }
+
+        return Configure(state, before, request).Then(after =>
+            findProblem(before, after) is { } problem ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem)) : Change(topic, after));
+    }
+
+    public static Result<MetadataCommand?> Promote(ClusterMetadata state, MirrorPromotionRequest request) =>
+        state.FindTopic(new TopicName(request.Topic)) is { Configuration.Extra.Mirror: { } mirror } topic && topic.Id.Value == request.Id
+            ? With(topic.Configuration, mirror with { PromotedEnd = mirror.PromotedEnd ?? request.End }).Then(after => Change(topic, after))
+            : NotAMirror(request.Topic);
+
+    public static string[] FindIgnored(MirrorSyncRequest request) =>
+        [.. request.Configs.Where(static config => Normalize(config) is null).Select(static config => config.Key)];
+
+    private static Result<MetadataCommand?> Change(TopicMetadata topic, TopicConfiguration after) =>
+        after == topic.Configuration ? (MetadataCommand?)null : new ConfigureTopic(topic.Id, topic.ConfigurationVersion, after);
+
+    /// <summary>Copies the configs. A value that equals a fixed default does not become an override.</summary>
+    private static Result<TopicConfiguration> Configure(ClusterMetadata state, TopicConfiguration before, MirrorSyncRequest request)
+    {
+        SettingsPatch patch = new();
+        foreach (KeyValuePair<string, string> config in request.Configs)
+        {
+            if (Normalize(config) is { } value)
+            {
+                patch = patch.WithConfig(config.Key, value == TopicConfig.All[config.Key].Default ? null : value);
+            }
+        }
+
+        MirrorState mirror = new(request.Source, Math.Max(before.Extra.Mirror?.CaughtUpMs ?? 0, request.CaughtUpMs));
+        return SettingsMapper.Apply(patch, before, state.Configuration.TopicDefaults).Then(after => With(after, mirror));
+    }
+
+    private static string? Normalize(KeyValuePair<string, string> config) =>
+        config.Value is { } value ? TopicConfig.All.GetValueOrDefault(config.Key)?.Normalize(value) : null;
+
+    private static Result<TopicConfiguration> With(TopicConfiguration configuration, MirrorState mirror) =>
+        configuration.Extra.With(MirrorState.SettingName, mirror.ToString()) is { } extra
+            ? configuration with { Extra = extra }
+            : BrokerError.Invalid(ErrorTexts.InvalidSettings(
+                $"the mirror's source must be ASCII, and all settings must fit in {Limits.KeptSettingsCharsMax} characters"));
+}

@@ -1,0 +1,130 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>The target's side of <c>walrus-cli mirror</c>, apart from the appends.</summary>
+internal sealed class MirrorService(IClusterView view, LogServices log, DataPlane data, KafkaGroupClient groups)
+{
+    private const int TailReadBytes = 16 * 1024;
+    private const int TailReadsAtOnce = 8;
+
+    private readonly ConditionalUpdater _updater =
+        new(view, log.Metadata, _ => log.Lookup.TryCatchUpAsync(), MetadataError.ConfigurationChanged);
+
+    /// <summary>Executes an authorized request against up-to-date metadata, and returns its JSON response.</summary>
+    public async ValueTask<Result<byte[]>> ExecuteAsync(MirrorRequest request) =>
+        await log.Lookup.CatchUpAsync() is { } stale ? stale
+        : view.State.Level < FormatLevel.Three ? BrokerError.Invalid(MirrorTexts.NeedsLevel)
+        : request switch
+        {
+            MirrorListRequest list => Encode(await ListAsync(list.Patterns), MirrorJson.Default.MirrorListDocument),
+            MirrorSyncRequest sync => Encode(await SyncAsync(sync), MirrorJson.Default.MirrorSyncDocument),
+            MirrorTailsRequest tails => Encode(await FindTailsAsync(tails), MirrorJson.Default.MirrorTailsDocument),
+            MirrorOffsetsRequest offsets => Encode(await CommitAsync(offsets), MirrorJson.Default.MirrorOffsetsDocument),
+            MirrorPromotionRequest promote =>
+                await _updater.UpdateAsync(state => MirrorPlans.Promote(state, promote)) is { } error ? error : "{}"u8.ToArray(),
+            _ => throw new UnreachableException(),
+        };
+
+    private static Result<byte[]> Encode<T>(Result<T> result, JsonTypeInfo<T> type) =>
+        result.Map(document => JsonSerializer.SerializeToUtf8Bytes(document, type));
+
+    private async Task<Result<MirrorListDocument>> ListAsync(IReadOnlyList<string> patterns) => new MirrorListDocument(
+        view.State.Cluster.ToString(),
+        await Task.WhenAll(
+            view.State.Topics.Values.Where(topic => !topic.IsInternal && TopicPatterns.Match(patterns, topic.Name.Value))
+                .Select(DescribeAsync)));
+
+    private async Task<MirrorTopicDocument> DescribeAsync(TopicMetadata topic)
+    {
+        PartitionEnd?[] ends = topic.IsMirror ? (await log.Lookup.FindEndsAsync(topic, data.Ends)).Ends : [];
+        MirrorState? mirror = topic.Configuration.Extra.Mirror;
+        return new MirrorTopicDocument(
+            topic.Name.Value, topic.Id.Value, mirror?.Source, mirror?.CaughtUpMs ?? 0, mirror?.PromotedEnd,
+            [.. ends.Select(static end => end?.HighWatermark.Value)]);
+    }
+
+    private async Task<Result<MirrorSyncDocument>> SyncAsync(MirrorSyncRequest request)
+    {
+        TopicName name = new(request.Topic);
+        Result<TopicDefinition> definition = MirrorPlans.Define(view.State, request);
+        BrokerError? error = definition.Error
+            ?? (log.Lookup.Find(name) is null ? (await log.Topics.CreateAsync(definition.Value)).Error : null)
+            ?? await _updater.UpdateAsync(state => MirrorPlans.Update(state, request, log.Topics.FindConfigProblem));
+        if (error is null && log.Lookup.Find(name) is { IsMirror: true } topic && topic.Partitions.Length < request.Starts.Count)
+        {
+            error = await log.Topics.AddPartitionsAsync(topic, request.Starts.Count - topic.Partitions.Length, null, isMirrored: true);
+        }
+
+        return error is null ? new MirrorSyncDocument(MirrorPlans.FindIgnored(request)) : error;
+    }
+
+    private async Task<Result<MirrorTailsDocument>> FindTailsAsync(MirrorTailsRequest request)
+    {
+        Result<TopicMetadata> topic = FindMirror(request.Topic, request.Id, request.Ends);
+        Dictionary<int, RecordDigest?> tails = [];
+        foreach (KeyValuePair<int, long>[] chunk in topic.Error is null ? request.Ends.Chunk(TailReadsAtOnce) : [])
+        {
+            Result<RecordDigest?>[] found = await Task.WhenAll(chunk.Select(end => FindTailAsync(topic.Value, end.Key, end.Value)));
+            foreach ((int index, Result<RecordDigest?> tail) in found.Index().Where(static tail => tail.Item.Error is null))
+            {
+                tails[chunk[index].Key] = tail.Value;
+            }
+        }
+
+        return topic.Map(_ => new MirrorTailsDocument(tails));
+    }
+
+    /// <summary>Searches backwards in growing steps, because a log can end with any number of gaps and placeholders.</summary>
+    private async Task<Result<RecordDigest?>> FindTailAsync(TopicMetadata topic, int partition, long end)
+    {
+        long start = topic.Partitions[partition].Start.Value;
+        for (long distance = 1, from = end; from > start; distance *= 2)
+        {
+            from = Math.Max(start, end - distance);
+            PartitionRead read = await data.Reader.ReadBatchesAsync(
+                topic.PartitionId(partition), new Offset(from), TailReadBytes, areStored: false, CancellationToken.None);
+            byte[] batches = read.Batches.ToArray();
+            read.Buffer?.Release();
+            if (read.Status is not (PartitionReadStatus.Entries or PartitionReadStatus.AtEnd)
+                || RecordBatchReader.TryRead(batches) is not { } records)
+            {
+                return BrokerError.EndUnavailable;
+            }
+
+            if (records.Where(record => record.Offset.Value < end).ToArray() is [.., var last])
+            {
+                return RecordDigest.Of(last);
+            }
+        }
+
+        return (RecordDigest?)null;
+    }
+
+    private async Task<Result<MirrorOffsetsDocument>> CommitAsync(MirrorOffsetsRequest request)
+    {
+        CommittedPosition[] offsets = [.. request.Offsets.Select(static offset => new CommittedPosition(offset.Key, offset.Value, -1, ""))];
+        BrokerError? error = FindMirror(request.Topic, request.Id, request.Offsets).Error
+            ?? await groups.CommitAsync(request.Group, [new(request.Topic, offsets)], RelayOrigin.MirrorClientId);
+        bool hasMembers = error == KafkaGroupClient.ErrorOf(request.Group, KafkaError.NonEmptyGroup);
+        return error is not null && !hasMembers ? error : (await groups.FetchOffsetsAsync(request.Group)).Map(
+            stored => new MirrorOffsetsDocument(
+                stored.Topics.Where(topic => topic.Topic == request.Topic).SelectMany(static topic => topic.Partitions)
+                    .ToDictionary(static offset => offset.Partition, static offset => offset.Offset),
+                hasMembers));
+    }
+
+    private Result<TopicMetadata> FindMirror(string name, long id, IReadOnlyDictionary<int, long> offsets) =>
+        log.Lookup.Find(new TopicName(name)) is not { IsMirror: true } topic || topic.Id.Value != id ? MirrorPlans.NotAMirror(name)
+        : offsets.Any(offset => (uint)offset.Key >= topic.Partitions.Length || offset.Value is < 0 or > Limits.MetadataNumberMax)
+            ? BrokerError.Invalid($"invalid request: a partition or an offset of topic {name} is out of range")
+        : topic;
+}

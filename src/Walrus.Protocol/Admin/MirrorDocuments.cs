@@ -1,0 +1,63 @@
+using System.Buffers.Binary;
+using System.Text.Json.Serialization;
+
+namespace Walrus.Protocol;
+
+/// <summary>A request of <c>walrus-cli mirror</c>. All of them are idempotent, and need format level 3.</summary>
+internal abstract record MirrorRequest : AdminRequest;
+
+/// <summary><c>LIST-MIRRORS</c>: describes the topics that match <see cref="TopicPatterns"/>, whether or not they are mirrors.</summary>
+internal sealed record MirrorListRequest(IReadOnlyList<string> Patterns) : MirrorRequest;
+
+/// <summary><c>SYNC-MIRROR</c>: creates a mirror topic, or adds its new partitions and updates its configs.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Source">The source's cluster ID and topic ID.</param>
+/// <param name="Starts">The log start offset of each partition. A partition that is added to an existing topic starts at 0.</param>
+/// <param name="Configs">Kafka topic configs.</param>
+/// <param name="CaughtUpMs">The Unix time up to which all records are copied. For a new topic, the current time.</param>
+internal sealed record MirrorSyncRequest(
+    string Topic, string Source, IReadOnlyList<long> Starts, IReadOnlyDictionary<string, string> Configs, long CaughtUpMs) : MirrorRequest;
+
+/// <summary><c>MIRROR-TAILS</c>: identifies a record near the given end offset of each partition.</summary>
+internal sealed record MirrorTailsRequest(string Topic, long Id, IReadOnlyDictionary<int, long> Ends) : MirrorRequest;
+
+/// <summary><c>MIRROR-OFFSETS</c>: raises a Kafka group's committed offsets, unless the group has members.</summary>
+internal sealed record MirrorOffsetsRequest(string Topic, long Id, string Group, IReadOnlyDictionary<int, long> Offsets) : MirrorRequest;
+
+/// <summary><c>PROMOTE-MIRROR</c>: makes a mirror topic writable for good. <paramref name="End"/> is the sum of its end offsets.</summary>
+internal sealed record MirrorPromotionRequest(string Topic, long Id, long End) : MirrorRequest;
+
+internal sealed record MirrorListDocument(string ClusterId, IReadOnlyList<MirrorTopicDocument> Topics);
+
+/// <summary>A topic of the target cluster.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Id">The topic ID.</param>
+/// <param name="Source">Null unless a mirror created the topic.</param>
+/// <param name="CaughtUpMs">See <see cref="MirrorSyncRequest"/>.</param>
+/// <param name="PromotedEnd">Null until the topic is promoted; see <see cref="MirrorPromotionRequest"/>.</param>
+/// <param name="Ends">The high watermarks of a read-only mirror topic. An item is null while its partition is unavailable.</param>
+internal sealed record MirrorTopicDocument(
+    string Topic, long Id, string? Source, long CaughtUpMs, long? PromotedEnd, IReadOnlyList<long?> Ends);
+
+/// <summary>Names the configs that were not copied, because Walrus does not know them or their values.</summary>
+internal sealed record MirrorSyncDocument(IReadOnlyList<string> Ignored);
+
+/// <summary>A value is null if its partition has no record. An unavailable partition is missing.</summary>
+internal sealed record MirrorTailsDocument(IReadOnlyDictionary<int, RecordDigest?> Partitions);
+
+/// <summary>The group's committed offsets after the request.</summary>
+internal sealed record MirrorOffsetsDocument(IReadOnlyDictionary<int, long> Offsets, bool HasMembers);
+
+/// <summary>A record's offset, and a CRC-32C of its timestamp, key, value and headers.</summary>
+internal sealed record RecordDigest(long Offset, uint Checksum)
+{
+    public static RecordDigest Of(in BatchRecord record) => new(
+        record.Offset.Value, BinaryPrimitives.ReadUInt32BigEndian(RecordBatchWriter.Write([record]).AsSpan(RecordBatchWriter.ChecksumAt)));
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(MirrorListDocument))]
+[JsonSerializable(typeof(MirrorSyncDocument))]
+[JsonSerializable(typeof(MirrorTailsDocument))]
+[JsonSerializable(typeof(MirrorOffsetsDocument))]
+internal sealed partial class MirrorJson : JsonSerializerContext;
