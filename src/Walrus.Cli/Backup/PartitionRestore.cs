@@ -55,8 +55,12 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
         }
     }
 
-    /// <summary>Appends the backup's records from offset <paramref name="logEnd"/> on. Null appends all records.</summary>
-    public async Task RunAsync(RetryingClient cluster, long? logEnd, ICopyProgress progress, CancellationToken cancellationToken)
+    /// <summary>
+    /// Appends the backup's records from offset <paramref name="logEnd"/> on. Null appends all records. With the topic's
+    /// <paramref name="id"/>, which requires format level 3, the broker rejects a batch that would get other offsets.
+    /// </summary>
+    public async Task RunAsync(
+        RetryingClient cluster, long? logEnd, TopicId? id, ICopyProgress progress, CancellationToken cancellationToken)
     {
         var from = logEnd ?? FirstOffset;
         progress.Add(Math.Max(from - partition.Start, 0), 0);
@@ -91,7 +95,8 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
         {
             while (batches.Completed.Count >= countMin)
             {
-                await cluster.RetryAsync(client => AppendAsync(client, batches.Completed, progress, cancellationToken), cancellationToken);
+                await cluster.RetryAsync(
+                    client => AppendAsync(client, id, batches.Completed, progress, cancellationToken), cancellationToken);
             }
         }
     }
@@ -109,17 +114,33 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
     /// again.
     /// </summary>
     private async Task AppendAsync(
-        WalrusClient client, Queue<RegroupedBatch> queue, ICopyProgress progress, CancellationToken cancellationToken)
+        WalrusClient client, TopicId? id, Queue<RegroupedBatch> queue, ICopyProgress progress, CancellationToken cancellationToken)
     {
         var inFlight = queue.Take(Limits.ProducerBatchesInFlightMax).Select(batch =>
         {
             var frame = new ArrayBufferWriter<byte>();
-            RequestWriter.WriteAppend(frame, target, partition.Partition, batch.Bytes);
+            if (id is { } known)
+            {
+                var condition = new AppendCondition(known, new Offset(batch.First - batch.Skipped), IsMirrored: false);
+                RequestWriter.WriteAppendAt(frame, target, partition.Partition, condition, batch.Bytes);
+            }
+            else
+            {
+                RequestWriter.WriteAppend(frame, target, partition.Partition, batch.Bytes);
+            }
+
             return client.AppendAsync(target, frame.WrittenMemory, cancellationToken);
         }).ToArray();
         await ((Task)Task.WhenAll(inFlight)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var append in inFlight)
         {
+            if (append.Exception?.InnerException is ServerErrorException { Code: ServerErrorCode.ConditionFailed })
+            {
+                throw new BackupException(
+                    $"topic '{target}' changed before offset {queue.Peek().First} was restored: stop other producers of this topic, "
+                    + $"then delete the topic and restore it again");
+            }
+
             var stored = await append;
             var batch = queue.Dequeue();
             if (stored.Offset != batch.First)

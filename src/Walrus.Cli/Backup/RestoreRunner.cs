@@ -46,7 +46,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         // Compacted topics, which need offset gaps between batches, exist only from format level 2. Older backups are restored without such
         // gaps, so that older clusters accept them.
         var maySkip = request.Backup.Cluster.Level >= 2;
-        var live = request.Resumes ? await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken) : null;
+        var live = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
         var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)
         {
@@ -55,13 +55,14 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             await Task.WhenAll(partitions.Select(partition => partition.PrepareAsync(cancellationToken)));
 
             // A restored topic has a new UUID. Resuming into the original would only rewind its consumers.
-            var isOriginal = live?.Topics.Any(other => other.Name == name.Value && other.Uuid == topic.Saved.Uuid) == true;
+            var isOriginal = live.Topics.Any(other => other.Name == name.Value && other.Uuid == topic.Saved.Uuid);
             targets[topic.Saved.Name] =
                 (partitions, await CheckTargetTopicAsync(partitions, name.Value, request.Resumes, isOriginal, cancellationToken));
         }
 
         await ApplyAsync(
-            request, topics, topic => CopyAsync(topic, NameOf(topic, request), targets[topic.Saved.Name], cancellationToken),
+            request, topics,
+            topic => CopyAsync(topic, NameOf(topic, request), targets[topic.Saved.Name], live.Level >= 3, cancellationToken),
             cancellationToken);
         return topics;
     }
@@ -148,7 +149,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     }
 
     private async Task CopyAsync(
-        BackupTopic topic, string name, (PartitionRestore[] Partitions, Present Present) target, CancellationToken cancellationToken)
+        BackupTopic topic, string name, (PartitionRestore[] Partitions, Present Present) target, bool isConditional,
+        CancellationToken cancellationToken)
     {
         var (partitions, present) = target;
         if (present.IsUnused)
@@ -163,9 +165,12 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             AnyBatch);
         await retrying.Client.RestoreAsync(new RestorePatch { Topic = permissive }, cancellationToken);
 
+        TopicId? id = isConditional
+            ? (await retrying.RetryAsync(client => client.StateAsync(name, cancellationToken), cancellationToken)).Id
+            : null;
         var options = new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, partitions.Length, options, async (number, token) =>
-            await partitions[number].RunAsync(retrying, present.Begun?.Partitions[number].EndOffset, progress, token));
+            await partitions[number].RunAsync(retrying, present.Begun?.Partitions[number].EndOffset, id, progress, token));
     }
 
     /// <summary>Leaves out the groups of a renamed topic. Their consumers do not read it, so its offsets would only add lag.</summary>
