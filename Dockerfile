@@ -14,7 +14,7 @@ COPY eng ./eng
 RUN if [ "$(uname -m)" = x86_64 ]; then target=linux-x64 aot=true; else target=linux-arm64 aot=false; fi \
  && dotnet publish src/Walrus.Node -c Release -o /app -p:StandaloneFor=$target -p:StandaloneAot=$aot \
  && dotnet publish src/Walrus.Cli -c Release -o /app -p:StandaloneFor=$target -p:StandaloneAot=$aot \
- && rm -f /app/*.dbg /app/*.pdb \
+ && rm -f /app/*.dbg /app/*.pdb /app/alpine-librdkafka.so \
  && mkdir /empty
 
 FROM ${RUNTIME_IMAGE}

@@ -79,6 +79,7 @@ internal static class RootCommands
             ExportCommand.Create(runner),
             BackupCommand.Create(runner),
             RestoreCommand.Create(runner),
+            MirrorCommand.Create(runner),
             BenchCommand.Create(runner),
             InspectCommand.Create(runner),
             RepairCommand.Create(runner),

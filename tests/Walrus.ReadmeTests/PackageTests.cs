@@ -181,6 +181,8 @@ public sealed class PackageTests : IDisposable
                 installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} register orders
                 installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} put orders 'two herrings'
                 installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} get orders
+                installed/usr/bin/walrus-cli --addr {_sandbox.ClientAddress} mirror status {_sandbox.ClientAddress} orders |
+                    grep -q 'same cluster'
                 kill $!
                 wait $!
                 """);

@@ -8,7 +8,6 @@ using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Schemas;
 using Walrus.Protocol;
-using Walrus.Security;
 
 namespace Walrus.Cli.Commands;
 
@@ -88,18 +87,12 @@ internal static class SchemasCommand
     private static Command Import(CommandRunner runner)
     {
         var url = new Argument<string>("URL") { Description = "The other registry, such as http://localhost:8081" };
-        var login = new Option<string?>("--source-login-file")
-        {
-            Description = "File with USER:PASSWORD for the other registry (default: no login)",
-            HelpName = "FILE",
-        };
+        var login = ForeignRegistry.LoginOption();
         var import = new Command("import", "Copy another registry's schemas, keeping their IDs. Safe to rerun") { url, login };
         runner.BindConnected(import, async (session, result, cancellationToken) =>
         {
             using var source =
-                Uri.TryCreate(result.GetRequiredValue(url), UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
-                ? new ForeignRegistry(address, await ReadLoginAsync(session, result.GetValue(login), cancellationToken))
-                : throw new CliException(ExitCode.Usage, "URL must begin with http:// or https://");
+                await ForeignRegistry.OpenAsync(session, result.GetRequiredValue(url), result.GetValue(login), cancellationToken);
             var copy = await source.ReadAsync(cancellationToken);
             var before = await ListAsJsonAsync(session, cancellationToken);
             foreach (var request in copy.Requests())
@@ -117,24 +110,6 @@ internal static class SchemasCommand
             return ExitCode.Done;
         });
         return import;
-    }
-
-    private static async Task<string?> ReadLoginAsync(CommandSession session, string? path, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var login = path is null ? null : (await File.ReadAllTextAsync(path, cancellationToken)).TrimEnd('\r', '\n');
-            if (login is not null && PasswordText.FindWarning(login, path!) is { } warning)
-            {
-                session.Warn(warning);
-            }
-
-            return login;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw new CliException(ExitCode.Usage, $"--source-login-file: {failure.Message}", failure);
-        }
     }
 
     private static async Task<string?> ListAsJsonAsync(CommandSession session, CancellationToken cancellationToken) =>

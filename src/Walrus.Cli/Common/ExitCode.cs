@@ -14,7 +14,7 @@ internal enum ExitCode
     /// <summary>No connection, a lost one, or no response in time.</summary>
     NoConnection = 3,
 
-    /// <summary><c>cluster status</c> found a health problem, or <c>schemas check</c> an incompatibility.</summary>
+    /// <summary><c>cluster status</c> or <c>mirror status</c> found a problem, or <c>schemas check</c> an incompatibility.</summary>
     Unwell = 4,
 
     /// <summary>The command was interrupted by Ctrl-C or SIGTERM. Shells use the same code for Ctrl-C.</summary>

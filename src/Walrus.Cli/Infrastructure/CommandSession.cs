@@ -99,7 +99,8 @@ internal sealed class CommandSession : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
-    private WalrusClient NewClient() => new(new WalrusClientOptions
+    /// <summary>Creates another client, which the caller owns.</summary>
+    public WalrusClient NewClient() => new(new WalrusClientOptions
     {
         Servers = Settings.Address.Servers,
         RequestTimeout = Settings.Timeout,

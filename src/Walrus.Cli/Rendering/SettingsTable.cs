@@ -30,6 +30,11 @@ internal static class SettingsTable
             table.AddRow(name.EscapeMarkup(), value.EscapeMarkup(), "[cyan]topic[/]");
         }
 
+        if (topic.MirrorOf is { } source)
+        {
+            table.AddRow("read-only mirror of", source.EscapeMarkup(), "[cyan]topic[/]");
+        }
+
         return render.Render(table);
     }
 

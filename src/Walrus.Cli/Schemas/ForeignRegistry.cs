@@ -1,3 +1,4 @@
+using System.CommandLine;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
@@ -6,6 +7,7 @@ using Walrus.Cli.Backup;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Protocol;
+using Walrus.Security;
 
 namespace Walrus.Cli.Schemas;
 
@@ -28,6 +30,18 @@ internal sealed class ForeignRegistry : IDisposable
                 new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(pair)));
         }
     }
+
+    public static Option<string?> LoginOption() => new("--source-login-file")
+    {
+        Description = "File with USER:PASSWORD for the other registry (default: no login)",
+        HelpName = "FILE",
+    };
+
+    public static async Task<ForeignRegistry> OpenAsync(
+        CommandSession session, string url, string? loginFile, CancellationToken cancellationToken) =>
+        Uri.TryCreate(url, UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
+            ? new ForeignRegistry(address, await ReadLoginAsync(session, loginFile, cancellationToken))
+            : throw new CliException(ExitCode.Usage, "URL must begin with http:// or https://");
 
     /// <summary>Reads all versions, including soft-deleted ones, and the compatibility levels. Modes are not copied.</summary>
     /// <exception cref="CliException">The registry is unreachable, or uses a feature that cannot be imported.</exception>
@@ -56,6 +70,24 @@ internal sealed class ForeignRegistry : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
+
+    private static async Task<string?> ReadLoginAsync(CommandSession session, string? path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var login = path is null ? null : (await File.ReadAllTextAsync(path, cancellationToken)).TrimEnd('\r', '\n');
+            if (login is not null && PasswordText.FindWarning(login, path!) is { } warning)
+            {
+                session.Warn(warning);
+            }
+
+            return login;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CliException(ExitCode.Usage, $"--source-login-file: {failure.Message}", failure);
+        }
+    }
 
     private static JsonElement? Optional(JsonElement? parent, string name) =>
         parent is { } known && known.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;

@@ -13,6 +13,7 @@ internal static class ImportRules
         ["Walrus.Security"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Kafka"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Schemas"] = new(["Walrus.Primitives"], ["protobuf-net.Reflection"], IsPure: true),
+        ["Walrus.Mirroring"] = new(["Walrus.Primitives", "Walrus.Protocol"], [], IsPure: true),
         ["Walrus.Consensus"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Storage"] = new(
             ["Walrus.Primitives"],
@@ -57,9 +58,9 @@ internal static class ImportRules
         ["Walrus.Cli"] = new(
             [
                 "Walrus.Primitives", "Walrus.Protocol", "Walrus.Security", "Walrus.Client", "Walrus.Storage", "Walrus.Schemas",
-                "Walrus.ObjectStorage", "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure",
+                "Walrus.ObjectStorage", "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure", "Walrus.Mirroring",
             ],
-            ["RadLine", "Spectre.Console", "System.CommandLine"]),
+            ["Confluent.Kafka", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "RadLine", "Spectre.Console", "System.CommandLine"]),
     };
 
     /// <summary>The only folder of the CLI that may name Walrus.Storage: what reads a data folder offline.</summary>

@@ -1,0 +1,81 @@
+using System.Text.Json;
+using Confluent.Kafka.Admin;
+using Walrus.Cli.Backup;
+using Walrus.Cli.Common;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Mirror;
+
+/// <summary>Adds the source's ACLs to the target. It removes nothing, and cannot copy users, because Kafka exports no passwords.</summary>
+internal sealed class AclCopier(KafkaSource source, RetryingClient target, Action<string> warn)
+{
+    private const string UserPrefix = "User:";
+
+    /// <summary>Confluent.Kafka has no name for this value of librdkafka.</summary>
+    private const ResourceType TransactionalId = (ResourceType)5;
+
+    public async Task CopyAsync(CancellationToken cancellationToken)
+    {
+        // Deny entries go first, so that an interrupted copy grants nothing that the source denies.
+        var missing = (await FindMissingAsync(cancellationToken)).OrderByDescending(static grant => grant.IsDenied);
+        foreach (var grants in missing.Chunk(Limits.AccessChangesMax))
+        {
+            await target.RetryAsync(client => client.ChangeAccessAsync(new() { Grants = grants }, cancellationToken), cancellationToken);
+        }
+    }
+
+    /// <summary>Returns the ACLs that the target lacks, and warns of the other differences.</summary>
+    public async Task<GrantDocument[]> FindMissingAsync(CancellationToken cancellationToken)
+    {
+        GrantDocument[] wanted = [.. (await source.ListAclsAsync(cancellationToken)).Select(Convert).OfType<GrantDocument>()];
+        var present = await target.RetryAsync(client => client.AccessAsync(cancellationToken), cancellationToken);
+        foreach (var grant in present.Grants.Except(wanted))
+        {
+            warn($"only the target has this ACL: {grant.User} may {(grant.IsDenied ? "not " : "")}{grant.Operation} {grant.Resource} "
+                + $"{grant.Name}{(grant.IsPrefix ? "*" : "")}");
+        }
+
+        var users = present.Users.Select(static user => user.Name).Append("*");
+        foreach (var name in wanted.Select(static grant => grant.User).Except(users, StringComparer.Ordinal))
+        {
+            warn($"{name} has ACLs, but is not a user of the target: run `users create`, unless it has a certificate or token");
+        }
+
+        if (present.Mode == "open" && wanted.Length > 0)
+        {
+            warn("the target admits anonymous clients, to which no ACL applies: run `access require`");
+        }
+
+        return [.. wanted.Except(present.Grants)];
+    }
+
+    private GrantDocument? Convert(AclBinding acl)
+    {
+        var (entry, pattern) = (acl.Entry, acl.Pattern);
+        var isDenied = entry.PermissionType != AclPermissionType.Allow;
+        var resource = pattern.Type switch
+        {
+            ResourceType.Topic => "topic",
+            ResourceType.Group => "group",
+            ResourceType.Broker => "cluster",
+            TransactionalId => "transactional-id",
+            _ => null,
+        };
+        var isKnown = resource is not null && entry.Operation is >= AclOperation.All and <= AclOperation.IdempotentWrite;
+        if (isKnown && entry.Principal.StartsWith(UserPrefix, StringComparison.Ordinal))
+        {
+            return new GrantDocument(
+                entry.Principal[UserPrefix.Length..], JsonNamingPolicy.KebabCaseLower.ConvertName($"{entry.Operation}"), resource!,
+                pattern.Name, pattern.ResourcePatternType == ResourcePatternType.Prefixed, entry.Host, isDenied);
+        }
+
+        var problem = $"Walrus has no equivalent of the ACL for {entry.Principal} on {pattern.Name}";
+        if (isKnown && isDenied)
+        {
+            throw new CliException(ExitCode.Refused, $"{problem}, which denies access: omit --acls, and add the grants yourself");
+        }
+
+        warn($"{problem}, so it is not copied");
+        return null;
+    }
+}

@@ -1,0 +1,71 @@
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Walrus.Mirroring;
+
+namespace Walrus.Cli.Mirror;
+
+/// <summary>Describes the source's consumer groups. The failure of one group is part of the result.</summary>
+internal sealed class KafkaGroups(IAdminClient admin, TimeSpan timeout)
+{
+    private const int RequestsAtOnce = 32;
+
+    public async Task<IReadOnlyList<SourceGroup>> ListAsync(IReadOnlySet<string>? promoting, CancellationToken cancellationToken)
+    {
+        // Only the first call reports an unavailable coordinator. Only the second lists the groups of Kafka Streams' own protocol.
+        var consumers = (await admin.ListConsumerGroupsAsync(new() { RequestTimeout = timeout })).Valid
+            .Select(static group => group.GroupId).ToHashSet(StringComparer.Ordinal);
+        var names = consumers.Union(admin.ListGroups(timeout).Select(static group => group.Group), StringComparer.Ordinal);
+        var groups = new List<SourceGroup>();
+        foreach (var chunk in names.Where(static name => name.Length > 0).Chunk(RequestsAtOnce))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            groups.AddRange(await Task.WhenAll(chunk.Select(name => DescribeAsync(name, promoting, consumers.Contains(name)))));
+        }
+
+        return groups;
+    }
+
+    private async Task<SourceGroup> DescribeAsync(string name, IReadOnlySet<string>? promoting, bool isConsumerGroup)
+    {
+        var offsets = new Dictionary<PartitionKey, long>();
+        try
+        {
+            offsets = await FetchOffsetsAsync(name, stable: null);
+
+            // Applications that stay on the source have open transactions all the time, so only the promoted topics must be stable.
+            var promoted = offsets.Keys.Where(key => promoting?.Contains(key.Topic) == true).ToList();
+            offsets = promoted.Count == 0 ? offsets : await FetchOffsetsAsync(name, promoted);
+            return new SourceGroup(name, offsets, promoting is not null && isConsumerGroup ? await FindTopicsAsync(name, promoted) : []);
+        }
+        catch (KafkaException failure)
+        {
+            var error = failure switch
+            {
+                DescribeConsumerGroupsException { Results.ConsumerGroupDescriptions: [var group] } => group.Error,
+                ListConsumerGroupOffsetsException { Results: [var group] } =>
+                    group.Partitions.Find(static partition => partition.Error.IsError)?.Error ?? group.Error,
+                _ => failure.Error,
+            };
+            return new SourceGroup(
+                name, offsets, [], error.Code == ErrorCode.GroupIdNotFound ? null : $"the source cannot describe it: {error.Reason}");
+        }
+    }
+
+    private async Task<Dictionary<PartitionKey, long>> FetchOffsetsAsync(string name, List<PartitionKey>? stable)
+    {
+        var options = new ListConsumerGroupOffsetsOptions { RequestTimeout = timeout, RequireStableOffsets = stable is not null };
+        var partitions = stable?.ConvertAll(static key => new TopicPartition(key.Topic, key.Number));
+        return (await admin.ListConsumerGroupOffsetsAsync([new(name, partitions)], options))[0].Partitions
+            .Where(static offset => offset.Offset >= 0)
+            .ToDictionary(static offset => new PartitionKey(offset.Topic, offset.Partition), static offset => offset.Offset.Value);
+    }
+
+    /// <summary>During a rebalance, members have no assignments. The topics with committed offsets then count as theirs.</summary>
+    private async Task<string[]> FindTopicsAsync(string name, IEnumerable<PartitionKey> committed)
+    {
+        var group = (await admin.DescribeConsumerGroupsAsync([name], new() { RequestTimeout = timeout })).ConsumerGroupDescriptions[0];
+        var assigned = group.Members.SelectMany(static member => member.Assignment?.TopicPartitions ?? []).Select(static one => one.Topic);
+        var isRebalancing = group.Members.Count > 0 && group.State != ConsumerGroupState.Stable;
+        return [.. assigned.Union(isRebalancing ? committed.Select(static key => key.Topic) : [], StringComparer.Ordinal)];
+    }
+}

@@ -1,0 +1,118 @@
+using Confluent.Kafka;
+using Walrus.Mirroring;
+using Walrus.Protocol;
+
+namespace Walrus.Cli.Mirror;
+
+/// <summary>Reads the committed records of the source's partitions. Not thread-safe.</summary>
+internal sealed class KafkaRecords : IDisposable
+{
+    private const int RoundBytes = 8 * 1024 * 1024;
+
+    /// <summary>The approximate memory of a record, apart from its content.</summary>
+    private const int RecordOverheadBytes = 160;
+
+    private static readonly TimeSpan RoundTime = TimeSpan.FromMilliseconds(100);
+
+    private readonly HashSet<PartitionKey> _assigned = [];
+    private readonly IConsumer<byte[]?, byte[]?> _consumer;
+    private readonly TimeProvider _time;
+
+    public KafkaRecords(ClientConfig client, TimeProvider time)
+    {
+        var config = new ConsumerConfig(client.ToDictionary(StringComparer.Ordinal))
+        {
+            IsolationLevel = IsolationLevel.ReadCommitted,
+            AutoOffsetReset = AutoOffsetReset.Error,
+            CheckCrcs = true,
+            EnablePartitionEof = true,
+            EnableAutoCommit = false,
+            EnableAutoOffsetStore = false,
+            ConsumeResultFields = "all",
+        };
+        config.GroupId ??= "walrus-mirror"; // librdkafka requires one, even for a manual assignment.
+        config.FetchMaxBytes ??= Math.Max(config.MessageMaxBytes ?? 0, RoundBytes / 2);
+        config.QueuedMaxMessagesKbytes ??= 2 * RoundBytes / 1024;
+        config.FetchQueueBackoffMs ??= 10;
+        _time = time;
+        _consumer = new ConsumerBuilder<byte[]?, byte[]?>(config).SetLogHandler(static (_, _) => { }).Build();
+    }
+
+    public void Assign(IReadOnlyList<(PartitionKey Partition, long Offset)> starts)
+    {
+        _consumer.IncrementalAssign(
+            starts.Select(static at => new TopicPartitionOffset(at.Partition.Topic, at.Partition.Number, at.Offset)));
+        _assigned.UnionWith(starts.Select(static at => at.Partition));
+    }
+
+    public void Unassign(IReadOnlyList<PartitionKey> partitions)
+    {
+        _consumer.IncrementalUnassign(partitions.Select(static key => new TopicPartition(key.Topic, key.Number)));
+        _assigned.ExceptWith(partitions);
+    }
+
+    public IReadOnlyList<SourceRead> Poll()
+    {
+        var reads = new Dictionary<PartitionKey, SourceRead>();
+        var began = _time.GetTimestamp();
+        for (var bytes = 0L; bytes < RoundBytes && (int)(RoundTime - _time.GetElapsedTime(began)).TotalMilliseconds is > 0 and var left;)
+        {
+            try
+            {
+                if (_consumer.Consume(left) is { } result && Find(new PartitionKey(result.Topic, result.Partition)) is { } read)
+                {
+                    bytes += Add(read, result);
+                }
+            }
+            catch (ConsumeException failure)
+            {
+                foreach (var read in Affected(failure).Select(Find).OfType<SourceRead>())
+                {
+                    read.Error = $"the source cannot be read: {failure.Error.Reason}";
+                    read.IsTruncated = failure.Error.Code == ErrorCode.Local_LogTruncation;
+                }
+            }
+        }
+
+        return [.. reads.Values];
+
+        // librdkafka continues after a corrupt batch, so whatever follows an error is dropped.
+        SourceRead? Find(PartitionKey key) => reads.TryGetValue(key, out var read) ? read.Error is null ? read : null
+            : _assigned.Contains(key) ? reads[key] = new SourceRead(key)
+            : null;
+    }
+
+    public void Dispose() => _consumer.Dispose();
+
+    private static ReadOnlyMemory<byte>? MemoryOf(byte[]? bytes) => bytes is null ? default(ReadOnlyMemory<byte>?) : bytes;
+
+    private static long Add(SourceRead read, ConsumeResult<byte[]?, byte[]?> result)
+    {
+        if (result.IsPartitionEOF)
+        {
+            read.End = result.Offset;
+            return 0;
+        }
+
+        var message = result.Message;
+        var record = new BatchRecord(MemoryOf(message.Value))
+        {
+            Offset = new Offset(result.Offset),
+            Timestamp = new EntryTimestamp(message.Timestamp.UnixTimestampMs),
+            Key = MemoryOf(message.Key),
+            Headers = message.Headers.Count == 0
+                ? null
+                : [.. message.Headers.Select(static header => KeyValuePair.Create(header.Key, MemoryOf(header.GetValueBytes())))],
+        };
+        read.Records.Add(new SourceRecord(record, message.Timestamp.Type == TimestampType.LogAppendTime));
+        return RecordOverheadBytes + RecordBatchWriter.RecordBytesMax(record);
+    }
+
+    /// <summary>The group is never joined, so a missing grant for it affects nothing.</summary>
+    private IEnumerable<PartitionKey> Affected(ConsumeException failure) => failure.ConsumerRecord switch
+    {
+        { Topic: { } topic, Partition.Value: >= 0 and var number } => [new PartitionKey(topic, number)],
+        { Topic: { } topic } => _assigned.Where(key => key.Topic == topic),
+        _ => failure.Error.Code == ErrorCode.GroupAuthorizationFailed ? [] : _assigned,
+    };
+}

@@ -1,0 +1,66 @@
+using System.Text.Json.Nodes;
+using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
+using Walrus.Mirroring;
+
+namespace Walrus.Cli.Mirror;
+
+/// <summary><c>mirror promote</c>.</summary>
+internal static class MirrorPromotion
+{
+    private static readonly TimeSpan SurveyInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan NoteInterval = TimeSpan.FromSeconds(5);
+
+    public static async Task<ExitCode> RunAsync(MirrorSession session, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        var time = session.Context.Time;
+        var noted = time.GetTimestamp();
+        var promotion = new Promotion(session.Context with { Interval = SurveyInterval })
+        {
+            BeforePromoting = session.CopySchemasAndAclsAsync,
+            OnWaiting = obstacles =>
+            {
+                if (obstacles is [var first, ..] && time.GetElapsedTime(noted) > NoteInterval)
+                {
+                    noted = time.GetTimestamp();
+                    session.Log.Note($"waiting: {first}");
+                }
+            },
+        };
+        await session.PrepareAsync(cancellationToken);
+        return Report(session.Command, await promotion.RunAsync(wait, cancellationToken));
+    }
+
+    public static async Task<ExitCode> ForceAsync(CommandSession session, string[] patterns, CancellationToken cancellationToken)
+    {
+        await using var target = new WalrusTarget(session);
+        var result = await Promotion.ForceAsync(target, patterns, cancellationToken);
+        if (result.Promoted.Count > 0)
+        {
+            session.Warn("the source was not contacted: its last records may be missing, and transactions may be incomplete");
+        }
+
+        return Report(session, result);
+    }
+
+    private static ExitCode Report(CommandSession session, PromotionResult result)
+    {
+        session.Output.Write(session.Settings.Format == OutputFormat.Json
+            ? new JsonObject { ["promoted"] = ArrayOf(result.Promoted), ["problems"] = ArrayOf(result.Problems) }.ToJsonString() + "\n"
+            : string.Concat(result.Promoted.Select(static topic => $"promoted {topic}\n")));
+        foreach (var problem in MirrorLog.Shorten(result.Problems))
+        {
+            CommandRunner.Report(session, GroupTables.Printable(problem));
+        }
+
+        if (result is { Promoted: [], Problems: [] })
+        {
+            session.NoteUnchanged("the topics were already promoted");
+        }
+
+        return result.Problems.Count == 0 ? ExitCode.Done : ExitCode.Refused;
+
+        static JsonArray ArrayOf(IEnumerable<string> items) => new([.. items.Select(static item => (JsonNode)item)]);
+    }
+}

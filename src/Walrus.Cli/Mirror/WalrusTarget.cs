@@ -1,0 +1,83 @@
+using System.Buffers;
+using Walrus.Cli.Backup;
+using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
+using Walrus.Client;
+using Walrus.Mirroring;
+using Walrus.Protocol;
+using ZstdSharp;
+
+namespace Walrus.Cli.Mirror;
+
+/// <summary>Writes to the cluster of <c>--addr</c>. Appends have their own connection, because an admin request would stall them.</summary>
+internal sealed class WalrusTarget(CommandSession session) : IMirrorTarget, IAsyncDisposable
+{
+    private const byte ZstdAttribute = 4;
+
+    private readonly WalrusClient _appends = session.NewClient();
+    private readonly Compressor _compressor = new(level: 1);
+    private readonly ArrayBufferWriter<byte> _compressed = new();
+
+    public RetryingClient Admin { get; } = new(session.Client, session.Time, TimeSpan.FromSeconds(20), static _ => { });
+
+    public async Task<byte[]> SendAsync(MirrorRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Admin.RetryAsync(client => client.AdminAsync(request, cancellationToken), cancellationToken);
+        }
+        catch (WalrusException failure)
+        {
+            throw Failed(failure);
+        }
+    }
+
+    public Task<bool> AppendAsync(PartitionKey partition, AppendCondition condition, byte[] batch, CancellationToken cancellationToken)
+    {
+        var (topic, frame) = (new TopicName(partition.Topic), new ArrayBufferWriter<byte>());
+        RequestWriter.WriteAppendAt(frame, topic, partition.Number, condition, Compress(batch));
+        return IsStoredAsync(_appends.AppendAsync(topic, frame.WrittenMemory, cancellationToken));
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _compressor.Dispose();
+        return _appends.DisposeAsync();
+    }
+
+    private async Task<bool> IsStoredAsync(Task append)
+    {
+        try
+        {
+            await append;
+            return true;
+        }
+        catch (WalrusException failure)
+        {
+            return failure is ServerErrorException { Code: ServerErrorCode.ConditionFailed } ? false : throw Failed(failure);
+        }
+    }
+
+    private MirrorException Failed(WalrusException failure) => new(
+        failure is ServerErrorException or LoginFailedException
+            ? $"the target responded: {FailureText.Describe(failure, session.Settings.Address)?.Message}"
+            : $"cannot reach the target at {session.Settings.Address}: {FailureText.Cause(failure)}",
+        failure);
+
+    /// <summary>Returns the batch itself unless zstd saves a tenth of its records. The result is valid until the next call.</summary>
+    private ReadOnlySpan<byte> Compress(byte[] batch)
+    {
+        const int header = RecordBatchWriter.HeaderBytes;
+        var result = _compressed.GetSpan(batch.Length);
+        if (!_compressor.TryWrap(batch.AsSpan(header), result.Slice(header, (batch.Length - header) * 9 / 10), out var written))
+        {
+            return batch;
+        }
+
+        result = result[..(header + written)];
+        batch.AsSpan(0, header).CopyTo(result);
+        result[RecordBatchWriter.ChecksumFrom + 1] |= ZstdAttribute;
+        RecordBatchWriter.Seal(result);
+        return result;
+    }
+}

@@ -1,0 +1,62 @@
+using Walrus.Protocol;
+
+namespace Walrus.Mirroring;
+
+/// <summary>The cluster that a mirror reads. A failed request throws <see cref="MirrorException"/>.</summary>
+internal interface IMirrorSource
+{
+    Task<SourceCluster> DescribeAsync(IReadOnlyList<string> patterns, CancellationToken cancellationToken);
+
+    /// <summary>Returns the current ID of each of these topics that exists.</summary>
+    Task<IReadOnlyDictionary<string, string>> IdentifyAsync(IReadOnlyList<string> topics, CancellationToken cancellationToken);
+
+    /// <summary>For the topics of <paramref name="promoting"/>, also finds members, and requires stable offsets.</summary>
+    Task<IReadOnlyList<SourceGroup>> ListGroupsAsync(IReadOnlySet<string>? promoting, CancellationToken cancellationToken);
+
+    void Assign(IReadOnlyList<(PartitionKey Partition, long Offset)> starts);
+
+    /// <summary>Stops reading these partitions, and discards their buffered records.</summary>
+    void Unassign(IReadOnlyList<PartitionKey> partitions);
+
+    /// <summary>Waits briefly, and returns a bounded amount of committed records. Each partition appears at most once.</summary>
+    Task<IReadOnlyList<SourceRead>> PollAsync(CancellationToken cancellationToken);
+}
+
+internal readonly record struct PartitionKey(string Topic, int Number)
+{
+    public override string ToString() => $"{Topic}/{Number}";
+}
+
+internal sealed record SourceCluster(string Id, IReadOnlyList<SourceTopic> Topics);
+
+/// <summary>A partition is null while it is unavailable. <paramref name="Error"/> says why the topic could not be described.</summary>
+internal sealed record SourceTopic(
+    string Name, string Id, IReadOnlyList<SourceConfig> Configs, IReadOnlyList<SourceRange?> Partitions, string? Error = null);
+
+internal sealed record SourceConfig(string Name, string Value, bool IsOverride);
+
+/// <summary>A partition's log start offset, last stable offset and high watermark.</summary>
+internal readonly record struct SourceRange(long Start, long Stable, long End);
+
+/// <summary>A consumer group. <paramref name="Reads"/> has the topics that its members are assigned, or are about to be.</summary>
+internal sealed record SourceGroup(
+    string Name, IReadOnlyDictionary<PartitionKey, long> Offsets, IReadOnlyList<string> Reads, string? Error = null);
+
+internal readonly record struct SourceRecord(BatchRecord Record, bool HasAppendTime);
+
+/// <summary>What one poll returned for one partition.</summary>
+internal sealed class SourceRead(PartitionKey partition)
+{
+    public PartitionKey Partition => partition;
+
+    public List<SourceRecord> Records { get; } = [];
+
+    /// <summary>The last stable offset, if the reader has reached it. No committed record below it remains to be read.</summary>
+    public long? End { get; set; }
+
+    /// <summary>An error after <see cref="Records"/>. The reader may have skipped records, so it must be assigned again.</summary>
+    public string? Error { get; set; }
+
+    /// <summary>True if <see cref="Error"/> means that the source has discarded records that it had returned.</summary>
+    public bool IsTruncated { get; set; }
+}

@@ -1,0 +1,4 @@
+namespace Walrus.Mirroring;
+
+/// <summary>A request to the source or the target failed. The message names the cluster.</summary>
+internal sealed class MirrorException(string message, Exception? inner = null) : Exception(message, inner);

@@ -1,0 +1,156 @@
+using Walrus.Protocol;
+
+namespace Walrus.Mirroring;
+
+/// <summary>
+/// Decides where the copy of one partition continues, and when it must stop. After any failure it discards what it has read, and starts
+/// again from the target's end offset.
+/// </summary>
+internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skipsLost)
+{
+    private const string CopyAgain = "delete the target's topic to copy it again";
+
+    private SourceRange? _source;
+    private long? _end;
+    private TimeSpan? _tombstoneRetention;
+    private (DateTimeOffset Time, long Stable)? _goal;
+    private RecordDigest? _unverified;
+    private long _next;
+    private bool _hasCompetitor;
+    private string? _error;
+    private string? _stopReason;
+
+    public PartitionKey Key => key;
+
+    public long TopicId => topicId;
+
+    public bool IsReading { get; private set; }
+
+    /// <summary>True once the source has confirmed the target's last record, as far as it still can.</summary>
+    public bool IsVerified { get; private set; }
+
+    /// <summary>Every record that the source had at this time is copied.</summary>
+    public DateTimeOffset CaughtUp { get; private set; }
+
+    /// <summary>The offsets that the source deleted before they were copied, as text. Null if there are none.</summary>
+    public string? Lost => !IsReading && _source?.Start > _end ? $"offsets {_end} to {_source?.Start - 1}" : null;
+
+    /// <summary>The target's end offset if reading should start now.</summary>
+    public long? ResumesAt => IsReading || _hasCompetitor || Obstacle is not null ? null : _end;
+
+    public PartitionProgress Progress => new(key, _source, _end, IsVerified, Obstacle ?? _error);
+
+    private string? Obstacle => _stopReason ?? (_source, _end) switch
+    {
+        (null, _) => "the partition is unavailable on the source",
+        (_, null) => "the partition is unavailable on the target",
+        ({ } source, { } end) when source.End < end =>
+            $"the source was truncated to offset {source.End}, below the copy's {end}: {CopyAgain}",
+        _ when Lost is not null && !skipsLost =>
+            $"the source deleted {Lost} before they were copied: accept the gap with --skip-lost, or {CopyAgain}",
+        _ => null,
+    };
+
+    public void Observe(DateTimeOffset time, SourceRange? source, MirrorTopicDocument target, TimeSpan? tombstoneRetention)
+    {
+        long? end = target.Ends[key.Number];
+        if (source?.End < end)
+        {
+            // One such response may come from a replaced leader. After two, the partition stays stopped even if the source grows again.
+            _stopReason ??= _source?.End < _end ? Obstacle : null;
+            Pause();
+        }
+
+        _hasCompetitor &= end != _end;
+        (_source, _end, _tombstoneRetention) = (source, end, tombstoneRetention);
+        RaiseCaughtUp(DateTimeOffset.FromUnixTimeMilliseconds(target.CaughtUpMs));
+        if (_stopReason is null && source is { } range && (_goal is null || end >= _goal.Value.Stable))
+        {
+            RaiseCaughtUp(end >= range.Stable ? time : _goal?.Time ?? default);
+            _goal = (time, range.Stable);
+        }
+    }
+
+    /// <summary>Returns the offset to read from. <paramref name="tail"/> is the target's last record, which is read again.</summary>
+    public long Resume(RecordDigest? tail, DateTimeOffset now)
+    {
+        long start = _source!.Value.Start;
+        (_next, _unverified) = (_end!.Value, tail?.Offset >= start ? tail : null);
+        (IsReading, IsVerified) = (true, false);
+        RaiseCaughtUp(tail is null ? now : default); // An empty copy has no key whose tombstone it could have missed.
+        return _unverified?.Offset ?? Math.Max(_next, start);
+    }
+
+    /// <summary>Returns the batches to append, in order.</summary>
+    public List<MirrorBatch> Take(SourceRead read, DateTimeOffset now)
+    {
+        List<MirrorBatch> batches = [];
+        foreach (MirrorBatch batch in IsReading && Verify(read) ? MirrorBatch.Encode(_next, read) : [])
+        {
+            if (FindProblem(batch, now) is { } problem)
+            {
+                Stop(problem);
+                break;
+            }
+
+            batches.Add(batch);
+            _next = batch.To;
+        }
+
+        if (read.IsTruncated)
+        {
+            Stop($"the source was truncated ({read.Error}): {CopyAgain}");
+        }
+        else if (read.Error is not null)
+        {
+            Pause(read.Error);
+        }
+        else if (IsReading && read.End == _end)
+        {
+            _error = null;
+        }
+
+        return batches;
+    }
+
+    public void OnAppended() => _error = IsReading ? null : _error;
+
+    /// <summary>Another process has appended first. This one stands by for as long as the target's end keeps moving.</summary>
+    public void OnConflict() => (IsReading, _hasCompetitor, _error) = (false, true, null);
+
+    public void Pause(string? error = null) => (IsReading, _error) = (false, error ?? _error);
+
+    private void Stop(string reason) => (IsReading, _stopReason) = (false, _stopReason ?? reason);
+
+    private void RaiseCaughtUp(DateTimeOffset time) => CaughtUp = time > CaughtUp ? time : CaughtUp;
+
+    private bool Verify(SourceRead read)
+    {
+        if (read.Records.Count == 0 && !(read.End >= _next))
+        {
+            return false;
+        }
+
+        if (_unverified is { } expected)
+        {
+            RecordDigest? found = read.Records is [var first, ..] ? RecordDigest.Of(first.Record) : null;
+            bool mayBeCompacted = _tombstoneRetention is not null && found?.Offset != expected.Offset;
+            if (found != expected && !mayBeCompacted)
+            {
+                Stop($"the source was truncated, and no longer has the copy's record at offset {expected.Offset}: {CopyAgain}");
+                return false;
+            }
+        }
+
+        (_unverified, IsVerified) = (null, true);
+        return true;
+    }
+
+    private string? FindProblem(in MirrorBatch batch, DateTimeOffset now) =>
+        batch.Bytes.Length > Limits.BatchBytesMax
+            ? $"the record at offset {batch.To - 1} exceeds {Limits.BatchBytesMax} bytes: delete it on the source, then use --skip-lost"
+        : batch.HasGap && !skipsLost && now - CaughtUp > _tombstoneRetention
+            ? $"the copy is more than delete.retention.ms behind, so compaction may have removed tombstones after offset {batch.From}: "
+                + $"accept that deleted keys remain with --skip-lost, or {CopyAgain}"
+        : null;
+}

@@ -1,0 +1,177 @@
+using Walrus.Protocol;
+
+namespace Walrus.Mirroring;
+
+/// <summary>The result of a promotion. It has succeeded if there are no <paramref name="Problems"/>.</summary>
+internal sealed record PromotionResult(IReadOnlyList<string> Promoted, IReadOnlyList<string> Problems);
+
+/// <summary>Makes mirror topics writable, once the source is idle and everything is copied.</summary>
+internal sealed class Promotion(MirrorContext context)
+{
+    /// <summary>The source counts as idle after its end offsets and group offsets have not changed for this long.</summary>
+    public static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(3);
+
+    private readonly RecordCopier _copier = new(context);
+    private readonly OffsetCopier _offsets = new(context);
+    private Dictionary<string, long> _positions = [];
+    private long? _quietSince;
+    private string? _lastChange;
+
+    /// <summary>Is told what the promotion is waiting for.</summary>
+    public Action<IReadOnlyList<string>> OnWaiting { get; init; } = static _ => { };
+
+    /// <summary>Copies what is outside the topics, such as schemas, right before the first topic is promoted.</summary>
+    public Func<CancellationToken, Task> BeforePromoting { get; init; } = static _ => Task.CompletedTask;
+
+    /// <summary>Promotes the topics as they are, without contacting the source.</summary>
+    public static async Task<PromotionResult> ForceAsync(
+        IMirrorTarget target, IReadOnlyList<string> patterns, CancellationToken cancellationToken)
+    {
+        MirrorListDocument list =
+            await target.SendAsync(new MirrorListRequest(patterns), MirrorJson.Default.MirrorListDocument, cancellationToken);
+        MirrorTopicDocument[] topics = [.. list.Topics.Where(static topic => topic.Source is not null)];
+        return patterns.FirstOrDefault(pattern => !topics.Any(topic => TopicPatterns.Match([pattern], topic.Topic))) is { } unmatched
+            ? new PromotionResult([], [$"no mirror topic matches '{unmatched}'"])
+            : await PromoteAsync(target, topics, cancellationToken);
+    }
+
+    /// <summary>Promotes nothing if an obstacle remains after <paramref name="wait"/>.</summary>
+    /// <exception cref="MirrorException">The first contact with a cluster failed.</exception>
+    public async Task<PromotionResult> RunAsync(TimeSpan wait, CancellationToken cancellationToken)
+    {
+        MirrorProgress progress = await _copier.AdvanceAsync(cancellationToken);
+        if (progress.FindUnmatched(context.Patterns) is [_, ..] unmatched)
+        {
+            return new PromotionResult([], unmatched);
+        }
+
+        long began = context.Time.GetTimestamp();
+        for (bool isFirst = true; !progress.Topics.All(static topic => topic.Topic.IsPromoted); isFirst = false)
+        {
+            // The quiet period must have passed before the survey that confirms it begins.
+            bool isLate = context.Time.GetElapsedTime(began) > (wait > QuietPeriod ? wait : QuietPeriod);
+            long? quietSince = _quietSince is { } since && context.Time.GetElapsedTime(since) >= QuietPeriod ? since : null;
+            List<string> obstacles;
+            try
+            {
+                progress = isFirst ? progress : await _copier.AdvanceAsync(cancellationToken);
+                obstacles = await FindObstaclesAsync(progress, cancellationToken);
+            }
+            catch (MirrorException failure)
+            {
+                obstacles = [failure.Message];
+            }
+
+            bool isQuiet = quietSince is not null && quietSince == _quietSince;
+            if (obstacles.Count == 0 && isQuiet)
+            {
+                return await FinishAsync(progress, cancellationToken);
+            }
+
+            if (!isQuiet && _lastChange is not null)
+            {
+                obstacles.Insert(0, $"{_lastChange} is still changing on the source: stop its clients");
+            }
+
+            if (isLate && obstacles.Count > 0)
+            {
+                return new PromotionResult([], obstacles);
+            }
+
+            OnWaiting(obstacles);
+        }
+
+        return new PromotionResult([], [.. progress.Problems]);
+    }
+
+    private static async Task<PromotionResult> PromoteAsync(
+        IMirrorTarget target, IEnumerable<MirrorTopicDocument> topics, CancellationToken cancellationToken)
+    {
+        List<string> promoted = [];
+        foreach (MirrorTopicDocument topic in topics.Where(static topic => topic.PromotedEnd is null))
+        {
+            try
+            {
+                _ = await target.SendAsync(new MirrorPromotionRequest(topic.Topic, topic.Id, topic.Ends.Sum() ?? 0), cancellationToken);
+                promoted.Add(topic.Topic);
+            }
+            catch (MirrorException failure)
+            {
+                return new PromotionResult(promoted, [$"{topic.Topic} may not be promoted yet, so repeat the command: {failure.Message}"]);
+            }
+        }
+
+        return new PromotionResult(promoted, []);
+    }
+
+    private static string? FindObstacle(PartitionProgress partition) => partition switch
+    {
+        { Problem: not null } => null,
+        { Source: { } source } when source.Stable < source.End =>
+            $"{partition.Key}: a transaction is open at offset {source.Stable} on the source: end it, or wait for its timeout",
+        { Lag: > 0 } => $"{partition.Key}: {partition.Lag} offsets are not copied yet",
+        { IsVerified: false } => $"{partition.Key}: the source has not confirmed the last record yet",
+        _ => null,
+    };
+
+    /// <summary>Sums each group's offsets in the given topics, which is enough to notice a consumer that advances.</summary>
+    private static IEnumerable<KeyValuePair<string, long>> PositionsOf(IEnumerable<SourceGroup> groups, HashSet<string> topics) =>
+        groups.Select(group => KeyValuePair.Create(
+                $"group {group.Name}", group.Offsets.Where(offset => topics.Contains(offset.Key.Topic)).Sum(static one => one.Value)))
+            .Where(static position => position.Value > 0);
+
+    private async Task<List<string>> FindObstaclesAsync(MirrorProgress progress, CancellationToken cancellationToken)
+    {
+        TopicProgress[] topics = [.. progress.Topics.Where(static topic => !topic.Topic.IsPromoted)];
+        HashSet<string> names = [.. topics.Select(static topic => topic.Topic.Name)];
+        IReadOnlyList<SourceGroup> groups = await context.Source.ListGroupsAsync(names, cancellationToken);
+        Dictionary<string, long> positions = new(
+            topics.Select(static one => KeyValuePair.Create($"topic {one.Topic.Name}", one.Partitions.Sum(part => part.Source?.End ?? 0)))
+                .Concat(PositionsOf(groups, names)),
+            StringComparer.Ordinal);
+        if (positions.Except(_positions).FirstOrDefault().Key is { } changed)
+        {
+            (_lastChange, _quietSince) = (_quietSince is null ? null : changed, context.Time.GetTimestamp());
+        }
+
+        _positions = positions;
+        return
+        [
+            .. topics.SelectMany(static topic => topic.Problems),
+            .. from source in groups
+               from topic in source.Reads.Where(names.Contains).Take(1)
+               select $"group {source.Name} still reads {topic} on the source: stop its consumers",
+            .. progress.Partitions.Select(FindObstacle).OfType<string>(),
+            .. await _offsets.CopyAsync(groups, progress, cancellationToken),
+        ];
+    }
+
+    private async Task<PromotionResult> FinishAsync(MirrorProgress progress, CancellationToken cancellationToken)
+    {
+        await BeforePromoting(cancellationToken);
+        PromotionResult result =
+            await PromoteAsync(context.Target, progress.Topics.Select(static topic => topic.Topic.Target!), cancellationToken);
+        try
+        {
+            return result.Problems.Count > 0
+                ? result
+                : result with { Problems = await FindChangesAsync(result.Promoted, cancellationToken) };
+        }
+        catch (MirrorException failure)
+        {
+            return result with { Problems = [$"late writes to the source cannot be ruled out, so repeat the command: {failure.Message}"] };
+        }
+    }
+
+    private async Task<string[]> FindChangesAsync(IReadOnlyList<string> promoted, CancellationToken cancellationToken)
+    {
+        Survey survey = await new TopicSurveyor(context).CompareAsync(cancellationToken);
+        IReadOnlyList<SourceGroup> groups = await context.Source.ListGroupsAsync(promoting: null, cancellationToken);
+        return
+        [
+            .. survey.Topics.SelectMany(static topic => new TopicProgress(topic, []).Problems),
+            .. PositionsOf(groups, [.. promoted]).Except(_positions)
+                .Select(static moved => $"{moved.Key} moved on the source during the promotion: set its offsets with `groups reset`"),
+        ];
+    }
+}

@@ -1,0 +1,117 @@
+using Walrus.Protocol;
+
+namespace Walrus.Mirroring;
+
+/// <summary>Both clusters' topics. The source was described after the target, and both after <paramref name="Time"/>.</summary>
+internal sealed record Survey(DateTimeOffset Time, string SourceCluster, IReadOnlyList<TopicPair> Topics);
+
+/// <summary>The topics of one name on the source and the target. <paramref name="Problem"/> says why nothing can be copied.</summary>
+internal sealed record TopicPair(string Name, SourceTopic? Source, MirrorTopicDocument? Target, string? Problem)
+{
+    /// <summary>Why the configs or new partitions were not copied. The existing partitions continue.</summary>
+    public string? SyncError { get; init; }
+
+    public bool IsPromoted => Problem is null && Target?.PromotedEnd is not null;
+
+    public bool IsMirroring => Problem is null && Target is { PromotedEnd: null };
+}
+
+/// <summary>Compares the clusters, and creates or updates mirror topics. Not thread-safe.</summary>
+internal sealed class TopicSurveyor(MirrorContext context)
+{
+    private Dictionary<long, Dictionary<string, string>> _sentConfigs = [];
+
+    /// <summary>Takes a survey. <paramref name="caughtUp"/> has the time up to which each topic is copied, by its target ID.</summary>
+    public async Task<Survey> SurveyAsync(IReadOnlyDictionary<long, DateTimeOffset> caughtUp, CancellationToken cancellationToken)
+    {
+        Survey survey = await CompareAsync(cancellationToken);
+        Dictionary<string, string> errors = new(StringComparer.Ordinal);
+        Dictionary<long, Dictionary<string, string>> sent = [];
+        bool hasGrown = false;
+        foreach (TopicPair topic in survey.Topics.Where(topic => !context.IsDryRun && topic is { Problem: null, IsPromoted: false }))
+        {
+            (SourceTopic source, MirrorTopicDocument? target) = (topic.Source!, topic.Target);
+            Dictionary<string, string> configs = MirroredConfigs.Select(source);
+            long time = (target is null ? survey.Time : caughtUp.GetValueOrDefault(target.Id)).ToUnixTimeMilliseconds();
+            bool grows = source.Partitions.Count > (target?.Ends.Count ?? 0);
+            bool isCurrent = !grows && target is not null
+                && _sentConfigs.GetValueOrDefault(target.Id)?.ToHashSet().SetEquals(configs) == true
+                && !(time - target.CaughtUpMs > MirroredConfigs.TombstoneRetention(source)?.TotalMilliseconds / 4);
+            long[] starts = [.. source.Partitions.Select(static range => range?.Start ?? 0)];
+            MirrorSyncRequest request = new(topic.Name, IdentityOf(survey.SourceCluster, source), starts, configs, time);
+            if (!isCurrent && await SyncAsync(request, cancellationToken) is { } error)
+            {
+                errors[topic.Name] = error;
+                continue;
+            }
+
+            hasGrown |= grows;
+            if (target is not null)
+            {
+                sent[target.Id] = configs;
+            }
+        }
+
+        _sentConfigs = sent;
+        survey = hasGrown ? await CompareAsync(cancellationToken) : survey;
+        return survey with { Topics = [.. survey.Topics.Select(topic => topic with { SyncError = errors.GetValueOrDefault(topic.Name) })] };
+    }
+
+    /// <summary>Takes a survey without changing the target.</summary>
+    public async Task<Survey> CompareAsync(CancellationToken cancellationToken)
+    {
+        DateTimeOffset time = context.Time.GetUtcNow();
+        MirrorListDocument target = await context.Target.SendAsync(
+            new MirrorListRequest(context.Patterns), MirrorJson.Default.MirrorListDocument, cancellationToken);
+        SourceCluster source = await context.Source.DescribeAsync(context.Patterns, cancellationToken);
+        if (source.Id == target.ClusterId)
+        {
+            throw new MirrorException("the source and the target are the same cluster: set --addr to the target");
+        }
+
+        Dictionary<string, MirrorTopicDocument> targets = target.Topics.ToDictionary(static topic => topic.Topic, StringComparer.Ordinal);
+        List<TopicPair> pairs = [];
+        foreach (SourceTopic topic in source.Topics)
+        {
+            _ = targets.Remove(topic.Name, out MirrorTopicDocument? copy);
+            pairs.Add(new TopicPair(topic.Name, topic, copy, FindProblem(source.Id, topic, copy)));
+        }
+
+        const string gone = "the source no longer has this topic, or hides it: keep the copy with `mirror promote --force`, or delete it";
+        pairs.AddRange(targets.Values.Where(copy => IsFrom(source.Id, copy))
+            .Select(static copy => new TopicPair(copy.Topic, null, copy, copy.PromotedEnd is null ? gone : null)));
+        return new Survey(time, source.Id, [.. pairs.OrderBy(static pair => pair.Name, StringComparer.Ordinal)]);
+    }
+
+    private static string IdentityOf(string cluster, SourceTopic topic) => $"{cluster}/{topic.Id}";
+
+    private static bool IsFrom(string cluster, MirrorTopicDocument copy) =>
+        copy.Source?.StartsWith($"{cluster}/", StringComparison.Ordinal) == true;
+
+    private static string? FindProblem(string cluster, SourceTopic topic, MirrorTopicDocument? copy) => topic.Error ?? copy switch
+    {
+        null => topic.Partitions.Contains(null) ? "a partition is unavailable on the source, so the topic cannot be created yet" : null,
+        { Source: null } => "the target has a topic of this name that is not a mirror: delete it, or leave it out",
+        _ when copy.Source == IdentityOf(cluster, topic) => null,
+        _ when IsFrom(cluster, copy) => "the topic was recreated on the source: delete the target's topic to copy the new one",
+        _ => $"the target's topic was copied from another cluster ({copy.Source}): check the source's address, or delete the topic",
+    };
+
+    private async Task<string?> SyncAsync(MirrorSyncRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            MirrorSyncDocument result = await context.Target.SendAsync(request, MirrorJson.Default.MirrorSyncDocument, cancellationToken);
+            foreach (string name in result.Ignored)
+            {
+                context.Warn($"{request.Topic}: Walrus does not support {name}={request.Configs[name]}, so it was not copied");
+            }
+
+            return null;
+        }
+        catch (MirrorException failure)
+        {
+            return failure.Message;
+        }
+    }
+}
