@@ -43,6 +43,8 @@ internal sealed record Features
 
     public bool Weeks { get; private init; }
 
+    public bool Mirror { get; private init; }
+
     public ZonePlan? Zones { get; private init; }
 
     public FsyncMode Fsync { get; private init; }
@@ -63,6 +65,7 @@ internal sealed record Features
         (nameof(MemberChanges), MemberChanges),
         (nameof(LastingFault), LastingFault),
         (nameof(Weeks), Weeks),
+        (nameof(Mirror), Mirror),
         (nameof(Zones), Zones is not null),
         .. Enum.GetValues<FsyncMode>().Select(mode => ($"Fsync={mode}", Fsync == mode)),
         ("Nodes=1", Nodes == 1), ("Nodes=3", Nodes == 3), ("Nodes=5", Nodes == 5),
@@ -85,6 +88,7 @@ internal sealed record Features
             Fsync = random.PickWeighted([(FsyncMode.Each, 3), (FsyncMode.Interval, 1), (FsyncMode.None, 1)]),
             Nodes = random.PickWeighted([(1, 1), (3, 3), (5, 1)]),
             ReplicationFactor = random.PickWeighted([(1, 1), (2, 1), (3, 3)]),
+            Mirror = seed % 5 == 4,
         };
         return ZonePlan.Draw(seed, features) is { } zones ? features with { Zones = zones, Nodes = zones.Racks.Length } : features;
     }

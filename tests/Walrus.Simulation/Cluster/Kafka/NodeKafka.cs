@@ -16,6 +16,8 @@ internal sealed class NodeKafka
         BackupCuts = new BackupCutService(
             node.View, services, mistake?.CommitHolds ?? data.Transactions.SendAsync, data.CompactionPause, node.Clock);
         data.Tiering?.Manifests.Describe = new TierManifestSource(node.View, topics, Backup, node.Clock).DescribeAsync;
+        Produce = services.Produce;
+        Mirrors = new MirrorService(node.View, services, data, new(node.View, new(node.View, data.KafkaRelay, node.Clock)));
         KafkaContext context = new(node.View, services, data, node.Clock, new KafkaOptions { CreatesTopics = false });
         Dispatcher = KafkaRequests.CreateDispatcher(
             context, new ControlledShutdown(node.View, () => Task.CompletedTask, node.Clock),
@@ -27,4 +29,8 @@ internal sealed class NodeKafka
     public BackupService Backup { get; }
 
     public BackupCutService BackupCuts { get; }
+
+    public ProduceService Produce { get; }
+
+    public MirrorService Mirrors { get; }
 }

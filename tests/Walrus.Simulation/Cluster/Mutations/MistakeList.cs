@@ -69,6 +69,7 @@ internal static class MistakeList
         new AssumesRevocation(),
         new TrustsUploads(),
         new DeletesAllAttempts(),
+        new IgnoresExpectedEnd(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>

@@ -23,6 +23,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
             .. plan.Workloads.HasFlag(Workloads.Native) ? new[] { clients } : [],
             .. groups is null ? [] : new[] { groups },
             .. KafkaWorkloads.Where(workload => plan.Workloads.HasFlag(workload.Kind)).Select(workload => workload.Create(world)),
+            .. plan.Features is { Mirror: true } ? new[] { new MirrorWorkload(world) } : [],
         ];
         Array.ForEach(workloads, static workload => workload.Start());
         compaction?.Start();
