@@ -17,7 +17,8 @@ return args switch
     [LibrdkafkaClient.Command, string port] => LibrdkafkaClient.Run(int.Parse(port)),
     [LibrdkafkaFaultClient.Command, ..] => await LibrdkafkaFaultClient.RunAsync(FaultLoad.Parse(args[1..])),
     [ComparisonCommand.Workloads or ComparisonCommand.Partitions or ComparisonCommand.Compaction or ComparisonCommand.Neighbours
-        or ComparisonCommand.Transactions or ComparisonCommand.Groups or ComparisonCommand.Tier or ComparisonCommand.Faults, ..] =>
+        or ComparisonCommand.Transactions or ComparisonCommand.Groups or ComparisonCommand.Tier or ComparisonCommand.Faults
+        or ComparisonCommand.Mirror, ..] =>
         await ComparisonCommand.RunAsync(args[0], args[1..]),
     _ => await BenchCommand.RunAsync(args),
 };

@@ -17,6 +17,7 @@ internal static class ComparisonCommand
     public const string Transactions = "kafka-transactions";
     public const string Groups = "kafka-groups";
     public const string Tier = "kafka-tier";
+    public const string Mirror = "kafka-mirror";
     public const string Faults = "kafka-faults";
 
     /// <summary>Returns 1 if a run or a message failed, and 2 for invalid options.</summary>
@@ -125,6 +126,7 @@ internal static class ComparisonCommand
                         : command == Transactions ? TransactionBench.MeasureAsync(broker, options, results, token)
                         : command == Groups ? GroupBench.MeasureAsync(broker, options, results, token)
                         : command == Tier ? TierBench.MeasureAsync(broker, options, results, token)
+                        : command == Mirror ? MirrorBench.MeasureAsync(broker, options, results, token)
                         : command == Faults ? FaultBench.MeasureAsync(broker, options, results, token)
                         : PartitionBench.MeasureAsync(broker, options, results, token));
                 }

@@ -9,6 +9,7 @@ internal sealed record ComparisonOptions
     public const string Usage = """
         usage: bench kafka-workloads [--workloads NAME,...] [--clients librdkafka,java] [--tls on|off] [--ramp-up SECONDS] [OPTIONS]
                bench kafka-partitions [--partitions N] [OPTIONS]
+               bench kafka-mirror [--gib N] [OPTIONS]
                bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
                                   [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
                bench kafka-compaction|kafka-neighbours|kafka-transactions|kafka-groups|kafka-tier [OPTIONS]
@@ -65,6 +66,9 @@ internal sealed record ComparisonOptions
 
     public int Partitions { get; init; } = 3_000;
 
+    /// <summary>The size of the backlog in <c>kafka-mirror</c>.</summary>
+    public int Gibibytes { get; init; } = 10;
+
     /// <summary>The length of a measurement.</summary>
     public TimeSpan Time { get; init; } = TimeSpan.FromSeconds(5);
 
@@ -112,6 +116,7 @@ internal sealed record ComparisonOptions
         "--tls" => this with { UsesTls = Subset(name, value, ["on", "off"]) is ["on"] },
         "--runs" => this with { Runs = Number(name, value, 1, 1_000) },
         "--partitions" => this with { Partitions = Number(name, value, 1, 100_000) },
+        "--gib" => this with { Gibibytes = Number(name, value, 1, 1_000) },
         "--seconds" => this with { Time = Seconds(name, value, 1) },
         "--warm-up" => this with { WarmUp = Seconds(name, value, 0) },
         "--ramp-up" => this with { RampUp = Seconds(name, value, 0) },
