@@ -43,8 +43,8 @@ internal sealed class MirrorSession : IAsyncDisposable
     /// </summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        if ((Schemas is not null || Acls is not null)
-            && !(await new TopicSurveyor(Context).CompareAsync(cancellationToken)).Topics.All(static topic => topic.IsPromoted))
+        if ((Schemas is not null || Acls is not null) && await new TopicSurveyor(Context).CompareAsync(cancellationToken) is var survey
+            && (survey.Topics.Count == 0 || !survey.Topics.All(static topic => topic.IsPromoted)))
         {
             await CopySchemasAndAclsAsync(cancellationToken);
         }

@@ -12,13 +12,15 @@ internal static class Payments
     /// <summary>Some tests keep a transaction open while they run several CLI processes.</summary>
     private const int TimeoutMs = 600_000;
 
-    public static IProducer<string, string> Start(string address, string id = Id)
+    public static IProducer<string, string> Start(string address, string id = Id, Action<string>? log = null)
     {
         ProducerConfig config = new()
         {
             BootstrapServers = address, TransactionalId = id, TransactionTimeoutMs = TimeoutMs, LingerMs = 0, ReconnectBackoffMaxMs = 200,
+            Debug = log is null ? null : "eos,broker",
         };
-        IProducer<string, string> producer = new ProducerBuilder<string, string>(config).SetLogHandler(static (_, _) => { }).Build();
+        IProducer<string, string> producer =
+            new ProducerBuilder<string, string>(config).SetLogHandler((_, line) => log?.Invoke(line.Message)).Build();
         producer.InitTransactions(Wait.Timeout);
         return producer;
     }

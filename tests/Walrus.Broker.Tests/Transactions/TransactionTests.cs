@@ -4,17 +4,18 @@ using Walrus.Broker.Tests.Compaction;
 using Walrus.Client;
 using Walrus.Kafka;
 using Walrus.Protocol;
+using Xunit.Abstractions;
 using static Walrus.Broker.Tests.Compaction.Table;
 
 namespace Walrus.Broker.Tests.Transactions;
 
-public sealed class TransactionTests
+public sealed class TransactionTests(ITestOutputHelper output)
 {
     [Fact]
     public async Task Transaction_AcrossLeaderChangesAndARestartOfAllNodes_CommitsItsRecordsAndOffsets()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
-        using IProducer<string, string> producer = Payments.Start(cluster.BootstrapServers);
+        using IProducer<string, string> producer = Payments.Start(cluster.BootstrapServers, log: output.WriteLine);
         using IConsumer<string, string> consumer =
             new ConsumerBuilder<string, string>(new ConsumerConfig { BootstrapServers = cluster.BootstrapServers, GroupId = "billing" })
                 .SetLogHandler(static (_, _) => { }).Build();
