@@ -15,7 +15,8 @@ internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Ma
     private int _struck;
 
     /// <summary>Whether the disk of <paramref name="node"/> may lose something now.</summary>
-    public bool MayStrike(int node) => (_struck == 0 || _struck == node || IsWhole(_struck)) && IsHeldByOthers(node);
+    public bool MayStrike(int node) =>
+        (_struck == 0 || _struck == node || IsWhole(_struck)) && IsHeldByOthers(node) && !MayHaveOnlyCompleteReplica(node);
 
     /// <summary>It has.</summary>
     public void Strike(int node)
@@ -57,4 +58,17 @@ internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Ma
     private bool IsHeldByOthers(int node) => world.Oracle.Metadata.Newest.Partitions().All(item =>
         item.Partition.Segments.All(segment => !segment.Replicas.Contains(new NodeId(node))
             || segment.Replicas.Count > (world.Plan.Level == FormatLevel.First && segment.Status != SegmentStatus.Open ? 2 : 1)));
+
+    /// <summary>With a replication factor of 2, a failover can seal records that only one replica has (decision 0008).</summary>
+    private bool MayHaveOnlyCompleteReplica(int node) => world.Plan.ReplicationFactor == 2 && (
+        from item in world.Oracle.Metadata.Newest.Partitions()
+        from segment in item.Partition.Segments
+        where segment.Status != SegmentStatus.Open && segment.Replicas.Contains(new NodeId(node))
+        let id = new SegmentId(item.Id, segment.Number)
+        let end = segment.SealedEnd ?? EndOn(node, id)
+        select segment.Replicas.Nodes.Any(other => other.Value != node && (EndOn((int)other.Value, id) ?? segment.Base) >= end))
+        .Contains(false);
+
+    private Offset? EndOn(int node, SegmentId segment) =>
+        world.Up.GetValueOrDefault(node) is { HasEntered: true } up ? up.Data.Segments.Find(segment)?.End : null;
 }
