@@ -38,9 +38,9 @@ internal sealed record SourceConfig(string Name, string Value, bool IsOverride);
 /// <summary>A partition's log start offset, last stable offset and high watermark.</summary>
 internal readonly record struct SourceRange(long Start, long Stable, long End);
 
-/// <summary>A consumer group. <paramref name="Reads"/> has the topics that its members are assigned, or are about to be.</summary>
+/// <summary>A consumer group. <paramref name="Reads"/> has the topics of its members, or is null if they are unknown.</summary>
 internal sealed record SourceGroup(
-    string Name, IReadOnlyDictionary<PartitionKey, long> Offsets, IReadOnlyList<string> Reads, string? Error = null);
+    string Name, IReadOnlyDictionary<PartitionKey, long> Offsets, IReadOnlyList<string>? Reads, string? Error = null);
 
 internal readonly record struct SourceRecord(BatchRecord Record, bool HasAppendTime);
 

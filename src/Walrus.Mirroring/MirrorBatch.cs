@@ -10,10 +10,12 @@ internal readonly record struct MirrorBatch(long From, long To, int RecordCount,
 
     public bool HasGap => To - From > RecordCount;
 
+    public static bool Fits(in BatchRecord record) => (record.Headers?.Count ?? 0) <= Limits.EntryHeadersMax
+        && RecordBatchWriter.OverheadBytes + RecordBatchWriter.RecordBytesMax(record) <= Limits.BatchBytesMax;
+
     /// <summary>Encodes the records from offset <paramref name="next"/> on. A placeholder reproduces a gap at the log's end.</summary>
-    public static IEnumerable<MirrorBatch> Encode(long next, SourceRead read)
+    public static IEnumerable<MirrorBatch> Encode(long next, List<SourceRecord> records, long? logEnd)
     {
-        List<SourceRecord> records = read.Records;
         for (int at = records.FindIndex(record => record.Record.Offset.Value >= next); at >= 0 && at < records.Count;)
         {
             SourceRecord first = records[at];
@@ -36,7 +38,7 @@ internal readonly record struct MirrorBatch(long From, long To, int RecordCount,
             next = batch[^1].Offset.Value + 1;
         }
 
-        if (read.End is { } end && end > next)
+        if (logEnd is { } end && end > next)
         {
             yield return new MirrorBatch(next, end, RecordCount: 0, RecordBatchWriter.Placeholder(end - 1 - next));
         }

@@ -22,7 +22,7 @@ internal static class MirroredConfigs
     public static Dictionary<string, string> Select(SourceTopic topic) => topic.Configs
         .Where(static config => Effective.Contains(config.Name, StringComparer.Ordinal)
             || (config.IsOverride && !OwnPrefixes.Any(prefix => config.Name.StartsWith(prefix, StringComparison.Ordinal))))
-        .ToDictionary(static config => config.Name, static config => config.Value, StringComparer.Ordinal);
+        .ToDictionary(static config => config.Name, ValueOf, StringComparer.Ordinal);
 
     /// <summary>How long compaction keeps a tombstone. Null if the topic is not compacted.</summary>
     public static TimeSpan? TombstoneRetention(SourceTopic topic) =>
@@ -31,6 +31,12 @@ internal static class MirroredConfigs
             ? TimeSpan.FromMilliseconds(
                 Math.Clamp(period, TombstoneRetentionMin.TotalMilliseconds, Limits.RetentionAgeMax.TotalMilliseconds))
         : TimeSpan.FromDays(1);
+
+    /// <summary>A size limit that is too high for Walrus becomes its highest one, instead of its much lower default.</summary>
+    private static string ValueOf(SourceConfig config) =>
+        config.Name == "max.message.bytes" && long.TryParse(config.Value, CultureInfo.InvariantCulture, out long bytes)
+            ? Math.Min(bytes, Limits.FrameBytesMax).ToString(CultureInfo.InvariantCulture)
+            : config.Value;
 
     private static string? Find(SourceTopic topic, string name) => topic.Configs.FirstOrDefault(config => config.Name == name)?.Value;
 }

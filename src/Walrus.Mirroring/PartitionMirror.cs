@@ -9,12 +9,14 @@ namespace Walrus.Mirroring;
 internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skipsLost)
 {
     private const string CopyAgain = "delete the target's topic to copy it again";
+    private const string AcceptOldKeys = $"accept that deleted keys remain with --skip-lost, or {CopyAgain}";
 
     private SourceRange? _source;
     private long? _end;
     private TimeSpan? _tombstoneRetention;
     private (DateTimeOffset Time, long Stable)? _goal;
-    private RecordDigest? _unverified;
+    private TailCheck? _check;
+    private LogTail? _superseded;
     private long _next;
     private bool _hasCompetitor;
     private string? _error;
@@ -71,32 +73,19 @@ internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skips
         }
     }
 
-    /// <summary>Returns the offset to read from. <paramref name="tail"/> is the target's last record, which is read again.</summary>
-    public long Resume(RecordDigest? tail, DateTimeOffset now)
+    /// <summary>Returns the offset to read from. The target's <paramref name="tail"/> is read again, and compared.</summary>
+    public long Resume(LogTail tail, DateTimeOffset now)
     {
-        long start = _source!.Value.Start;
-        (_next, _unverified) = (_end!.Value, tail?.Offset >= start ? tail : null);
-        (IsReading, IsVerified) = (true, false);
-        RaiseCaughtUp(tail is null ? now : default); // An empty copy has no key whose tombstone it could have missed.
-        return _unverified?.Offset ?? Math.Max(_next, start);
+        (_next, IsReading, IsVerified) = (_end!.Value, true, false);
+        _check = new TailCheck(tail, _next, _source!.Value.Start, _tombstoneRetention is not null, !skipsLost && tail != _superseded);
+        RaiseCaughtUp(tail.Last is null ? now : default); // An empty copy has no key whose tombstone it could have missed.
+        return _check.From;
     }
 
     /// <summary>Returns the batches to append, in order.</summary>
     public List<MirrorBatch> Take(SourceRead read, DateTimeOffset now)
     {
-        List<MirrorBatch> batches = [];
-        foreach (MirrorBatch batch in IsReading && Verify(read) ? MirrorBatch.Encode(_next, read) : [])
-        {
-            if (FindProblem(batch, now) is { } problem)
-            {
-                Stop(problem);
-                break;
-            }
-
-            batches.Add(batch);
-            _next = batch.To;
-        }
-
+        List<MirrorBatch> batches = IsReading && Verify(read) ? Encode(read, now) : [];
         if (read.IsTruncated)
         {
             Stop($"the source was truncated ({read.Error}): {CopyAgain}");
@@ -126,31 +115,49 @@ internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skips
 
     private bool Verify(SourceRead read)
     {
-        if (read.Records.Count == 0 && !(read.End >= _next))
+        switch (_check?.Add(read, _source?.Stable ?? long.MaxValue))
         {
-            return false;
+            case TailVerdict.Matches:
+                (_check, IsVerified) = (null, true);
+                break;
+            case TailVerdict.Superseded:
+                _superseded = _check.Tail;
+                Pause();
+                break;
+            case TailVerdict.KeyIsGone:
+                Stop($"the source was truncated, or has expired a tombstone for the key at offset {_check.From}: {AcceptOldKeys}");
+                break;
+            case TailVerdict.Differs:
+                Stop($"the source was truncated, and differs from the copy between offsets {_check.From} and {_next}: {CopyAgain}");
+                break;
         }
 
-        if (_unverified is { } expected)
-        {
-            RecordDigest? found = read.Records is [var first, ..] ? RecordDigest.Of(first.Record) : null;
-            bool mayBeCompacted = _tombstoneRetention is not null && found?.Offset != expected.Offset;
-            if (found != expected && !mayBeCompacted)
-            {
-                Stop($"the source was truncated, and no longer has the copy's record at offset {expected.Offset}: {CopyAgain}");
-                return false;
-            }
-        }
-
-        (_unverified, IsVerified) = (null, true);
-        return true;
+        return IsVerified;
     }
 
-    private string? FindProblem(in MirrorBatch batch, DateTimeOffset now) =>
-        batch.Bytes.Length > Limits.BatchBytesMax
-            ? $"the record at offset {batch.To - 1} exceeds {Limits.BatchBytesMax} bytes: delete it on the source, then use --skip-lost"
-        : batch.HasGap && !skipsLost && now - CaughtUp > _tombstoneRetention
-            ? $"the copy is more than delete.retention.ms behind, so compaction may have removed tombstones after offset {batch.From}: "
-                + $"accept that deleted keys remain with --skip-lost, or {CopyAgain}"
-        : null;
+    private List<MirrorBatch> Encode(SourceRead read, DateTimeOffset now)
+    {
+        List<SourceRecord> records = read.Records;
+        if (records.FindIndex(static one => !MirrorBatch.Fits(one.Record)) is >= 0 and var oversized)
+        {
+            Stop($"the record at offset {records[oversized].Record.Offset} exceeds {Limits.BatchBytesMax} bytes or "
+                + $"{Limits.EntryHeadersMax} headers: delete it on the source, then use --skip-lost");
+            records = records[..oversized];
+        }
+
+        List<MirrorBatch> batches = [];
+        foreach (MirrorBatch batch in MirrorBatch.Encode(_next, records, IsReading ? read.End : null))
+        {
+            if (batch.HasGap && !skipsLost && now - CaughtUp > _tombstoneRetention)
+            {
+                Stop($"the copy is more than delete.retention.ms behind, and may miss tombstones after offset {_next}: {AcceptOldKeys}");
+                break;
+            }
+
+            batches.Add(batch);
+            _next = batch.To;
+        }
+
+        return batches;
+    }
 }

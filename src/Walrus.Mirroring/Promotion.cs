@@ -135,12 +135,17 @@ internal sealed class Promotion(MirrorContext context)
         }
 
         _positions = positions;
+        foreach ((string group, _) in PositionsOf(groups.Where(static group => group.Reads is null), names))
+        {
+            context.Warn($"{group} may still have members: stop them, and do not use group.protocol=streams on Walrus");
+        }
+
         return
         [
             .. topics.SelectMany(static topic => topic.Problems),
             .. from source in groups
-               from topic in source.Reads.Where(names.Contains).Take(1)
-               select $"group {source.Name} still reads {topic} on the source: stop its consumers",
+               from topic in source.Reads?.Where(names.Contains).Take(1) ?? []
+               select $"group {source.Name} still reads {topic} on the source: stop its consumers, or wait for their session timeout",
             .. progress.Partitions.Select(FindObstacle).OfType<string>(),
             .. await _offsets.CopyAsync(groups, progress, cancellationToken),
         ];

@@ -185,7 +185,7 @@ internal sealed class RecordCopier(MirrorContext context)
         List<(PartitionKey, long)> starts = [];
         foreach (PartitionMirror partition in partitions)
         {
-            if (!tails.Partitions.TryGetValue(partition.Key.Number, out RecordDigest? tail))
+            if (!tails.Partitions.TryGetValue(partition.Key.Number, out LogTail? tail))
             {
                 partition.Pause("the target cannot read the partition's last record");
                 continue;

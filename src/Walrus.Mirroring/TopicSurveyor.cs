@@ -91,8 +91,9 @@ internal sealed class TopicSurveyor(MirrorContext context)
     private static string? FindProblem(string cluster, SourceTopic topic, MirrorTopicDocument? copy) => topic.Error ?? copy switch
     {
         null => topic.Partitions.Contains(null) ? "a partition is unavailable on the source, so the topic cannot be created yet" : null,
-        { Source: null } => "the target has a topic of this name that is not a mirror: delete it, or leave it out",
+        { Source: null } => "the target has a topic of this name that is not a mirror: leave it out, or delete it if it is unused",
         _ when copy.Source == IdentityOf(cluster, topic) => null,
+        { PromotedEnd: not null } => "the target's topic is promoted, and the source now has another topic of this name: leave it out",
         _ when IsFrom(cluster, copy) => "the topic was recreated on the source: delete the target's topic to copy the new one",
         _ => $"the target's topic was copied from another cluster ({copy.Source}): check the source's address, or delete the topic",
     };
@@ -104,7 +105,7 @@ internal sealed class TopicSurveyor(MirrorContext context)
             MirrorSyncDocument result = await context.Target.SendAsync(request, MirrorJson.Default.MirrorSyncDocument, cancellationToken);
             foreach (string name in result.Ignored)
             {
-                context.Warn($"{request.Topic}: Walrus does not support {name}={request.Configs[name]}, so it was not copied");
+                context.Warn($"{request.Topic}: ignoring the config {name}={request.Configs[name]}, which Walrus does not support");
             }
 
             return null;

@@ -35,7 +35,7 @@ internal sealed class KafkaGroups(IAdminClient admin, TimeSpan timeout)
             // Applications that stay on the source have open transactions all the time, so only the promoted topics must be stable.
             var promoted = offsets.Keys.Where(key => promoting?.Contains(key.Topic) == true).ToList();
             offsets = promoted.Count == 0 ? offsets : await FetchOffsetsAsync(name, promoted);
-            return new SourceGroup(name, offsets, promoting is not null && isConsumerGroup ? await FindTopicsAsync(name, promoted) : []);
+            return new SourceGroup(name, offsets, promoting is not null && isConsumerGroup ? await FindTopicsAsync(name, promoted) : null);
         }
         catch (KafkaException failure)
         {
@@ -46,8 +46,12 @@ internal sealed class KafkaGroups(IAdminClient admin, TimeSpan timeout)
                     group.Partitions.Find(static partition => partition.Error.IsError)?.Error ?? group.Error,
                 _ => failure.Error,
             };
-            return new SourceGroup(
-                name, offsets, [], error.Code == ErrorCode.GroupIdNotFound ? null : $"the source cannot describe it: {error.Reason}");
+            return new SourceGroup(name, offsets, [], error.Code switch
+            {
+                ErrorCode.GroupIdNotFound => null,
+                ErrorCode.UnstableOffsetCommit => "its offsets are in an open transaction on the source: end it, or wait for its timeout",
+                _ => $"the source cannot describe it: {error.Reason}",
+            });
         }
     }
 

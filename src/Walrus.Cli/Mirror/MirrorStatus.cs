@@ -48,7 +48,7 @@ internal sealed class MirrorStatus(MirrorSession session)
 
     private static string StateOf(TopicProgress topic) => topic switch
     {
-        { Topic.IsPromoted: true } => "promoted",
+        { Topic.Target.PromotedEnd: not null } => "promoted",
         { Topic.Target: null } => "missing",
         _ when topic.Problems.Any() => "stopped",
         { Lag: 0 } => "caught up",

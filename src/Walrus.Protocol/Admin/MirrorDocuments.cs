@@ -18,7 +18,7 @@ internal sealed record MirrorListRequest(IReadOnlyList<string> Patterns) : Mirro
 internal sealed record MirrorSyncRequest(
     string Topic, string Source, IReadOnlyList<long> Starts, IReadOnlyDictionary<string, string> Configs, long CaughtUpMs) : MirrorRequest;
 
-/// <summary><c>MIRROR-TAILS</c>: identifies a record near the given end offset of each partition.</summary>
+/// <summary><c>MIRROR-TAILS</c>: identifies the last record before the given end offset of each partition.</summary>
 internal sealed record MirrorTailsRequest(string Topic, long Id, IReadOnlyDictionary<int, long> Ends) : MirrorRequest;
 
 /// <summary><c>MIRROR-OFFSETS</c>: raises a Kafka group's committed offsets, unless the group has members.</summary>
@@ -42,17 +42,27 @@ internal sealed record MirrorTopicDocument(
 /// <summary>Names the configs that were not copied, because Walrus does not know them or their values.</summary>
 internal sealed record MirrorSyncDocument(IReadOnlyList<string> Ignored);
 
-/// <summary>A value is null if its partition has no record. An unavailable partition is missing.</summary>
-internal sealed record MirrorTailsDocument(IReadOnlyDictionary<int, RecordDigest?> Partitions);
+/// <summary>An unavailable partition is missing.</summary>
+internal sealed record MirrorTailsDocument(IReadOnlyDictionary<int, LogTail> Partitions);
+
+/// <summary>A partition's log start offset, and its last record if it has any.</summary>
+internal sealed record LogTail(long Start, RecordDigest? Last);
 
 /// <summary>The group's committed offsets after the request.</summary>
 internal sealed record MirrorOffsetsDocument(IReadOnlyDictionary<int, long> Offsets, bool HasMembers);
 
-/// <summary>A record's offset, and a CRC-32C of its timestamp, key, value and headers.</summary>
-internal sealed record RecordDigest(long Offset, uint Checksum)
+/// <summary>Identifies a record without revealing it.</summary>
+/// <param name="Offset">The record's offset.</param>
+/// <param name="Checksum">A CRC-32C of its timestamp, key, value and headers.</param>
+/// <param name="LiveKey">A CRC-32C of its key. Null for a tombstone or a record without a key.</param>
+internal sealed record RecordDigest(long Offset, uint Checksum, uint? LiveKey)
 {
     public static RecordDigest Of(in BatchRecord record) => new(
-        record.Offset.Value, BinaryPrimitives.ReadUInt32BigEndian(RecordBatchWriter.Write([record]).AsSpan(RecordBatchWriter.ChecksumAt)));
+        record.Offset.Value,
+        BinaryPrimitives.ReadUInt32BigEndian(RecordBatchWriter.Write([record]).AsSpan(RecordBatchWriter.ChecksumAt)),
+        record.Value is null ? null : KeyOf(record));
+
+    public static uint? KeyOf(in BatchRecord record) => record.Key is { } key ? Crc32C.Compute(key.Span) : null;
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

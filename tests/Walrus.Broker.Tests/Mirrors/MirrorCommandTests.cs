@@ -62,6 +62,24 @@ public sealed class MirrorCommandTests
         (await sites.RunAsync(0, "promote", Topic)).ShouldContain("already promoted");
         await sites.Source.TestKit.SeedAsync(Topic, "late", "later");
         (await sites.RunAsync(1, "promote", Topic)).ShouldContain("moved 2 offsets past the promotion");
+        await AdministerAsync(sites.Source, "topics delete orders\ntopics create orders");
+        (await sites.RunAsync(4, "status", Topic)).ShouldNotContain("delete");
+    }
+
+    [Fact]
+    public async Task Promote_AfterARestartWithAGroupAheadOnTheTarget_KeepsItsOffset()
+    {
+        await using MirrorSites sites = await StartAsync();
+        await FillAsync(sites.Source);
+        await sites.CatchUpAsync();
+        using IConsumer<string?, string?> old = Consumer(sites.Source);
+        using IConsumer<string?, string?> moved = Consumer(sites.Target);
+        old.Commit([new TopicPartitionOffset(Topic, 0, 1)]);
+        moved.Commit([new TopicPartitionOffset(Topic, 0, 3)]);
+
+        (await sites.RunAsync(0, "promote", Topic)).ShouldContain("group billing is ahead of the source");
+
+        moved.Committed([new TopicPartition(Topic, 0)], Wait.Timeout)[0].Offset.Value.ShouldBe(3);
     }
 
     [Fact]

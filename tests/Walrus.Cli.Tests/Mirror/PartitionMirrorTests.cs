@@ -13,7 +13,6 @@ public sealed class PartitionMirrorTests
     [InlineData(9, 1, false, null)]
     [InlineData(9, 2, true, "truncated")]
     [InlineData(10, 1, false, "truncated")]
-    [InlineData(10, 1, true, null)]
     public void Take_AfterARestart_ComparesTheLastRecord(long offset, byte value, bool isCompacted, string? problem)
     {
         PartitionMirror partition = Resume(Created, isCompacted);
@@ -21,6 +20,44 @@ public sealed class PartitionMirrorTests
         partition.Take(Read(Record(offset, value), Record(11)), Created).Count.ShouldBe(problem is null ? 1 : 0);
 
         (partition.Progress.Problem ?? "none").ShouldContain(problem ?? "none");
+    }
+
+    [Theory]
+    [InlineData(false, false, false)]
+    [InlineData(false, true, false)]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, true)]
+    public void Take_OfARecordInTheCopysLastGap_ContinuesOnlyForAnExpiredTombstone(bool isCompacted, bool isTombstone, bool continues)
+    {
+        PartitionMirror partition = Resume(Created, isCompacted, last: 5);
+
+        partition.Take(Read(Record(5), isTombstone ? Record(7) with { Value = null } : Record(7)), Created).ShouldBeEmpty();
+        partition.Take(Read(Record(10)), Created).Count.ShouldBe(continues ? 1 : 0);
+
+        (partition.Progress.Problem ?? "none").ShouldContain(continues ? "none" : "truncated");
+    }
+
+    [Fact]
+    public void Take_WhenTheLastRecordAndItsKeyAreGone_Stops()
+    {
+        PartitionMirror partition = Resume(Created, isCompacted: true);
+
+        partition.Take(Read(Record(10), Record(20)), Created).ShouldBeEmpty();
+
+        partition.Progress.Problem!.ShouldContain("the key at offset 9");
+    }
+
+    [Fact]
+    public void Take_WhenTheLastRecordWasSuperseded_ReadsAgainAndContinues()
+    {
+        PartitionMirror partition = Resume(Created, isCompacted: true);
+        partition.Take(Read(Record(10)), Created).ShouldBeEmpty();
+        partition.Take(Read(Record(11) with { Key = Record(9).Key }), Created).ShouldBeEmpty();
+
+        partition.ResumesAt.ShouldBe(10);
+        partition.Resume(new LogTail(0, RecordDigest.Of(Record(9))), Created);
+
+        partition.Take(Read(Record(10)), Created).ShouldHaveSingleItem().From.ShouldBe(10);
     }
 
     [Fact]
@@ -62,11 +99,15 @@ public sealed class PartitionMirrorTests
         partition.CaughtUp.ShouldBe(Created + Day);
     }
 
-    [Fact]
-    public void Take_OfAnOversizedRecord_CopiesTheEarlierOnesAndStops()
+    [Theory]
+    [InlineData(Limits.BatchBytesMax, 0)]
+    [InlineData(1, Limits.EntryHeadersMax + 1)]
+    public void Take_OfAnOversizedRecord_CopiesTheEarlierOnesAndStops(int bytes, int headers)
     {
         PartitionMirror partition = Resume(Created, isCompacted: false);
-        SourceRead read = Read(Record(9), Record(10), Record(11) with { Value = new byte[Limits.BatchBytesMax] }, Record(12));
+        KeyValuePair<string, ReadOnlyMemory<byte>?>[] all = [.. Enumerable.Repeat(KeyValuePair.Create("h", Record(0).Value), headers)];
+        SourceRead read = Read(Record(9), Record(10), Record(11) with { Value = new byte[bytes], Headers = all }, Record(12));
+        read.End = 20;
 
         partition.Take(read, Created).ShouldHaveSingleItem().To.ShouldBe(11);
 
@@ -85,7 +126,8 @@ public sealed class PartitionMirrorTests
         partition.ResumesAt.ShouldBe(15);
     }
 
-    private static BatchRecord Record(long offset, byte value = 1) => new(new[] { value }) { Offset = new Offset(offset) };
+    private static BatchRecord Record(long offset, byte value = 1) =>
+        new(new[] { value }) { Offset = new Offset(offset), Key = new[] { (byte)offset } };
 
     private static SourceRead Read(params BatchRecord[] records)
     {
@@ -100,11 +142,11 @@ public sealed class PartitionMirrorTests
             isCompacted ? Day : null);
 
     /// <summary>The target has 10 of the source's 20 offsets.</summary>
-    private static PartitionMirror Resume(DateTimeOffset now, bool isCompacted, bool skipsLost = false)
+    private static PartitionMirror Resume(DateTimeOffset now, bool isCompacted, bool skipsLost = false, long last = 9)
     {
         PartitionMirror partition = new(Key, topicId: 1, skipsLost);
         Observe(partition, now, sourceEnd: 20, targetEnd: 10, isCompacted);
-        partition.Resume(RecordDigest.Of(Record(9)), now).ShouldBe(9);
+        partition.Resume(new LogTail(0, RecordDigest.Of(Record(last))), now).ShouldBe(last);
         return partition;
     }
 }

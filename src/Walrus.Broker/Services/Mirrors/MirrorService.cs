@@ -13,7 +13,7 @@ namespace Walrus.Broker.Services;
 /// <summary>The target's side of <c>walrus-cli mirror</c>, apart from the appends.</summary>
 internal sealed class MirrorService(IClusterView view, LogServices log, DataPlane data, KafkaGroupClient groups)
 {
-    private const int TailReadBytes = 16 * 1024;
+    private const int TailReadBytes = 256 * 1024;
     private const int TailReadsAtOnce = 8;
 
     private readonly ConditionalUpdater _updater =
@@ -70,11 +70,11 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
     private async Task<Result<MirrorTailsDocument>> FindTailsAsync(MirrorTailsRequest request)
     {
         Result<TopicMetadata> topic = FindMirror(request.Topic, request.Id, request.Ends);
-        Dictionary<int, RecordDigest?> tails = [];
+        Dictionary<int, LogTail> tails = [];
         foreach (KeyValuePair<int, long>[] chunk in topic.Error is null ? request.Ends.Chunk(TailReadsAtOnce) : [])
         {
-            Result<RecordDigest?>[] found = await Task.WhenAll(chunk.Select(end => FindTailAsync(topic.Value, end.Key, end.Value)));
-            foreach ((int index, Result<RecordDigest?> tail) in found.Index().Where(static tail => tail.Item.Error is null))
+            Result<LogTail>[] found = await Task.WhenAll(chunk.Select(end => FindTailAsync(topic.Value, end.Key, end.Value)));
+            foreach ((int index, Result<LogTail> tail) in found.Index().Where(static tail => tail.Item.Error is null))
             {
                 tails[chunk[index].Key] = tail.Value;
             }
@@ -84,29 +84,38 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
     }
 
     /// <summary>Searches backwards in growing steps, because a log can end with any number of gaps and placeholders.</summary>
-    private async Task<Result<RecordDigest?>> FindTailAsync(TopicMetadata topic, int partition, long end)
+    private async Task<Result<LogTail>> FindTailAsync(TopicMetadata topic, int partition, long end)
     {
         long start = topic.Partitions[partition].Start.Value;
-        for (long distance = 1, from = end; from > start; distance *= 2)
+        Result<RecordDigest?> last = (RecordDigest?)null;
+        for (long step = 1, until = end; until > start && last is { Error: null } && last.Value is null; until -= step, step *= 2)
         {
-            from = Math.Max(start, end - distance);
-            PartitionRead read = await data.Reader.ReadBatchesAsync(
-                topic.PartitionId(partition), new Offset(from), TailReadBytes, areStored: false, CancellationToken.None);
+            last = await FindLastAsync(topic.PartitionId(partition), new Offset(Math.Max(start, until - step)), new Offset(until));
+        }
+
+        return last.Map(record => new LogTail(start, record));
+    }
+
+    private async Task<Result<RecordDigest?>> FindLastAsync(PartitionId partition, Offset from, Offset until)
+    {
+        RecordDigest? last = null;
+        while (from < until)
+        {
+            PartitionRead read =
+                await data.Reader.ReadBatchesAsync(partition, from, TailReadBytes, areStored: false, CancellationToken.None);
             byte[] batches = read.Batches.ToArray();
             read.Buffer?.Release();
-            if (read.Status is not (PartitionReadStatus.Entries or PartitionReadStatus.AtEnd)
-                || RecordBatchReader.TryRead(batches) is not { } records)
+            if (read.Status != PartitionReadStatus.Entries || RecordBatchReader.TryRead(batches, out Offset next) is not { } records
+                || next <= from)
             {
                 return BrokerError.EndUnavailable;
             }
 
-            if (records.Where(record => record.Offset.Value < end).ToArray() is [.., var last])
-            {
-                return RecordDigest.Of(last);
-            }
+            last = records.Where(record => record.Offset < until).ToArray() is [.., var found] ? RecordDigest.Of(found) : last;
+            from = next;
         }
 
-        return (RecordDigest?)null;
+        return last;
     }
 
     private async Task<Result<MirrorOffsetsDocument>> CommitAsync(MirrorOffsetsRequest request)

@@ -30,9 +30,10 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher) : IRelayTarget
             return new(RelayOrigin.InternalHost);
         }
 
-        bool isRestore = RequestHeader.TryRead(frame, out RequestHeader header, out _) && header.ClientId == RelayOrigin.RestoreClientId;
+        bool isCopy = RequestHeader.TryRead(frame, out RequestHeader header, out _)
+            && header.ClientId is RelayOrigin.RestoreClientId or RelayOrigin.MirrorClientId;
         return new(
-            isRestore ? RelayOrigin.InternalHost : $"/{client.Host}",
+            isCopy ? RelayOrigin.InternalHost : $"/{client.Host}",
             Principal: client.User is { } user ? new(user, Subject: null, client.Host) : null);
     }
 
