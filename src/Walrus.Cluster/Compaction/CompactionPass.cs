@@ -78,7 +78,11 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
             : WorkResult.Success;
     }
 
-    private bool CanStore(NodeId node) => context.View.IsLive(node) && !context.View.IsFull(node);
+    /// <summary>
+    /// For placement, a peer stays full for <see cref="Limits.FullDiskRest"/>. Compaction frees space, so it trusts the health report.
+    /// </summary>
+    private bool CanStore(NodeId node) => context.View.IsLive(node)
+        && (!context.View.IsFull(node) || (context.View.Health.Disks.TryGetValue(node, out DiskHealth disk) && !disk.IsFull));
 
     /// <summary>Fills the key map from the dirty range, until the range ends or the map is full.</summary>
     private async Task<WorkResult> IndexAsync(CompactionPolicy policy, CancellationToken cancellationToken)
