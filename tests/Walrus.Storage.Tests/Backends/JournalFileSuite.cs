@@ -250,6 +250,7 @@ public abstract class JournalFileSuite : IDisposable
                 while (true)
                 {
                     use();
+                    _ = Thread.Yield(); // Under Wine, a thread that never yields can keep the others from the simulated disk's lock.
                 }
             }
             catch (ObjectDisposedException)
