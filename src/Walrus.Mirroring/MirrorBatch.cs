@@ -6,7 +6,8 @@ namespace Walrus.Mirroring;
 /// <summary>A batch for APPEND-AT that moves the log end from <paramref name="From"/> to <paramref name="To"/>.</summary>
 internal readonly record struct MirrorBatch(long From, long To, int RecordCount, byte[] Bytes)
 {
-    private const int PreferredBytes = 256 * 1024;
+    /// <summary>A larger array would be on the large object heap, and cause full collections.</summary>
+    private const int PreferredBytes = 80 * 1024;
 
     public bool HasGap => To - From > RecordCount;
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using Walrus.Cli.Backup;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
@@ -15,8 +16,8 @@ internal sealed class WalrusTarget(CommandSession session) : IMirrorTarget, IAsy
     private const byte ZstdAttribute = 4;
 
     private readonly WalrusClient _appends = session.NewClient();
-    private readonly Compressor _compressor = new(level: 1);
-    private readonly ArrayBufferWriter<byte> _compressed = new();
+    private readonly ConcurrentBag<Compressor> _compressors = [];
+    private Task _lastSent = Task.CompletedTask;
 
     public RetryingClient Admin { get; } = new(session.Client, session.Time, TimeSpan.FromSeconds(20), static _ => { });
 
@@ -32,16 +33,31 @@ internal sealed class WalrusTarget(CommandSession session) : IMirrorTarget, IAsy
         }
     }
 
+    /// <summary>Compresses on the thread pool, while the caller reads the next records.</summary>
     public Task<bool> AppendAsync(PartitionKey partition, AppendCondition condition, byte[] batch, CancellationToken cancellationToken)
     {
-        var (topic, frame) = (new TopicName(partition.Topic), new ArrayBufferWriter<byte>());
-        RequestWriter.WriteAppendAt(frame, topic, partition.Number, condition, Compress(batch));
-        return IsStoredAsync(_appends.AppendAsync(topic, frame.WrittenMemory, cancellationToken));
+        var (topic, previous) = (new TopicName(partition.Topic), _lastSent);
+        var sent = Task.Run(SendAfterPreviousAsync, CancellationToken.None);
+        _lastSent = sent;
+        return IsStoredAsync(sent.Unwrap());
+
+        async Task<Task> SendAfterPreviousAsync()
+        {
+            var (frame, scratch) = (new ArrayBufferWriter<byte>(), ArrayPool<byte>.Shared.Rent(batch.Length));
+            RequestWriter.WriteAppendAt(frame, topic, partition.Number, condition, Compress(batch, scratch));
+            ArrayPool<byte>.Shared.Return(scratch);
+            await previous;
+            return _appends.AppendAsync(topic, frame.WrittenMemory, cancellationToken);
+        }
     }
 
     public ValueTask DisposeAsync()
     {
-        _compressor.Dispose();
+        foreach (var compressor in _compressors)
+        {
+            compressor.Dispose();
+        }
+
         return _appends.DisposeAsync();
     }
 
@@ -64,12 +80,14 @@ internal sealed class WalrusTarget(CommandSession session) : IMirrorTarget, IAsy
             : $"cannot reach the target at {session.Settings.Address}: {FailureText.Cause(failure)}",
         failure);
 
-    /// <summary>Returns the batch itself unless zstd saves a tenth of its records. The result is valid until the next call.</summary>
-    private ReadOnlySpan<byte> Compress(byte[] batch)
+    /// <summary>Returns the batch itself unless zstd saves a tenth of its records.</summary>
+    private ReadOnlySpan<byte> Compress(byte[] batch, Span<byte> result)
     {
         const int header = RecordBatchWriter.HeaderBytes;
-        var result = _compressed.GetSpan(batch.Length);
-        if (!_compressor.TryWrap(batch.AsSpan(header), result.Slice(header, (batch.Length - header) * 9 / 10), out var written))
+        var compressor = _compressors.TryTake(out var idle) ? idle : new Compressor(level: 1);
+        var isSmaller = compressor.TryWrap(batch.AsSpan(header), result.Slice(header, (batch.Length - header) * 9 / 10), out var written);
+        _compressors.Add(compressor);
+        if (!isSmaller)
         {
             return batch;
         }
