@@ -24,7 +24,7 @@ internal sealed record MirrorTailsRequest(string Topic, long Id, IReadOnlyDictio
 /// <summary><c>MIRROR-OFFSETS</c>: raises a Kafka group's committed offsets, unless the group has members.</summary>
 internal sealed record MirrorOffsetsRequest(string Topic, long Id, string Group, IReadOnlyDictionary<int, long> Offsets) : MirrorRequest;
 
-/// <summary><c>PROMOTE-MIRROR</c>: makes a mirror topic writable for good. <paramref name="End"/> is the sum of its end offsets.</summary>
+/// <summary><c>PROMOTE-MIRROR</c>: makes a mirror topic permanently writable. <paramref name="End"/> sums its end offsets.</summary>
 internal sealed record MirrorPromotionRequest(string Topic, long Id, long End) : MirrorRequest;
 
 internal sealed record MirrorListDocument(string ClusterId, IReadOnlyList<MirrorTopicDocument> Topics);
