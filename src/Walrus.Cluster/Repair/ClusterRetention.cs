@@ -15,6 +15,9 @@ internal sealed class ClusterRetention(
     private readonly RepairLog _log = new(
         loggers.CreateLogger<ClusterRetention>(), view.Meters, "walrus.retention.segments", "Partitions that retention tried to trim.");
 
+    /// <summary>Waits until this node has applied all committed metadata changes. Returns false if that fails.</summary>
+    internal required Func<CancellationToken, ValueTask<bool>> CatchUp { get; init; }
+
     /// <summary>The time between retention scans.</summary>
     internal TimeSpan Interval { get; init; } = Limits.ClusterRetentionInterval;
 
@@ -59,12 +62,24 @@ internal sealed class ClusterRetention(
             });
         foreach (PartitionStart[] some in starts.OrderBy(static start => start.Partition).Chunk(Limits.StartsAtOnceMax))
         {
-            if (leads())
+            // A new Raft leader may still be replaying its log, so the scan can have used a retention that was replaced long ago.
+            if (!leads() || !await CatchUp(cancellationToken))
             {
-                await GiveUpAsync(state, some, cancellationToken);
+                _look.Forget();
+                return;
+            }
+
+            ClusterMetadata current = view.State;
+            PartitionStart[] confirmed = [.. some.Where(start => RetentionOf(current, start) == RetentionOf(state, start))];
+            if (confirmed.Length > 0)
+            {
+                await GiveUpAsync(current, confirmed, cancellationToken);
             }
         }
     }
+
+    private static RetentionBounds? RetentionOf(ClusterMetadata state, PartitionStart start) =>
+        state.FindTopic(start.Partition.Topic) is { } topic ? state.SettingsOf(topic).Retention : null;
 
     /// <summary>
     /// Advances the log start offsets of many partitions with one metadata command. A cluster still on the oldest metadata format lacks

@@ -39,11 +39,43 @@ public sealed class RetentionTests
             copy.Committed = copy.Log.End;
         }
 
-        using ClusterRetention retention =
-            new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance);
+        using ClusterRetention retention = CreateRetention(cluster, nodes, catchUp: static () => true);
         await RepairTests.RunUntilAsync(retention.RunAsync, () => !cluster.Proposed.IsEmpty);
         PartitionStart start = cluster.Proposed.First().ShouldBeOfType<AdvanceStarts>().Starts.ShouldHaveSingleItem();
         start.Partition.ShouldBe(Logs);
         start.Start.Value.ShouldBeInRange(14, 17, "at least the bound is kept, and not much more");
     }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Run_LeaderHasNotAppliedALargerRetention_KeepsThatTopicsRecords(int failedCatchUps)
+    {
+        Scene scene = Of(2, level: 1);
+        TopicConfiguration small = new() { Retention = new RetentionBounds(null, 5_000) };
+        scene.Does(Create("logs", On(2)) with { Configuration = small });
+        scene.Does(Create("unchanged", On(2)) with { Configuration = small });
+        ConfigureTopic unapplied = new(
+            Logs.Topic, scene.State.FindTopic(Logs.Topic)!.ConfigurationVersion, small with { Retention = RetentionBounds.Keep });
+        FakeCluster cluster = new(scene);
+        await using TestNodes nodes = await TestNodes.StartAsync(cluster, 2);
+        foreach (PartitionId partition in new[] { Logs, Partition(2) })
+        {
+            FakeReplicas.Copy replica = nodes[2].Replicas.Make(new SegmentId(partition, Segment(1)), Offset.Zero);
+            replica.Append(new Offset(30), bytes: 1_000);
+            replica.Committed = replica.Log.End;
+        }
+
+        using ClusterRetention retention = CreateRetention(cluster, nodes, () => failedCatchUps-- <= 0 && cluster.Do(unapplied).IsSuccess);
+        await RepairTests.RunUntilAsync(retention.RunAsync, () => cluster.State.FindPartition(Partition(2))!.Start > Offset.Zero);
+
+        cluster.State.FindPartition(Logs)!.Start.ShouldBe(Offset.Zero);
+    }
+
+    private static ClusterRetention CreateRetention(FakeCluster cluster, TestNodes nodes, Func<bool> catchUp) =>
+        new(nodes[1].View, cluster, nodes[1].Peers, () => true, TimeProvider.System, NullLoggerFactory.Instance)
+        {
+            CatchUp = _ => ValueTask.FromResult(catchUp()),
+            Interval = TimeSpan.FromMilliseconds(10),
+        };
 }

@@ -114,6 +114,7 @@ public sealed class ClusterSeedTests
     [InlineData(300_003_617)]
     [InlineData(300_004_833)]
     [InlineData(300_014_618)]
+    [InlineData(300_016_842)]
     [Trait("Run", "long")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");

@@ -29,6 +29,7 @@ internal sealed class SegmentMaintenance : IDisposable
         _scrubber = new Scrubber(view.Meters, sealedReplicas, context.Options.Scrub, context.Time, hooks.CreateRandom(), context.Logging);
         _retention = new ClusterRetention(view, proposer, peers, leads, context.Time, context.Logging)
         {
+            CatchUp = metadata.CatchUp,
             Clock = clock,
             Interval = hooks.RetentionInterval,
         };
