@@ -10,7 +10,8 @@ namespace Walrus.Benchmarks.Kafka.Comparison;
 internal sealed class CompactionBench(
     BrokerCluster cluster, WalrusClient client, IProducer<byte[], byte[]> producer, ComparisonOptions options)
 {
-    private const int Records = 10_000_000;
+    public const int Records = 10_000_000;
+
     private const int KeyBytes = 16;
     private const int ValueBytes = 100;
     private const string MinLag = "min.compaction.lag.ms";
@@ -18,7 +19,7 @@ internal sealed class CompactionBench(
 
     public static async Task MeasureAsync(string broker, ComparisonOptions options, ResultTable results, CancellationToken token)
     {
-        foreach (int keys in (int[])[100_000, Records])
+        foreach (int keys in options.KeyCounts)
         {
             await using BrokerCluster cluster = await BrokerCluster.StartAsync(broker, 3, options, token);
             await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.Servers.Split(',')[0] });

@@ -9,10 +9,11 @@ internal sealed record ComparisonOptions
     public const string Usage = """
         usage: bench kafka-workloads [--workloads NAME,...] [--clients librdkafka,java] [--tls on|off] [--ramp-up SECONDS] [OPTIONS]
                bench kafka-partitions [--partitions N] [OPTIONS]
+               bench kafka-compaction [--keys N] [OPTIONS]
                bench kafka-mirror [--gib N] [OPTIONS]
                bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
                                   [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
-               bench kafka-compaction|kafka-neighbours|kafka-transactions|kafka-groups|kafka-tier [OPTIONS]
+               bench kafka-neighbours|kafka-transactions|kafka-groups|kafka-tier [OPTIONS]
         OPTIONS: [--brokers walrus,older,kafka] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
                  [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
         """;
@@ -66,6 +67,9 @@ internal sealed record ComparisonOptions
 
     public int Partitions { get; init; } = 3_000;
 
+    /// <summary>The numbers of distinct keys that <c>kafka-compaction</c> measures.</summary>
+    public IReadOnlyList<int> KeyCounts { get; init; } = [100_000, CompactionBench.Records];
+
     /// <summary>The size of the backlog in <c>kafka-mirror</c>.</summary>
     public int Gibibytes { get; init; } = 10;
 
@@ -116,6 +120,7 @@ internal sealed record ComparisonOptions
         "--tls" => this with { UsesTls = Subset(name, value, ["on", "off"]) is ["on"] },
         "--runs" => this with { Runs = Number(name, value, 1, 1_000) },
         "--partitions" => this with { Partitions = Number(name, value, 1, 100_000) },
+        "--keys" => this with { KeyCounts = [Number(name, value, 1, CompactionBench.Records)] },
         "--gib" => this with { Gibibytes = Number(name, value, 1, 1_000) },
         "--seconds" => this with { Time = Seconds(name, value, 1) },
         "--warm-up" => this with { WarmUp = Seconds(name, value, 0) },
