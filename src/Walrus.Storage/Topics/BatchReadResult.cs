@@ -15,7 +15,7 @@ public sealed class BatchReadResult : IDisposable
     {
         _read = read;
         Offset next = read.Next;
-        Batches = read.Records[..Gather(read.Records.Span, read.From, bytesMax, ref next)];
+        Batches = read.Records[Gather(read.Records.Span, read.From, bytesMax, ref next)];
         Next = next;
     }
 
@@ -43,17 +43,18 @@ public sealed class BatchReadResult : IDisposable
     public void Dispose() => _read.Dispose();
 
     /// <summary>
-    /// Strips the frame headers and moves up to <paramref name="bytesMax"/> bytes of batches to the start of the buffer. Returns their
-    /// total size. Re-encodes batches that are partly outside the offset range of the read.
+    /// Strips the frame headers and makes up to <paramref name="bytesMax"/> bytes of batches contiguous. Returns their range in the buffer.
+    /// Re-encodes batches that are partly outside the offset range of the read.
     /// </summary>
-    private static int Gather(Span<byte> records, Offset from, int bytesMax, ref Offset next)
+    private static Range Gather(Span<byte> records, Offset from, int bytesMax, ref Offset next)
     {
-        int gathered = 0;
+        (int start, int gathered) = (0, 0);
         Offset reached = from;
         for (int at = 0; at < records.Length;)
         {
             int length = RecordFrame.LengthOf(records[at..]);
-            Span<byte> batch = records[(at + RecordFrame.Bytes)..(at + length)];
+            int batchAt = at + RecordFrame.Bytes;
+            Span<byte> batch = records[batchAt..(at + length)];
             at += RecordFrame.PaddedBytes(length);
             _ = BatchHeader.TryRead(batch, out BatchHeader header);
             if (header.NextOffset <= from || header.BaseOffset >= next)
@@ -70,17 +71,18 @@ public sealed class BatchReadResult : IDisposable
             reached = Offset.Min(header.NextOffset, next);
             if (header.BaseOffset >= from && header.NextOffset <= next)
             {
-                batch.CopyTo(records[gathered..]);
+                start = gathered == 0 ? batchAt : start; // The first batch stays in place, which saves its copy.
+                batch.CopyTo(records[(start + gathered)..]);
                 gathered += batch.Length;
                 continue;
             }
 
             byte[]? slice = BatchSlicer.TrySlice(batch, from, next);
             Invariant.Holds(slice is not null, "a stored batch must contain as many entries as its header declares");
-            slice.CopyTo(records[gathered..]);
+            slice.CopyTo(records[(start + gathered)..]);
             gathered += slice!.Length;
         }
 
-        return gathered;
+        return start..(start + gathered);
     }
 }
