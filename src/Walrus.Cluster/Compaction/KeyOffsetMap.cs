@@ -1,3 +1,4 @@
+using System.Collections;
 using System.IO.Hashing;
 
 namespace Walrus.Cluster;
@@ -20,6 +21,11 @@ internal sealed class KeyOffsetMap(int maxKeys, long seed)
     private const int TableCount = 64;
 
     private readonly Table?[] _tables = new Table?[TableCount];
+
+    /// <summary>Marks the offsets that are in the tables, counted from the first one. Adds at most 1/64 to a full map's memory.</summary>
+    private readonly BitArray _latest = new(0);
+    private readonly int _maxBits = (int)Math.Min(4L * maxKeys, int.MaxValue);
+    private long? _firstOffset;
 
     /// <summary>The number of distinct keys.</summary>
     public int Count { get; private set; }
@@ -46,6 +52,8 @@ internal sealed class KeyOffsetMap(int maxKeys, long seed)
         ref Slot slot = ref table.Find(entry);
         if (!slot.IsEmpty)
         {
+            Mark(slot.OffsetPlusOne - 1, isLatest: false);
+            Mark(offset.Value, isLatest: true);
             slot = entry;
             return true;
         }
@@ -61,6 +69,7 @@ internal sealed class KeyOffsetMap(int maxKeys, long seed)
         }
 
         table.Add(entry);
+        Mark(offset.Value, isLatest: true);
         Count++;
         return true;
     }
@@ -70,6 +79,26 @@ internal sealed class KeyOffsetMap(int maxKeys, long seed)
     {
         Slot entry = SlotFor(key, offset);
         return _tables[entry.High % TableCount] is { } table && table.Find(entry).OffsetPlusOne > entry.OffsetPlusOne;
+    }
+
+    /// <summary>True if the offset is known to be its key's latest. Avoids the cache miss of <see cref="IsSuperseded"/>.</summary>
+    public bool IsKnownLatest(Offset offset) =>
+        offset.Value - _firstOffset is >= 0 and long bit && bit < _latest.Length && _latest[(int)bit];
+
+    private void Mark(long offset, bool isLatest)
+    {
+        long bit = offset - (_firstOffset ??= offset);
+        if (bit < 0 || bit >= _maxBits)
+        {
+            return;
+        }
+
+        if (bit >= _latest.Length)
+        {
+            _latest.Length = (int)Math.Min((2 * bit) + 1, _maxBits);
+        }
+
+        _latest[(int)bit] = isLatest;
     }
 
     /// <summary>A table doubles up to its share of the keys. It exceeds that share only by chance, so it then grows slowly.</summary>

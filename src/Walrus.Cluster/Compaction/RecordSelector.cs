@@ -29,8 +29,7 @@ internal sealed class RecordSelector(KeyOffsetMap latest, Offset cleanEnd, Offse
     {
         // Never remove the record at the segment's last offset. Readers rely on it to reach the segment's end offset.
         bool isRemovable = record.HasKey && record.Offset.Next < end;
-        if (isRemovable
-            && (latest.IsSuperseded(record.Key, record.Offset) || (record.IsTombstone && areExpired && record.Offset < earlier?.End)))
+        if (isRemovable && (IsSuperseded(record) || (record.IsTombstone && areExpired && record.Offset < earlier?.End)))
         {
             Removed++;
             return false;
@@ -40,4 +39,7 @@ internal sealed class RecordSelector(KeyOffsetMap latest, Offset cleanEnd, Offse
         Retained++;
         return true;
     }
+
+    private bool IsSuperseded(in EntryView record) =>
+        !latest.IsKnownLatest(record.Offset) && latest.IsSuperseded(record.Key, record.Offset);
 }

@@ -51,4 +51,27 @@ public sealed class KeyOffsetMapTests
         map.Count.ShouldBe((int)Math.Min(keys, limit / 32));
         map.Bytes.ShouldBeInRange(32L * map.Count, expectedMax);
     }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1L << 40)]
+    public void IsKnownLatest_RandomKeysAndOffsetGaps_MarksTheLatestOffsetsWithinItsLimit(int seed, long first)
+    {
+        const int MaxKeys = 1_000;
+        System.Random random = new(seed);
+        KeyOffsetMap map = new(MaxKeys, seed);
+        Dictionary<int, long> latest = [];
+        for (long offset = first; offset < first + (5 * MaxKeys); offset += random.Next(1, 3))
+        {
+            int key = random.Next(2 * MaxKeys);
+            if (map.TrySet(BitConverter.GetBytes(key), new Offset(offset)))
+            {
+                latest[key] = offset;
+            }
+        }
+
+        Enumerable.Range(-10, 6 * MaxKeys).Select(delta => first + delta)
+            .Where(offset => offset >= 0 && map.IsKnownLatest(new Offset(offset)))
+            .ShouldBe(latest.Values.Where(offset => offset < first + (4 * MaxKeys)).Order());
+    }
 }
