@@ -27,6 +27,9 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
     /// <summary>Whether its journal files link a flush behind a write, as an io_uring does: the engine then takes that path.</summary>
     public bool LinksFlush { get; init; }
 
+    /// <summary>Whether a punched hole adds to the free space. By default it does not.</summary>
+    public bool FreesHoles { get; init; }
+
     /// <summary>Guards everything below this file system.</summary>
     internal Lock Gate { get; } = new();
 
@@ -279,7 +282,8 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         return other;
     }
 
-    private long FreeBytes() => capacityBytes - _directories.Values.Sum(directory => directory.Entries.Values.Sum(inode => inode.Length));
+    private long FreeBytes() => capacityBytes
+        - _directories.Values.Sum(directory => directory.Entries.Values.Sum(inode => inode.Length - (FreesHoles ? inode.HoleBytes : 0)));
 
     private SimInode? Find(string path) =>
         _directories.TryGetValue(Parent(path), out SimDirectory? folder)

@@ -15,12 +15,16 @@ internal sealed class SimInode(int sectorBytes)
     // The states since the last flush that are neither durable nor current, oldest first; null for none.
     private readonly Dictionary<int, List<byte[]?>?> _dirty = [];
     private readonly List<long> _supersededLengths = [];
+    private readonly HashSet<int> _holes = [];
     private List<byte[]?> _live = [];
     private List<byte[]?> _durable = [];
     private long _durableLength;
 
     /// <summary>Bytes that a reader finds.</summary>
     public long Length { get; private set; }
+
+    /// <summary>The size of the sectors that were deallocated and not written again. A crash resets it.</summary>
+    public long HoleBytes => (long)_holes.Count * sectorBytes;
 
     /// <summary>Sectors whose newest state is not durable.</summary>
     public int DirtySectors => _dirty.Count;
@@ -86,6 +90,11 @@ internal sealed class SimInode(int sectorBytes)
             (int sector, int at) = Locate(position);
             int count = (int)Math.Min(end - position, sectorBytes - at);
             Change(sector, count == sectorBytes ? null : Overlay(Sector(_live, sector), at, zeros.AsSpan(0, count)));
+            if (count == sectorBytes)
+            {
+                _ = _holes.Add(sector);
+            }
+
             position += count;
         }
     }
@@ -206,6 +215,7 @@ internal sealed class SimInode(int sectorBytes)
             superseded.Add(Sector(_live, sector));
         }
 
+        _ = _holes.Remove(sector);
         Store(_live, sector, next);
     }
 
