@@ -17,7 +17,7 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan
     /// <inheritdoc/>
     public override EngineWorker Create(string name, Func<bool> round)
     {
-        SimWorker worker = new(this, round);
+        SimWorker worker = new(this, round) { IsMaintenance = name == "walrus-tend" };
         _workers.Add(worker);
         return worker;
     }
@@ -30,6 +30,8 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan
         private bool _isStopping;
         private bool _hasEnded;
         private bool _isRunning;
+
+        public bool IsMaintenance { get; init; }
 
         public override void Start()
         {
@@ -44,6 +46,11 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan
             if (_isStarted && (isAwaited || isForOthersRound) && !_isRunning)
             {
                 Run(); // Whoever calls is going to wait for it, and there is no other thread.
+                if (all._atWork is { IsMaintenance: true } waiting)
+                {
+                    // With a full journal, the commit also needs the archiver, which has its own thread in production.
+                    _ = waiting.Pause(TimeSpan.Zero);
+                }
             }
             else
             {
