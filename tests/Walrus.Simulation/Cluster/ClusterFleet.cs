@@ -8,7 +8,7 @@ namespace Walrus.Simulation.Cluster;
 /// <param name="Steps">Pieces of work in all of them.</param>
 /// <param name="Acknowledged">Entries that were acknowledged.</param>
 /// <param name="HandedOut">Entries that shared cursors handed out.</param>
-/// <param name="Failures">What workers said of seeds that failed; begins with the seed.</param>
+/// <param name="Failures">A failed check begins with its seed. A hang or a crash does not.</param>
 internal sealed record FleetReport(int Seeds, long Steps, long Acknowledged, long HandedOut, IReadOnlyList<string> Failures)
 {
     public IReadOnlyList<int> CombinedSeeds { get; init; } = [];
@@ -39,12 +39,15 @@ internal sealed class ClusterFleet(string program)
         }
     }
 
-    /// <summary>Runs seeds from <paramref name="first"/> on until one has failed, all are run, or the token is cancelled.</summary>
+    /// <summary>The real time after which a seed counts as hung.</summary>
+    public TimeSpan SeedTimeout { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>Runs seeds until one fails or all have run. Cancellation waits for the seeds in progress, which may be hung.</summary>
     public async Task<FleetReport> RunAsync(int first, int seeds, string mistake, int workers, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await Task.WhenAll(Enumerable.Range(0, Math.Min(workers, seeds)).Select(worker => WorkAsync(
-            ["cluster-work", Text(first + worker), Text(seeds - worker), Text(workers), mistake], isLong: seeds >= LongSeedsMin, over)));
+        await Task.WhenAll(Enumerable.Range(0, Math.Min(workers, seeds))
+            .Select(worker => WorkAsync(first + worker, seeds - worker, workers, mistake, over)));
         return Report;
     }
 
@@ -60,28 +63,50 @@ internal sealed class ClusterFleet(string program)
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private async Task WorkAsync(IEnumerable<string> arguments, bool isLong, CancellationTokenSource over)
+    private async Task WorkAsync(int first, int seeds, int stride, string mistake, CancellationTokenSource over)
     {
-        using Process process = Start(arguments, isLong);
+        using Process process = Start(["cluster-work", Text(first), Text(seeds), Text(stride), mistake], isLong: seeds >= LongSeedsMin);
         Task<string> errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        await using CancellationTokenRegistration ending = over.Token.Register(() => End(process));
-        while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
+        for (int seed = first; seed < first + seeds; seed += stride)
         {
-            Take(line);
-        }
-
-        await process.WaitForExitAsync(CancellationToken.None);
-        if (process.ExitCode != 0 && !over.IsCancellationRequested)
-        {
-            if (await errors is { Length: > 0 } text)
+            if (await ReadResultAsync(seed, process, errors) is { } failure)
             {
                 lock (_gate)
                 {
-                    _failures.Add($"a worker died: {text}");
+                    _failures.Add(failure);
                 }
+
+                await over.CancelAsync();
             }
 
-            await over.CancelAsync();
+            if (over.IsCancellationRequested)
+            {
+                break;
+            }
+        }
+
+        End(process);
+        await process.WaitForExitAsync(CancellationToken.None);
+    }
+
+    /// <returns>The failure, or null if the seed passed.</returns>
+    private async Task<string?> ReadResultAsync(int seed, Process process, Task<string> errors)
+    {
+        try
+        {
+            string? line = await process.StandardOutput.ReadLineAsync().WaitAsync(SeedTimeout);
+            if (line?.Split(' ', 6) is not { Length: 6 } words)
+            {
+                End(process);
+                return $"The worker reported no result for seed {seed}. {line}{await errors}";
+            }
+
+            Count(words);
+            return words[5] == "ok" ? null : $"{seed} {words[5]}";
+        }
+        catch (TimeoutException)
+        {
+            return $"Seed {seed} did not finish within {SeedTimeout}.";
         }
     }
 
@@ -98,14 +123,8 @@ internal sealed class ClusterFleet(string program)
     }
 
     /// <summary>seed, steps, acknowledged, handed out, hash, "ok" or what went wrong.</summary>
-    private void Take(string line)
+    private void Count(string[] words)
     {
-        string[] words = line.Split(' ', 6);
-        if (words.Length < 6)
-        {
-            return; // The last line of a worker that was ended.
-        }
-
         lock (_gate)
         {
             _seeds++;
@@ -117,10 +136,6 @@ internal sealed class ClusterFleet(string program)
             _steps += long.Parse(words[1], CultureInfo.InvariantCulture);
             _acknowledged += long.Parse(words[2], CultureInfo.InvariantCulture);
             _handedOut += long.Parse(words[3], CultureInfo.InvariantCulture);
-            if (words[5] != "ok")
-            {
-                _failures.Add($"{words[0]} {words[5]}");
-            }
         }
     }
 
