@@ -19,6 +19,7 @@ internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IWorkload
     private readonly HashSet<long>[] _owned = [.. Enumerable.Range(0, Members).Select(static _ => new HashSet<long>())];
     private bool _isSettling;
     private bool _isStopped;
+    private bool _mayHaveLateJoin;
 
     public static bool Includes(int seed) => seed is >= FirstSeed and < FirstSeed + TransactionPlan.SeedCount;
 
@@ -39,10 +40,12 @@ internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IWorkload
     public async Task StopAsync()
     {
         _isSettling = true;
+
+        // A join that arrives after its member has left creates the member again, until its session expires.
         await world.UntilAsync(
             () => _owned.Sum(static owned => owned.Count) == Partitions && _owned.All(static owned => owned.Count is 1 or 2),
             "the group to spread its partitions evenly",
-            TimeSpan.FromSeconds(40));
+            TimeSpan.FromSeconds(40) + (_mayHaveLateJoin ? KafkaLimits.ConsumerSessionTimeout : TimeSpan.Zero));
         _isStopped = true;
     }
 
@@ -67,6 +70,7 @@ internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IWorkload
                 // As in Kafka, a delayed copy of a join request resets the member, and so fences it.
                 JsonObject response = await SendAsync();
                 mayRejoinLate ??= connection.Unanswered > unanswered;
+                _mayHaveLateJoin |= mayRejoinLate.Value;
                 if (mayRejoinLate.Value && response.Error() == KafkaError.FencedMemberEpoch)
                 {
                     break;
