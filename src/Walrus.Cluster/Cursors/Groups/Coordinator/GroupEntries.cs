@@ -85,10 +85,10 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
 
         PartitionRead read = kept.Read;
         Entry found = read.Entries[EntryOrder.Find(read.Entries, at)];
-        if (owner.Context.View.State.FindPartition(
-            new PartitionId(topic, partition))?.FindTruncation(found.Offset.Next, read.Newest) is not null)
+        PartitionMetadata? metadata = owner.Context.View.State.FindPartition(new PartitionId(topic, partition));
+        if (found.Offset < metadata?.Start || metadata?.FindTruncation(found.Offset.Next, read.Newest) is not null)
         {
-            Forget(partition); // A log truncation removed the record after it was cached.
+            Forget(partition); // The record was deleted or truncated after it was cached.
             return false;
         }
 
