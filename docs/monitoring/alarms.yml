@@ -80,6 +80,12 @@ groups:
         annotations:
           summary: 'A transaction on {{ $labels.instance }} has been open for {{ $value | humanizeDuration }}'
           description: 'Consumers of its partitions wait for it. Find it with `walrus-cli transactions list`, and abort it if its producer is stuck.'
+      - alert: WalrusDeadLettersFail
+        expr: 'rate(walrus_dead_letters_total{outcome="failed"}[2m]) > 0'
+        for: 5m
+        annotations:
+          summary: '{{ $labels.instance }} cannot write dead letters'
+          description: 'Nothing is dropped, but the queue stops at its lock limit. The log of that node names the group and the cause.'
       - alert: WalrusStateLimit
         expr: 'walrus_state_used_bytes > 0.6 * walrus_state_limit_bytes'
         for: 5m

@@ -87,7 +87,7 @@ public sealed partial class WalrusClient : IGroupRequests
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(RequestKind.Ack, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
-    /// <summary>Releases entries for immediate redelivery.</summary>
+    /// <summary>Releases entries for redelivery after the group's backoff, which is zero by default.</summary>
     /// <inheritdoc cref="AckAsync"/>
     public Task<SettledReceipts> ReleaseAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>

@@ -50,6 +50,8 @@ public sealed class GroupTests
         ValueTask<bool> moving = entries.MoveNextAsync();
         using FakePeer broker = await server.AcceptAsync();
 
+        (await broker.ReadAsync()).ShouldEndWith(" whole");
+        await broker.AnswerAsync("ERR " + GroupErrors.QueuesNeedLevel);
         (await broker.ReadAsync()).ShouldStartWith("RECEIVE ");
         await broker.AnswerAsync("OK 3\n0 0 1 first 1\na\n0 1 1 second 1\nb\n0 2 1 third 1\nc\n");
         (await broker.ReadAsync()).ShouldStartWith("READ logs 0 0 0 ");

@@ -38,6 +38,9 @@ public sealed class AdminRequestTests
         (RequestKind.MirrorTails, """{"topic":"a","id":3,"ends":{"0":7}}"""),
         (RequestKind.MirrorOffsets, """{"topic":"a","id":3,"group":"g","offsets":{"0":7}}"""),
         (RequestKind.PromoteMirror, """{"topic":"a","id":3,"end":7}"""),
+        (RequestKind.GroupConfigs, """{"group":"g"}"""),
+        (RequestKind.ConfigureGroup, """{"group":"g","configs":{"share.delivery.count.limit":"3"}}"""),
+        (RequestKind.RetryDeadLetters, """{"topic":"orders","group":"g","until":[4]}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

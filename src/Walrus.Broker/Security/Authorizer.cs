@@ -29,6 +29,9 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
             ResetOffsetsRequest reset => reset.Group,
             DeleteGroupRequest delete => delete.Group,
             DeleteOffsetsRequest delete => delete.Group,
+            GroupConfigsRequest configs => configs.Group,
+            ConfigureGroupRequest configure => configure.Group,
+            RetryDeadLettersRequest retry => retry.Group,
             _ => null,
         });
 
@@ -67,7 +70,12 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
             && right.GroupOperation != Operation.None
             && !session.May(table, right.GroupOperation, ResourceKind.Group, group!))
         {
-            rejected = $"use group {group}";
+            rejected = right.GroupOperation switch
+            {
+                Operation.AlterConfigs => $"configure group {group}",
+                Operation.DescribeConfigs => $"see the configs of group {group}",
+                _ => $"use group {group}",
+            };
         }
 
         return rejected is null ? null : Deny(session, rejected);

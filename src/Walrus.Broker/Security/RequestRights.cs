@@ -37,6 +37,12 @@ internal readonly record struct RequestRight(
         [RequestKind.Ack] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
         [RequestKind.Release] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
         [RequestKind.Extend] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.Reject] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.GroupConfigs] =
+            new(Operation.Describe, ResourceKind.Topic, "describe", Operation.DescribeConfigs) { IsTopicOptional = true },
+        [RequestKind.ConfigureGroup] =
+            new(Operation.Describe, ResourceKind.Topic, "describe", Operation.AlterConfigs) { IsTopicOptional = true },
+        [RequestKind.RetryDeadLetters] = new(Operation.Write, ResourceKind.Topic, "write to", Operation.Read),
         [RequestKind.Seek] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
         [RequestKind.Group] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Describe),
         [RequestKind.Forget] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Delete),

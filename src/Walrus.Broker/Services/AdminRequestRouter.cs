@@ -57,6 +57,11 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             RecordDeletionRequest delete =>
                 Encode(await services.RecordDeletion.DeleteAsync(topic, delete), ProtocolJson.Default.OffsetsDocument),
             RotateSecretRequest => Encode(await services.Secret.RotateAsync(), ProtocolJson.Default.SecretRotationDocument),
+            GroupConfigsRequest get => Encode(await services.Queues.Configs.FindAsync(get.Group)),
+            ConfigureGroupRequest set => Encode(await ConfigureAsync(session, set)),
+            RetryDeadLettersRequest retry => Encode(
+                await services.Queues.Retries.RetryAsync(topic, retry, letters => authorizer.Authorize(session, RequestKind.Read, letters)),
+                ProtocolJson.Default.DeadLetterRetryDocument),
             MirrorRequest mirror => await services.Mirrors.ExecuteAsync(mirror),
             _ => throw new UnreachableException(),
         };
@@ -69,6 +74,12 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
 
         SchemaAdmin Schemas() => new(services.Schemas, new SchemaAccess(authorizer, session));
     }
+
+    private async ValueTask<Result<QueueSettings>> ConfigureAsync(ClientSession session, ConfigureGroupRequest request) =>
+        TopicName.TryParse(QueueConfigService.DeadLetterTopicIn(request.Configs), out TopicName letters)
+        && authorizer.Authorize(session, RequestKind.Put, letters) is { } denied
+            ? denied
+            : await services.Queues.Configs.ChangeAsync(request.Group, request.Configs);
 
     private async ValueTask<Result<OffsetsDocument>> CompactAsync(TopicName name)
     {
@@ -88,4 +99,7 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
 
     private static Result<byte[]> Encode<T>(Result<T> result, JsonTypeInfo<T> type) =>
         result.Error is null ? JsonSerializer.SerializeToUtf8Bytes(result.Value, type) : Encode(result.Error);
+
+    private static Result<byte[]> Encode(Result<QueueSettings> result) =>
+        Encode(result.Map(static settings => new GroupConfigsDocument(settings.Configs)), ProtocolJson.Default.GroupConfigsDocument);
 }

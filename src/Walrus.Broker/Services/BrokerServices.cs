@@ -21,7 +21,7 @@ internal sealed class BrokerServices
         RecordDeletion = new RecordDeletionService(Offsets, Log.Topics);
         Blockers = new BlockingTransactions(Log, Transactions, kafka);
         Sizes = data.Contents;
-        Groups = new GroupAdminService(lookup, data.Groups, data.Ends, data.Committed);
+        Queues = new QueueServices(view, Log, data, time, node.Logging);
         ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync, data.Budgets);
@@ -37,7 +37,8 @@ internal sealed class BrokerServices
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
         BackupCuts = new BackupCutService(view, Log, data.Transactions.SendAsync, data.CompactionPause, time);
-        Restore = new RestoreService(view, lookup, Log.Topics, data, kafkaGroups, new AdoptionService(view, Log, data.Tiering?.Ownership));
+        Restore = new RestoreService(
+            view, lookup, Log.Topics, data, kafkaGroups, Queues.Configs, new AdoptionService(view, Log, data.Tiering?.Ownership));
         data.Tiering?.Manifests.Describe = new TierManifestSource(view, lookup, Backup, time).DescribeAsync;
         Mirrors = new MirrorService(view, Log, data, kafkaGroups);
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
@@ -55,7 +56,9 @@ internal sealed class BrokerServices
 
     public SegmentContents Sizes { get; }
 
-    public GroupAdminService Groups { get; }
+    public QueueServices Queues { get; }
+
+    public GroupAdminService Groups => Queues.Admin;
 
     public ConsumerGroupService ConsumerGroups { get; }
 

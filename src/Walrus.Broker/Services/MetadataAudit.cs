@@ -47,6 +47,8 @@ internal static class MetadataAudit
             RaiseLevel raise => raise.Level == state.Level ? null : $"raised the format level: {state.Level} -> {raise.Level}",
             DrainNode drain => DescribeNode("changed", drain.Node, drain.IsDraining ? NodeStatus.Draining : NodeStatus.Alive),
             RemoveNode remove => DescribeNode(remove.IsForced ? "forcibly removed" : "removed", remove.Node, NodeStatus.Removed),
+            ConfigureQueue queue =>
+                Join($"configured group {queue.Group}", Differences(ConfigsOf(state.Queues.Of(queue.Group)), ConfigsOf(queue.Settings))),
             RotateSecret rotate => $"started rotation {rotate.Generation} of the cluster secret",
             _ => $"changed the metadata: {command.GetType().Name}",
         };
@@ -138,4 +140,7 @@ internal static class MetadataAudit
     ];
 
     private static string? Join(string action, string? values) => string.IsNullOrEmpty(values) ? null : $"{action}: {values}";
+
+    private static IEnumerable<(string, string?)> ConfigsOf(QueueSettings queue) =>
+        queue.Configs.Select(static config => (config.Key, (string?)config.Value));
 }

@@ -33,6 +33,8 @@ internal sealed class ConsumerProbe
             "walrus.topic.records", Records, "{entries}", "Records committed while this node led their partition, by topic.");
         meter.CreateObservableGauge(
             "walrus.group.lag", Lags, "{entries}", "Consumer lag in records, by group and topic, reported by the group's coordinator.");
+        meter.CreateObservableCounter(
+            "walrus.dead.letters", DeadLetters, "{entries}", "Rejected and exhausted records of work queues, by outcome.");
         meter.CreateObservableGauge(
             "walrus.transaction.oldest.age", OldestAge, "s", "Age of the oldest unfinished transaction that this node coordinates, or 0.");
     }
@@ -44,6 +46,14 @@ internal sealed class ConsumerProbe
         {
             return _refreshing = _refreshing.IsCompleted ? LookAsync() : _refreshing;
         }
+    }
+
+    private IEnumerable<Measurement<long>> DeadLetters()
+    {
+        DeadLetterCounts counts = _cluster.Part?.Data.DeadLetters ?? new();
+        return [Of("written", counts.Written), Of("dropped", counts.Dropped), Of("failed", counts.Failed)];
+
+        static Measurement<long> Of(string outcome, long count) => new(count, KeyValuePair.Create<string, object?>("outcome", outcome));
     }
 
     private double OldestAge()

@@ -43,18 +43,21 @@ internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider tim
         }
 
         var positions = PositionsDocument.Concat(shards);
+
+        // The first shard has the queue configs. Kafka groups are read again at the cut.
+        var native = positions with { KafkaGroups = [], GroupConfigs = shards.FirstOrDefault()?.GroupConfigs };
         return cluster.Level >= FormatLevel.Three.Value
-            ? await retrying.RetryAsync(client => ReadAtomicAsync(client, cluster, positions, cancellationToken), cancellationToken)
+            ? await retrying.RetryAsync(client => ReadAtomicAsync(client, cluster, native, cancellationToken), cancellationToken)
             : await ReadByTopicAsync(positions, cancellationToken);
     }
 
     /// <summary>A failed request restarts the whole method, because the group log may no longer reach back to the cut.</summary>
     private async Task<ClusterCut> ReadAtomicAsync(
-        WalrusClient client, SavedClusterDocument before, PositionsDocument earlier, CancellationToken cancellationToken)
+        WalrusClient client, SavedClusterDocument before, PositionsDocument native, CancellationToken cancellationToken)
     {
         var began = time.GetUtcNow();
         var cut = await client.BackupCutAsync(cancellationToken);
-        List<PositionsDocument> shards = [new(earlier.Cursors, earlier.Groups, [])];
+        List<PositionsDocument> shards = [native];
         foreach (var (partition, end) in cut.GroupLogEnds.Index())
         {
             shards.Add(await client.BackupOffsetsAsync(new BackupOffsetsRequest(partition, end), cancellationToken));

@@ -91,14 +91,15 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             await SendAsync(new RestorePatch { Topic = settings }, cancellationToken);
         }
 
+        // A queue needs its dead-letter topic before it gets the records that await their dead letters.
+        foreach (var configs in (request.Topics is null ? request.Backup.Positions.GroupConfigs ?? [] : []).Chunk(PositionsAtOnce))
+        {
+            await SendAsync(new RestorePatch { Positions = new([], [], []) { GroupConfigs = configs } }, cancellationToken);
+        }
+
         await PlaceAsync(request, topics, cancellationToken);
         if (request.Topics is null)
         {
-            foreach (var configs in (request.Backup.Positions.GroupConfigs ?? []).Chunk(PositionsAtOnce))
-            {
-                await SendAsync(new RestorePatch { Positions = new([], [], []) { GroupConfigs = configs } }, cancellationToken);
-            }
-
             await RestoreClusterAsync(request.Backup.Cluster, cancellationToken);
         }
     }
@@ -214,8 +215,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             var position = Bounded(byId[group.Id], group.Partition, group.Position, $"group {group.Group}");
             long[] done =
                 [.. group.Done.Chunk(2).Where(range => range[0] < end).SelectMany(range => new[] { range[0], Math.Min(range[1], end) })];
-            await PutAsync(
-                new PositionsDocument([], [group with { Topic = NameOf(byId[group.Id], request), Position = position, Done = done }], []));
+            var restored = WithQueueState(group, request, end) with { Topic = NameOf(byId[group.Id], request) };
+            await PutAsync(new PositionsDocument([], [restored with { Position = position, Done = done }], []));
         }
 
         foreach (var group in positions.KafkaGroups.Where(item => byId.ContainsKey(item.Id))
@@ -303,4 +304,9 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     /// <param name="Begun">The state that an interrupted restore left.</param>
     /// <param name="IsUnused">True if the topic never had an entry and can be replaced.</param>
     private readonly record struct Present(TopicState? Begun, bool IsUnused);
+
+    /// <summary>A restore of single topics has no group configs. Failed records are then delivered again, instead of dropped.</summary>
+    private static SavedGroupDocument WithQueueState(SavedGroupDocument group, RestoreRequest request, long end) => request.Topics is null
+        ? group with { Failures = group.Failures?.Chunk(3).Where(triple => triple[0] < end).SelectMany(triple => triple).ToArray() }
+        : group with { Failures = null, IsShareGroup = false };
 }

@@ -35,6 +35,7 @@ internal static class GroupsCommand
         return new Command("groups", "Manage consumer groups")
         {
             list, describe, CreateReset(runner), CreateSeek(runner), delete, CreateDeleteOffsets(runner), CreateRetry(runner),
+            QueueCommands.CreateConfig(runner),
         };
     }
 
@@ -301,14 +302,17 @@ internal static class GroupsCommand
     private static Command CreateRetry(CommandRunner runner)
     {
         var (topic, group) = (Arguments.Topic(), Arguments.Group());
-        var letters = new Option<string?>("--from") { Description = "Dead-letter topic (default: TOPIC.GROUP.dead)", HelpName = "TOPIC" };
+        var letters = new Option<string?>("--from")
+        {
+            Description = "A hosted consumer's dead-letter topic (default: the group's configured one, or TOPIC.GROUP.dead)",
+            HelpName = "TOPIC",
+        };
         var retry = new Command(
             "retry",
-            "Republish a native group's dead letters to the topic. Other groups' hosted consumers skip them") { topic, group, letters };
-        runner.BindConnected(retry, (session, result, cancellationToken) => RetryAsync(
-            session,
-            result.GetValue(letters) ?? $"{result.GetRequiredValue(topic)}.{result.GetRequiredValue(group)}.dead",
-            cancellationToken));
+            "Republish a group's dead letters to the topic. Other groups' hosted consumers skip them") { topic, group, letters };
+        runner.BindConnected(retry, (session, result, cancellationToken) => result.GetValue(letters) is { } from
+            ? QueueCommands.RetryFromAsync(session, from, cancellationToken)
+            : QueueCommands.RetryAsync(session, result.GetRequiredValue(topic), result.GetRequiredValue(group), cancellationToken));
         return retry;
     }
 

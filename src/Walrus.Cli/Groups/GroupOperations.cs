@@ -152,6 +152,20 @@ internal sealed class GroupOperations(CommandSession session)
         }
     }
 
+    /// <summary>Whether the broker writes the group's dead letters. False for a user who could not retry those.</summary>
+    public async Task<bool> HasDeadLetterTopicAsync(string topic, string group, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var groups = await session.Client.DescribeGroupAsync(group, topic, cancellationToken);
+            return groups.Any(static found => found.Queue is { HasDeadLetterTopic: true });
+        }
+        catch (ServerErrorException failure) when (failure.Code is ServerErrorCode.UnknownCommand or ServerErrorCode.AccessDenied)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Warns a native consumer whose group has the name of a Kafka group.</summary>
     public async Task WarnIfKafkaGroupAsync(string topic, string group, CancellationToken cancellationToken)
     {

@@ -24,7 +24,8 @@ internal static class GroupTables
         }
 
         var title = $"[bold]group[/] [cyan]{group.Group.EscapeMarkup()}[/] of topic [cyan]{group.Topic.EscapeMarkup()}[/], "
-            + $"{Quantity.Count(group.Partitions.Sum(partition => partition.Lag))} behind";
+            + $"{Quantity.Count(group.Partitions.Sum(partition => partition.Lag))} behind"
+            + DescribeRetries(group.Partitions.Sum(static at => at.Retrying), group.Partitions.Sum(static at => at.Archiving));
         return $"{render.Markup(title)}\n{render.Render(table)}";
     }
 
@@ -63,6 +64,9 @@ internal static class GroupTables
         [
             NameOf(group.Kind), group.State, group.Assignor is null ? null : $"assignor {group.Assignor}",
             DescribeLag(group),
+            group.Queue is { } queue
+                ? $"{Quantity.Count(queue.InFlight)} in flight{DescribeRetries(queue.Retrying, queue.Archiving)}"
+                : null,
         ];
         var title = $"[bold]group[/] [cyan]{Text(group.Group)}[/]: {Text(string.Join(", ", facts.OfType<string>()))}";
         return $"{render.Markup(title)}\n{(group.Members.Count > 0 ? render.Render(members) + "\n" : "")}{render.Render(offsets)}";
@@ -119,6 +123,10 @@ internal static class GroupTables
     public static string Text(string? text) => string.IsNullOrEmpty(text) ? "-" : Printable(text).EscapeMarkup();
 
     public static string Printable(string text) => string.Concat(text.Select(static letter => char.IsControl(letter) ? '\uFFFD' : letter));
+
+    private static string DescribeRetries(int retrying, int archiving) =>
+        (retrying > 0 ? $", {Quantity.Count(retrying)} awaiting a retry" : "")
+        + (archiving > 0 ? $", {Quantity.Count(archiving)} awaiting their dead letter" : "");
 
     private static string DescribeLag(GroupDetailDocument group)
     {

@@ -26,6 +26,8 @@ internal static class ShellGroups
                 GroupsCommand.SettleAsync(session, session.Client.AckAsync(topic, group, [.. words.Skip(1)], cancellationToken)),
             ShellVerb.Release =>
                 GroupsCommand.SettleAsync(session, session.Client.ReleaseAsync(topic, group, [.. words.Skip(1)], cancellationToken)),
+            ShellVerb.Reject =>
+                GroupsCommand.SettleAsync(session, session.Client.RejectAsync(topic, group, [.. words.Skip(1)], cancellationToken)),
             ShellVerb.Extend => GroupsCommand.SettleAsync(
                 session,
                 session.Client.ExtendAsync(

@@ -43,6 +43,8 @@ internal enum ShellVerb
 
     Release,
 
+    Reject,
+
     Extend,
 
     Seek,

@@ -10,7 +10,7 @@ internal static class ShellVerbs
 {
     /// <summary>False for destructive commands, which are never suggested as the correction of a typo.</summary>
     public static bool IsHarmless(string word) =>
-        word.ToUpperInvariant() is not ("TRIM" or "DELETE" or "DELETE-OFFSETS" or "REMOVE" or "FORGET");
+        word.ToUpperInvariant() is not ("TRIM" or "DELETE" or "DELETE-OFFSETS" or "REMOVE" or "FORGET" or "REJECT");
 
     /// <summary>All commands, in help order.</summary>
     public static IReadOnlyList<ShellVerbInfo> All { get; } =
@@ -106,6 +106,13 @@ internal static class ShellVerbs
             "RELEASE <topic> <group> <receipt>...",
             "release received records for redelivery",
             "RELEASE logs billing 0.17.1.5",
+            TakesTopic: true),
+        new(
+            ShellVerb.Reject,
+            "REJECT",
+            "REJECT <topic> <group> <receipt>...",
+            "send received records to the dead letters",
+            "REJECT logs billing 0.17.1.5",
             TakesTopic: true),
         new(
             ShellVerb.Extend,

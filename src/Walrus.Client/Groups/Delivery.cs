@@ -42,7 +42,7 @@ public sealed class Delivery
     public long Offset => Entry.Offset;
 
     /// <summary>
-    /// How many times the entry has been delivered, starting at 1. The count restarts when the group's coordinator changes.
+    /// How many times the entry has been delivered, starting at 1. Without queue configs, it restarts when the coordinator changes.
     /// </summary>
     public int Count => Entry.Count;
 
@@ -57,11 +57,19 @@ public sealed class Delivery
     public async Task<bool> AckAsync(CancellationToken cancellationToken = default) =>
         (await _client.AckAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
-    /// <summary>Releases the entry for immediate redelivery. Returns false if this consumer no longer holds it.</summary>
+    /// <summary>Releases the entry for redelivery after the group's backoff. Returns false if this consumer no longer holds it.</summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
     /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
         (await _client.ReleaseAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
+
+    /// <summary>
+    /// Sends the entry to the group's dead-letter topic, or drops it if there is none. Returns false if it has already been redelivered.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
+    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 3. A retry is safe.</exception>
+    public async Task<bool> RejectAsync(CancellationToken cancellationToken = default) =>
+        (await _client.RejectAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
     /// <summary>Resets the visibility timeout to <paramref name="visibility"/> from now. Returns false if it has already expired.</summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>

@@ -2,7 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>Loads the keys, headers and timestamps that TAKE and RECEIVE responses omit.</summary>
+/// <summary>Loads the keys, headers and timestamps that TAKE and RECEIVE responses omit below format level 3.</summary>
 internal static class FullEntryLoader
 {
     private const int OverheadBytesExpected = 512; // Estimated size of an entry's key, headers and batch header.

@@ -13,6 +13,7 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
     private readonly PollDelay _pause = new(settings.TimeProvider, PauseMin, PauseMax);
+    private bool _brokerSendsWhole = options.IsWhole;
 
     public async IAsyncEnumerable<Delivery> ConsumeAsync(
         string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -31,14 +32,8 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 long asked = settings.TimeProvider.GetTimestamp();
-                IReadOnlyList<DeliveredEntry> batch = await PersistAsync(
-                    receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken).ConfigureAwait(false);
-                EntryData?[]? whole = options.IsWhole && batch.Count > 0
-                    ? await PersistAsync(
-                        receiving,
-                        () => FullEntryLoader.ReadAsync(receiving, new TopicName(topic), batch, asking),
-                        cancellationToken).ConfigureAwait(false)
-                    : null;
+                (IReadOnlyList<DeliveredEntry> batch, EntryData?[]? whole) =
+                    await ReadAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
                 int handedOut = 0;
                 try
                 {
@@ -86,6 +81,36 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
     /// </summary>
     private static bool MayPass(WalrusException failure, RequestKind kind) =>
         failure.IsTransient || (kind == RequestKind.Receive && failure is OutcomeUnknownException);
+
+    private async Task<(IReadOnlyList<DeliveredEntry> Batch, EntryData?[]? Whole)> ReadAsync(
+        IGroupRequests receiving, string topic, GroupRequest request, CancellationToken asking, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<DeliveredEntry> batch;
+        try
+        {
+            request = request with { IsWhole = _brokerSendsWhole };
+            batch = await PersistAsync(receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (ServerErrorException older) when (request.IsWhole && older.Code == ServerErrorCode.InvalidRequest)
+        {
+            _brokerSendsWhole = false;
+            return await ReadAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (request.IsWhole)
+        {
+            EntryData[] records = [.. batch.Select(static entry => RecordBatchReader.TryRead(entry.Payload) is [var record]
+                ? EntryData.Of(record)
+                : throw new ProtocolViolationException($"The broker's record at offset {entry.Offset} is malformed."))];
+            return ([.. batch.Zip(records, static (entry, record) => entry with { Payload = record.Value.GetValueOrDefault() })], records);
+        }
+
+        return (batch, options.IsWhole && batch.Count > 0
+            ? await PersistAsync(receiving, () => FullEntryLoader.ReadAsync(receiving, new(topic), batch, asking), cancellationToken)
+                .ConfigureAwait(false)
+            : null);
+    }
 
     /// <summary>Retries transient failures, switching servers between attempts.</summary>
     private async Task<T> PersistAsync<T>(IGroupRequests receiving, Func<Task<T>> ask, CancellationToken cancellationToken)

@@ -16,8 +16,8 @@ public sealed record GroupOptions
     public int? BatchEntries { get; init; }
 
     /// <summary>
-    /// Whether to also load keys, headers and timestamps into <see cref="Delivery.Data"/>. This costs a second request per batch. An entry
-    /// that retention deletes between the two requests is skipped. Version 0.1 brokers return only values.
+    /// Whether to also load keys, headers and timestamps into <see cref="Delivery.Data"/>. Below format level 3, this costs a second
+    /// request, and an entry that retention deletes between the two is skipped. Version 0.1 brokers return only values.
     /// </summary>
     public bool IsWhole { get; init; }
 

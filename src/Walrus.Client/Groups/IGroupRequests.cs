@@ -19,6 +19,9 @@ internal interface IGroupRequests : IReadRequests, IAsyncDisposable
     Task<SettledReceipts> ReleaseAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default);
 
+    Task<SettledReceipts> RejectAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default);
+
     Task<SettledReceipts> ExtendAsync(
         string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken = default);
 }

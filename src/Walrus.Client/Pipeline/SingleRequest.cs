@@ -218,7 +218,8 @@ internal sealed class SingleRequest :
                 break;
             case RequestKind.Produce when !BorrowedFrame.IsEmpty:
                 break;
-            case RequestKind.Produce or RequestKind.Append or RequestKind.SetAccess or RequestKind.Save or >= RequestKind.Restore:
+            case RequestKind.Produce or RequestKind.Append or RequestKind.SetAccess or RequestKind.Save
+                or (>= RequestKind.Restore and not RequestKind.Reject):
                 _payload.Span.CopyTo(output.GetSpan(_payload.Length));
                 output.Advance(_payload.Length);
                 break;
@@ -248,7 +249,7 @@ internal sealed class SingleRequest :
             case RequestKind.Topics:
                 RequestWriter.WriteTopics(output);
                 break;
-            case >= RequestKind.Take and <= RequestKind.Forget:
+            case (>= RequestKind.Take and <= RequestKind.Forget) or RequestKind.Reject:
                 RequestWriter.WriteGroup(output, Kind, Topic, _group!);
                 break;
             default:

@@ -51,6 +51,10 @@ internal sealed class CursorHost : IAsyncDisposable
     /// <summary>The native groups that this node coordinates, unordered.</summary>
     public IEnumerable<GroupProgressSummary> Groups => _owners.Serving.SelectMany(static owner => owner.DescribeGroups());
 
+    /// <summary>Connects the services that work queues need. Until then, dead letters stay pending.</summary>
+    public void ServeQueues(Func<Task<bool>> catchUp, DeadLetterSink deadLetters) =>
+        (_context.CatchUp, _context.DeadLetters) = (catchUp, deadLetters);
+
     /// <summary>Stops all coordinators. In-flight writes may still commit.</summary>
     public ValueTask DisposeAsync() => _owners.DisposeAsync();
 

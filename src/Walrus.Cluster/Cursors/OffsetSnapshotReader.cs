@@ -11,7 +11,10 @@ public readonly record struct CursorOffset(PartitionId Partition, CursorName Nam
 /// <paramref name="Done"/>.
 /// </summary>
 public readonly record struct GroupAcknowledgements(
-    PartitionId Partition, CursorName Name, Offset Position, ImmutableArray<OffsetRange> Done);
+    PartitionId Partition, CursorName Name, Offset Position, ImmutableArray<OffsetRange> Done)
+{
+    internal ImmutableArray<FailedDelivery> Failures { get; init; } = [];
+}
 
 /// <summary>Reads the committed positions of all cursors and native groups, for backups.</summary>
 public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, IClusterView view)
@@ -70,7 +73,10 @@ public sealed class OffsetSnapshotReader(CoordinatorStateReader survey, ICluster
             partition,
             item.Key.Name,
             Offset.Min(part.Position, end),
-            [.. part.Ranges.Where(range => range.From < end).Select(range => range with { To = Offset.Min(range.To, end) })]);
+            [.. part.Ranges.Where(range => range.From < end).Select(range => range with { To = Offset.Min(range.To, end) })])
+        {
+            Failures = item.Failures.RemoveAll(one => Still(state.FindPartition(partition), one.Offset.Next, part.Newest) <= one.Offset),
+        };
     }
 
     /// <summary>

@@ -51,7 +51,10 @@ public static class RolloverPolicy
             RolloverReason? reason = urgent
                 ?? (tidied < Limits.TidyRolloversPerLookMax ? Tidy(state, own.Node, (facts, segment), settings, placement) : null);
             bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // Only a size limit was reached.
+
+            // The Java share consumer fails its pending acknowledgements when a leader changes.
             bool keepsLeader = reason == RolloverReason.Zones
+                || (isLong && state.Queues.HasShareGroup(facts.Partition.Topic))
                 || (isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true }));
             SegmentAssignment? next = reason switch
             {

@@ -22,7 +22,14 @@ internal sealed class GroupEntry
     /// <summary>The state of a KIP-848 group. Null if the group uses the classic protocol.</summary>
     public ConsumerGroup? Consumer { get; set; }
 
-    public IGroupMembership Members => Consumer ?? (IGroupMembership)Group;
+    /// <summary>Null unless the group is a share group.</summary>
+    public ShareGroup? Share { get; set; }
+
+    /// <summary>False for a group that has only configs.</summary>
+    public bool HasType => Members != Group || Group.ProtocolType.Length > 0 || Group.NextDeadline is not null
+        || _positions.Count > 0 || Transactions is not null;
+
+    public IGroupMembership Members => Share ?? Consumer ?? (IGroupMembership)Group;
 
     public GroupSettings Settings { get; set; }
 

@@ -31,6 +31,8 @@ internal static class GroupMemory
         member.Subscription.Topics.Concat([member.Id, member.InstanceId, member.Rack, member.Client.ClientId, member.Subscription.Pattern]),
         member.Classic?.Protocols ?? []);
 
+    public static long Of(ShareMember member) => OfMember(member.Topics.Concat([member.Id, member.Rack, member.Client.ClientId]), []);
+
     public static long OfMember(IEnumerable<string?> texts, IReadOnlyList<GroupProtocol> protocols) => Math.Max(
         MemberBytesMin,
         MemberFixedBytes + texts.Sum(StateSizes.Of)

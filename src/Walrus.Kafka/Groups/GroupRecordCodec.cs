@@ -17,6 +17,7 @@ public static class GroupRecordCodec
     private const byte GroupConfiguredKind = 8;
     private const byte TimePassedKind = 9;
     private const byte GroupIdleKind = 10;
+    private const byte ShareGroupChangedKind = 11;
 
     /// <summary>Encodes a record.</summary>
     public static byte[] Encode(GroupRecord record)
@@ -34,6 +35,7 @@ public static class GroupRecordCodec
             GroupConfigured => GroupConfiguredKind,
             GroupTimePassed => TimePassedKind,
             GroupIdle => GroupIdleKind,
+            ShareGroupChanged => ShareGroupChangedKind,
             _ => GroupForgottenKind,
         }));
         to.Int8((sbyte)Version);
@@ -60,6 +62,11 @@ public static class GroupRecordCodec
                 to.Int32(changed.Epoch);
                 to.Values(changed.Removed, static (at, id) => at.Text(id));
                 to.Values(changed.Members, ConsumerMemberCodec.Write);
+                break;
+            case ShareGroupChanged changed:
+                to.Int32(changed.Epoch);
+                to.Values(changed.Removed, static (at, id) => at.Text(id));
+                to.Values(changed.Members, WriteShareMember);
                 break;
             case GroupConfigured configured:
                 to.Int32(configured.Settings.SessionTimeoutMs);
@@ -101,6 +108,8 @@ public static class GroupRecordCodec
             (sbyte)GroupForgottenKind => new GroupForgotten(group),
             (sbyte)ConsumerGroupChangedKind => new ConsumerGroupChanged(
                 group, from.Int32(), from.Values(static (ref KafkaReader at) => at.Text()), from.Values(ConsumerMemberCodec.Read)),
+            (sbyte)ShareGroupChangedKind =>
+                new ShareGroupChanged(group, from.Int32(), from.Values(static (ref at) => at.Text()), from.Values(ReadShareMember)),
             (sbyte)GroupConfiguredKind => new GroupConfigured(group, new GroupSettings(from.Int32(), from.Int32())),
             (sbyte)TimePassedKind => new GroupTimePassed(IdleClock.ReadDuration(ref from)),
             (sbyte)GroupIdleKind => new GroupIdle(group, IdleClock.ReadDuration(ref from), from.Values(ReadIdleTopic)),
@@ -142,6 +151,19 @@ public static class GroupRecordCodec
             Time(ref at),
             at.Bytes().ToArray(),
             at.Bytes().ToArray())));
+
+    private static void WriteShareMember(KafkaWriter to, ShareMember member)
+    {
+        to.Text(member.Id);
+        to.Int32(member.Epoch);
+        to.Text(member.Rack);
+        to.Text(member.Client.ClientId);
+        to.Text(member.Client.Host);
+        to.Values(member.Topics, static (at, topic) => at.Text(topic));
+    }
+
+    private static ShareMember ReadShareMember(ref KafkaReader from) =>
+        new(from.Text(), from.Int32(), from.NullableText(), new(from.Text(), from.Text()), from.Values(static (ref at) => at.Text()));
 
     private static TimeSpan Time(ref KafkaReader from)
     {

@@ -36,6 +36,11 @@ public sealed partial class GroupTable
     public ConsumerGroupHeartbeatResponse Heartbeat(
         ConsumerGroupHeartbeatRequest request, GroupClient client, GroupPrincipal? principal, TimeSpan now, CoordinatorEffects effects)
     {
+        if (IsShareGroup(request.Group))
+        {
+            return new(KafkaError.GroupIdNotFound, $"group {request.Group} is a share group: use another group ID");
+        }
+
         GroupEntry? entry = _groups.GetValueOrDefault(request.Group);
         if (entry?.Consumer is null)
         {

@@ -14,6 +14,7 @@ public sealed partial class GroupTable
             : request.SessionTimeout < KafkaLimits.SessionTimeoutMin || request.SessionTimeout > KafkaLimits.SessionTimeoutMax
                 ? KafkaError.InvalidSessionTimeout
             : request.ProtocolType.Length == 0 || request.Protocols.Count == 0 ? KafkaError.InconsistentGroupProtocol
+            : IsShareGroup(request.Group) ? KafkaError.InconsistentGroupProtocol
             : request.Protocols.Sum(protocol => (long)protocol.Metadata.Length) > KafkaLimits.MemberBytesMax ? KafkaError.InvalidRequest
             : request.Protocols.Count > KafkaLimits.MemberProtocolsMax ? KafkaError.InvalidRequest
             : request.MemberId.Length > 0 && !_groups.ContainsKey(request.Group) ? KafkaError.UnknownMemberId
@@ -177,6 +178,11 @@ public sealed partial class GroupTable
     /// <summary>Describes a group. An unknown group has the state <c>Dead</c>.</summary>
     public DescribedGroup Describe(string group, int rights)
     {
+        if (IsShareGroup(group))
+        {
+            return DescribeShareAsClassic(group, rights);
+        }
+
         if (!_groups.TryGetValue(group, out GroupEntry? entry))
         {
             return new DescribedGroup(KafkaError.None, group, "Dead", "", "", [], rights);
@@ -207,8 +213,9 @@ public sealed partial class GroupTable
 
     /// <summary>Lists this coordinator's groups.</summary>
     public IEnumerable<ListedGroup> List() =>
-        _groups.Values.Select(static entry => entry.Consumer is { } consumers
+        _groups.Values.Select(entry => entry.Consumer is { } consumers
             ? new ListedGroup(entry.Name, ConsumerProtocol.Type, consumers.State) { IsClassic = false }
+            : IsShareGroup(entry.Name) ? new ListedGroup(entry.Name, ShareType, ShareStateOf(entry.Name)) { IsClassic = false }
             : new ListedGroup(entry.Name, entry.Group.ProtocolType, entry.Group.Phase.ToString()));
 
     /// <summary>
@@ -217,7 +224,8 @@ public sealed partial class GroupTable
     /// </summary>
     private KafkaError RejectUnknownGroup(
         string group, in MemberReference member, IReadOnlyList<KeyValuePair<PositionKey, GroupPosition>> positions) =>
-        _groups.ContainsKey(group) ? KafkaError.None
+        IsShareGroup(group) ? KafkaError.GroupIdNotFound
+        : _groups.ContainsKey(group) ? KafkaError.None
         : member.Generation >= 0 ? KafkaError.IllegalGeneration
         : _groups.Count >= KafkaLimits.GroupsPerCoordinatorMax ? KafkaError.InvalidGroupId
         : !HasRoomFor(group, positions.Sum(static position => GroupMemory.Of(position.Value))) ? KafkaError.PolicyViolation

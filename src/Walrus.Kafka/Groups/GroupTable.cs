@@ -85,6 +85,19 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
                 continue;
             }
 
+            if (record is ShareGroupChanged share)
+            {
+                long bytes = share.Members.Sum(GroupMemory.Of);
+                yield return share with { Members = [] };
+                foreach (ShareMember member in bytes <= budget ? share.Members : [])
+                {
+                    yield return share with { Members = [member] };
+                }
+
+                budget -= bytes <= budget ? bytes : 0;
+                continue;
+            }
+
             GroupStored? group = (record as GroupStored)?.Within(Math.Min(budget, KafkaLimits.GroupRecordBytesMax));
             budget -= group?.MemberBytes() ?? 0;
             yield return group ?? record;
@@ -105,7 +118,8 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
         foreach ((string name, GroupEntry entry) in _groups)
         {
             yield return entry.Consumer is { } consumers
-                ? new ConsumerGroupChanged(name, consumers.Epoch, [], [.. consumers.Members]) : entry.Group.Stored;
+                ? new ConsumerGroupChanged(name, consumers.Epoch, [], [.. consumers.Members])
+                : entry.Share?.Stored ?? (GroupRecord)entry.Group.Stored;
             if (entry.Settings != default)
             {
                 yield return new GroupConfigured(name, entry.Settings);
@@ -201,6 +215,9 @@ public sealed partial class GroupTable(TimeSpan firstDelay, Func<Guid> newId) : 
                 break;
             case ConsumerGroupChanged changed:
                 UseConsumerProtocol(entry).Apply(changed, now);
+                break;
+            case ShareGroupChanged changed:
+                UseShareProtocol(entry).Apply(changed, now);
                 break;
             case GroupConfigured configured:
                 entry.Settings = configured.Settings;

@@ -3,7 +3,7 @@ using Walrus.Kafka.Coordination;
 namespace Walrus.Kafka.Groups;
 
 /// <summary>
-/// A group's membership under the classic or the KIP-848 protocol. Both implementations handle the classic requests declared here.
+/// A group's membership under the classic, KIP-848 or share protocol. Each handles the classic requests declared here.
 /// </summary>
 internal interface IGroupMembership
 {

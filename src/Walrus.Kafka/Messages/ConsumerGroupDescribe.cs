@@ -57,27 +57,31 @@ public sealed record DescribedConsumerGroup(KafkaError Error, string Group)
 public sealed record ConsumerGroupDescribeResponse(IReadOnlyList<DescribedConsumerGroup> Groups) : IKafkaResponse
 {
     /// <summary>Decodes the response body.</summary>
-    public static ConsumerGroupDescribeResponse Read(ref KafkaReader from)
+    public static ConsumerGroupDescribeResponse Read(ref KafkaReader from) => Read(ref from, ReadMember);
+
+    /// <inheritdoc/>
+    public void Write(KafkaWriter to) => Write(to, WriteMember);
+
+    internal static ConsumerGroupDescribeResponse Read(ref KafkaReader from, ReadItem<DescribedConsumer> readMember)
     {
         _ = from.Int32();
-        ConsumerGroupDescribeResponse response = new(from.Structs(static (ref KafkaReader at) =>
+        ConsumerGroupDescribeResponse response = new(from.Structs((ref KafkaReader at) =>
         {
             (KafkaError error, _, string group) = ((KafkaError)at.Int16(), at.NullableText(), at.Text());
             (string state, int epoch, _) = (at.Text(), at.Int32(), at.Int32());
             return new DescribedConsumerGroup(error, group)
             {
-                State = state, Epoch = epoch, Assignor = at.Text(), Members = at.Structs(ReadMember), Rights = at.Int32(),
+                State = state, Epoch = epoch, Assignor = at.Text(), Members = at.Structs(readMember), Rights = at.Int32(),
             };
         }));
         from.EndStruct();
         return response;
     }
 
-    /// <inheritdoc/>
-    public void Write(KafkaWriter to)
+    internal void Write(KafkaWriter to, WriteItem<DescribedConsumer> writeMember)
     {
         to.Int32(0);
-        to.Structs(Groups, static (at, group) =>
+        to.Structs(Groups, (at, group) =>
         {
             at.Error(group.Error);
             at.Text(null);
@@ -86,7 +90,7 @@ public sealed record ConsumerGroupDescribeResponse(IReadOnlyList<DescribedConsum
             at.Int32(group.Epoch);
             at.Int32(group.Epoch);
             at.Text(group.Assignor);
-            at.Structs(group.Members, WriteMember);
+            at.Structs(group.Members, writeMember);
             at.Int32(group.Rights);
         });
         to.EndStruct();
@@ -105,7 +109,7 @@ public sealed record ConsumerGroupDescribeResponse(IReadOnlyList<DescribedConsum
         ReadTopics(ref from),
         IsClassic: from.Version >= 1 && from.Int8() == 0);
 
-    private static AssignedTopic[] ReadTopics(ref KafkaReader from)
+    internal static AssignedTopic[] ReadTopics(ref KafkaReader from)
     {
         AssignedTopic[] topics = from.Structs(static (ref KafkaReader at) =>
         {
@@ -134,7 +138,7 @@ public sealed record ConsumerGroupDescribeResponse(IReadOnlyList<DescribedConsum
         }
     }
 
-    private static void WriteTopics(KafkaWriter to, IReadOnlyList<AssignedTopic> topics)
+    internal static void WriteTopics(KafkaWriter to, IReadOnlyList<AssignedTopic> topics)
     {
         to.Structs(topics, static (at, topic) =>
         {

@@ -15,7 +15,7 @@ public static class CoordinatorResponses
         ApiKey.JoinGroup => [ReadFirstError(ref from, throttledFrom: 2)],
         ApiKey.SyncGroup or ApiKey.Heartbeat => [ReadFirstError(ref from, throttledFrom: 1)],
         ApiKey.LeaveGroup => [ReadFirstError(ref from, throttledFrom: 1), .. from.Version >= 3 ? from.Structs(ReadMemberError) : []],
-        ApiKey.ConsumerGroupHeartbeat or ApiKey.InitProducerId or ApiKey.AddOffsetsToTxn or ApiKey.EndTxn =>
+        ApiKey.ConsumerGroupHeartbeat or ApiKey.ShareGroupHeartbeat or ApiKey.InitProducerId or ApiKey.AddOffsetsToTxn or ApiKey.EndTxn =>
             [ReadFirstError(ref from, throttledFrom: 0)],
         ApiKey.OffsetCommit => ErrorsOf(OffsetCommitResponse.Read(ref from).Topics),
         ApiKey.TxnOffsetCommit or ApiKey.AddPartitionsToTxn => ErrorsOf(PartitionErrorsResponse.Read(ref from).Topics),
@@ -23,6 +23,7 @@ public static class CoordinatorResponses
         ApiKey.OffsetFetch => OffsetFetchResponse.Read(ref from).Groups.SelectMany(ErrorsOf),
         ApiKey.DescribeGroups => DescribeGroupsResponse.Read(ref from).Groups.Select(static item => item.Error),
         ApiKey.ConsumerGroupDescribe => ConsumerGroupDescribeResponse.Read(ref from).Groups.Select(static item => item.Error),
+        ApiKey.ShareGroupDescribe => ShareGroupDescribeResponse.Read(ref from).Groups.Select(static item => item.Error),
         ApiKey.DeleteGroups => DeleteGroupsResponse.Read(ref from).Groups.Select(static item => item.Error),
         ApiKey.DescribeTransactions => DescribeTransactionsResponse.Read(ref from).Transactions.Select(static item => item.Error),
         _ => [],

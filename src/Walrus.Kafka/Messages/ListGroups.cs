@@ -17,11 +17,11 @@ public sealed record ListGroupsRequest(IReadOnlyList<string> States, IReadOnlyLi
 /// <summary>A group in a ListGroups response.</summary>
 public readonly record struct ListedGroup(string Group, string ProtocolType, string State)
 {
-    /// <summary>True for a classic-protocol group, false for a KIP-848 group.</summary>
+    /// <summary>True for a classic-protocol group, false for a KIP-848 group or a share group.</summary>
     public bool IsClassic { get; init; } = true;
 
     /// <summary>Kafka's name of the group type.</summary>
-    public string Type => IsClassic ? "classic" : "consumer";
+    public string Type => IsClassic ? "classic" : ProtocolType == "share" ? "share" : "consumer";
 }
 
 /// <summary>The ListGroups response. It contains only the groups that the responding node coordinates.</summary>

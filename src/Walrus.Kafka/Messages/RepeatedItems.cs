@@ -15,6 +15,9 @@ internal static class RepeatedItems
         },
         DescribeGroupsRequest groups => groups with { Groups = Distinct(groups.Groups) },
         ConsumerGroupDescribeRequest groups => groups with { Groups = Distinct(groups.Groups) },
+        ShareGroupDescribeRequest groups => groups with { Groups = Distinct(groups.Groups) },
+        DescribeShareGroupOffsetsRequest offsets => new DescribeShareGroupOffsetsRequest(
+            [.. offsets.Groups.GroupBy(static one => one.Group, StringComparer.Ordinal).Select(Merge)]),
         DescribeTransactionsRequest transactions => transactions with { TransactionalIds = Distinct(transactions.TransactionalIds) },
         OffsetFetchRequest offsets => offsets with
         {

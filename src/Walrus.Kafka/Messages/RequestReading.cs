@@ -59,6 +59,13 @@ public static class RequestReading
         ApiKey.ConsumerGroupDescribe => ConsumerGroupDescribeRequest.Read(ref from),
         ApiKey.ListConfigResources => ListConfigResourcesRequest.Read(ref from),
         ApiKey.DescribeTopicPartitions => DescribeTopicPartitionsRequest.Read(ref from),
+        ApiKey.ShareGroupHeartbeat => ShareGroupHeartbeatRequest.Read(ref from),
+        ApiKey.ShareGroupDescribe => ShareGroupDescribeRequest.Read(ref from),
+        ApiKey.ShareFetch => ShareFetchRequest.Read(ref from),
+        ApiKey.ShareAcknowledge => ShareFetchRequest.ReadAcknowledge(ref from),
+        ApiKey.DescribeShareGroupOffsets => DescribeShareGroupOffsetsRequest.Read(ref from),
+        ApiKey.AlterShareGroupOffsets => AlterShareGroupOffsetsRequest.Read(ref from),
+        ApiKey.DeleteShareGroupOffsets => DeleteShareGroupOffsetsRequest.Read(ref from),
         _ => throw new ArgumentOutOfRangeException(nameof(key), key, "The API is not supported."),
     };
 }

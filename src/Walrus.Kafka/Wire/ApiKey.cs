@@ -155,4 +155,25 @@ public enum ApiKey : short
 
     /// <summary>Describes topics in pages.</summary>
     DescribeTopicPartitions = 75,
+
+    /// <summary>Joins, stays in or leaves a share group (KIP-932).</summary>
+    ShareGroupHeartbeat = 76,
+
+    /// <summary>Describes share groups.</summary>
+    ShareGroupDescribe = 77,
+
+    /// <summary>Acknowledges records, and acquires more.</summary>
+    ShareFetch = 78,
+
+    /// <summary>Acknowledges acquired records.</summary>
+    ShareAcknowledge = 79,
+
+    /// <summary>Returns the start offsets and lag of share groups.</summary>
+    DescribeShareGroupOffsets = 90,
+
+    /// <summary>Sets a share group's start offsets.</summary>
+    AlterShareGroupOffsets = 91,
+
+    /// <summary>Deletes a share group's state in topics.</summary>
+    DeleteShareGroupOffsets = 92,
 }

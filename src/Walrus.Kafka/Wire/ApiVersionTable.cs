@@ -79,6 +79,13 @@ public static class ApiVersionTable
         new(ApiKey.ConsumerGroupDescribe, 0, 0, 1, 0),
         new(ApiKey.ListConfigResources, 0, 0, 1, 0),
         new(ApiKey.DescribeTopicPartitions, 0, 0, 0, 0),
+        new(ApiKey.ShareGroupHeartbeat, 1, 1, 1, 0),
+        new(ApiKey.ShareGroupDescribe, 1, 1, 1, 0),
+        new(ApiKey.ShareFetch, 1, 1, 2, 0),
+        new(ApiKey.ShareAcknowledge, 1, 1, 2, 0),
+        new(ApiKey.DescribeShareGroupOffsets, 0, 0, 1, 0),
+        new(ApiKey.AlterShareGroupOffsets, 0, 0, 0, 0),
+        new(ApiKey.DeleteShareGroupOffsets, 0, 0, 0, 0),
     ];
 
     /// <summary>All supported APIs, sorted by key.</summary>

@@ -239,4 +239,16 @@ public enum KafkaError : short
 
     /// <summary>The regular expression is invalid.</summary>
     InvalidRegularExpression = 128,
+
+    /// <summary>The share consumer no longer holds the record's lock.</summary>
+    InvalidRecordState = 121,
+
+    /// <summary>The connection has no such share session.</summary>
+    ShareSessionNotFound = 122,
+
+    /// <summary>The share session expects another epoch.</summary>
+    InvalidShareSessionEpoch = 123,
+
+    /// <summary>The node's memory for sessions is full.</summary>
+    ShareSessionLimitReached = 133,
 }

@@ -16,17 +16,10 @@ public static class MissingApis
         [64] = "UnregisterBroker",
         [71] = "GetTelemetrySubscriptions",
         [72] = "PushTelemetry",
-        [76] = "ShareGroupHeartbeat",
-        [77] = "ShareGroupDescribe",
-        [78] = "ShareFetch",
-        [79] = "ShareAcknowledge",
         [80] = "AddRaftVoter",
         [81] = "RemoveRaftVoter",
         [88] = "StreamsGroupHeartbeat",
         [89] = "StreamsGroupDescribe",
-        [90] = "DescribeShareGroupOffsets",
-        [91] = "AlterShareGroupOffsets",
-        [92] = "DeleteShareGroupOffsets",
     };
 
     /// <summary>Returns the name of any API key, for messages.</summary>

@@ -44,7 +44,12 @@ public sealed record GroupDetailDocument(
     string? State,
     string? Assignor,
     IReadOnlyList<GroupMemberDocument> Members,
-    IReadOnlyList<GroupOffsetDocument> Offsets);
+    IReadOnlyList<GroupOffsetDocument> Offsets)
+{
+    /// <summary>The state of a share group, or of a native group with queue configs. Null for other groups.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public QueueDocument? Queue { get; init; }
+}
 
 /// <summary>A member of a Kafka group.</summary>
 /// <param name="MemberId">The ID that the coordinator assigned.</param>

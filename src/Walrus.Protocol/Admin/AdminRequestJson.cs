@@ -43,4 +43,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(MirrorTailsRequest))]
 [JsonSerializable(typeof(MirrorOffsetsRequest))]
 [JsonSerializable(typeof(MirrorPromotionRequest))]
+[JsonSerializable(typeof(GroupConfigsRequest))]
+[JsonSerializable(typeof(ConfigureGroupRequest))]
+[JsonSerializable(typeof(RetryDeadLettersRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

@@ -55,29 +55,43 @@ public static class RecordBatchWriter
         ArgumentNullException.ThrowIfNull(records);
         ArgumentOutOfRangeException.ThrowIfLessThan(records.Count, 1, nameof(records));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(records.Count, Limits.BatchEntriesMax, nameof(records));
+        byte[] batch = new byte[Measure(records, keepsOffsets)];
+        _ = WriteInto(batch, records, producer, keepsOffsets, attributes);
+        return batch;
+    }
+
+    /// <summary>Returns the size of a batch of at least one record.</summary>
+    internal static int Measure(IReadOnlyList<BatchRecord> records, bool keepsOffsets)
+    {
         long first = records[0].Timestamp.UnixMilliseconds;
-        long last = first;
         long bytes = HeaderBytes;
         for (int index = 0; index < records.Count; index++)
         {
-            long time = records[index].Timestamp.UnixMilliseconds;
-            last = Math.Max(last, time);
-            long body = BodyBytes(records[index], unchecked(time - first), Delta(index));
+            BatchRecord record = records[index];
+            long body = BodyBytes(record, unchecked(record.Timestamp.UnixMilliseconds - first), Delta(records, index, keepsOffsets));
             bytes += VarInt.Length(body) + body;
         }
 
-        byte[] batch = new byte[checked((int)bytes)];
-        int at = HeaderBytes;
+        return checked((int)bytes);
+    }
+
+    /// <summary>Encodes a batch except for its base offset and leader epoch, and returns its size.</summary>
+    internal static int WriteInto(
+        Span<byte> batch, IReadOnlyList<BatchRecord> records, ProducerStamp? producer, bool keepsOffsets, short attributes)
+    {
+        long first = records[0].Timestamp.UnixMilliseconds;
+        (long last, int at) = (first, HeaderBytes);
         for (int index = 0; index < records.Count; index++)
         {
-            at += WriteRecord(batch.AsSpan(at), records[index], unchecked(records[index].Timestamp.UnixMilliseconds - first), Delta(index));
+            BatchRecord record = records[index];
+            long time = record.Timestamp.UnixMilliseconds;
+            last = Math.Max(last, time);
+            at += WriteRecord(batch[at..], record, unchecked(time - first), Delta(records, index, keepsOffsets));
         }
 
-        BinaryPrimitives.WriteInt16BigEndian(batch.AsSpan(ChecksumFrom), attributes);
-        WriteHeader(batch, records.Count, Delta(records.Count - 1), first, last, producer);
-        return batch;
-
-        int Delta(int index) => keepsOffsets ? checked((int)(records[index].Offset - records[0].Offset)) : index;
+        BinaryPrimitives.WriteInt16BigEndian(batch[ChecksumFrom..], attributes);
+        WriteHeader(batch[..at], records.Count, Delta(records, records.Count - 1, keepsOffsets), first, last, producer);
+        return at;
     }
 
     /// <summary>Fills in the header and the CRC of a batch whose attributes and records are already written.</summary>
@@ -112,10 +126,13 @@ public static class RecordBatchWriter
         return batch;
     }
 
+    private static int Delta(IReadOnlyList<BatchRecord> records, int index, bool keepsOffsets) =>
+        keepsOffsets ? checked((int)(records[index].Offset - records[0].Offset)) : index;
+
     private static int WriteRecord(Span<byte> into, in BatchRecord record, long timeDelta, int offsetDelta)
     {
         int at = VarInt.Write(into, BodyBytes(record, timeDelta, offsetDelta));
-        at++; // Skip the record's attributes byte, which Kafka does not use.
+        into[at++] = 0; // The record's attributes byte, which Kafka does not use.
         at += VarInt.Write(into[at..], timeDelta);
         at += VarInt.Write(into[at..], offsetDelta);
         at += WriteField(into[at..], record.Key);

@@ -40,6 +40,9 @@ public static class AdminCommands
         (RequestKind.MirrorTails, "MIRROR-TAILS", typeof(MirrorTailsRequest)),
         (RequestKind.MirrorOffsets, "MIRROR-OFFSETS", typeof(MirrorOffsetsRequest)),
         (RequestKind.PromoteMirror, "PROMOTE-MIRROR", typeof(MirrorPromotionRequest)),
+        (RequestKind.GroupConfigs, "GROUP-CONFIGS", typeof(GroupConfigsRequest)),
+        (RequestKind.ConfigureGroup, "CONFIGURE-GROUP", typeof(ConfigureGroupRequest)),
+        (RequestKind.RetryDeadLetters, "RETRY-DEAD-LETTERS", typeof(RetryDeadLettersRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

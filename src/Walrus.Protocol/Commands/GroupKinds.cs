@@ -9,6 +9,7 @@ internal static class GroupKinds
         : word.SequenceEqual("RECEIVE"u8) ? RequestKind.Receive
         : word.SequenceEqual("ACK"u8) ? RequestKind.Ack
         : word.SequenceEqual("RELEASE"u8) ? RequestKind.Release
+        : word.SequenceEqual("REJECT"u8) ? RequestKind.Reject
         : word.SequenceEqual("EXTEND"u8) ? RequestKind.Extend
         : word.SequenceEqual("SEEK"u8) ? RequestKind.Seek
         : word.SequenceEqual("GROUP"u8) ? RequestKind.Group
@@ -16,7 +17,7 @@ internal static class GroupKinds
         : word.SequenceEqual("FORGET"u8) ? RequestKind.Forget
         : RequestKind.Invalid;
 
-    public static bool Contains(RequestKind kind) => kind is >= RequestKind.Take and <= RequestKind.Forget;
+    public static bool Contains(RequestKind kind) => kind is (>= RequestKind.Take and <= RequestKind.Forget) or RequestKind.Reject;
 
     public static string? WordOf(RequestKind kind) => kind switch
     {
@@ -24,6 +25,7 @@ internal static class GroupKinds
         RequestKind.Receive => "RECEIVE",
         RequestKind.Ack => "ACK",
         RequestKind.Release => "RELEASE",
+        RequestKind.Reject => "REJECT",
         RequestKind.Extend => "EXTEND",
         RequestKind.Seek => "SEEK",
         RequestKind.Group => "GROUP",

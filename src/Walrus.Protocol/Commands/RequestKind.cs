@@ -214,6 +214,18 @@ public enum RequestKind
     /// <summary><c>PROMOTE-MIRROR json</c>: makes a mirror topic writable.</summary>
     PromoteMirror,
 
+    /// <summary><c>GROUP-CONFIGS json</c>: see <see cref="GroupConfigsRequest"/>.</summary>
+    GroupConfigs,
+
+    /// <summary><c>CONFIGURE-GROUP json</c>: see <see cref="ConfigureGroupRequest"/>.</summary>
+    ConfigureGroup,
+
+    /// <summary><c>RETRY-DEAD-LETTERS json</c>: see <see cref="RetryDeadLettersRequest"/>.</summary>
+    RetryDeadLetters,
+
     /// <summary><c>APPEND-AT topic id end MIRROR|RESTORE partition batch</c>: appends only if the log ends at that offset.</summary>
     AppendAt,
+
+    /// <summary><c>REJECT topic group receipt...</c>: sends received records to the dead letters.</summary>
+    Reject,
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary>The response to GROUPS, which lists a topic's consumer groups.</summary>
@@ -18,4 +20,13 @@ public sealed record GroupDocument(string Topic, string Group, IReadOnlyList<Gro
 /// <param name="Lag">The number of unconsumed entries.</param>
 /// <param name="InFlight">The number of delivered but unacknowledged entries.</param>
 /// <param name="DoneAbove">The number of consumed entries above the position.</param>
-public sealed record GroupPartitionDocument(int Partition, long Position, long End, long Lag, int InFlight, long DoneAbove);
+public sealed record GroupPartitionDocument(int Partition, long Position, long End, long Lag, int InFlight, long DoneAbove)
+{
+    /// <summary>The number of records that await a redelivery. Reported from format level 3.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Retrying { get; init; }
+
+    /// <summary>The number of records whose dead letter is not stored yet.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Archiving { get; init; }
+}

@@ -27,6 +27,8 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(GroupDetailsDocument))]
 [JsonSerializable(typeof(OffsetsDocument))]
 [JsonSerializable(typeof(SecretRotationDocument))]
+[JsonSerializable(typeof(GroupConfigsDocument))]
+[JsonSerializable(typeof(DeadLetterRetryDocument))]
 [JsonSerializable(typeof(TransactionListDocument))]
 [JsonSerializable(typeof(TransactionDocument))]
 [JsonSerializable(typeof(SubjectListDocument))]

@@ -61,7 +61,16 @@ public sealed record SavedCursorDocument(string Topic, long Id, int Partition, s
 /// <param name="Group">The group's name.</param>
 /// <param name="Position">All entries below this offset are consumed.</param>
 /// <param name="Done">Consumed ranges above the position, as pairs of start and exclusive end.</param>
-public sealed record SavedGroupDocument(string Topic, long Id, int Partition, string Group, long Position, IReadOnlyList<long> Done);
+public sealed record SavedGroupDocument(string Topic, long Id, int Partition, string Group, long Position, IReadOnlyList<long> Done)
+{
+    /// <summary>The stored delivery counts, as triples: offset, count, and 0 (retry), 1 (exhausted) or 2 (rejected).</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<long>? Failures { get; init; }
+
+    /// <summary>True if Kafka share consumers read the topic as this group.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsShareGroup { get; init; }
+}
 
 /// <summary>A Kafka consumer group's committed offset in one partition, in a backup.</summary>
 /// <param name="Topic">The topic's name.</param>

@@ -88,7 +88,7 @@ public static class ErrorTexts
         RequestKind.Register or RequestKind.Put or RequestKind.Get or RequestKind.Fetch or RequestKind.State
             or RequestKind.Describe or RequestKind.Delete or RequestKind.Trim or RequestKind.Configure or RequestKind.Produce
             or RequestKind.Append or RequestKind.AppendAt or RequestKind.Read => $"{RequestKinds.WordOf(kind)} requires a topic",
-        >= RequestKind.Take and <= RequestKind.Forget => $"{RequestKinds.WordOf(kind)} requires a topic",
+        _ when GroupKinds.Contains(kind) => $"{RequestKinds.WordOf(kind)} requires a topic",
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This command takes no topic."),
     };
 

@@ -32,6 +32,9 @@ public static class GroupErrors
     /// <summary>The prefix of the error for a change that is rejected because the Kafka group still has members.</summary>
     public const string NotEmpty = "group is not empty";
 
+    /// <summary>The request uses a queue feature below format level 3.</summary>
+    public const string QueuesNeedLevel = "invalid request: work queues need format level 3; run `walrus-cli cluster level 3`";
+
     /// <summary>The group argument is missing.</summary>
     public static string RequiresGroup(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a group";
 

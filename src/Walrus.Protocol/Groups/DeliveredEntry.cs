@@ -4,7 +4,7 @@ namespace Walrus.Protocol;
 /// <param name="Partition">The partition number.</param>
 /// <param name="Offset">The entry's offset in the partition.</param>
 /// <param name="Count">
-/// How often the entry has been delivered, starting at 1. The count restarts when the group's coordinator changes.
+/// How often the entry has been delivered, starting at 1. Without queue configs, the count restarts when the coordinator changes.
 /// </param>
 /// <param name="Receipt">The token to pass to ACK, RELEASE or EXTEND; <see cref="NoReceipt"/> for an entry of TAKE.</param>
 /// <param name="Payload">The entry's bytes.</param>

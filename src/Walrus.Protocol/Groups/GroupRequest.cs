@@ -16,6 +16,8 @@ public enum SeekPlace
 /// <summary>The arguments of a consumer group request. Unused properties keep their defaults.</summary>
 public sealed record GroupRequest
 {
+    internal const string WholeWord = "whole";
+
     /// <summary>The group's name; empty for GROUPS.</summary>
     public CursorName Group { get; init; }
 
@@ -46,4 +48,7 @@ public sealed record GroupRequest
 
     /// <summary>SEEK: the partition; null for all of them. Not checked against the topic.</summary>
     public int? Partition { get; init; }
+
+    /// <summary>TAKE, RECEIVE: whether each payload is a record batch with the key, headers and timestamp. Needs format level 3.</summary>
+    public bool IsWhole { get; init; }
 }

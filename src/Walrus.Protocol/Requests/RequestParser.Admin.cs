@@ -46,6 +46,7 @@ public static partial class RequestParser
         DeleteOffsetsRequest delete => delete.Topic,
         RecordDeletionRequest delete => delete.Topic,
         CompactTopicRequest compact => compact.Topic,
+        RetryDeadLettersRequest retry => retry.Topic,
         MirrorSyncRequest sync => sync.Topic,
         MirrorTailsRequest tails => tails.Topic,
         MirrorOffsetsRequest offsets => offsets.Topic,

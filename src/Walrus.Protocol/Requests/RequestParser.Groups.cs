@@ -50,7 +50,7 @@ public static partial class RequestParser
         return kind switch
         {
             RequestKind.Receive or RequestKind.Extend when !hasThird => GroupErrors.RequiresVisibility(kind),
-            RequestKind.Ack or RequestKind.Release when !hasThird => GroupErrors.RequiresReceipt(kind),
+            RequestKind.Ack or RequestKind.Release or RequestKind.Reject when !hasThird => GroupErrors.RequiresReceipt(kind),
             RequestKind.Extend when words.Length < 4 || words[3].Length == 0 => GroupErrors.RequiresReceipt(kind),
             RequestKind.Seek when !hasThird => GroupErrors.RequiresPlace,
             _ => null,
@@ -73,7 +73,7 @@ public static partial class RequestParser
         return kind switch
         {
             RequestKind.Take or RequestKind.Receive => ReadBounds(kind, request, words),
-            RequestKind.Ack or RequestKind.Release or RequestKind.Extend => ReadReceipts(request, words),
+            RequestKind.Ack or RequestKind.Release or RequestKind.Reject or RequestKind.Extend => ReadReceipts(request, words),
             RequestKind.Seek => ReadPlace(request, words),
             _ => words.Length == 0 ? (request, null) : (null, ErrorTexts.TooManyArguments(kind)),
         };
@@ -81,7 +81,11 @@ public static partial class RequestParser
 
     private static (GroupRequest? Request, string? Error) ReadBounds(RequestKind kind, GroupRequest request, ReadOnlySpan<string> words)
     {
-        if (words.Length > 2)
+        if (words is [_, _, GroupRequest.WholeWord])
+        {
+            request = request with { IsWhole = true };
+        }
+        else if (words.Length > 2)
         {
             return (null, ErrorTexts.TooManyArguments(kind));
         }

@@ -20,7 +20,7 @@ public static partial class RequestWriter
             case RequestKind.Receive:
                 words.AddRange([Milliseconds(group.Visibility), Number(group.EntriesMax), Milliseconds(group.Wait)]);
                 break;
-            case RequestKind.Ack or RequestKind.Release:
+            case RequestKind.Ack or RequestKind.Release or RequestKind.Reject:
                 words.AddRange(group.Receipts);
                 break;
             case RequestKind.Extend:
@@ -36,6 +36,7 @@ public static partial class RequestWriter
                 throw new ArgumentOutOfRangeException(nameof(kind), kind, "The request kind is not a consumer group command.");
         }
 
+        words.AddRange(group.IsWhole ? [GroupRequest.WholeWord] : []);
         Write(output, Encoding.ASCII.GetBytes(RequestKinds.WordOf(kind)), topic, Encoding.UTF8.GetBytes(string.Join(' ', words)));
     }
 

@@ -39,7 +39,7 @@ public static class ResponseParser
                 or RequestKind.SetDefaults
                 or RequestKind.Remove or RequestKind.Drain or RequestKind.Undrain or RequestKind.Level or RequestKind.Auth
                 or RequestKind.SetAccess or RequestKind.Restore or RequestKind.Producer or RequestKind.Produce or RequestKind.Append
-                or RequestKind.AppendAt => ParseDone(body, head),
+                or RequestKind.AppendAt or RequestKind.Reject => ParseDone(body, head),
             RequestKind.Get or RequestKind.Take or RequestKind.Receive => ParseEntry(body, head),
             RequestKind.Ack or RequestKind.Release or RequestKind.Extend or RequestKind.Seek or RequestKind.Forget => ParseDone(body, head),
             RequestKind.Fetch or RequestKind.Read => ParseFetched(body, head),

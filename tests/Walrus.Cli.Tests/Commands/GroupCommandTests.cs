@@ -37,6 +37,11 @@ public sealed class GroupCommandTests
                     return "ERR unknown command";
                 }
 
+                if (request.EndsWith(" whole", StringComparison.Ordinal))
+                {
+                    return "ERR RECEIVE takes no further arguments";
+                }
+
                 Remember(asked, request);
                 return request.StartsWith("RECEIVE", StringComparison.Ordinal) ? "OK 2\n0 5 1 0.5.1.9 1\na\n1 6 2 1.6.1.9 1\nb\n"
                     : request == "ACK logs billing 0.5.1.9" ? "OK 1" : "OK 0 1.6.1.9";

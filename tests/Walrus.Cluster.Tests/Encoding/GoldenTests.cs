@@ -94,6 +94,7 @@ public sealed class GoldenTests
         new RotateSecret(5, ClusterSecret.From([.. Enumerable.Repeat((byte)'s', ClusterSecret.Length)])!),
         new ConfirmSecret(new NodeId(2), Generation: 5),
         new SetRack(Life(2), "eu"),
+        new ConfigureQueue(4, "g", QueueSettings.None.With([new("walrus.share.backoff.ms", "9")]) with { ShareTopics = [new(7)] }),
     ];
 
     private static Grant Write =>

@@ -126,6 +126,16 @@ internal static class AnswerSamples
                     [new DescribedConsumer("a", "one", "rack", 1, "client", "/127.0.0.1", ["orders"], "o.*", Assigned, Assigned, false)],
             },
         ]),
+        ApiKey.ShareGroupHeartbeat => OfLaterApi(ApiKey.ConsumerGroupHeartbeat),
+        ApiKey.ShareGroupDescribe =>
+            new ShareGroupDescribeResponse(((ConsumerGroupDescribeResponse)OfLaterApi(ApiKey.ConsumerGroupDescribe)).Groups),
+        ApiKey.ShareFetch or ApiKey.ShareAcknowledge => new ShareFetchResponse(key == ApiKey.ShareFetch, KafkaError.None)
+        {
+            Topics = [new(Guid.AllBitsSet, [new(0) { Records = new byte[3], Acquired = [new(4, 5, 1)] }])],
+        },
+        ApiKey.DescribeShareGroupOffsets => new DescribeShareGroupOffsetsResponse([new("billing", [new("orders", default, [new(0)])])]),
+        ApiKey.AlterShareGroupOffsets or ApiKey.DeleteShareGroupOffsets =>
+            new ChangeShareGroupOffsetsResponse(key == ApiKey.DeleteShareGroupOffsets, default, [new("orders", default, [new(0)])]),
         ApiKey.ElectLeaders =>
             new ElectLeadersResponse(KafkaError.None, [new("orders", [new PartitionOutcome(0, KafkaError.None, "none")])]),
         ApiKey.AlterPartitionReassignments =>

@@ -91,6 +91,17 @@ public sealed class RightTests
         [ApiKey.ConsumerGroupHeartbeat] = (new ConsumerGroupHeartbeatRequest(Group, "m", 0) { Topics = [Topic] },
             [(Operation.Read, ResourceKind.Group), (Operation.Describe, ResourceKind.Topic)]),
         [ApiKey.ConsumerGroupDescribe] = (new ConsumerGroupDescribeRequest([Group], false), [(Operation.Describe, ResourceKind.Group)]),
+        [ApiKey.ShareGroupHeartbeat] = (new ShareGroupHeartbeatRequest(Group, "m", 0, null, [Topic]),
+            [(Operation.Read, ResourceKind.Group), (Operation.Describe, ResourceKind.Topic)]),
+        [ApiKey.ShareGroupDescribe] = (new ShareGroupDescribeRequest([Group], false), [(Operation.Describe, ResourceKind.Group)]),
+
+        // QueueAccessTests covers the topics of the next five.
+        [ApiKey.ShareFetch] = (new ShareFetchRequest(Group, "m", 0) { IsFetch = true }, [(Operation.Read, ResourceKind.Group)]),
+        [ApiKey.ShareAcknowledge] = (new ShareFetchRequest(Group, "m", 1), [(Operation.Read, ResourceKind.Group)]),
+        [ApiKey.DescribeShareGroupOffsets] =
+            (new DescribeShareGroupOffsetsRequest([new(Group, null)]), [(Operation.Describe, ResourceKind.Group)]),
+        [ApiKey.AlterShareGroupOffsets] = (new AlterShareGroupOffsetsRequest(Group, []), [(Operation.Read, ResourceKind.Group)]),
+        [ApiKey.DeleteShareGroupOffsets] = (new DeleteShareGroupOffsetsRequest(Group, []), [(Operation.Delete, ResourceKind.Group)]),
         [ApiKey.ElectLeaders] = (new ElectLeadersRequest(null), [(Operation.Alter, ResourceKind.Cluster)]),
         [ApiKey.AlterPartitionReassignments] = (new AlterReassignmentsRequest(true, []), [(Operation.Alter, ResourceKind.Cluster)]),
         [ApiKey.ListPartitionReassignments] = (new ListReassignmentsRequest(), [(Operation.Describe, ResourceKind.Cluster)]),
@@ -165,6 +176,13 @@ public sealed class RightTests
             return;
         }
 
+        if (request is ShareGroupHeartbeatRequest share)
+        {
+            KafkaAuthorizer.RejectedWhole(share with { Topics = [Topic, Secret] }, 1, may)
+                .ShouldBe(new ConsumerGroupHeartbeatResponse(KafkaError.TopicAuthorizationFailed));
+            return;
+        }
+
         if (WithForbiddenItem(request) is not { } mixed)
         {
             ItemsOf(request).ShouldBeEmpty("a request with a list of resources needs a mixed case");
@@ -215,6 +233,8 @@ public sealed class RightTests
         FindCoordinatorRequest one => one with { Keys = [Secret, .. one.Keys] },
         DescribeGroupsRequest one => one with { Groups = [Secret, .. one.Groups] },
         ConsumerGroupDescribeRequest one => one with { Groups = [Secret, .. one.Groups] },
+        ShareGroupDescribeRequest one => one with { Groups = [Secret, .. one.Groups] },
+        DescribeShareGroupOffsetsRequest one => one with { Groups = [new(Secret, null), .. one.Groups] },
         DeleteGroupsRequest one => one with { Groups = [Secret, .. one.Groups] },
         CreateTopicsRequest one => one with { Topics = [new(Secret, 1, 1, [], []), .. one.Topics] },
         DeleteTopicsRequest one => one with { Topics = [new(Guid.Empty, Secret), .. one.Topics] },

@@ -41,7 +41,8 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
         JoinGroupRequest join => new JoinGroupResponse(KafkaError.NotCoordinator) { MemberId = join.MemberId },
         SyncGroupRequest => SyncGroupResponse.Failed(KafkaError.NotCoordinator),
         HeartbeatRequest => new HeartbeatResponse(KafkaError.NotCoordinator),
-        ConsumerGroupHeartbeatRequest { Epoch: >= 0 } => new ConsumerGroupHeartbeatResponse(KafkaError.NotCoordinator),
+        ConsumerGroupHeartbeatRequest { Epoch: >= 0 } or ShareGroupHeartbeatRequest { Epoch: >= 0 } =>
+            new ConsumerGroupHeartbeatResponse(KafkaError.NotCoordinator),
         _ => null,
     };
 

@@ -2,10 +2,12 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Frontends.Kafka.Shares;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Security;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
+using Walrus.Security;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka;
@@ -40,6 +42,12 @@ internal readonly record struct KafkaCall(
 
     /// <summary>The connection's fetch session. Null for a request without a connection.</summary>
     public FetchSessionHolder? FetchSession { get; init; }
+
+    /// <summary>The connection's share session. Null for a request without a connection.</summary>
+    public ShareSessionHolder? ShareSession { get; init; }
+
+    /// <summary>Authorizes the topics of the share APIs, whose requests need not name them. The authorizer sets it for a user.</summary>
+    public Func<Operation, string, bool> AllowsTopic { get; init; } = static (_, _) => true;
 
     /// <summary>True if another node forwarded the request. Such a request is not forwarded again.</summary>
     public bool IsRelayed { get; init; }

@@ -50,8 +50,8 @@ internal sealed class KafkaDispatcher
         ApiVersionsRequest { HasValidNames: false } =>
             new ValueTask<KafkaReply>(new KafkaReply(new ApiVersionsResponse(KafkaError.InvalidRequest, []))),
         ApiVersionsRequest request => new ValueTask<KafkaReply>(ListVersions(request, call)),
-        not (ProduceRequest or FetchRequest or OffsetCommitRequest { Member.Generation: >= 0 }) when Audit is { } audit =>
-            HandleAsync(call, audit),
+        not (ProduceRequest or FetchRequest or ShareFetchRequest or OffsetCommitRequest { Member.Generation: >= 0 })
+            when Audit is { } audit => HandleAsync(call, audit),
         _ => _handlers[call.Header.Range.Key].HandleAsync(call),
     };
 
@@ -72,10 +72,14 @@ internal sealed class KafkaDispatcher
         FormatLevel level = _view.State.Level;
         return new KafkaReply(new ApiVersionsResponse(KafkaError.None, ApiVersionTable.All)
         {
-            Features = [Feature("group.version", 1), Feature("transaction.version", 2)],
+            Features =
+            [
+                Feature("group.version", 1, FormatLevel.Two), Feature("share.version", 1, FormatLevel.Three),
+                Feature("transaction.version", 2, FormatLevel.Two),
+            ],
             FeaturesEpoch = level.Value,
         });
 
-        KafkaFeature Feature(string name, short max) => new(name, max, Level: level >= FormatLevel.Two ? max : (short)0);
+        KafkaFeature Feature(string name, short max, FormatLevel from) => new(name, max, Level: level >= from ? max : (short)0);
     }
 }

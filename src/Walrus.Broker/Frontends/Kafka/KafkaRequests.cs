@@ -4,6 +4,7 @@ using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Groups;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Frontends.Kafka.Relaying;
+using Walrus.Broker.Frontends.Kafka.Shares;
 using Walrus.Broker.Frontends.Kafka.Topics;
 using Walrus.Broker.Frontends.Kafka.Transactions;
 using Walrus.Broker.Node.Clustering;
@@ -28,13 +29,13 @@ internal static class KafkaRequests
         TimeProvider time)
     {
         KafkaContext context = new(node.View, services.Log, node.Data, time, options);
-        KafkaDispatcher dispatcher = CreateDispatcher(context, shutdown, () => node.Group.Status, security.Audit);
+        KafkaDispatcher dispatcher = CreateDispatcher(context, services.Queues, shutdown, () => node.Group.Status, security.Audit);
         return new KafkaAuthorizer(dispatcher, context, security, services.Access);
     }
 
     /// <summary>The handlers, without authorization. They also serve the requests that other nodes relay.</summary>
     public static KafkaDispatcher CreateDispatcher(
-        KafkaContext context, ControlledShutdown shutdown, Func<RaftStatus> raft, AuditLog? audit = null)
+        KafkaContext context, QueueServices queues, ControlledShutdown shutdown, Func<RaftStatus> raft, AuditLog? audit = null)
     {
         Brokers brokers = new(context);
         TopicCreation creation = new(context);
@@ -49,11 +50,13 @@ internal static class KafkaRequests
             new DescribeLogDirsHandler(context),
             new PlacementHandler(context),
             new QuorumHandler(context, raft),
-            new ConfigsHandler(context),
+            new ConfigsHandler(context, new GroupConfigs(context, queues.Configs)),
+            new ShareFetchHandler(context, queues),
+            new ShareOffsetsHandler(context, queues),
             new FindCoordinatorHandler(context, brokers),
             ForGroups(new MembersHandler(context.Data.KafkaGroups)),
             ForGroups(new GroupOffsetsHandler(context, context.Data.KafkaGroups)),
-            ForGroups(new GroupsHandler(context.Data.KafkaGroups, new GroupAudit(context))),
+            ForGroups(new GroupsHandler(context.Data.KafkaGroups, new GroupAudit(context), queues, context.View)),
             ForTransactions(new TransactionsHandler(context)),
             ForTransactions(new TransactionAdminHandler(context)),
         ], KafkaAuthorizer.Keys, context.View) { Audit = audit };

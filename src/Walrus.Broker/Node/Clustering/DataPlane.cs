@@ -151,6 +151,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     /// <summary>Routes native consumer group requests to their coordinator.</summary>
     public ConsumerGroups Groups { get; }
 
+    public DeadLetterCounts DeadLetters { get; } = new();
+
     /// <summary>The native consumer groups that this node coordinates.</summary>
     public IEnumerable<GroupProgressSummary> OwnedGroups => _cursorHost.Groups;
 
@@ -162,6 +164,9 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     /// <summary>Forwards Kafka requests to remote coordinators.</summary>
     public CoordinatorRelay KafkaRelay { get; }
+
+    /// <inheritdoc cref="CursorHost.ServeQueues"/>
+    public void ServeQueues(Func<Task<bool>> catchUp, DeadLetterSink deadLetters) => _cursorHost.ServeQueues(catchUp, deadLetters);
 
     public void RegisterWith(PeerServices services)
     {

@@ -1,5 +1,6 @@
 using Walrus.Broker.Node.Coordinators;
 using Walrus.Cluster;
+using Walrus.Kafka.Groups;
 using Walrus.Peers;
 using GroupTable = Walrus.Kafka.Groups.GroupTable;
 
@@ -12,11 +13,13 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
     private readonly TimeSpan _heartbeatInterval;
     private readonly SessionTransfer _sessions;
     private readonly TopicCatalogs _catalogs;
+    private readonly IClusterView _view;
 
     public GroupHost(
         CoordinatorDependencies context, INodeRpcClient calls, LeadershipCheck isLed, TimeSpan firstDelay, TimeSpan heartbeatInterval)
         : base(GroupTopic.Name, context, isLed)
     {
+        _view = context.View;
         _firstDelay = firstDelay;
         _heartbeatInterval = heartbeatInterval;
         _sessions = new SessionTransfer(context.View, calls, partition => Find(partition)?.PublishSessions());
@@ -25,6 +28,9 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
     }
 
     public GroupConfigService Configs { get; }
+
+    public static GroupSettings TimeoutsOf(QueueSettings shareGroup) =>
+        new(shareGroup.Number(QueueConfig.SessionTimeout), shareGroup.Number(QueueConfig.HeartbeatInterval));
 
     public void RegisterWith(PeerServices services)
     {
@@ -39,6 +45,8 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
         HeartbeatInterval = _heartbeatInterval,
         MayGrow = MayGrow,
         StoresIdleTimes = StoresIdleTimes,
+        HasShareOffsets = group => !_view.State.Queues.Of(group).ShareTopics.IsEmpty,
+        ShareSettings = group => TimeoutsOf(_view.State.Queues.Of(group)),
     };
 
     /// <inheritdoc/>

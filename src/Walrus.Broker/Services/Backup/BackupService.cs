@@ -84,10 +84,25 @@ internal sealed class BackupService(IClusterView view, TopicLookup topics, IPart
                     group.Partition.Number.Value,
                     group.Name.Value,
                     group.Position.Value,
-                    [.. group.Done.SelectMany(static range => new[] { range.From.Value, range.To.Value })])),
+                    [.. group.Done.SelectMany(static range => new[] { range.From.Value, range.To.Value })])
+                {
+                    Failures = group.Failures.IsEmpty
+                        ? null
+                        : [.. group.Failures.SelectMany(static one => new[] { one.Offset.Value, one.Count, (long)one.Kind })],
+                    IsShareGroup = state.Queues.Of(group.Name.Value).ShareTopics.Contains(group.Partition.Topic),
+                }),
             ],
-            []);
+            [])
+        {
+            GroupConfigs = share == 0 && QueueConfigsOf(state) is [_, ..] configs ? configs : null,
+        };
     }
+
+    private static SavedGroupConfigDocument[] QueueConfigsOf(ClusterMetadata state) =>
+    [
+        .. state.Queues.Groups.Where(static group => !group.Value.Configs.IsEmpty)
+            .Select(static group => new SavedGroupConfigDocument(group.Key, group.Value.Configs)),
+    ];
 
     private async ValueTask<Result<PositionsDocument>> KafkaAsync(int share, Offset? end)
     {

@@ -16,7 +16,7 @@ namespace Walrus.Broker.Services;
 /// <summary>Recreates topics and consumers' offsets from a backup. The records are restored through ordinary appends.</summary>
 internal sealed class RestoreService(
     IClusterView view, TopicLookup topics, TopicService topicService, DataPlane data, KafkaGroupClient kafkaGroups,
-    AdoptionService adoption)
+    QueueConfigService queues, AdoptionService adoption)
 {
     public async ValueTask<BrokerError?> RestoreAsync(RestorePatch patch) =>
         (patch.Topic is null ? null : await RestoreTopicAsync(patch.Topic))
@@ -93,25 +93,10 @@ internal sealed class RestoreService(
 
         foreach (SavedGroupDocument group in positions.Groups)
         {
-            if (!CursorName.TryParse(group.Group, out CursorName name) || RangesOf(group) is not { } done)
+            if (await RestoreGroupAsync(group) is { } error)
             {
-                return BrokerError.Invalid(SavingErrors.Invalid($"group {group.Group} has an invalid name or offset"));
+                return error;
             }
-
-            (PartitionId partition, BrokerError? missing) = await FindAsync(group.Topic, group.Partition);
-            if (missing is { } notThere)
-            {
-                return notThere;
-            }
-
-            GroupRpcResponse change =
-                await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, CancellationToken.None);
-            if (change.Status != CursorStatus.Done)
-            {
-                return GroupAdminService.ErrorOf(change, new TopicName(group.Topic));
-            }
-
-            AuditScope.Current?.Record($"restored native group {name} of {group.Topic}/{group.Partition} at offset {group.Position}");
         }
 
         foreach (IGrouping<string, SavedCommitDocument> group in
@@ -133,6 +118,27 @@ internal sealed class RestoreService(
         return null;
     }
 
+    private async ValueTask<BrokerError?> RestoreGroupAsync(SavedGroupDocument group)
+    {
+        if (!CursorName.TryParse(group.Group, out CursorName name)
+            || RangesOf(group) is not { } done || FailuresOf(group) is not { } failed)
+        {
+            return BrokerError.Invalid(SavingErrors.Invalid($"group {group.Group} has an invalid name or offset"));
+        }
+
+        (PartitionId partition, BrokerError? error) = await FindAsync(group.Topic, group.Partition);
+        error ??= group.IsShareGroup ? await queues.SetSharedAsync(new GroupKey(partition.Topic, name), isShared: true) : null;
+        error ??= GroupAdminService.ErrorOf(
+            await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, failed, CancellationToken.None),
+            new TopicName(group.Topic));
+        if (error is null)
+        {
+            AuditScope.Current?.Record($"restored native group {name} of {group.Topic}/{group.Partition} at offset {group.Position}");
+        }
+
+        return error;
+    }
+
     private async ValueTask<BrokerError?> RestoreGroupConfigsAsync(IReadOnlyList<SavedGroupConfigDocument?> groups)
     {
         foreach (SavedGroupConfigDocument? saved in groups)
@@ -140,6 +146,16 @@ internal sealed class RestoreService(
             if (saved is not { Group.Length: > 0 } || view.State.Level < FormatLevel.Two)
             {
                 return BrokerError.Invalid(SavingErrors.Invalid("group configs need a group ID and format level 2"));
+            }
+
+            if (saved.Configs.Keys.Any(static name => QueueConfig.Find(name) is not null))
+            {
+                if ((await queues.ChangeAsync(saved.Group, saved.Configs!, isRestore: true)).Error is { } error)
+                {
+                    return error;
+                }
+
+                continue;
             }
 
             await kafkaGroups.CreateGroupLogAsync(saved.Group);
@@ -188,5 +204,14 @@ internal sealed class RestoreService(
         }
 
         return isValid ? ranges.ToImmutable() : null;
+    }
+
+    /// <summary>Decodes the delivery counts. Returns null if they are invalid.</summary>
+    private static ImmutableArray<FailedDelivery>? FailuresOf(SavedGroupDocument group)
+    {
+        long[][] triples = [.. (group.Failures ?? []).Chunk(3)];
+        return triples.All(static one => one is [>= 0 and < Limits.MetadataNumberMax, > 0 and < int.MaxValue, >= 0 and <= 2])
+            ? [.. triples.Select(static one => new FailedDelivery(new Offset(one[0]), (int)one[1], (FailureKind)one[2]))]
+            : null;
     }
 }

@@ -188,11 +188,22 @@ internal sealed class ConsumerGroupService(
         return found.Error?.Code == BrokerErrorCode.NotFound ? Array.Empty<GroupDetailDocument>() : found.Map<GroupDetailDocument[]>(one =>
         [
             new(group.Value, GroupKind.Native, State: null, Assignor: null, Members: [],
-                [.. one.Partitions.Select(at => new GroupOffsetDocument(topic.Value, at.Partition, at.Position, at.End, at.Lag, null))]),
+                [.. one.Partitions.Select(at => new GroupOffsetDocument(topic.Value, at.Partition, at.Position, at.End, at.Lag, null))])
+            {
+                Queue = QueueOf(one),
+            },
         ]);
     }
 
-    /// <summary>Returns the Kafka group without lag, or nothing if it does not exist.</summary>
+    private QueueDocument? QueueOf(GroupDocument group) => view.State.Queues.Of(group.Group) is { IsEmpty: false } settings
+        ? new QueueDocument(
+            group.Partitions.Sum(static at => at.InFlight),
+            group.Partitions.Sum(static at => at.Retrying),
+            group.Partitions.Sum(static at => at.Archiving),
+            HasDeadLetterTopic: settings.DeadLetterTopic is not null)
+        : null;
+
+    /// <summary>Returns the Kafka group without lag, or nothing if it does not exist. A share group appears as native groups.</summary>
     private async Task<Result<GroupDetailDocument[]>> DescribeKafkaAsync(string name, Func<TopicName, bool> shows)
     {
         if (await CheckKafkaGroupsAsync(name) is { } absent)
@@ -202,8 +213,10 @@ internal sealed class ConsumerGroupService(
 
         Result<DescribedGroup> described = await kafka.DescribeAsync(name);
         Result<GroupPositions> committed = described.Error ?? await kafka.FetchOffsetsAsync(name);
-        return committed.Map<GroupDetailDocument[]>(
-            positions => described.Value.State == UnknownState ? [] : [Describe(described.Value, positions, shows)]);
+        return committed.Map<GroupDetailDocument[]>(positions =>
+            described.Value is { State: UnknownState } or { ProtocolType: Kafka.Groups.GroupTable.ShareType }
+                ? []
+                : [Describe(described.Value, positions, shows)]);
     }
 
     private static GroupDetailDocument Describe(DescribedGroup group, GroupPositions committed, Func<TopicName, bool> shows)

@@ -39,7 +39,7 @@ internal sealed class DeliveryService(
         RequestKind kind, TopicName name, GroupRequest group, CancellationToken left)
     {
         Result<TopicMetadata> topic = resolver.TryResolve(name) ?? await resolver.ResolveAsync(name, TopicId.None);
-        if (topic.Error is { } error)
+        if ((topic.Error ?? CheckLevel(group.IsWhole)) is { } error)
         {
             return error;
         }
@@ -68,12 +68,19 @@ internal sealed class DeliveryService(
             return search.Error;
         }
 
+        if (CheckLevel(kind == RequestKind.Reject) is { } unsupported)
+        {
+            return unsupported;
+        }
+
         // Receipts of a deleted topic with the same name must not settle records of the new topic.
         ImmutableArray<DeliveryReceipt> receipts = [.. given.Where(one => one.Topic == topic.Id).Select(one => one.Receipt)];
         GroupSettlement settled = kind switch
         {
             RequestKind.Ack => await groups.AcknowledgeAsync(topic.Id, group.Group, receipts, CancellationToken.None),
             RequestKind.Release => await groups.ReleaseAsync(topic.Id, group.Group, receipts, CancellationToken.None),
+            RequestKind.Reject =>
+                await groups.SettleAsync(new(GroupVerb.Reject, new(topic.Id, group.Group)) { Receipts = receipts }, CancellationToken.None),
             _ => await groups.ExtendAsync(topic.Id, group.Group, receipts, group.Visibility, CancellationToken.None),
         };
         if (settled.Status != CursorStatus.Done)
@@ -115,7 +122,16 @@ internal sealed class DeliveryService(
     }
 
     private ValueTask<GroupRpcResponse> CallAsync(
-        RequestKind kind, TopicId topic, GroupRequest group, CancellationToken cancellationToken) => kind == RequestKind.Take
-        ? groups.TakeAsync(topic, group.Group, group.EntriesMax, group.Wait, cancellationToken)
-        : groups.ReceiveAsync(topic, group.Group, group.EntriesMax, group.Visibility, group.Wait, cancellationToken);
+        RequestKind kind, TopicId topic, GroupRequest group, CancellationToken cancellationToken) => groups.CallAsync(
+        new GroupRpcRequest(kind == RequestKind.Take ? GroupVerb.Take : GroupVerb.Receive, new GroupKey(topic, group.Group))
+        {
+            EntriesMax = group.EntriesMax,
+            Visibility = group.Visibility,
+            Wait = group.Wait,
+            IsWhole = group.IsWhole,
+        },
+        cancellationToken);
+
+    private BrokerError? CheckLevel(bool usesQueues) =>
+        usesQueues && !groups.SupportsQueues ? BrokerError.Invalid(GroupErrors.QueuesNeedLevel) : null;
 }

@@ -8,6 +8,12 @@ namespace Walrus.Broker.Services;
 /// <summary>Lists, describes, seeks and deletes native consumer groups.</summary>
 internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups groups, CommittedEnds ends, CommittedReader reader)
 {
+    /// <summary>Removes a deleted group's topic from its share group.</summary>
+    public QueueConfigService? Configs { get; init; }
+
+    /// <summary>Protects the offsets of a share group that has members.</summary>
+    public ShareGroupService? Shares { get; init; }
+
     /// <summary>Parses the name of a native group. Fails for reserved names.</summary>
     public static bool TryParseName(string text, out CursorName name) =>
         CursorName.TryParse(text, out name) && !text.StartsWith("__walrus_", StringComparison.Ordinal) && !text.Any(char.IsWhiteSpace);
@@ -51,7 +57,8 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             return search.Error;
         }
 
-        GroupRpcResponse description = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
+        GroupRpcResponse description = await groups.CallAsync(
+            new GroupRpcRequest(GroupVerb.Describe, new(topic.Id, group)) { IsWhole = groups.SupportsQueues }, CancellationToken.None);
         if (description.Status == CursorStatus.Empty)
         {
             return BrokerError.NotFound(GroupErrors.UnknownGroup(name, group));
@@ -77,7 +84,7 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             long behind = end - await reader.SkipHiddenAsync(topic.PartitionId(number), position, end);
             partitions.Add(new GroupPartitionDocument(
                 number, position.Value, end.Value, Math.Max(0, Math.Min(behind, end - position - known.DoneAbove)), known.InFlight,
-                known.DoneAbove));
+                known.DoneAbove) { Retrying = known.Retrying, Archiving = known.Archiving });
         }
 
         return new GroupDocument(name.Value, group.Value, partitions);
@@ -88,7 +95,8 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
         TopicSearch search = await topics.FindAsync(name);
         return search.Topic is { } topic ? await AuditAsync(topic, group, positions: null, SendAsync) : search.Error;
 
-        async ValueTask<BrokerError?> SendAsync() => ErrorOf(await groups.DeleteAsync(topic.Id, group, CancellationToken.None), name);
+        async ValueTask<BrokerError?> SendAsync() => ErrorOf(await groups.DeleteAsync(topic.Id, group, CancellationToken.None), name)
+            ?? (Configs is not null && groups.SupportsQueues ? await Configs.SetSharedAsync(new(topic.Id, group), isShared: false) : null);
     }
 
     public async ValueTask<BrokerError?> SeekAsync(TopicName name, GroupRequest group)
@@ -149,6 +157,11 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
     private async ValueTask<BrokerError?> AuditAsync(
         TopicMetadata topic, CursorName group, (int Partition, Offset Offset)[]? positions, Func<ValueTask<BrokerError?>> change)
     {
+        if (Shares is not null && await Shares.CheckUnusedAsync(new GroupKey(topic.Id, group)) is { } inUse)
+        {
+            return inUse;
+        }
+
         if (AuditScope.Current is not { } audit)
         {
             return await change();

@@ -26,6 +26,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         view.State.Level < FormatLevel.Three
         && ((after.Extra.IsProtected && !before.Extra.IsProtected) || (after.Extra.ValidatesSchemaIds && !before.Extra.ValidatesSchemaIds))
             ? "deletion protection and schema validation need format level 3: run `walrus-cli cluster level 3`"
+            : after.Extra.IsCompacted && after.Extra.Find(QueueConfig.AcceptsDeadLetters) == "true"
+                ? $"compaction would remove dead letters: set cleanup.policy=delete or {QueueConfig.AcceptsDeadLetters}=false"
             : TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
 
     /// <summary>Lists the non-internal topics, sorted by name.</summary>

@@ -18,5 +18,10 @@ internal sealed record CoordinatorContext(
     /// <summary>Decides whether the node has memory for a new group of the given size.</summary>
     public Func<long, bool> MayAddGroup { get; init; } = static _ => true;
 
+    /// <summary>Catches up with the metadata leader. Returns false if that fails.</summary>
+    public Func<Task<bool>> CatchUp { get; set; } = static () => Task.FromResult(false);
+
+    public DeadLetterSink DeadLetters { get; set; } = static (_, _, _) => Task.FromResult<IReadOnlyList<Offset>>([]);
+
     public GroupBudget Groups { get; } = new();
 }

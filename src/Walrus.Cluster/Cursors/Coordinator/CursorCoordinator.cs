@@ -29,7 +29,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         ReadAhead = new ReadAheadShare(context.Budget);
         Over = _over.Token;
         Groups = new ActiveGroups(this);
-        Groups.Inherit(table.Groups.Inherited);
+        Groups.Inherit(table.Groups);
     }
 
     /// <summary>The native consumer groups that this coordinator serves.</summary>

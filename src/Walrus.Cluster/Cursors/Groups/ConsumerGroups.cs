@@ -31,6 +31,9 @@ internal sealed class ConsumerGroups : IAsyncDisposable
 
     public IPeerRequestHandler Service { get; }
 
+    /// <summary>Whether a request that <see cref="GroupRpcRequest.NeedsLevelThree"/> may be sent.</summary>
+    public bool SupportsQueues => _route.View.State.Level >= FormatLevel.Three;
+
     /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) =>
         services.OnRequest(ClusterChannels.Groups, GroupService.Kind, Service)
@@ -99,13 +102,19 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     /// atomic.
     /// </summary>
     public async ValueTask<GroupRpcResponse> ResumeAsync(
-        PartitionId partition, CursorName group, Offset position, ImmutableArray<OffsetRange> done, CancellationToken cancellationToken)
+        PartitionId partition,
+        CursorName group,
+        Offset position,
+        ImmutableArray<OffsetRange> done,
+        ImmutableArray<FailedDelivery> failures,
+        CancellationToken cancellationToken)
     {
         GroupRpcRequest seek = new(GroupVerb.Place, new GroupKey(partition.Topic, group))
         {
             Partition = partition.Number,
             Position = position,
-            IsRestore = _route.View.State.Level >= FormatLevel.Three,
+            IsRestore = SupportsQueues,
+            Failures = SupportsQueues ? failures : [],
         };
         GroupRpcResponse change = await CallAsync(seek, cancellationToken);
         IEnumerable<Offset> offsets =
@@ -164,7 +173,7 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     /// <summary>Fails queued requests as not executed, and in-flight requests with an unknown outcome.</summary>
     public ValueTask DisposeAsync() => _gates.DisposeAsync();
 
-    private async ValueTask<GroupSettlement> SettleAsync(GroupRpcRequest request, CancellationToken cancellationToken)
+    public async ValueTask<GroupSettlement> SettleAsync(GroupRpcRequest request, CancellationToken cancellationToken)
     {
         GroupRpcResponse response = await CallAsync(request, cancellationToken);
         return new GroupSettlement(
@@ -173,6 +182,6 @@ internal sealed class ConsumerGroups : IAsyncDisposable
             response.Reason);
     }
 
-    private ValueTask<GroupRpcResponse> CallAsync(GroupRpcRequest request, CancellationToken cancellationToken) =>
+    public ValueTask<GroupRpcResponse> CallAsync(GroupRpcRequest request, CancellationToken cancellationToken) =>
         new GroupCall(_route, _waits, request, cancellationToken).RunAsync(_gates, new GroupGate(request.Key, request.IsForEntries));
 }

@@ -6,9 +6,9 @@ namespace Walrus.Cluster;
 /// <summary>A record delivered to a group's consumer.</summary>
 /// <param name="Receipt">Identifies the delivery. For TAKE, it only gives the partition and offset.</param>
 /// <param name="Count">
-/// How many times the record has been delivered, from 1. The count restarts when the coordinator moves to another node.
+/// How many times the record has been delivered, from 1. Without queue configs, the count restarts when the coordinator moves.
 /// </param>
-/// <param name="Entry">The record, without key and headers.</param>
+/// <param name="Entry">The record. It may lack its key and headers, unless whole records were requested.</param>
 public readonly record struct GroupDelivery(DeliveryReceipt Receipt, int Count, Entry Entry);
 
 /// <summary>
@@ -21,7 +21,14 @@ public readonly record struct GroupSettlement(CursorStatus Status, ImmutableArra
 /// <param name="Position">The first unacknowledged offset.</param>
 /// <param name="DoneAbove">The number of acknowledged records above the position.</param>
 /// <param name="InFlight">The number of records leased to consumers.</param>
-public readonly record struct GroupPartitionProgress(PartitionNumber Partition, Offset Position, long DoneAbove, int InFlight);
+public readonly record struct GroupPartitionProgress(PartitionNumber Partition, Offset Position, long DoneAbove, int InFlight)
+{
+    /// <summary>The number of records that await a redelivery.</summary>
+    internal int Retrying { get; init; }
+
+    /// <summary>The number of records that await their dead letter.</summary>
+    internal int Archiving { get; init; }
+}
 
 /// <summary>
 /// A group's committed progress. In a partition that is missing from <paramref name="Places"/>, the group is at the log start.

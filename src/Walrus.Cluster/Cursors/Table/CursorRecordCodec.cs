@@ -17,6 +17,8 @@ internal static class CursorRecordCodec
         GroupAcknowledged = 5,
         GroupPlaced = 6,
         GroupDropped = 7,
+        GroupFailed = 8,
+        GroupStarted = 9,
         Begin = 16,
         Piece = 17,
         End = 18,
@@ -34,6 +36,10 @@ internal static class CursorRecordCodec
             CursorsBegin begin => writer.Begin(Kind.Begin, record).Number(begin.Snapshot).Number(begin.Cursors),
             CursorsPiece piece => writer.Begin(Kind.Piece, record).Number(piece.Snapshot).List(piece.Cursors, Write),
             CursorsEnd end => writer.Begin(Kind.End, record).Number(end.Snapshot).Number(end.Cursors),
+            GroupFailed failed => writer.Begin(Kind.GroupFailed, record)
+                .Write(failed.Key).Number(failed.Partition.Value).Number(failed.Newest.Value).Write(failed.Failures),
+            GroupCreated { Starts.IsEmpty: false } started => writer.Begin(Kind.GroupStarted, record)
+                .Write(started.Key).Write(started.Stamp).List(started.Starts, GroupRecordCodec.Write),
             GroupCreated created => writer.Begin(Kind.GroupCreated, record).Write(created.Key).Write(created.Stamp),
             GroupAcknowledged acknowledged =>
                 writer.Begin(Kind.GroupAcknowledged, record).Write(acknowledged.Key).List(acknowledged.Parts, GroupRecordCodec.Write),
@@ -78,6 +84,16 @@ internal static class CursorRecordCodec
                 new CursorsPiece(segment, reader.Number(), reader.List(int.MaxValue, (ref from) => ReadPosition(ref from, hasNewest))),
             Kind.End => new CursorsEnd(segment, reader.Number(), reader.Number(int.MaxValue)),
             Kind.GroupCreated => new GroupCreated(segment, GroupRecordCodec.ReadKey(ref reader), GroupRecordCodec.ReadStamp(ref reader)),
+            Kind.GroupStarted => new GroupCreated(segment, GroupRecordCodec.ReadKey(ref reader), GroupRecordCodec.ReadStamp(ref reader))
+            {
+                Starts = reader.List(Limits.TopicPartitionsMax, (ref from) => GroupRecordCodec.ReadPart(ref from, hasNewest)),
+            } is { Starts.IsEmpty: false } started ? started : null,
+            Kind.GroupFailed => new GroupFailed(
+                segment,
+                GroupRecordCodec.ReadKey(ref reader),
+                GroupRecordCodec.ReadPartition(ref reader),
+                reader.ReadSegmentNumber(),
+                GroupRecordCodec.ReadFailures(ref reader)),
             Kind.GroupAcknowledged => new GroupAcknowledged(
                 segment,
                 GroupRecordCodec.ReadKey(ref reader),

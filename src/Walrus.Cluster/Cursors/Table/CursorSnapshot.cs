@@ -28,7 +28,7 @@ internal static class CursorSnapshot
         }
 
         foreach (ImmutableArray<GroupItem> items in Pieces(
-            groups, static item => BytesOf(item.Key.Name, item.Part?.Ranges.Length ?? 0), pieceBytes))
+            groups, static item => BytesOf(item.Key.Name, (item.Part?.Ranges.Length ?? 0) + item.Failures.Length), pieceBytes))
         {
             yield return new GroupsPiece(segment, snapshot, items);
         }

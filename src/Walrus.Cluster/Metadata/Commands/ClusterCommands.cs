@@ -33,3 +33,6 @@ public sealed record ChangeAccess(long Expected, ImmutableArray<AccessChange> Ch
 /// reserves another block, which is harmless.
 /// </summary>
 public sealed record ReserveProducers(int Count) : MetadataCommand;
+
+/// <summary>Replaces a group's queue settings, if the <see cref="QueueTable"/> still has <paramref name="Version"/>.</summary>
+internal sealed record ConfigureQueue(long Version, string Group, QueueSettings Settings) : MetadataCommand;

@@ -29,6 +29,7 @@ internal enum CommandKind : byte
     ConfigureTopic = 18,
     AddPartitions = 19,
     SetRack = 20,
+    ConfigureQueue = 21,
     BeginSeal = 32,
     CompleteSeal = 33,
     SetReplicas = 34,

@@ -40,7 +40,7 @@ public static partial class SnapshotCodec
 
         if (state.Level >= FormatLevel.Three)
         {
-            state = state with { SecretGeneration = from.Number(), PreviousSecret = from.ReadSecret() };
+            state = state with { SecretGeneration = from.Number(), PreviousSecret = from.ReadSecret(), Queues = from.ReadQueues() };
         }
 
         Dictionary<ReplicaSet, ReplicaSet> sets = [];

@@ -63,7 +63,7 @@ public static partial class SnapshotCodec
 
         if (state.Level >= FormatLevel.Three)
         {
-            writer.Number(state.SecretGeneration).Write(state.PreviousSecret);
+            writer.Number(state.SecretGeneration).Write(state.PreviousSecret).Write(state.Queues);
         }
 
         writer.List(state.Nodes.Values, (into, node) => Write(into, node, state.Level));

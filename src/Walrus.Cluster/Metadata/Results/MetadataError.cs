@@ -150,4 +150,7 @@ public enum MetadataError
 
     /// <summary>The topic has <see cref="ExtraTopicSettings.DeletionProtection"/>.</summary>
     TopicProtected = 63,
+
+    /// <summary>The cluster has reached its limit of share groups and groups with queue configs.</summary>
+    TooManyQueues = 64,
 }

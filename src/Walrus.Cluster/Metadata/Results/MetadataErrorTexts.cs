@@ -57,6 +57,7 @@ public static class MetadataErrorTexts
         MetadataError.LeaderNotReplica => $"leader {result.Node} is not among the replicas",
         MetadataError.ReplicasChanged => $"the segment's replicas have changed to {result.Segment?.Replicas}",
         MetadataError.ReplicasDisjoint => "the reassignment would remove every replica that has the segment's data",
+        MetadataError.TooManyQueues => $"the cluster has {QueueTable.SizeMax} queues; delete unused share groups or queue configs",
         MetadataError.NotCompacted => "the topic's cleanup.policy does not include compact",
         MetadataError.SlotUnavailable => "the compaction pass was cancelled or replaced",
         MetadataError.ObjectChanged => "another upload of the segment was committed first",

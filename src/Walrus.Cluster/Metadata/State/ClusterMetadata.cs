@@ -107,6 +107,9 @@ public sealed record ClusterMetadata
     /// <summary>The total number of segments in all topics.</summary>
     public long SegmentCount { get; init; }
 
+    /// <summary>The settings of work queues. Empty below format level 3.</summary>
+    internal QueueTable Queues { get; init; } = QueueTable.Empty;
+
     /// <summary>The topic of that name, or null.</summary>
     public TopicMetadata? FindTopic(TopicName name) => TopicIds.TryGetValue(name, out TopicId id) ? Topics[id] : null;
 

@@ -32,6 +32,7 @@ public static class MetadataRules
             ActivateNode activate => NodeTransitions.Activate(state, activate),
             SetRack set => NodeTransitions.SetRack(state, set),
             SetListeners set => NodeTransitions.SetListeners(state, set),
+            ConfigureQueue queue => QueueTransition.Configure(state, queue),
             CreateSecret create => SecretTransitions.Create(state, create),
             RotateSecret rotate => SecretTransitions.Rotate(state, rotate),
             ConfirmSecret confirm => SecretTransitions.Confirm(state, confirm),

@@ -46,6 +46,7 @@ internal static class TopicTransitions
         {
             Topics = state.Topics.Remove(topic.Id),
             TopicIds = state.TopicIds.Remove(topic.Name),
+            Queues = state.Queues.Without(topic.Id),
             FirstEpochs = state.Level >= FormatLevel.Two ? state.FirstEpochs.AfterDeleting(topic) : state.FirstEpochs,
             SegmentCount = state.SegmentCount - topic.Partitions.Sum(partition => (long)partition.Segments.Count),
         };

@@ -18,9 +18,10 @@ internal sealed class NodeKafka
         data.Tiering?.Manifests.Describe = new TierManifestSource(node.View, topics, Backup, node.Clock).DescribeAsync;
         Produce = services.Produce;
         Mirrors = new MirrorService(node.View, services, data, new(node.View, new(node.View, data.KafkaRelay, node.Clock)));
+        Queues = new QueueServices(node.View, services, data, node.Clock, node.Logs);
         KafkaContext context = new(node.View, services, data, node.Clock, new KafkaOptions { CreatesTopics = false });
         Dispatcher = KafkaRequests.CreateDispatcher(
-            context, new ControlledShutdown(node.View, () => Task.CompletedTask, node.Clock),
+            context, Queues, new ControlledShutdown(node.View, () => Task.CompletedTask, node.Clock),
             static () => throw new NotSupportedException());
     }
 
@@ -33,4 +34,6 @@ internal sealed class NodeKafka
     public ProduceService Produce { get; }
 
     public MirrorService Mirrors { get; }
+
+    public QueueServices Queues { get; }
 }

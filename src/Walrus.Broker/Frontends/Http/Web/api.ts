@@ -178,6 +178,13 @@ export interface GroupDetail {
     assignor: string | null;
     members: { member_id: string; instance_id: string | null; client_id: string; host: string }[];
     offsets: GroupOffset[];
+    queue?: Queue;
+}
+export interface Queue {
+    in_flight: number;
+    retrying: number;
+    archiving: number;
+    has_dead_letter_topic: boolean;
 }
 export interface GroupDetails {
     groups: GroupDetail[];

@@ -4,6 +4,7 @@ import { h, type Child, type Piece } from "./dom.js";
 import { count, duration, number } from "./format.js";
 import { deleteForm, resetForm } from "./offsets.js";
 import { incomplete, link, messagesLink, topicLink, type Frame, type Page } from "./page.js";
+import { queueFacts, retryForm } from "./queues.js";
 import { table } from "./table.js";
 import { transactionLink } from "./transactions.js";
 
@@ -204,6 +205,7 @@ export class GroupsPage implements Page {
         const partitionsOf = (id: string): number[] => detail.offsets.filter(at => at.member_id === id).map(at => at.partition);
         return [
             group.kafka && h("p", { class: "facts" }, detail.state, detail.assignor && `, ${detail.assignor} assignor`),
+            detail.queue !== undefined && queueFacts(detail.queue),
             detail.offsets.map(
                 ({ partition, blocked_by: id }) =>
                     id !== undefined &&
@@ -241,6 +243,7 @@ export class GroupsPage implements Page {
         return h(
             "p",
             { class: "actions" },
+            detail.queue?.has_dead_letter_topic === true && button("Retry dead letters…", "", () => retryForm(this.frame, group)),
             button("Reset offsets…", "", () => resetForm(this.frame, group, partitions)),
             group.kafka &&
                 button("Delete offsets…", "danger quiet", () =>

@@ -34,6 +34,7 @@ internal sealed class FilteredDispatch(KafkaDispatcher requests, bool createsTop
         OffsetFetchRequest fetch => CoordinateAsync(call, fetch, OffsetFetchResponse.Read, OffsetFetchVersion),
         DescribeGroupsRequest describe => CoordinateAsync(call, describe, DescribeGroupsResponse.Read),
         ConsumerGroupDescribeRequest describe => CoordinateAsync(call, describe, ConsumerGroupDescribeResponse.Read),
+        ShareGroupDescribeRequest describe => CoordinateAsync(call, describe, ShareGroupDescribeResponse.Read),
         DeleteGroupsRequest delete => CoordinateAsync(call, delete, DeleteGroupsResponse.Read),
         _ => requests.HandleAsync(call with { Fields = allowed }),
     };

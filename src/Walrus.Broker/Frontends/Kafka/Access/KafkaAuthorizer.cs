@@ -90,12 +90,26 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
             AuditDenials(call, may, ids);
         }
 
+        if (call.Fields is ShareFetchRequest or DescribeShareGroupOffsetsRequest or AlterShareGroupOffsetsRequest
+            or DeleteShareGroupOffsetsRequest)
+        {
+            call = call with { AllowsTopic = TopicCheckOf(call.Header.Range.Key, may) };
+        }
+
         KafkaReply reply = await _filtered.HandleAsync(call, allowed, may);
         return reply.Answer is { } response
             ? reply with { Answer = KafkaRequestFilter.Show(add?.Invoke(response) ?? response, call.Fields, may) }
             // With acks=0 there is no response, so closing the connection is the only way to report a denied topic.
             : reply with { EndsConnection = reply.EndsConnection || add is not null };
     }
+
+    private Func<Operation, string, bool> TopicCheckOf(ApiKey key, KafkaRights may) => (operation, topic) =>
+    {
+        List<string> denials = [];
+        bool isAllowed = (may with { Table = security.Authorizer.Table, Denials = denials }).Topic(operation, topic);
+        denials.ForEach(denial => security.Audit.Rejected(may.Session, $"{denial} ({key} request)"));
+        return isAllowed;
+    };
 
     /// <summary>Repeats the authorization of a rejected request or its items, to name the denied resources.</summary>
     private void AuditDenials(KafkaCall call, KafkaRights may, TopicIds? ids)
@@ -121,11 +135,13 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
             new SyncGroupResponse(KafkaError.GroupAuthorizationFailed, null, null, default),
         HeartbeatRequest heartbeat when !may.Group(Operation.Read, heartbeat.Group) =>
             new HeartbeatResponse(KafkaError.GroupAuthorizationFailed),
-        ConsumerGroupHeartbeatRequest heartbeat =>
-            !may.Group(Operation.Read, heartbeat.Group) ? new ConsumerGroupHeartbeatResponse(KafkaError.GroupAuthorizationFailed)
-            : heartbeat.Topics?.FirstOrDefault(topic => !may.Topic(Operation.Describe, topic)) is not null
-                ? new ConsumerGroupHeartbeatResponse(KafkaError.TopicAuthorizationFailed)
-            : null,
+        ConsumerGroupHeartbeatRequest heartbeat => RejectedHeartbeat(heartbeat.Group, heartbeat.Topics, may),
+        ShareGroupHeartbeatRequest heartbeat => RejectedHeartbeat(heartbeat.Group, heartbeat.Topics, may),
+        ShareFetchRequest fetch when !may.Group(Operation.Read, fetch.Group ?? "") => fetch.Respond(KafkaError.GroupAuthorizationFailed),
+        AlterShareGroupOffsetsRequest alter when !may.Group(Operation.Read, alter.Group) =>
+            new ChangeShareGroupOffsetsResponse(IsDeletion: false, new(KafkaError.GroupAuthorizationFailed), []),
+        DeleteShareGroupOffsetsRequest delete when !may.Group(Operation.Delete, delete.Group) =>
+            new ChangeShareGroupOffsetsResponse(IsDeletion: true, new(KafkaError.GroupAuthorizationFailed), []),
         LeaveGroupRequest leave when !may.Group(Operation.Read, leave.Group) =>
             new LeaveGroupResponse(KafkaError.GroupAuthorizationFailed, []),
         OffsetCommitRequest commit when !may.Group(Operation.Read, commit.Group) => new OffsetCommitResponse(
@@ -143,6 +159,11 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest or ProduceRequest => RejectedTransactional(request, may),
         _ => RejectedForCluster(request, may),
     };
+
+    private static ConsumerGroupHeartbeatResponse? RejectedHeartbeat(string group, IReadOnlyList<string>? topics, KafkaRights may) =>
+        !may.Group(Operation.Read, group) ? new(KafkaError.GroupAuthorizationFailed)
+        : topics?.Any(topic => !may.Topic(Operation.Describe, topic)) == true ? new(KafkaError.TopicAuthorizationFailed)
+        : null;
 
     private static IKafkaResponse? RejectedForCluster(object request, KafkaRights may) => request switch
     {

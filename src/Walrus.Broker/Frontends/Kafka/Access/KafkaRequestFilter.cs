@@ -1,3 +1,4 @@
+using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Security;
 
@@ -43,6 +44,7 @@ internal static class KafkaRequestFilter
             [.. described.Groups.Select(group => group.Rights == NoRights ? group : group with { Rights = may.BitsOfGroup(group.Group) })]),
         ConsumerGroupDescribeResponse described =>
             new ConsumerGroupDescribeResponse([.. described.Groups.Select(group => Show(group, may))]),
+        ShareGroupDescribeResponse described => new ShareGroupDescribeResponse([.. described.Groups.Select(group => Show(group, may))]),
         OffsetFetchResponse offsets => ShowOffsets(offsets, (OffsetFetchRequest)request, may),
         ListTransactionsResponse list =>
             list with { Transactions = [.. list.Transactions.Where(one => may.Transaction(Operation.Describe, one.TransactionalId))] },
@@ -106,10 +108,9 @@ internal static class KafkaRequestFilter
                 Resources = [.. response.Resources, .. denied.Select(static item =>
                     new DescribedResource(ErrorOf(item.Type), item.Type, item.Name, []))],
             }),
-        AlterConfigsRequest alter
-            when Divide(alter.Resources, item => Allows(may, Operation.AlterConfigs, item.Type, item.Name)) is var (rest, denied) =>
+        AlterConfigsRequest alter when Divide(alter.Resources, item => Check(item, may) == KafkaError.None) is var (rest, denied) =>
             Filtered<AlterConfigsResponse>(alter with { Resources = rest }, response => new(
-                [.. response.Resources, .. denied.Select(static item => new AlteredResource(item.Type, item.Name, ErrorOf(item.Type)))])),
+                [.. response.Resources, .. denied.Select(item => new AlteredResource(item.Type, item.Name, Check(item, may)))])),
         _ => null,
     };
 
@@ -135,6 +136,14 @@ internal static class KafkaRequestFilter
             rest, denied) =>
             Filtered<ConsumerGroupDescribeResponse>(describe with { Groups = rest }, response =>
                 new([.. response.Groups, .. denied.Select(static group => new DescribedConsumerGroup(GroupDenied, group))])),
+        ShareGroupDescribeRequest describe
+            when Divide(describe.Groups, group => may.Group(Operation.Describe, group)) is var (rest, denied) =>
+            Filtered<ShareGroupDescribeResponse>(describe with { Groups = rest }, response =>
+                new([.. response.Groups, .. denied.Select(static group => new DescribedConsumerGroup(GroupDenied, group))])),
+        DescribeShareGroupOffsetsRequest describe
+            when Divide(describe.Groups, query => may.Group(Operation.Describe, query.Group)) is var (rest, denied) =>
+            Filtered<DescribeShareGroupOffsetsResponse>(describe with { Groups = rest }, response =>
+                new([.. response.Groups, .. denied.Select(static query => new ShareGroupOffsets(query.Group, [], new(GroupDenied)))])),
         DeleteGroupsRequest delete when Divide(delete.Groups, group => may.Group(Operation.Delete, group)) is var (rest, denied) =>
             Filtered<DeleteGroupsResponse>(delete with { Groups = rest }, response =>
                 new([.. response.Groups, .. denied.Select(static group => new DeletedGroup(group, GroupDenied))])),
@@ -200,6 +209,13 @@ internal static class KafkaRequestFilter
             .All(topic => may.Topic(Operation.Describe, topic))
             ? group.Rights == NoRights ? group : group with { Rights = may.BitsOfGroup(group.Group) }
             : new DescribedConsumerGroup(TopicDenied, group.Group);
+
+    /// <summary>The broker writes to a dead-letter topic on behalf of the user who has configured it.</summary>
+    private static KafkaError Check(ConfigChanges item, KafkaRights may) =>
+        !Allows(may, Operation.AlterConfigs, item.Type, item.Name) ? ErrorOf(item.Type)
+        : item.Changes.Any(change => change.Name == QueueConfig.DeadLetterTopic.Name && change.Value?.Trim() is [_, ..] topic
+            && !may.Topic(Operation.Write, topic)) ? TopicDenied
+        : KafkaError.None;
 
     private static bool Allows(KafkaRights may, Operation operation, ConfigResource type, string name) => type switch
     {

@@ -1,7 +1,5 @@
 using System.Globalization;
-using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
-using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
@@ -9,7 +7,7 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Configs;
 
 /// <summary>Handles DescribeConfigs, AlterConfigs, IncrementalAlterConfigs and ListConfigResources.</summary>
-internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
+internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) : IKafkaHandler
 {
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys =>
@@ -46,7 +44,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
     }
 
     /// <summary>
-    /// Lists topics and live brokers. Groups are omitted, because ListGroups already returns every group that has configs.
+    /// Lists topics, live brokers and the groups with queue configs. ListGroups returns the groups that have other configs.
     /// </summary>
     private async ValueTask<ListConfigResourcesResponse> ListAsync(ListConfigResourcesRequest request)
     {
@@ -58,26 +56,17 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
         ClusterMetadata state = context.View.State;
         IEnumerable<(ConfigResource Type, string Name)> all = state.Topics.Values.Where(static topic => !topic.IsInternal)
             .Select(static topic => (ConfigResource.Topic, topic.Name.Value))
+            .Concat(from queue in state.Queues.Groups where !queue.Value.Configs.IsEmpty select (ConfigResource.Group, queue.Key))
             .Concat(state.Nodes.Keys.Where(context.View.IsLive).Select(static node => (ConfigResource.Broker, $"{node}")));
         return new(KafkaError.None, [.. all.Where(resource => request.Types.Count == 0 || request.Types.Contains(resource.Type))]);
     }
-
-    private async ValueTask<GroupConfigResult> SendAsync(GroupConfigRequest request) =>
-        request.Group.Length == 0 ? new(KafkaError.InvalidRequest, "the group ID is empty")
-        : context.View.State.Level < FormatLevel.Two
-            ? new(KafkaError.InvalidRequest, "group configs need format level 2: run `walrus-cli cluster level 2`")
-        : await context.EnsureCoordinatorsAsync(GroupTopic.Name) ? await context.Data.KafkaGroups.Configs.SendAsync(request)
-        : new(KafkaError.RequestTimedOut);
 
     private async ValueTask<DescribedResource> DescribeAsync(ConfigQuery query)
     {
         if (query.Type == ConfigResource.Group)
         {
-            GroupConfigResult group = await SendAsync(new GroupConfigRequest(query.Name, []));
-            return new DescribedResource(
-                group.Error, query.Type, query.Name,
-                group.Error == KafkaError.None ? Wanted(query, group.Settings.Describe(context.Options.ConsumerHeartbeatInterval)) : [],
-                group.Reason);
+            (KafkaError failure, string? why, DescribedConfig[] configs) = await groups.DescribeAsync(query.Name);
+            return new DescribedResource(failure, query.Type, query.Name, Wanted(query, configs), why);
         }
 
         if (query.Type == ConfigResource.Topic)
@@ -104,8 +93,7 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
     {
         if (changes.Type == ConfigResource.Group)
         {
-            GroupConfigResult group = await ChangeAsync(new(changes.Name, changes.Changes, request.ReplacesAll, request.ValidateOnly));
-            return (group.Error, group.Reason);
+            return await groups.AlterAsync(changes, request);
         }
 
         if (changes.Type != ConfigResource.Topic)
@@ -129,30 +117,6 @@ internal sealed class ConfigsHandler(KafkaContext context) : IKafkaHandler
 
         BrokerError? failure = await context.Services.Topics.ConfigureAsync(topic, configuration);
         return (AdminErrors.Of(failure), failure?.Message);
-    }
-
-    private async ValueTask<GroupConfigResult> ChangeAsync(GroupConfigRequest request)
-    {
-        if (request.ValidateOnly || AuditScope.Current is not { } audit)
-        {
-            return await SendAsync(request);
-        }
-
-        GroupConfigResult before = await SendAsync(new GroupConfigRequest(request.Group, []));
-        GroupConfigResult after = before.Error == KafkaError.None ? await SendAsync(request) : before;
-        if (after.Error == KafkaError.None && AuditScope.Differences(ValuesOf(before), ValuesOf(after)) is { } changes)
-        {
-            audit.Record($"configured group {request.Group}: {changes}");
-        }
-        else if (before.Error == KafkaError.None && after.Error == KafkaError.RequestTimedOut)
-        {
-            audit.Record($"configured group {request.Group}", isConfirmed: false);
-        }
-
-        return after;
-
-        IEnumerable<(string, string?)> ValuesOf(GroupConfigResult group) =>
-            group.Settings.Describe(context.Options.ConsumerHeartbeatInterval).Select(static config => (config.Name, config.Value));
     }
 
     private async ValueTask<(TopicMetadata? Topic, KafkaError Error, string? Reason)> FindAsync(string name)

@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Frontends.Kafka.Shares;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Network;
 using Walrus.Broker.Security;
@@ -28,6 +29,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private readonly InFlightBatches _inFlightBatches = new();
     private readonly EpochRequestGuard _epochGuard = new();
     private readonly FetchSessionHolder _fetchSession = new();
+    private readonly ShareSessionHolder _shareSession = new();
     private readonly KafkaRequestReader _requests;
     private readonly Stream _output;
     private readonly KafkaConnectionServices _services;
@@ -101,6 +103,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             _fetchSession.Close();
             _services.ControlledShutdown.Closed(_session);
             _requests.Release();
+            await _shareSession.CloseAsync().WaitAsync(Limits.EndWaitMax, _services.Time, CancellationToken.None).Quietly();
         }
     }
 
@@ -178,6 +181,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             InFlightBatches = _inFlightBatches,
             EpochRequestGuard = _epochGuard,
             FetchSession = _fetchSession,
+            ShareSession = _shareSession,
         };
         Task<KafkaReply> reply = HandleAsync(call, lease);
         Pending pending = new(header, reply, startedAt, isBare);

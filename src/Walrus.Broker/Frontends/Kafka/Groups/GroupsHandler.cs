@@ -1,16 +1,21 @@
 using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Results;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
 using Walrus.Kafka;
+using GroupTable = Walrus.Kafka.Groups.GroupTable;
 
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
-/// <summary>Handles DescribeGroups, ConsumerGroupDescribe, ListGroups and DeleteGroups.</summary>
-internal sealed class GroupsHandler(GroupHost groups, GroupAudit audit) : IKafkaHandler
+/// <summary>Handles DescribeGroups, ConsumerGroupDescribe, ShareGroupDescribe, ListGroups and DeleteGroups.</summary>
+internal sealed class GroupsHandler(GroupHost groups, GroupAudit audit, QueueServices queues, IClusterView view) : IKafkaHandler
 {
     // The authorized-operations bits for READ, DELETE and DESCRIBE. The authorizer narrows them for an authenticated user.
     private const int AllRights = 0b1_0100_1000;
 
     /// <inheritdoc/>
-    public IEnumerable<ApiKey> Keys => [ApiKey.DescribeGroups, ApiKey.ConsumerGroupDescribe, ApiKey.ListGroups, ApiKey.DeleteGroups];
+    public IEnumerable<ApiKey> Keys =>
+        [ApiKey.DescribeGroups, ApiKey.ConsumerGroupDescribe, ApiKey.ShareGroupDescribe, ApiKey.ListGroups, ApiKey.DeleteGroups];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
@@ -20,7 +25,9 @@ internal sealed class GroupsHandler(GroupHost groups, GroupAudit audit) : IKafka
                 describe.Groups.Select(group =>
                     DescribeAsync(group, describe.WantsRights ? AllRights : MetadataResponse.RightsNotRequested, call.StopWaiting)))),
         ConsumerGroupDescribeRequest describe => new ConsumerGroupDescribeResponse(
-            await Task.WhenAll(describe.Groups.Select(group => DescribeConsumersAsync(group, describe.WantsRights, call.StopWaiting)))),
+            await Task.WhenAll(describe.Groups.Select(group => DescribeMembersAsync(group, describe.WantsRights, call)))),
+        ShareGroupDescribeRequest describe => new ShareGroupDescribeResponse(
+            await Task.WhenAll(describe.Groups.Select(group => DescribeMembersAsync(group, describe.WantsRights, call)))),
         ListGroupsRequest list => await ListAsync(list, call.StopWaiting),
         DeleteGroupsRequest delete =>
             new DeleteGroupsResponse(await Task.WhenAll(delete.Groups.Select(group => DeleteAsync(group, call.StopWaiting)))),
@@ -34,14 +41,40 @@ internal sealed class GroupsHandler(GroupHost groups, GroupAudit audit) : IKafka
             error => new DescribeGroupsResponse([new DescribedGroup(error, group, "", "", "", [], rights)]),
             stopWaiting)).Groups[0];
 
-    private async Task<DescribedConsumerGroup> DescribeConsumersAsync(string group, bool wantsRights, CancellationToken stopWaiting) =>
+    private async Task<DescribedConsumerGroup> DescribeMembersAsync(string group, bool wantsRights, KafkaCall call) =>
         ((ConsumerGroupDescribeResponse)await groups.AskAsync(
             group,
-            (table, now, _, _) => new ConsumerGroupDescribeResponse([table.DescribeConsumers(group, now)]),
+            (table, now, _, _) => new ConsumerGroupDescribeResponse(
+                [call.Fields is ShareGroupDescribeRequest ? table.DescribeShare(group) : table.DescribeConsumers(group, now)]),
             error => new ConsumerGroupDescribeResponse([new DescribedConsumerGroup(error, group)]),
-            stopWaiting)).Groups[0] with { Rights = wantsRights ? AllRights : MetadataResponse.RightsNotRequested };
+            call.StopWaiting)).Groups[0] with { Rights = wantsRights ? AllRights : MetadataResponse.RightsNotRequested };
 
-    private async Task<DeletedGroup> DeleteAsync(string group, CancellationToken stopWaiting) =>
+    /// <summary>A share group's queues are deleted first, so that an interrupted deletion can be repeated.</summary>
+    private async Task<DeletedGroup> DeleteAsync(string group, CancellationToken stopWaiting)
+    {
+        DescribedGroup described = await DescribeAsync(group, AllRights, stopWaiting);
+        if (described.Error != KafkaError.None || described is { ProtocolType: GroupTable.ShareType, Members: not [] })
+        {
+            return new DeletedGroup(group, described.Error == KafkaError.None ? KafkaError.NonEmptyGroup : described.Error);
+        }
+
+        if (described.ProtocolType != GroupTable.ShareType)
+        {
+            return await DeleteEntryAsync(group, stopWaiting);
+        }
+
+        Result<TopicMetadata[]> topics = await queues.Shares.TopicsOfAsync(group);
+        BrokerError? failure = topics.Error;
+        foreach (TopicMetadata topic in failure is null ? topics.Value : [])
+        {
+            failure ??= await queues.Admin.DeleteAsync(topic.Name, new CursorName(group));
+        }
+
+        KafkaError error = failure is null ? (await DeleteEntryAsync(group, stopWaiting)).Error : KafkaError.CoordinatorNotAvailable;
+        return new DeletedGroup(group, error == KafkaError.GroupIdNotFound ? KafkaError.None : error);
+    }
+
+    private async Task<DeletedGroup> DeleteEntryAsync(string group, CancellationToken stopWaiting) =>
         ((DeleteGroupsResponse)await audit.AskAsync(
             "deleted",
             group,
@@ -62,8 +95,14 @@ internal sealed class GroupsHandler(GroupHost groups, GroupAudit audit) : IKafka
         return new ListGroupsResponse(KafkaError.None,
         [
             .. parts.OfType<ListGroupsResponse>().SelectMany(static part => part.Groups)
+                .UnionBy(ShareGroupsWithOffsets(), static group => group.Group, StringComparer.Ordinal)
                 .Where(group => request.Types.Count == 0 || request.Types.Contains(group.Type, StringComparer.OrdinalIgnoreCase))
                 .Where(group => request.States.Count == 0 || request.States.Contains(group.State, StringComparer.OrdinalIgnoreCase)),
         ]);
     }
+
+    /// <summary>A coordinator forgets a share group that has no members, but the group exists as long as its offsets do.</summary>
+    private IEnumerable<ListedGroup> ShareGroupsWithOffsets() => view.State.Queues.Groups
+        .Where(group => !group.Value.ShareTopics.IsEmpty && (groups.LeaderOf(group.Key) ?? view.Own).Node == view.Own.Node)
+        .Select(static group => new ListedGroup(group.Key, GroupTable.ShareType, "Empty") { IsClassic = false });
 }

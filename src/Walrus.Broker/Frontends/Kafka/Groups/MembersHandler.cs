@@ -4,12 +4,15 @@ using Walrus.Kafka.Groups;
 
 namespace Walrus.Broker.Frontends.Kafka.Groups;
 
-/// <summary>Handles JoinGroup, SyncGroup, Heartbeat, LeaveGroup and ConsumerGroupHeartbeat.</summary>
+/// <summary>Handles JoinGroup, SyncGroup, Heartbeat, LeaveGroup, ConsumerGroupHeartbeat and ShareGroupHeartbeat.</summary>
 internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
 {
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys =>
-        [ApiKey.JoinGroup, ApiKey.SyncGroup, ApiKey.Heartbeat, ApiKey.LeaveGroup, ApiKey.ConsumerGroupHeartbeat];
+    [
+        ApiKey.JoinGroup, ApiKey.SyncGroup, ApiKey.Heartbeat, ApiKey.LeaveGroup, ApiKey.ConsumerGroupHeartbeat,
+        ApiKey.ShareGroupHeartbeat,
+    ];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(await (call.Fields switch
@@ -49,6 +52,11 @@ internal sealed class MembersHandler(GroupHost groups) : IKafkaHandler
                 (table, now, effects, _) => table.Heartbeat(heartbeat, ClientOf(call), call.Principal, now, effects),
                 static error => new ConsumerGroupHeartbeatResponse(error),
                 call.StopWaiting),
+        ShareGroupHeartbeatRequest heartbeat => groups.AskAsync(
+            heartbeat.Group,
+            (table, now, effects, _) => table.Heartbeat(heartbeat, ClientOf(call), now, effects),
+            static error => new ConsumerGroupHeartbeatResponse(error),
+            call.StopWaiting),
         _ => throw new InvalidOperationException($"{call.Fields} is not a group membership request."),
     }));
 

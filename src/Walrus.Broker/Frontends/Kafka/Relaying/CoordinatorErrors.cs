@@ -12,7 +12,9 @@ internal static class CoordinatorErrors
         JoinGroupRequest join => new JoinGroupResponse(error) { MemberId = join.MemberId },
         SyncGroupRequest => SyncGroupResponse.Failed(error),
         HeartbeatRequest => new HeartbeatResponse(error),
-        ConsumerGroupHeartbeatRequest => new ConsumerGroupHeartbeatResponse(error),
+        ConsumerGroupHeartbeatRequest or ShareGroupHeartbeatRequest => new ConsumerGroupHeartbeatResponse(error),
+        ShareGroupDescribeRequest describe =>
+            new ShareGroupDescribeResponse([.. describe.Groups.Select(group => new DescribedConsumerGroup(error, group))]),
         ConsumerGroupDescribeRequest describe =>
             new ConsumerGroupDescribeResponse([.. describe.Groups.Select(group => new DescribedConsumerGroup(error, group))]),
         LeaveGroupRequest => new LeaveGroupResponse(error, []),
@@ -36,9 +38,12 @@ internal static class CoordinatorErrors
     /// Returns an error response if the request needs a higher cluster format level, and otherwise null. The error codes are non-retriable,
     /// so clients fail at once.
     /// </summary>
-    public static IKafkaResponse? RejectBelowLevel(object request, ClusterMetadata state) =>
-        state.Level >= FormatLevel.Two ? null : request switch
+    public static IKafkaResponse? RejectBelowLevel(object request, ClusterMetadata state) => request switch
     {
+        ShareGroupHeartbeatRequest heartbeat when ShareErrors.CheckGroup(heartbeat.Group, state) is { Error: not KafkaError.None } check =>
+            new ConsumerGroupHeartbeatResponse(check.Error, check.Reason),
+        ShareGroupDescribeRequest when state.Level < FormatLevel.Three => Reject(request, KafkaError.GroupIdNotFound),
+        _ when state.Level >= FormatLevel.Two => null,
         InitProducerIdRequest or ITransactionRequest or TxnOffsetCommitRequest =>
             Reject(request, KafkaError.TransactionalIdAuthorizationFailed),
         DescribeTransactionsRequest => Reject(request, KafkaError.TransactionalIdNotFound),

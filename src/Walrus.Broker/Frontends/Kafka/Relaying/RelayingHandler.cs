@@ -137,6 +137,13 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
             groups => describe with { Groups = groups },
             ConsumerGroupDescribeResponse.Read,
             static answer => answer.Groups)),
+        ShareGroupDescribeRequest describe => new ShareGroupDescribeResponse(await ScatterAsync(
+            call,
+            describe.Groups,
+            static group => group,
+            groups => describe with { Groups = groups },
+            ShareGroupDescribeResponse.Read,
+            static answer => answer.Groups)),
         DeleteGroupsRequest delete => new DeleteGroupsResponse(await ScatterAsync(
             call,
             delete.Groups,
@@ -196,6 +203,8 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
         HeartbeatRequest heartbeat => [heartbeat.Group],
         ConsumerGroupHeartbeatRequest heartbeat => [heartbeat.Group],
         ConsumerGroupDescribeRequest describe => describe.Groups,
+        ShareGroupHeartbeatRequest heartbeat => [heartbeat.Group],
+        ShareGroupDescribeRequest describe => describe.Groups,
         LeaveGroupRequest leave => [leave.Group],
         OffsetCommitRequest commit => [commit.Group],
         OffsetDeleteRequest delete => [delete.Group],

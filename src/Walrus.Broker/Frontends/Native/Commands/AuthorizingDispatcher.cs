@@ -38,7 +38,8 @@ internal sealed class AuthorizingDispatcher(CommandDispatcher commands, Security
 
     private static bool MovesRecords(RequestKind kind) => kind
         is RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Fetch or RequestKind.Read
-        or RequestKind.Take or RequestKind.Receive or RequestKind.Ack or RequestKind.Release or RequestKind.Extend or RequestKind.AppendAt;
+        or RequestKind.Take or RequestKind.Receive or RequestKind.Ack or RequestKind.Release or RequestKind.Extend or RequestKind.AppendAt
+        or RequestKind.Reject;
 
     private async ValueTask<Reply> LogInAsync(ClientSession session, LoginRequest login)
     {

@@ -14,7 +14,7 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
     public IEnumerable<RequestKind> Kinds =>
     [
         RequestKind.Get, RequestKind.Take, RequestKind.Receive, RequestKind.Ack,
-        RequestKind.Release, RequestKind.Extend,
+        RequestKind.Release, RequestKind.Extend, RequestKind.Reject,
     ];
 
     public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left) => request.Kind switch
@@ -22,7 +22,7 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
         RequestKind.Get =>
             Reply.OfAsync(deliveries.NextAsync(request.Topic), static entry => entry is null ? Reply.Empty : Reply.Entry(entry.Value)),
         RequestKind.Take or RequestKind.Receive => ReadAsync(request.Kind, request.Topic, request.Group!, left),
-        RequestKind.Ack or RequestKind.Release or RequestKind.Extend => SettleAsync(request),
+        RequestKind.Ack or RequestKind.Release or RequestKind.Extend or RequestKind.Reject => SettleAsync(request),
         _ => throw new UnreachableException(),
     };
 
@@ -31,7 +31,7 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
         {
             { Error: { } error } => Reply.Of(error),
             { Value: (var topic, { Status: CursorStatus.Done } read) } =>
-                Reply.Delivered(Entries(topic, read.Deliveries, kind == RequestKind.Take), read),
+                Reply.Delivered(Entries(topic, read.Deliveries, kind == RequestKind.Take, group.IsWhole), read),
             _ => Reply.Empty,
         };
 
@@ -52,7 +52,7 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
             deliveries.SettleAsync(request.Kind, request.Topic, request.Group, receipts), static settled => Reply.Entry(settled.ToBytes()));
     }
 
-    private static DeliveredEntry[] Entries(TopicId topic, ImmutableArray<GroupDelivery> deliveries, bool isAcknowledged)
+    private static DeliveredEntry[] Entries(TopicId topic, ImmutableArray<GroupDelivery> deliveries, bool isAcknowledged, bool isWhole)
     {
         DeliveredEntry[] entries = new DeliveredEntry[deliveries.Length];
         for (int i = 0; i < entries.Length; i++)
@@ -63,7 +63,7 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
                 receipt.Offset.Value,
                 count,
                 isAcknowledged ? DeliveredEntry.NoReceipt : receipt.ToText(topic),
-                entry.Value);
+                isWhole ? RecordBatchWriter.Write([entry.ToRecord()]) : entry.Value);
         }
 
         return entries;

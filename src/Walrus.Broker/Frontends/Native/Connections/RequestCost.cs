@@ -31,8 +31,8 @@ internal readonly record struct RequestCost(RequestKind Kind, TopicName Topic, i
     public Effect Effect => Kind switch
     {
         RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.AppendAt => Effect.Append,
-        RequestKind.Get or RequestKind.Take or RequestKind.Receive or RequestKind.Ack or RequestKind.Release or RequestKind.Extend =>
-            Effect.CursorRead,
+        RequestKind.Get or RequestKind.Take or RequestKind.Receive or RequestKind.Ack or RequestKind.Release or RequestKind.Extend
+            or RequestKind.Reject => Effect.CursorRead,
         RequestKind.Fetch or RequestKind.Read or RequestKind.State => Effect.TopicView,
         RequestKind.Invalid => Effect.None,
         _ => Effect.Exclusive,

@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <content>Acknowledge, release, extend, seek, describe and delete.</content>
+/// <content>Acknowledge, release, extend, create, seek, describe and delete.</content>
 internal sealed partial class ActiveGroup
 {
     private async Task ChangeAsync(QueuedGroupRequest turn)
@@ -14,7 +14,9 @@ internal sealed partial class ActiveGroup
             HashSet<(PartitionNumber, Offset)> missing = [];
             string? problem = request.Verb switch
             {
-                GroupVerb.Acknowledge => await FindMissingAsync(request.Receipts, missing),
+                GroupVerb.Acknowledge or GroupVerb.Reject => await FindMissingAsync(request.Receipts, missing),
+                _ when (request.Verb == GroupVerb.Create || !request.Failures.IsEmpty) && !await _owner.Context.CatchUp() =>
+                    "the group's coordinator cannot reach the metadata leader; retry",
                 GroupVerb.Place when await IsUnknownAsync(request.Partition, request.Position) =>
                     $"the group's coordinator cannot confirm yet that partition {request.Partition} contains offset {request.Position}; "
                         + $"retry",
@@ -55,10 +57,10 @@ internal sealed partial class ActiveGroup
             DeliveryReceipt receipt = turn.Question.Receipts[i];
             switch (missing.Contains((receipt.Partition, receipt.Offset)) ? ReceiptVerdict.Late : Judge(receipt))
             {
-                case ReceiptVerdict.Good:
+                case ReceiptVerdict.Good when !_deliveries.Of(receipt.Partition).IsDead(receipt.Offset):
                     good.Add(receipt.Partition, receipt.Offset);
                     break;
-                case ReceiptVerdict.Late:
+                case not ReceiptVerdict.Done:
                     late.Add(i);
                     break;
             }
@@ -78,7 +80,7 @@ internal sealed partial class ActiveGroup
     /// <summary>
     /// Applies acknowledgements in memory, appends them to the log and responds once they commit. The caller must hold the lock.
     /// </summary>
-    private void Acknowledge(ClusterMetadata state, AckedRuns done, QueuedGroupRequest turn, GroupRpcResponse response)
+    private void Acknowledge(ClusterMetadata state, AckedRuns done, QueuedGroupRequest? turn, GroupRpcResponse response)
     {
         ImmutableArray<AckedPart> parts = done.ToParts(partition => Renew(state, partition, out _));
         bool wasFull = _deliveries.Tracked >= Limits.GroupInFlightMax;
@@ -90,7 +92,7 @@ internal sealed partial class ActiveGroup
         parts = [.. parts.Select(part => part.WidenedTo(_deliveries.Of(part.Partition).Acked))];
         _moves.Write(new GroupAcknowledged(_owner.Segment, _key, parts), turn, response);
         Account();
-        if (wasFull)
+        if (wasFull || _deliveries.Policy is not null)
         {
             Wake();
         }
@@ -133,11 +135,15 @@ internal sealed partial class ActiveGroup
         return null;
     }
 
-    /// <summary>Serves RELEASE and EXTEND. They write nothing, because in-flight state is kept only in memory.</summary>
+    /// <summary>Ends or extends locks.</summary>
     private void Return(QueuedGroupRequest turn)
     {
         TimeSpan now = Now;
-        _deliveries.Expire(now);
+        Advance();
+
+        // A share consumer that is closing would fail the records that its polls on other brokers acquire.
+        long member = turn.Question.Member;
+        _waiting.FindAll(poll => member != 0 && poll.Question.Member == member).ForEach(poll => Dismiss(poll, GroupRpcResponse.Empty));
         ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
         for (int i = 0; i < turn.Question.Receipts.Length; i++)
         {
@@ -146,9 +152,13 @@ internal sealed partial class ActiveGroup
             if (verdict == ReceiptVerdict.Good)
             {
                 Deliveries part = _deliveries.Of(receipt.Partition);
-                verdict = turn.Question.Verb == GroupVerb.Release
-                    ? part.Release(receipt.Offset, receipt.Stamp)
-                    : part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility);
+                verdict = turn.Question.Verb switch
+                {
+                    GroupVerb.Extend => part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility),
+                    GroupVerb.Defer => part.Defer(receipt.Offset, receipt.Stamp, now),
+                    _ when member != 0 => part.Abandon(receipt.Offset, receipt.Stamp, now),
+                    _ => part.Release(receipt.Offset, receipt.Stamp, now),
+                };
             }
 
             if (verdict != ReceiptVerdict.Good)
@@ -157,6 +167,7 @@ internal sealed partial class ActiveGroup
             }
         }
 
+        StoreFailures();
         _moves.Answer(turn, GroupRpcResponse.Done with { Late = late.ToImmutable() });
     }
 
@@ -176,24 +187,36 @@ internal sealed partial class ActiveGroup
         {
             case GroupVerb.Acknowledge:
                 Acknowledge(turn, missing);
-                return; // Acknowledge itself wakes the waiting consumers, and only if the group was at its in-flight limit.
-            case GroupVerb.Release or GroupVerb.Extend:
+                return; // Acknowledge itself wakes the waiting consumers, and only if a limit may have held them back.
+            case GroupVerb.Release or GroupVerb.Extend or GroupVerb.Defer:
                 Return(turn);
                 break;
-            case GroupVerb.Place when !_deliveries.IsCreated && _owner.NoRoomFor(_key, request.IsRestore) is { } tooMany:
-                turn.Complete(GroupRpcResponse.Rejected(tooMany));
+            case GroupVerb.Pause:
+                Advance();
+                _deliveries.Pause(request.Member, request.Cause, Now + request.Visibility);
+                _moves.Answer(turn, _deliveries.HoldsAny(request.Member) ? GroupRpcResponse.Empty : GroupRpcResponse.Done);
+                break;
+            case GroupVerb.Reject:
+                Reject(turn, missing);
+                break;
+            case GroupVerb.Place or GroupVerb.Create when !_deliveries.IsCreated && _owner.NoRoomFor(_key, request.IsRestore) is { } full:
+                turn.Complete(GroupRpcResponse.Rejected(full));
+                break;
+            case GroupVerb.Create when !_deliveries.IsCreated:
+                Create(turn);
+                break;
+            case GroupVerb.Place when !request.Failures.IsEmpty:
+                Restore(turn);
                 break;
             case GroupVerb.Place:
-                SegmentNumber newest =
-                    _owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, request.Partition))?.Last.Number ?? default;
-                Place(request.Partition, request.Position, newest, turn);
+                Place(request.Partition, request.Position, NewestOf(request.Partition), turn);
                 break;
             case GroupVerb.Drop when _deliveries.IsCreated:
                 _moves.Write(new GroupDropped(_owner.Segment, _key), turn, GroupRpcResponse.Done);
                 _deliveries.Drop();
                 break;
             case GroupVerb.Describe:
-                _deliveries.Expire(Now);
+                Advance();
                 _moves.Answer(
                     turn,
                     _deliveries.IsCreated
@@ -209,6 +232,24 @@ internal sealed partial class ActiveGroup
         Wake();
     }
 
+    /// <summary>Stores all start offsets in one record, because a partition without one starts at its beginning.</summary>
+    private void Create(QueuedGroupRequest turn)
+    {
+        DeliveryStamp stamp = NextStamp();
+        ImmutableArray<AckedPart> starts =
+            [.. turn.Question.Starts.Select((start, number) => new AckedPart(new(number), start, [], NewestOf(new(number))))];
+        _moves.Write(new GroupCreated(_owner.Segment, _key, stamp) { Starts = starts }, turn, GroupRpcResponse.Done);
+        _deliveries.Create(stamp);
+        foreach (AckedPart start in starts)
+        {
+            _deliveries.Place(start.Partition, start.Position, stamp);
+            _deliveries.Of(start.Partition).Newest = start.Newest;
+        }
+    }
+
+    private SegmentNumber NewestOf(PartitionNumber partition) =>
+        _owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Last.Number ?? default;
+
     /// <summary>Applies a seek in memory, appends it to the log and responds once it commits. The caller must hold the lock.</summary>
     private void Place(PartitionNumber partition, Offset position, SegmentNumber newest, QueuedGroupRequest? turn)
     {
@@ -223,7 +264,11 @@ internal sealed partial class ActiveGroup
     {
         Deliveries part = _deliveries.Of(partition);
         part.TrimTo(_owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Start ?? Offset.Zero);
-        return new GroupPartitionProgress(partition, part.Acked.Position, part.Acked.CountAbove, part.InFlight);
+        return new GroupPartitionProgress(partition, part.Acked.Position, part.Acked.CountAbove, part.InFlight)
+        {
+            Retrying = part.Returned - part.Failed.Dead.Count,
+            Archiving = part.Failed.Dead.Count,
+        };
     }
 
     /// <summary>Checks whether a delivery receipt is still valid. It counts as stale if the group or partition does not exist.</summary>

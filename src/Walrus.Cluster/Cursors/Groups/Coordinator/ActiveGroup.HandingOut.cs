@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -17,35 +18,39 @@ internal sealed partial class ActiveGroup
     /// Tries to deliver records to the waiting consume request <paramref name="head"/>. If there are none, completes the long polls that
     /// have timed out. Returns false if nothing changed, so that the caller should wait before it tries again.
     /// </summary>
-    private async Task<bool> ServeAsync(QueuedGroupRequest head)
+    private async Task<bool> ServeAsync(QueuedGroupRequest head, bool isFirst)
     {
-        int waiting;
+        QueuedGroupRequest[] alike;
         int version;
         int room;
         int freshRoom;
-        bool hasExpired;
-        bool isAutoAck = head.Question.Verb == GroupVerb.Take;
         lock (_gate)
         {
-            waiting = _waiting.Count;
-            hasExpired = _waiting.Exists(turn => turn.Deadline <= Now);
+            if (head.Question.Member != 0 && !_deliveries.IsCreated)
+            {
+                Dismiss(head, GroupRpcResponse.NotCreated);
+                return true;
+            }
+
+            if (TryEndPrefetch(head))
+            {
+                return true;
+            }
+
+            alike = head.Question.Member != 0 ? [head] : [.. _waiting.Where(static turn => turn.Question.Member == 0)];
             version = _deliveries.Version;
-            room = isAutoAck
-                ? head.Question.EntriesMax
-                : Math.Min(head.Question.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
-            freshRoom = isAutoAck
-                ? room
-                : _owner.Context.Groups.Fit(Math.Min(room, Limits.GroupInFlightMax - _deliveries.Tracked), _deliveries.Tracked);
+            (room, freshRoom) = RoomFor(head.Question);
         }
 
-        using GroupSearch search = new(_owner.Context.View.State, room, freshRoom);
-        await FindAsync(search);
+        bool hasExpired = Array.Exists(alike, turn => turn.Deadline <= Now);
+        using GroupSearch search = new(head.Question, _owner.Context.View.State, room, freshRoom);
+        await FindAsync(search, isFirst, mayBeLast: !head.IsPrefetch);
         if (hasExpired && search.Found.Count == 0)
         {
             await FindSkippedAsync(search);
         }
 
-        if (!isAutoAck && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
+        if (head.Question.Verb == GroupVerb.Receive && search.Found.Count > 0 && !await _owner.IsStillOwnerAsync())
         {
             // This node may have been replaced as coordinator, and its successor may have acknowledged these records. TAKE needs no such
             // check: it writes to the log before it responds, and that write would fail.
@@ -53,7 +58,7 @@ internal sealed partial class ActiveGroup
             search.Problem = GroupRpcResponse.Unconfirmed.Reason;
         }
 
-        _isIncomplete = search.Problem is not null || freshRoom <= 0;
+        _isIncomplete |= search.Problem is not null || freshRoom <= 0;
         lock (_gate)
         {
             if (search.IsGone)
@@ -62,7 +67,7 @@ internal sealed partial class ActiveGroup
                 return true;
             }
 
-            if (_deliveries.Version != version)
+            if (_deliveries.Version != version || (search.Found.Count > 0 && _deliveries.MustWait(head.Question.Member)))
             {
                 return true;
             }
@@ -80,12 +85,28 @@ internal sealed partial class ActiveGroup
             // Respond EMPTY only if no partition was skipped as idle. If a long poll expired during this search, the next search checks the
             // skipped partitions.
             bool isConclusive = search.Skipped.Count == 0 || search.Problem is not null;
-            return lost > 0 || (isConclusive && CompleteExpiredPolls(waiting, search, freshRoom <= 0));
+            return lost > 0 || (isConclusive && CompleteExpiredPolls(alike, search, freshRoom <= 0));
         }
     }
 
-    /// <summary>Selects redeliveries first, then new records. The starting partition rotates for fairness.</summary>
-    private async Task FindAsync(GroupSearch search)
+    /// <summary>Returns how many records a request may get, and how many of them for the first time.</summary>
+    private (int Room, int FreshRoom) RoomFor(GroupRpcRequest request)
+    {
+        if (request.Verb == GroupVerb.Take)
+        {
+            return (request.EntriesMax, request.EntriesMax);
+        }
+
+        bool mustWait = _deliveries.MustWait(request.Member)
+            || (request.Member != 0 && Now < _lastAttemptsFirstUntil && _deliveries.HasLastAttempts && !HasLastAttemptFor(request));
+        int room = mustWait ? 0 : Math.Min(request.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
+        return (room, _owner.Context.Groups.Fit(Math.Min(room, Limits.GroupInFlightMax - _deliveries.Tracked), _deliveries.Tracked));
+    }
+
+    /// <summary>
+    /// Selects one last attempt, so that no poison record can fail it. Otherwise selects redeliveries first, then new records.
+    /// </summary>
+    private async Task FindAsync(GroupSearch search, bool isFirst, bool mayBeLast)
     {
         if (search.Began.FindTopic(_key.Topic) is not { } topic)
         {
@@ -94,19 +115,36 @@ internal sealed partial class ActiveGroup
             return;
         }
 
-        int partitions = topic.Partitions.Length;
-        _idle.Refresh(partitions);
-        int first = (int)((uint)_turn++ % (uint)partitions);
+        if (_idle.Refresh(topic.Partitions.Length) && !isFirst)
+        {
+            Wake(); // The change may concern a request that this round has already passed.
+        }
+
+        // The starting partition rotates for fairness. A share session rotates its own list.
+        ImmutableArray<PartitionNumber> chosen = search.Request.Partitions;
+        int partitions = chosen.IsEmpty ? topic.Partitions.Length : chosen.Length;
+        int first = chosen.IsEmpty ? (int)((uint)_turn++ % (uint)partitions) : 0;
+        for (int i = 0; i < partitions && mayBeLast && _deliveries.Policy is not null && search.Wants(search.Room); i++)
+        {
+            await FindReturnedAsync(search, PartitionAt(i), isLastAttempt: true);
+            if (search.Found.Count > 0)
+            {
+                return;
+            }
+        }
+
         for (int i = 0; i < partitions && search.Wants(search.Room); i++)
         {
-            await FindReturnedAsync(search, new PartitionNumber((first + i) % partitions));
+            await FindReturnedAsync(search, PartitionAt(i), isLastAttempt: false);
         }
 
         for (int i = 0; i < partitions && search.Wants(search.FreshRoom); i++)
         {
-            await FindFreshAsync(search, new PartitionNumber((first + i) % partitions));
+            await FindFreshAsync(search, PartitionAt(i));
             search.CompactBuffers();
         }
+
+        PartitionNumber PartitionAt(int index) => chosen.IsEmpty ? new PartitionNumber((first + index) % partitions) : chosen[index];
     }
 
     /// <summary>
@@ -123,17 +161,18 @@ internal sealed partial class ActiveGroup
         search.Skipped.Clear();
     }
 
-    private async Task FindReturnedAsync(GroupSearch search, PartitionNumber partition)
+    private async Task FindReturnedAsync(GroupSearch search, PartitionNumber partition, bool isLastAttempt)
     {
+        int room = isLastAttempt ? 1 : search.Room;
         IReadOnlyList<Offset> returned;
         lock (_gate)
         {
-            returned = _deliveries.Of(partition).PeekReturned(search.Room - search.Found.Count);
+            returned = _deliveries.Of(partition).PeekReturned(search.Room - search.Found.Count, isLastAttempt);
         }
 
         foreach (Offset at in returned)
         {
-            if (!search.Wants(search.Room) || await LookAsync(search, partition, at, isRedelivery: true) is null || search.IsGone)
+            if (!search.Wants(room) || await LookAsync(search, partition, at, isRedelivery: true) is null || search.IsGone)
             {
                 return;
             }
@@ -146,9 +185,15 @@ internal sealed partial class ActiveGroup
     {
         Offset from = Offset.Zero;
         int before = search.Found.Count;
-        while (search.Wants(search.FreshRoom) && !search.IsGone)
+        int room = search.FreshRoom;
+        lock (_gate)
         {
-            Offset at = TakeKnown(search, partition, from);
+            room = search.Request.Verb == GroupVerb.Take ? room : Math.Min(room, before + _deliveries.Of(partition).Room);
+        }
+
+        while (search.Wants(room) && !search.IsGone)
+        {
+            Offset at = TakeKnown(search, partition, from, room);
             if (_idle.EndsAt(partition, at))
             {
                 search.Skipped.Add(partition);
@@ -156,7 +201,7 @@ internal sealed partial class ActiveGroup
             }
 
             // Do not start another read of this partition once it has contributed records to the response.
-            if (!search.Wants(search.FreshRoom) || search.Found.Count > before
+            if (!search.Wants(room) || search.Found.Count > before
                 || await LookAsync(search, partition, at, isRedelivery: false) is not { } next)
             {
                 return;
@@ -170,13 +215,13 @@ internal sealed partial class ActiveGroup
     /// Adds undelivered records from the group's read cache to the response being collected. Returns the offset at which to continue
     /// reading the partition.
     /// </summary>
-    private Offset TakeKnown(GroupSearch search, PartitionNumber partition, Offset from)
+    private Offset TakeKnown(GroupSearch search, PartitionNumber partition, Offset from, int room)
     {
         lock (_gate)
         {
             Deliveries deliveries = _deliveries.Of(partition);
             Offset at = deliveries.FreshFrom(from);
-            while (search.Wants(search.FreshRoom) && _entries.TryTake(partition, at, search.Holds, out Entry? entry))
+            while (search.Wants(room) && _entries.TryTake(partition, at, search.Holds, out Entry? entry))
             {
                 if (deliveries.Reach(at, entry.Offset))
                 {
@@ -296,6 +341,12 @@ internal sealed partial class ActiveGroup
             return;
         }
 
+        if (turn.Question.Verb == GroupVerb.Probe)
+        {
+            turn.Complete(GroupRpcResponse.Done);
+            return;
+        }
+
         if (!_deliveries.IsCreated && _owner.NoRoomFor(_key) is { } tooMany)
         {
             turn.Complete(GroupRpcResponse.Rejected(tooMany));
@@ -313,8 +364,10 @@ internal sealed partial class ActiveGroup
         DeliveryStamp stamp = NextStamp();
         if (turn.Question.Verb == GroupVerb.Receive)
         {
-            TimeSpan until = Now + turn.Question.Visibility;
-            _moves.Answer(turn, Answer(search, stamp, item => _deliveries.Of(item.Partition).HandOut(item.Entry.Offset, stamp, until)));
+            (TimeSpan until, long member) = (Now + turn.Question.Visibility, turn.Question.Member);
+            _waiting.ForEach(poll => poll.IsPrefetch |= member != 0 && poll.Question.Member == member);
+            _moves.Answer(
+                turn, Answer(search, stamp, item => _deliveries.Of(item.Partition).HandOut(item.Entry.Offset, stamp, until, member)));
         }
         else
         {
@@ -342,25 +395,30 @@ internal sealed partial class ActiveGroup
         Holds = search.PassOn(),
     };
 
-    /// <summary>
-    /// Completes the expired long polls among the first <paramref name="waiting"/> requests. Returns true if there were any.
-    /// </summary>
-    private bool CompleteExpiredPolls(int waiting, GroupSearch search, bool isFull)
+    /// <summary>Completes the expired long polls for which the search was made. Returns true if there were any.</summary>
+    private bool CompleteExpiredPolls(QueuedGroupRequest[] alike, GroupSearch search, bool isFull)
     {
         TimeSpan now = Now;
-        QueuedGroupRequest[] told = [.. _waiting.Take(waiting).Where(turn => turn.Deadline <= now)];
-        foreach (QueuedGroupRequest turn in told)
+        QueuedGroupRequest[] expired = Array.FindAll(alike, turn => turn.Deadline <= now);
+        foreach (QueuedGroupRequest turn in expired)
         {
-            _waiting.Remove(turn);
-            GroupRpcResponse response = search.Problem is { } problem ? GroupRpcResponse.Unmoved(problem)
-                : isFull && turn.Question.Verb == GroupVerb.Receive
+            Dismiss(turn, search.Problem is { } problem ? GroupRpcResponse.Unmoved(problem)
+                : isFull && turn.Question is { Verb: GroupVerb.Receive, Member: 0 }
                     ? GroupRpcResponse.Rejected("too many entries are in flight; acknowledge or release some")
-                : GroupRpcResponse.Empty;
+                : GroupRpcResponse.Empty);
+        }
+
+        return expired.Length > 0;
+    }
+
+    /// <summary>Ends a long poll without records.</summary>
+    private void Dismiss(QueuedGroupRequest turn, GroupRpcResponse response)
+    {
+        if (_waiting.Remove(turn))
+        {
             _ = turn.TryBegin();
             _moves.Answer(turn, response);
         }
-
-        return told.Length > 0;
     }
 
     private void TellAll(GroupRpcResponse response)

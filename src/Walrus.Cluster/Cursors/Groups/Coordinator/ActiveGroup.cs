@@ -31,6 +31,7 @@ internal sealed partial class ActiveGroup
         _idle = new IdlePartitions(owner.Context, key.Topic);
         _moves = new GroupWriteQueue(owner, key);
         _touchedAt = Now;
+        Configure();
         Account();
     }
 
@@ -70,6 +71,7 @@ internal sealed partial class ActiveGroup
                 }
 
                 turn.Deadline = _touchedAt + turn.Question.Wait;
+                turn.IsPrefetch = _deliveries.HoldsAny(turn.Question.Member);
                 _waiting.Add(turn);
                 begins = !_isServed;
                 _isServed = true;
@@ -111,6 +113,11 @@ internal sealed partial class ActiveGroup
     {
         lock (_gate)
         {
+            if (HasStoredState)
+            {
+                Advance();
+            }
+
             TimeSpan idle = Now - _touchedAt;
             if (_isServed || idle < Limits.CursorIdleMax)
             {
@@ -118,9 +125,9 @@ internal sealed partial class ActiveGroup
             }
 
             ClearCaches();
-            _deliveries.Expire(Now);
-            bool isOver =
-                _owner.Context.View.State.FindTopic(_key.Topic) is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0);
+            Advance();
+            bool isOver = _owner.Context.View.State.FindTopic(_key.Topic) is null
+                || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0 && !HasStoredState);
             if (!isOver || !_moves.HasSettled)
             {
                 return false;
@@ -176,11 +183,11 @@ internal sealed partial class ActiveGroup
                 ? request.Receipts.Where((_, place) => response.Late.BinarySearch(place) < 0)
                 : [])
             {
-                successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, Now + Limits.RouteWaitMax, count: 1);
+                successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, Now + Limits.RouteWaitMax);
             }
         }
 
-        return successor.Tracked > 0 ? successor : null;
+        return successor.Tracked > 0 || successor.HasPauses ? successor : null;
     }
 
     /// <summary>Serves consume requests until the queue is empty.</summary>
@@ -188,10 +195,16 @@ internal sealed partial class ActiveGroup
     {
         try
         {
-            while (Begin(out Task woken) is { } head)
+            while (Begin(out Task woken) is [_, ..] heads)
             {
-                _owner.Over.ThrowIfCancellationRequested();
-                if (!await ServeAsync(head))
+                bool hasChanged = _isIncomplete = false;
+                foreach (QueuedGroupRequest head in heads)
+                {
+                    _owner.Over.ThrowIfCancellationRequested();
+                    hasChanged |= await ServeAsync(head, isFirst: head == heads[0]);
+                }
+
+                if (!hasChanged)
                 {
                     await WaitAsync(woken);
                 }
@@ -210,10 +223,10 @@ internal sealed partial class ActiveGroup
     }
 
     /// <summary>
-    /// Returns the next consume request to serve, or null if none is waiting. <paramref name="woken"/> completes when another request
-    /// arrives or the group's state changes.
+    /// Returns the consume requests to serve next: one for all native consumers, and that of each share consumer, because they read
+    /// different partitions. <paramref name="woken"/> completes when another request arrives or the group's state changes.
     /// </summary>
-    private QueuedGroupRequest? Begin(out Task woken)
+    private List<QueuedGroupRequest> Begin(out Task woken)
     {
         lock (_gate)
         {
@@ -228,13 +241,16 @@ internal sealed partial class ActiveGroup
                     ClearCaches();
                 }
 
-                return null;
+                return [];
             }
 
+            Advance();
+
             // At the limit on unacknowledged records, a TAKE can still be served, because it leaves no record in flight.
-            _deliveries.Expire(Now);
             bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Context.Groups.RoomFor(_deliveries.Tracked) == 0;
-            return (isFull ? _waiting.Find(static turn => turn.Question.Verb == GroupVerb.Take) : null) ?? _waiting[0];
+            QueuedGroupRequest? native = (isFull ? _waiting.Find(static turn => turn.Question.Verb == GroupVerb.Take) : null)
+                ?? _waiting.Find(static turn => turn.Question.Member == 0);
+            return _waiting.FindAll(turn => turn == native || turn.Question.Member != 0);
         }
     }
 

@@ -7,17 +7,21 @@ internal sealed class ActiveGroups(CursorCoordinator owner)
     private readonly Dictionary<GroupKey, ActiveGroup> _live = [];
 
     /// <summary>
-    /// Takes over the in-flight deliveries of this node's previous coordinator, and clears <paramref name="inherited"/>. Call before the
-    /// first request.
+    /// Takes over the in-flight deliveries of this node's previous coordinator. Also loads the groups with failed records, which count
+    /// against the node's limit and may await their dead letters. Call before the first request.
     /// </summary>
-    public void Inherit(Dictionary<GroupKey, GroupDeliveries> inherited)
+    public void Inherit(GroupTable table)
     {
-        foreach ((GroupKey key, GroupDeliveries deliveries) in inherited)
+        foreach ((GroupKey key, GroupDeliveries deliveries) in table.Inherited)
         {
             _live.Add(key, new ActiveGroup(owner, key, deliveries));
         }
 
-        inherited.Clear();
+        table.Inherited.Clear();
+        foreach (GroupKey key in table.Keys.Where(key => table.Find(key)!.Partitions.Values.Any(static part => !part.Failures.IsEmpty)))
+        {
+            _ = Find(key);
+        }
     }
 
     /// <summary>Dispatches a request to its group.</summary>

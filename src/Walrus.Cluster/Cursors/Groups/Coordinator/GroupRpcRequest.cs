@@ -29,6 +29,21 @@ internal enum GroupVerb
 
     /// <summary>Lists the topic's groups in one partition of the cursor topic.</summary>
     List = 9,
+
+    /// <summary>Sends records to the dead letters.</summary>
+    Reject = 11,
+
+    /// <summary>Creates the group at given offsets, unless it exists.</summary>
+    Create = 12,
+
+    /// <summary>Waits until Receive would return a record, and locks nothing.</summary>
+    Probe = 13,
+
+    /// <summary>Gives a share consumer no records for the visibility timeout. Returns Empty if it still holds some.</summary>
+    Pause = 14,
+
+    /// <summary>Returns a last attempt that never reached its consumer, without counting it.</summary>
+    Defer = 15,
 }
 
 /// <summary>
@@ -67,10 +82,32 @@ internal sealed record GroupRpcRequest(GroupVerb Verb, GroupKey Key) : INativeCo
     /// <summary>For a request that lists groups: the partition of the internal cursor topic whose groups are listed.</summary>
     public PartitionNumber Share { get; init; }
 
-    public bool IsForEntries => Verb is GroupVerb.Take or GroupVerb.Receive;
+    /// <summary>True to deliver keys and headers too, or to describe retries. Needs format level 3, as do the next properties.</summary>
+    public bool IsWhole { get; init; }
+
+    /// <summary>Identifies a Kafka share consumer. In a release, it also ends that consumer's long polls. Otherwise 0.</summary>
+    public long Member { get; init; }
+
+    /// <summary>The partitions that a share consumer reads.</summary>
+    public ImmutableArray<PartitionNumber> Partitions { get; init; } = [];
+
+    /// <summary>For Pause: the topic in which the consumer holds a last attempt.</summary>
+    public TopicId Cause { get; init; }
+
+    public int BytesMax { get; init; } = Limits.GroupAnswerBytes;
+
+    /// <summary>For Create: the start offset of each partition.</summary>
+    public ImmutableArray<Offset> Starts { get; init; } = [];
+
+    /// <summary>The delivery counts that a seek restores.</summary>
+    public ImmutableArray<FailedDelivery> Failures { get; init; } = [];
+
+    public bool NeedsLevelThree => IsWhole || Member != 0 || Verb > GroupVerb.List || !Failures.IsEmpty;
+
+    public bool IsForEntries => Verb is GroupVerb.Take or GroupVerb.Receive or GroupVerb.Probe;
 
     /// <summary>True for a read-only request.</summary>
-    public bool OnlyAsks => Verb is GroupVerb.Describe or GroupVerb.List;
+    public bool OnlyAsks => Verb is GroupVerb.Describe or GroupVerb.List or GroupVerb.Probe;
 
     /// <summary>
     /// True if the request can be retried safely after an unknown outcome. Receive can, because the records of a lost response are

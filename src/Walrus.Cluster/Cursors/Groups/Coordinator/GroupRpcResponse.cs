@@ -41,6 +41,9 @@ public readonly record struct GroupRpcResponse(CursorStatus Status, string? Reas
     /// <summary>A retriable failure: a quorum did not confirm this node as the coordinator.</summary>
     internal static GroupRpcResponse Unconfirmed { get; } = Unmoved("the node cannot confirm that it is still the group's coordinator");
 
+    /// <summary>A share consumer must first create the group at its start offsets.</summary>
+    internal static GroupRpcResponse NotCreated { get; } = Rejected("the share group has no start offsets in the topic");
+
     /// <summary>The request was cancelled before it started.</summary>
     public static GroupRpcResponse Abandoned { get; } = Unmoved("the caller stopped waiting");
 

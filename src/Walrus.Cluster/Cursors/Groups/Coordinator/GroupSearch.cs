@@ -3,13 +3,16 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>Collects the records for one consume response, and retains their buffers until disposed or transferred.</summary>
-internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom) : IDisposable
+internal sealed class GroupSearch(GroupRpcRequest request, ClusterMetadata began, int room, int freshRoom) : IDisposable
 {
     private const int HeldPerByteMax = 4;
+    private const int HeaderBytes = 8;
 
     private long _bytes;
     private long _borrowedBytes;
     private int _own; // The number of leading records already copied out of pooled buffers.
+
+    public GroupRpcRequest Request => request;
 
     /// <summary>The cluster metadata at the time when collecting records for this response began.</summary>
     public ClusterMetadata Began => began;
@@ -38,7 +41,7 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
     public string? Problem { get; set; }
 
     /// <summary>True while the result is below both <paramref name="max"/> and the response size limit.</summary>
-    public bool Wants(int max) => Found.Count < max && _bytes < Limits.GroupAnswerBytes;
+    public bool Wants(int max) => Found.Count < max && _bytes < request.BytesMax;
 
     /// <summary>
     /// True if log truncation has removed the record at <paramref name="at"/> since collecting records for this response began.
@@ -53,6 +56,11 @@ internal sealed class GroupSearch(ClusterMetadata began, int room, int freshRoom
         Found.Add((partition, entry));
         _bytes += entry.Value.Length;
         _borrowedBytes += entry.Value.Length;
+        if (request.IsWhole)
+        {
+            _bytes += entry.Key?.Length ?? 0;
+            _bytes += entry.Headers.Sum(static header => HeaderBytes + header.Name.Length + (header.Value?.Length ?? 0));
+        }
     }
 
     /// <summary>

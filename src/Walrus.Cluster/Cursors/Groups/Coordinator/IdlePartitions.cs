@@ -17,8 +17,10 @@ internal sealed class IdlePartitions(CoordinatorContext context, TopicId topic)
     /// <summary>
     /// Stops treating changed partitions as idle, and starts watching partitions that were added to the topic. Call before reading.
     /// </summary>
-    public void Refresh(int partitions)
+    /// <returns>True if a partition is no longer idle.</returns>
+    public bool Refresh(int partitions)
     {
+        int idle = _ends.Count;
         Watch ??= context.Reader.Watch();
         for (; _watched < partitions; _watched++)
         {
@@ -29,6 +31,8 @@ internal sealed class IdlePartitions(CoordinatorContext context, TopicId topic)
         {
             _ = _ends.Remove(changed.Number);
         }
+
+        return _ends.Count < idle;
     }
 
     /// <summary>Records that a read at <paramref name="end"/> has found no record.</summary>

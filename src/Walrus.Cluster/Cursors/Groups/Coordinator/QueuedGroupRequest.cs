@@ -9,4 +9,7 @@ internal sealed class QueuedGroupRequest(GroupRpcRequest request, NodeId from, C
 
     /// <summary>The long-poll deadline, on the coordinator's clock.</summary>
     public TimeSpan Deadline { get; set; }
+
+    /// <summary>True if the share consumer has held records during this long poll. Its application may never ask for more.</summary>
+    public bool IsPrefetch { get; set; }
 }

@@ -19,6 +19,7 @@ internal readonly record struct AckedPart(
             progress.Acked.Add(range);
         }
 
+        progress.RemoveAcknowledgedFailures();
         progress.Newest = Newest.Value > progress.Newest.Value ? Newest : progress.Newest;
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -17,29 +18,52 @@ internal enum ReceiptVerdict
     Late = 2,
 }
 
-/// <summary>A group's delivery state for one partition. Only <see cref="Acked"/> is persistent. No I/O; not thread-safe.</summary>
+/// <summary>A group's delivery state for one partition. Locks and backoff times are not stored. No I/O; not thread-safe.</summary>
 /// <remarks>
 /// All offsets below the position of <see cref="Acked"/> are acknowledged. From there to <see cref="Next"/>, each record is in flight,
 /// awaiting redelivery or individually acknowledged. Deliveries taken over from the previous coordinator may be beyond <see cref="Next"/>.
 /// </remarks>
-internal sealed class Deliveries(GroupProgress progress)
+internal sealed class Deliveries
 {
-    private const int EndsSlack = 64;
+    private const int RepeatsMax = 2;
 
-    private readonly Dictionary<Offset, Flight> _flying = [];
-    private readonly SortedDictionary<Offset, int> _returned = []; // Offset to delivery count.
-    private readonly PriorityQueue<(Offset At, DeliveryStamp Stamp), TimeSpan> _ends = new();
+    private readonly Dictionary<Offset, FailedDelivery> _unstored = [];
+    private Dictionary<Offset, int> _repeats = [];
     private Offset _inheritedEnd;
 
-    public AckedOffsets Acked { get; private set; } = progress.Acked.Copy();
+    public Deliveries(GroupProgress progress)
+    {
+        (Acked, Era, Next, Newest) = (progress.Acked.Copy(), progress.Era, progress.Acked.Position, progress.Newest);
+        foreach (FailedDelivery failure in progress.Failures.Values)
+        {
+            Track(failure);
+        }
+    }
+
+    public AckedOffsets Acked { get; private set; }
+
+    public RecordLocks Locks { get; private set; } = new();
+
+    public FailedRecords Failed { get; private set; } = new();
+
+    /// <summary>Null for a group that retries at once and forever, and does not store delivery counts.</summary>
+    public RetryPolicy? Policy
+    {
+        get;
+        set
+        {
+            field = value;
+            Failed.SetDeliveryLimit(value?.DeliveryLimit ?? int.MaxValue);
+        }
+    }
 
     /// <summary>The logical timestamp of the group's creation or last seek. Receipts for earlier deliveries are stale.</summary>
-    public DeliveryStamp Era { get; set; } = progress.Era;
+    public DeliveryStamp Era { get; set; }
 
     /// <summary>
     /// The offset at which to look for undelivered records. Every lower offset was delivered by this coordinator or is acknowledged.
     /// </summary>
-    public Offset Next { get; private set; } = progress.Acked.Position;
+    public Offset Next { get; private set; }
 
     /// <summary>The offset after the highest delivered or acknowledged record.</summary>
     public Offset Reached => Offset.Max(Offset.Max(Next, _inheritedEnd), Acked.Above is [.., var last] ? last.To : Offset.Zero);
@@ -48,48 +72,44 @@ internal sealed class Deliveries(GroupProgress progress)
     /// The number of the consumed partition's newest segment when the group last advanced, or 0 if unknown. It is later compared with the
     /// metadata to detect that the partition lost records that the group had already read, in which case the group must rewind.
     /// </summary>
-    public SegmentNumber Newest { get; set; } = progress.Newest;
+    public SegmentNumber Newest { get; set; }
 
     /// <summary>The number of records leased to consumers.</summary>
-    public int InFlight => _flying.Count;
+    public int InFlight => Locks.All.Count;
 
-    /// <summary>The number of records awaiting redelivery.</summary>
-    public int Returned => _returned.Count;
+    /// <summary>The number of records that await a redelivery or their dead letter.</summary>
+    public int Returned => Failed.Count;
 
-    /// <summary>The earliest visibility deadline, or null if nothing is in flight.</summary>
-    public TimeSpan? NextEnd
-    {
-        get
-        {
-            while (_ends.TryPeek(out (Offset At, DeliveryStamp Stamp) end, out TimeSpan at))
-            {
-                if (IsFlying(end.At, end.Stamp, out Flight flight) && flight.Until == at)
-                {
-                    return at;
-                }
+    /// <summary>How many more first deliveries the partition's lock limit allows.</summary>
+    public int Room => Policy is null ? Limits.GroupInFlightMax : Policy.LocksMax - InFlight - Returned;
 
-                _ends.Dequeue();
-            }
+    /// <summary>The earliest end of a lock or a backoff.</summary>
+    public TimeSpan? NextEnd => Locks.Next?.Until is { } until && !(Failed.NextDue < until) ? until : Failed.NextDue;
 
-            return null;
-        }
-    }
-
-    /// <summary>Queues timed-out records for redelivery. Returns true if there were any.</summary>
+    /// <summary>Ends the locks and backoffs that are due. Returns true if there were any.</summary>
     public bool Expire(TimeSpan now)
     {
         bool hasAny = false;
-        while (NextEnd is { } end && end <= now)
+        while (Locks.Next is var (at, until) && until <= now)
         {
-            Return(_ends.Dequeue().At);
+            Fail(at, until);
             hasAny = true;
         }
 
-        return hasAny;
+        return Failed.Advance(now) || hasAny;
     }
 
     /// <summary>Returns the lowest <paramref name="max"/> offsets awaiting redelivery.</summary>
-    public IReadOnlyList<Offset> PeekReturned(int max) => [.. _returned.Keys.Take(max)];
+    public IReadOnlyList<Offset> PeekReturned(int max, bool areLastAttempts = false) =>
+        Failed.Count == 0 ? [] : [.. (areLastAttempts ? Failed.LastAttempts : Failed.Ready).Take(max)];
+
+    /// <summary>Returns the failures that must be written to the log, once.</summary>
+    public ImmutableArray<FailedDelivery> TakeUnstored()
+    {
+        ImmutableArray<FailedDelivery> failures = _unstored.Count == 0 ? [] : [.. _unstored.Values];
+        _unstored.Clear();
+        return failures;
+    }
 
     /// <summary>Returns the first offset at or after <paramref name="at"/> that is not in flight, released or acknowledged.</summary>
     public Offset FreshFrom(Offset at)
@@ -103,8 +123,8 @@ internal sealed class Deliveries(GroupProgress progress)
         return at;
     }
 
-    /// <summary>True if the record is neither acknowledged nor in flight.</summary>
-    public bool IsAvailable(Offset at) => !Acked.Contains(at) && !_flying.ContainsKey(at);
+    /// <summary>True if the record can be delivered now.</summary>
+    public bool IsAvailable(Offset at) => !Acked.Contains(at) && Locks.Find(at) is null && !Failed.IsWithheld(at);
 
     /// <summary>
     /// Handles a read that started at <paramref name="from"/> and found its first record at <paramref name="at"/>. The offsets in between
@@ -120,22 +140,24 @@ internal sealed class Deliveries(GroupProgress progress)
             Next = Offset.Max(Next, Acked.Position);
         }
 
-        return IsAvailable(at) && (from == at || !_returned.ContainsKey(at));
+        return IsAvailable(at) && (from == at || Failed.Find(at) is null);
     }
 
     /// <summary>
     /// Leases an available record until <paramref name="until"/> and returns its delivery count. First deliveries must be made in offset
     /// order.
     /// </summary>
-    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until)
+    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until, long member = 0)
     {
-        if (!_returned.Remove(at, out int before))
+        int count = (Failed.Find(at)?.Count ?? 0) + 1;
+        if (count == 1)
         {
             Next = Offset.Max(Next, at.Next);
         }
 
-        Fly(at, new Flight(stamp, until, before + 1));
-        return before + 1;
+        Failed.Remove(at);
+        Locks.Set(at, new RecordLock(stamp, until, count, member, IsLastAttempt: count >= Policy?.DeliveryLimit));
+        return count;
     }
 
     /// <summary>
@@ -149,29 +171,29 @@ internal sealed class Deliveries(GroupProgress progress)
             return;
         }
 
-        Newest = before.Newest;
-        foreach ((Offset at, Flight flight) in before._flying)
+        (Newest, _repeats) = (before.Newest, new(before._repeats));
+        foreach ((Offset at, RecordLock held) in before.Locks.All)
         {
-            Resume(at, flight.Stamp, flight.Until, flight.Count);
+            if (held.Count > 1)
+            {
+                Record(new FailedDelivery(at, held.Count - 1));
+            }
+
+            Resume(at, held);
         }
 
-        foreach ((Offset at, int count) in before._returned)
+        foreach ((FailedDelivery failure, TimeSpan due) in before.Failed.All)
         {
-            Resume(at, default, TimeSpan.Zero, count);
-            Return(at);
+            Record(failure, due);
         }
     }
 
-    /// <summary>
-    /// Marks a record as leased to the consumer that received it from the previous coordinator. Does nothing if the record is already
-    /// acknowledged, in flight or awaiting redelivery.
-    /// </summary>
-    public void Resume(Offset at, DeliveryStamp stamp, TimeSpan until, int count)
+    /// <summary>Returns a record's lock to the consumer whose acknowledgement the previous coordinator did not write.</summary>
+    public void Resume(Offset at, DeliveryStamp stamp, TimeSpan until)
     {
-        if (!Acked.Contains(at) && !IsTracked(at))
+        if (Locks.Find(at) is null && !IsDead(at))
         {
-            _inheritedEnd = Offset.Max(_inheritedEnd, at.Next);
-            Fly(at, new Flight(stamp, until, count));
+            Resume(at, new RecordLock(stamp, until, (Failed.Find(at)?.Count ?? 0) + 1));
         }
     }
 
@@ -180,11 +202,34 @@ internal sealed class Deliveries(GroupProgress progress)
     /// </summary>
     public void Withdraw(Offset at, DeliveryStamp stamp)
     {
-        if (IsFlying(at, stamp, out _))
+        if (Locks.Find(at) is { } held && held.Stamp == stamp)
         {
-            Forget(at);
+            Locks.Remove(at);
+            if (held.Count > 1)
+            {
+                Track(new FailedDelivery(at, held.Count - 1));
+            }
         }
     }
+
+    /// <summary>Notes a failure, which is then stored unless it is known already.</summary>
+    public void Record(FailedDelivery failure, TimeSpan due = default)
+    {
+        if (Acked.Contains(failure.Offset) && failure.Kind == FailureKind.Retry)
+        {
+            return;
+        }
+
+        if (Failed.Find(failure.Offset) != failure && (Policy is not null || failure.Kind != FailureKind.Retry))
+        {
+            _unstored[failure.Offset] = failure;
+        }
+
+        Track(failure, due);
+    }
+
+    /// <summary>True if the record awaits its dead letter.</summary>
+    public bool IsDead(Offset at) => Failed.Find(at) is { Kind: not FailureKind.Retry };
 
     /// <summary>Checks whether the delivery with this offset and stamp can still be acknowledged.</summary>
     public ReceiptVerdict Judge(Offset at, DeliveryStamp stamp)
@@ -199,13 +244,13 @@ internal sealed class Deliveries(GroupProgress progress)
             return ReceiptVerdict.Done;
         }
 
-        return _flying.TryGetValue(at, out Flight flight) && flight.Stamp != stamp ? ReceiptVerdict.Late : ReceiptVerdict.Good;
+        return Locks.Find(at) is { } held && held.Stamp != stamp ? ReceiptVerdict.Late : ReceiptVerdict.Good;
     }
 
     /// <summary>Acknowledges a range, regardless of which consumers hold its records.</summary>
     public void Acknowledge(OffsetRange range)
     {
-        for (Offset at = range.From; at < range.To && _flying.Count + _returned.Count > 0; at = at.Next)
+        for (Offset at = range.From; at < range.To && InFlight + Returned > 0; at = at.Next)
         {
             Forget(at);
         }
@@ -215,45 +260,78 @@ internal sealed class Deliveries(GroupProgress progress)
     }
 
     /// <summary>Queues a record for redelivery. Returns Late if it was already redelivered or acknowledged.</summary>
-    public ReceiptVerdict Release(Offset at, DeliveryStamp stamp)
+    public ReceiptVerdict Release(Offset at, DeliveryStamp stamp, TimeSpan now = default)
     {
         ReceiptVerdict verdict = Judge(at, stamp);
-        if (verdict == ReceiptVerdict.Good && _flying.ContainsKey(at))
+        if (verdict == ReceiptVerdict.Good)
         {
-            Return(at);
+            Fail(at, now);
         }
 
         return verdict == ReceiptVerdict.Done ? ReceiptVerdict.Late : verdict;
     }
 
-    /// <summary>Extends a lease to <paramref name="until"/>. Returns Late if the lease has ended.</summary>
-    public ReceiptVerdict Extend(Offset at, DeliveryStamp stamp, TimeSpan until)
+    /// <summary>Releases a record of a closed share session. The client may only have prefetched it, so a last attempt repeats.</summary>
+    public ReceiptVerdict Abandon(Offset at, DeliveryStamp stamp, TimeSpan now)
     {
-        if (stamp <= Era || !IsFlying(at, stamp, out Flight flight))
+        if (_repeats.GetValueOrDefault(at) == RepeatsMax || Defer(at, stamp, now) != ReceiptVerdict.Good)
+        {
+            return Release(at, stamp, now);
+        }
+
+        _repeats[at] = _repeats.GetValueOrDefault(at) + 1;
+        return ReceiptVerdict.Good;
+    }
+
+    /// <summary>Cancels a last attempt. The delay varies, so that the last attempts of two topics do not keep colliding.</summary>
+    public ReceiptVerdict Defer(Offset at, DeliveryStamp stamp, TimeSpan now)
+    {
+        if (Locks.Find(at) is not { IsLastAttempt: true } held || held.Stamp != stamp)
         {
             return ReceiptVerdict.Late;
         }
 
-        Fly(at, flight with { Until = until });
+        Locks.Remove(at);
+        Track(new FailedDelivery(at, held.Count - 1), now + TimeSpan.FromMilliseconds(100 + (now.Ticks % 401)));
+        return ReceiptVerdict.Good;
+    }
+
+    /// <summary>Ends the deliveries of a record whose receipt is valid.</summary>
+    public void Reject(Offset at)
+    {
+        Record(new FailedDelivery(at, Locks.Find(at)?.Count ?? Failed.Find(at)?.Count ?? 1, FailureKind.Rejected));
+        Locks.Remove(at);
+    }
+
+    /// <summary>Extends a lease to <paramref name="until"/>. Returns Late if the lease has ended.</summary>
+    public ReceiptVerdict Extend(Offset at, DeliveryStamp stamp, TimeSpan until)
+    {
+        if (stamp <= Era || Locks.Find(at) is not { } held || held.Stamp != stamp)
+        {
+            return ReceiptVerdict.Late;
+        }
+
+        Locks.Set(at, held with { Until = until });
         return ReceiptVerdict.Good;
     }
 
     /// <summary>Seeks to <paramref name="position"/> and discards all delivery state.</summary>
     public void Place(Offset position, DeliveryStamp era)
     {
-        _flying.Clear();
-        _returned.Clear();
-        _ends.Clear();
-        Acked = new AckedOffsets(position);
+        (Locks, Failed, Acked) = (new RecordLocks(), new FailedRecords(), new AckedOffsets(position));
+        Failed.SetDeliveryLimit(Policy?.DeliveryLimit ?? int.MaxValue);
+        _unstored.Clear();
+        _repeats.Clear();
         Era = era;
         Next = position;
         _inheritedEnd = Offset.Zero;
     }
 
-    /// <summary>Skips the records below the log start offset.</summary>
+    /// <summary>Skips the records below the log start offset. Pending dead letters are still written.</summary>
     public void TrimTo(Offset start)
     {
-        foreach (Offset gone in _flying.Keys.Concat(_returned.Keys).Where(at => at < start).ToArray())
+        IEnumerable<Offset> tracked = Locks.All.Keys.Concat(Failed.All.Select(static item => item.Failure.Offset));
+        foreach (Offset gone in tracked.Where(at => at < start && !IsDead(at)).ToArray())
         {
             Forget(gone);
         }
@@ -262,43 +340,44 @@ internal sealed class Deliveries(GroupProgress progress)
         Next = Offset.Max(Next, Acked.Position);
     }
 
-    private bool IsTracked(Offset at) => _flying.ContainsKey(at) || _returned.ContainsKey(at);
+    public bool IsTracked(Offset at) => Locks.Find(at) is not null || Failed.Find(at) is not null;
 
-    private bool IsFlying(Offset at, DeliveryStamp stamp, out Flight flight) =>
-        _flying.TryGetValue(at, out flight) && flight.Stamp == stamp;
-
-    private void Return(Offset at)
+    private void Resume(Offset at, RecordLock held)
     {
-        if (_flying.Remove(at, out Flight flight))
+        if (!Acked.Contains(at))
         {
-            _returned[at] = flight.Count;
+            _inheritedEnd = Offset.Max(_inheritedEnd, at.Next);
+            Failed.Remove(at);
+            Locks.Set(at, held);
+        }
+    }
+
+    private void Track(FailedDelivery failure, TimeSpan due = default)
+    {
+        if (failure.Offset >= Next)
+        {
+            _inheritedEnd = Offset.Max(_inheritedEnd, failure.Offset.Next);
+        }
+
+        Failed.Set(failure, due);
+    }
+
+    /// <summary>Only a delivery that was made as the last attempt, and therefore alone, can exhaust a record.</summary>
+    private void Fail(Offset at, TimeSpan when)
+    {
+        if (Locks.Find(at) is { } held)
+        {
+            Locks.Remove(at);
+            FailureKind kind = held.IsLastAttempt && held.Count >= Policy?.DeliveryLimit ? FailureKind.Exhausted : FailureKind.Retry;
+            TimeSpan due = Policy is { Backoff.Ticks: > 0 } ? when + Policy.DelayAfter(held.Count) : default;
+            Record(new FailedDelivery(at, held.Count, kind), due);
         }
     }
 
     private void Forget(Offset at)
     {
-        _flying.Remove(at);
-        _returned.Remove(at);
+        Locks.Remove(at);
+        Failed.Remove(at);
+        _repeats.Remove(at);
     }
-
-    /// <summary>
-    /// Marks a record as held by a consumer and queues its visibility deadline. Outdated deadlines stay in the priority queue, which is
-    /// rebuilt when they far outnumber the current ones.
-    /// </summary>
-    private void Fly(Offset at, Flight flight)
-    {
-        _flying[at] = flight;
-        _ends.Enqueue((at, flight.Stamp), flight.Until);
-        if (_ends.Count > (2 * _flying.Count) + EndsSlack)
-        {
-            _ends.Clear();
-            foreach ((Offset flying, Flight other) in _flying)
-            {
-                _ends.Enqueue((flying, other.Stamp), other.Until);
-            }
-        }
-    }
-
-    /// <summary>The lease of an in-flight record.</summary>
-    private readonly record struct Flight(DeliveryStamp Stamp, TimeSpan Until, int Count);
 }

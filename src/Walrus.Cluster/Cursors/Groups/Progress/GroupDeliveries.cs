@@ -8,16 +8,30 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class GroupDeliveries(GroupState? logged)
 {
-    private readonly Dictionary<PartitionNumber, Deliveries> _parts = [];
+    private readonly Dictionary<PartitionNumber, Deliveries> _parts = logged?.Partitions.Where(static part => !part.Value.Failures.IsEmpty)
+        .ToDictionary(static part => part.Key, static part => new Deliveries(part.Value)) ?? [];
+
+    private List<(long Member, TopicId Cause, TimeSpan Until)> _pauses = [];
     private GroupState? _state = logged;
 
     /// <summary>True if the group exists or its creation is being written.</summary>
     public bool IsCreated => _state is not null;
 
     /// <summary>
-    /// Incremented when the group seeks or is deleted, so that records being collected for a consumer at that moment are discarded.
+    /// Incremented by a seek, a deletion or a new policy, so that records being collected for a consumer at that moment are discarded.
     /// </summary>
     public int Version { get; private set; }
+
+    /// <inheritdoc cref="Deliveries.Policy"/>
+    public RetryPolicy? Policy { get; private set; }
+
+    public IReadOnlyDictionary<PartitionNumber, Deliveries> Partitions => _parts;
+
+    public bool HasLastAttempts => _parts.Values.Any(static part => part.Failed.LastAttempts.Count > 0);
+
+    public bool HasPauses => _pauses.Count > 0;
+
+    public bool HasDead => _parts.Values.Any(static part => part.Failed.Dead.Count > 0);
 
     /// <summary>The number of records leased to consumers.</summary>
     public int InFlight => _parts.Values.Sum(part => part.InFlight);
@@ -42,27 +56,62 @@ internal sealed class GroupDeliveries(GroupState? logged)
         {
             _parts.Add(
                 partition, part = new Deliveries(_state?.Of(partition) ?? new GroupProgress(default, new AckedOffsets(Offset.Zero))));
+            part.Policy = Policy;
         }
 
         return part;
     }
 
+    public void Configure(RetryPolicy? policy)
+    {
+        if (policy != Policy)
+        {
+            Policy = policy;
+            Version++;
+            foreach (Deliveries part in _parts.Values)
+            {
+                part.Policy = policy;
+            }
+        }
+    }
+
+    /// <summary>
+    /// True if a share consumer must first settle what it holds. It fetches from several brokers at once, so a last attempt that is alone
+    /// in its response could still meet a poison record in the consumer.
+    /// </summary>
+    public bool MustWait(long member) => member != 0
+        && (Holds(member, isLastAttempt: true) || (HasLastAttempts && HoldsAny(member)) || _pauses.Exists(pause => pause.Member == member));
+
+    /// <summary>Makes a share consumer wait while it holds a last attempt of the topic <paramref name="cause"/>.</summary>
+    public void Pause(long member, TopicId cause, TimeSpan until)
+    {
+        _pauses.RemoveAll(pause => (pause.Member, pause.Cause) == (member, cause));
+        _pauses.Add((member, cause, until));
+    }
+
+    public bool HoldsAny(long member) => member != 0 && (Holds(member, isLastAttempt: false) || Holds(member, isLastAttempt: true));
+
     /// <inheritdoc cref="Deliveries.Inherit"/>
     public void Inherit(GroupDeliveries before)
     {
+        Configure(before.Policy);
+        _pauses = [.. before._pauses];
         foreach ((PartitionNumber partition, Deliveries part) in before._parts)
         {
             Of(partition).Inherit(part);
         }
     }
 
-    /// <summary>Queues timed-out records for redelivery.</summary>
-    public void Expire(TimeSpan now)
+    /// <inheritdoc cref="Deliveries.Expire"/>
+    public bool Expire(TimeSpan now)
     {
+        bool hasAny = _pauses.RemoveAll(pause => pause.Until <= now) > 0;
         foreach (Deliveries part in _parts.Values)
         {
-            part.Expire(now);
+            hasAny |= part.Expire(now);
         }
+
+        return hasAny;
     }
 
     /// <summary>
@@ -105,4 +154,6 @@ internal sealed class GroupDeliveries(GroupState? logged)
         _state = null;
         Version++;
     }
+
+    private bool Holds(long member, bool isLastAttempt) => _parts.Values.Any(part => part.Locks.Holds(member, isLastAttempt));
 }

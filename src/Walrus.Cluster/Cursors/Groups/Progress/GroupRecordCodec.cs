@@ -8,6 +8,8 @@ namespace Walrus.Cluster;
 /// </summary>
 internal static class GroupRecordCodec
 {
+    private const byte WithFailures = 2;
+
     public static MetadataWriter Write(this MetadataWriter writer, GroupKey key) => writer.Number(key.Topic.Value).Name(key.Name.Value);
 
     public static GroupKey ReadKey(ref MetadataReader reader)
@@ -61,12 +63,28 @@ internal static class GroupRecordCodec
 
     public static PartitionNumber ReadPartition(ref MetadataReader reader) => new(reader.Number(Limits.TopicPartitionsMax - 1));
 
+    public static MetadataWriter Write(this MetadataWriter writer, ImmutableArray<FailedDelivery> failures) =>
+        writer.List(failures, static (to, failure) => to.Number(failure.Offset.Value).Number(failure.Count).Byte((byte)failure.Kind));
+
+    public static ImmutableArray<FailedDelivery> ReadFailures(ref MetadataReader reader) => reader.List(int.MaxValue, static (ref from) =>
+        new FailedDelivery(new Offset(from.Number()), from.Number(int.MaxValue), (FailureKind)from.Byte((byte)FailureKind.Rejected)));
+
     public static MetadataWriter Write(this MetadataWriter writer, GroupItem item)
     {
-        writer.Write(item.Key).Write(item.Stamp).Flag(item.Part is not null);
-        return item.Part is { } part ? writer.Write(part) : writer;
+        writer.Write(item.Key).Write(item.Stamp);
+        return item.Part is not { } part ? writer.Flag(false)
+            : item.Failures.IsEmpty ? writer.Flag(true).Write(part)
+            : writer.Byte(WithFailures).Write(part).Write(item.Failures);
     }
 
-    public static GroupItem ReadItem(ref MetadataReader reader, bool hasNewest) =>
-        new(ReadKey(ref reader), ReadStamp(ref reader), reader.Flag() ? ReadPart(ref reader, hasNewest) : null);
+    public static GroupItem ReadItem(ref MetadataReader reader, bool hasNewest)
+    {
+        (GroupKey key, DeliveryStamp stamp, byte form) = (ReadKey(ref reader), ReadStamp(ref reader), reader.Byte(WithFailures));
+        GroupItem item = new(key, stamp, form == 0 ? null : ReadPart(ref reader, hasNewest))
+        {
+            Failures = form == WithFailures ? ReadFailures(ref reader) : [],
+        };
+        reader.Require(form != WithFailures || !item.Failures.IsEmpty);
+        return item;
+    }
 }

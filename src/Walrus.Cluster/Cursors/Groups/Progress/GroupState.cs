@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Walrus.Cluster;
 
 /// <summary>A group's committed state.</summary>
@@ -30,4 +32,14 @@ internal sealed record GroupProgress(DeliveryStamp Era, AckedOffsets Acked)
     /// metadata to detect that the partition lost records that the group had already read.
     /// </summary>
     public SegmentNumber Newest { get; set; }
+
+    /// <summary>The stored delivery counts of unacknowledged records.</summary>
+    public ImmutableSortedDictionary<Offset, FailedDelivery> Failures { get; private set; } =
+        ImmutableSortedDictionary<Offset, FailedDelivery>.Empty;
+
+    public void Add(IEnumerable<FailedDelivery> failures) => Failures = Failures.SetItems(
+        failures.Where(failure => !Acked.Contains(failure.Offset)).Select(static failure => KeyValuePair.Create(failure.Offset, failure)));
+
+    public void RemoveAcknowledgedFailures() =>
+        Failures = Failures.IsEmpty ? Failures : Failures.RemoveRange(Failures.Keys.Where(Acked.Contains));
 }

@@ -29,7 +29,10 @@ internal sealed class GroupTable
     [
         new GroupItem(group.Key, group.Value.Created, null),
         .. group.Value.Partitions.Select(part => new GroupItem(
-            group.Key, part.Value.Era, new AckedPart(part.Key, part.Value.Acked.Position, [.. part.Value.Acked.Above], part.Value.Newest))),
+            group.Key, part.Value.Era, new AckedPart(part.Key, part.Value.Acked.Position, [.. part.Value.Acked.Above], part.Value.Newest))
+        {
+            Failures = [.. part.Value.Failures.Values],
+        }),
     ]);
 
     /// <summary>Estimates the heap use of a group once it has read all partitions of its topic.</summary>
@@ -49,6 +52,12 @@ internal sealed class GroupTable
         {
             case GroupCreated created:
                 _ = Make(created.Key, created.Stamp);
+                Apply(new GroupAcknowledged(created.Segment, created.Key, created.Starts));
+                break;
+            case GroupFailed failed when Find(failed.Key) is { } group:
+                GroupProgress progress = group.Partitions[failed.Partition] = group.Of(failed.Partition);
+                progress.Newest = failed.Newest.Value > progress.Newest.Value ? failed.Newest : progress.Newest;
+                progress.Add(failed.Failures);
                 break;
             case GroupAcknowledged acknowledged when Find(acknowledged.Key) is { } group:
                 foreach (AckedPart part in acknowledged.Parts)
@@ -91,6 +100,7 @@ internal sealed class GroupTable
 
         GroupProgress progress = new(item.Stamp, new AckedOffsets(Offset.Zero));
         part.AddTo(progress);
+        progress.Add(item.Failures);
         return Find(item.Key) is { } group && group.Partitions.TryAdd(part.Partition, progress);
     }
 
@@ -110,10 +120,22 @@ internal sealed class GroupTable
 /// One item of a coordinator snapshot. If <paramref name="Part"/> is null, the item declares a group and its logical creation time.
 /// Otherwise it holds the group's progress in one partition.
 /// </summary>
-internal readonly record struct GroupItem(GroupKey Key, DeliveryStamp Stamp, AckedPart? Part);
+internal readonly record struct GroupItem(GroupKey Key, DeliveryStamp Stamp, AckedPart? Part)
+{
+    public ImmutableArray<FailedDelivery> Failures { get; init; } = [];
+}
 
 /// <summary>Creates a group unless it exists.</summary>
-internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, DeliveryStamp Stamp) : CursorRecord(Segment);
+internal sealed record GroupCreated(SegmentNumber Segment, GroupKey Key, DeliveryStamp Stamp) : CursorRecord(Segment)
+{
+    /// <summary>The start offsets of a share group. Needs format level 3.</summary>
+    public ImmutableArray<AckedPart> Starts { get; init; } = [];
+}
+
+/// <summary>Stores delivery counts. Needs format level 3.</summary>
+internal sealed record GroupFailed(
+    SegmentNumber Segment, GroupKey Key, PartitionNumber Partition, SegmentNumber Newest, ImmutableArray<FailedDelivery> Failures)
+    : CursorRecord(Segment);
 
 /// <summary>Marks records as acknowledged, by an ACK request or automatically by TAKE.</summary>
 internal sealed record GroupAcknowledged(SegmentNumber Segment, GroupKey Key, ImmutableArray<AckedPart> Parts) : CursorRecord(Segment);

@@ -6,13 +6,14 @@ namespace Walrus.Cluster;
 internal static class GroupRequestCodec
 {
     private const byte Version = 1;
+    private const byte QueueVersion = 2;
     private const byte RestoreVerb = 10;
 
     public static byte[] Encode(GroupRpcRequest request)
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
-        writer.Byte(Version);
+        writer.Byte(request.NeedsLevelThree ? QueueVersion : Version);
         writer.Byte(request.IsRestore ? RestoreVerb : (byte)request.Verb);
         if (request.Verb == GroupVerb.List)
         {
@@ -28,12 +29,12 @@ internal static class GroupRequestCodec
             writer.Number((long)request.Wait.TotalMilliseconds);
         }
 
-        if (request.Verb is GroupVerb.Receive or GroupVerb.Extend)
+        if (request.Verb is GroupVerb.Receive or GroupVerb.Extend or GroupVerb.Pause)
         {
             writer.Number((long)request.Visibility.TotalMilliseconds);
         }
 
-        if (request.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
+        if (request.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend or GroupVerb.Reject or GroupVerb.Defer)
         {
             writer.List(request.Receipts, WriteReceipt);
         }
@@ -43,6 +44,14 @@ internal static class GroupRequestCodec
             writer.Number(request.Position.Value);
         }
 
+        if (request.NeedsLevelThree)
+        {
+            writer.Flag(request.IsWhole).Number(request.Member).Number(request.Cause.Value).Number(request.BytesMax)
+                .List(request.Partitions, static (to, partition) => to.Number(partition.Value))
+                .List(request.Starts, static (to, start) => to.Number(start.Value))
+                .Write(request.Failures);
+        }
+
         return into.WrittenSpan.ToArray();
     }
 
@@ -50,10 +59,10 @@ internal static class GroupRequestCodec
     public static GroupRpcRequest? Decode(ReadOnlySpan<byte> bytes)
     {
         MetadataReader reader = new(bytes);
-        bool isKnown = reader.Byte() == Version;
+        byte version = reader.Byte();
         byte code = reader.Byte();
         GroupVerb verb = code == RestoreVerb ? GroupVerb.Place : (GroupVerb)code;
-        if (!isKnown || verb is < GroupVerb.Take or > GroupVerb.List)
+        if (version is not (Version or QueueVersion) || verb is < GroupVerb.Take or > GroupVerb.Defer)
         {
             return null;
         }
@@ -62,7 +71,21 @@ internal static class GroupRequestCodec
             ? new GroupRpcRequest(
                 verb, new GroupKey(new TopicId(reader.Number()), default)) { Share = GroupRecordCodec.ReadPartition(ref reader) }
             : ReadFields(ref reader, new GroupRpcRequest(verb, GroupRecordCodec.ReadKey(ref reader)) { IsRestore = code == RestoreVerb });
-        return reader.IsAtEnd ? request : null;
+        if (version == QueueVersion && verb != GroupVerb.List)
+        {
+            request = request with
+            {
+                IsWhole = reader.Flag(),
+                Member = reader.Number(),
+                Cause = new TopicId(reader.Number()),
+                BytesMax = reader.Number(Limits.GroupAnswerBytes),
+                Partitions = reader.List(Limits.TopicPartitionsMax, GroupRecordCodec.ReadPartition),
+                Starts = reader.List(Limits.TopicPartitionsMax, static (ref from) => new Offset(from.Number())),
+                Failures = GroupRecordCodec.ReadFailures(ref reader),
+            };
+        }
+
+        return reader.IsAtEnd && request.NeedsLevelThree == (version == QueueVersion) ? request : null;
     }
 
     public static MetadataWriter WriteReceipt(MetadataWriter writer, DeliveryReceipt receipt) =>
@@ -80,12 +103,12 @@ internal static class GroupRequestCodec
             request = request with { EntriesMax = max, Wait = ReadTime(ref reader, Limits.GroupWaitMax) };
         }
 
-        if (request.Verb is GroupVerb.Receive or GroupVerb.Extend)
+        if (request.Verb is GroupVerb.Receive or GroupVerb.Extend or GroupVerb.Pause)
         {
             request = request with { Visibility = ReadTime(ref reader, Limits.GroupVisibilityMax) };
         }
 
-        if (request.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend)
+        if (request.Verb is GroupVerb.Acknowledge or GroupVerb.Release or GroupVerb.Extend or GroupVerb.Reject or GroupVerb.Defer)
         {
             return request with { Receipts = reader.List(Limits.GroupReceiptsMax, ReadReceipt) };
         }

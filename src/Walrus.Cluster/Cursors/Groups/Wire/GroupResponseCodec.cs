@@ -1,23 +1,25 @@
 using System.Buffers;
+using System.Text;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Encodes group coordinator responses (docs/internals/formats/cursors.md). Record keys and headers are omitted.</summary>
+/// <summary>Encodes group coordinator responses (docs/internals/formats/cursors.md).</summary>
 internal static class GroupResponseCodec
 {
     private const byte Version = 1;
+    private const byte WholeVersion = 2;
 
-    public static ReadOnlyMemory<byte> Encode(GroupRpcResponse response)
+    public static ReadOnlyMemory<byte> Encode(GroupRpcResponse response, bool isWhole = false)
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
-        writer.Byte(Version);
+        writer.Byte(isWhole ? WholeVersion : Version);
         writer.Byte((byte)response.Status);
         writer.Blob(ClusterFields.ReasonBytes(response.Reason));
-        writer.List(response.Deliveries, WriteDelivery);
+        writer.List(response.Deliveries, isWhole ? WriteWhole : WriteDelivery);
         writer.List(response.Late, static (to, late) => to.Number(late));
-        writer.List(response.Places, WritePlace);
+        writer.List(response.Places, isWhole ? WriteRetries : WritePlace);
         writer.List(response.Names, static (to, name) => to.Name(name.Value));
         return into.WrittenMemory;
     }
@@ -26,7 +28,8 @@ internal static class GroupResponseCodec
     public static GroupRpcResponse? Decode(ReadOnlySpan<byte> bytes)
     {
         MetadataReader reader = new(bytes);
-        bool isKnown = reader.Byte() == Version;
+        byte version = reader.Byte();
+        (bool isKnown, bool isWhole) = (version is Version or WholeVersion, version == WholeVersion);
         CursorStatus status = (CursorStatus)reader.Byte();
         if (!isKnown || status > CursorStatus.TopicGone || ClusterFields.ReasonOf(reader.Blob(int.MaxValue)) is not { } reason)
         {
@@ -35,9 +38,9 @@ internal static class GroupResponseCodec
 
         GroupRpcResponse response = new(status, reason.Length == 0 ? null : reason)
         {
-            Deliveries = reader.List(Limits.GroupEntriesMax, ReadDelivery),
+            Deliveries = reader.List<GroupDelivery>(Limits.GroupEntriesMax, isWhole ? ReadWhole : ReadDelivery),
             Late = reader.List(Limits.GroupReceiptsMax, static (ref from) => from.Number(Limits.GroupReceiptsMax - 1)),
-            Places = reader.List(Limits.TopicPartitionsMax, ReadPlace),
+            Places = reader.List<GroupPartitionProgress>(Limits.TopicPartitionsMax, isWhole ? ReadRetries : ReadPlace),
             Names = reader.List(int.MaxValue, CursorRecordCodec.ReadName),
         };
         return reader.IsAtEnd ? response : null;
@@ -63,4 +66,38 @@ internal static class GroupResponseCodec
 
     private static GroupPartitionProgress ReadPlace(ref MetadataReader reader) =>
         new(GroupRecordCodec.ReadPartition(ref reader), new Offset(reader.Number()), reader.Number(), reader.Number(int.MaxValue));
+
+    private static MetadataWriter WriteRetries(MetadataWriter writer, GroupPartitionProgress place) =>
+        WritePlace(writer, place).Number(place.Retrying).Number(place.Archiving);
+
+    private static GroupPartitionProgress ReadRetries(ref MetadataReader reader) =>
+        ReadPlace(ref reader) with { Retrying = reader.Number(int.MaxValue), Archiving = reader.Number(int.MaxValue) };
+
+    private static MetadataWriter WriteWhole(MetadataWriter writer, GroupDelivery delivery)
+    {
+        // A producer can choose any 64-bit timestamp, which one number cannot hold.
+        (Entry entry, long time) = (delivery.Entry, delivery.Entry.Timestamp.UnixMilliseconds);
+        GroupRequestCodec.WriteReceipt(writer, delivery.Receipt).Number(delivery.Count).Number(time >>> 32).Number(time & uint.MaxValue);
+        return WriteOptional(writer.Blob(entry.Value.Span).Flag(entry.IsTombstone), entry.Key)
+            .List(entry.Headers, static (to, header) => WriteOptional(to.Blob(Encoding.UTF8.GetBytes(header.Name)), header.Value));
+    }
+
+    private static GroupDelivery ReadWhole(ref MetadataReader reader)
+    {
+        (DeliveryReceipt receipt, int count) = (GroupRequestCodec.ReadReceipt(ref reader), reader.Number(int.MaxValue));
+        EntryTimestamp time = new((reader.Number() << 32) | reader.Number());
+        return new GroupDelivery(receipt, count, new Entry(receipt.Offset, time, reader.Blob(int.MaxValue).ToArray())
+        {
+            IsTombstone = reader.Flag(),
+            Key = ReadOptional(ref reader),
+            Headers = reader.List(Limits.EntryHeadersMax, static (ref from) =>
+                new EntryHeader(Encoding.UTF8.GetString(from.Blob(int.MaxValue)), ReadOptional(ref from))),
+        });
+    }
+
+    private static MetadataWriter WriteOptional(MetadataWriter writer, ReadOnlyMemory<byte>? bytes) =>
+        bytes is { } some ? writer.Flag(true).Blob(some.Span) : writer.Flag(false);
+
+    private static ReadOnlyMemory<byte>? ReadOptional(ref MetadataReader reader) =>
+        reader.Flag() ? reader.Blob(int.MaxValue).ToArray() : default(ReadOnlyMemory<byte>?);
 }

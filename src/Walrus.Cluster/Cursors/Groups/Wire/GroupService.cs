@@ -29,6 +29,6 @@ internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerReques
         }
 
         using GroupRpcResponse response = await host.Take(new QueuedGroupRequest(question, request.From.Node, cancellationToken)).End;
-        return PeerReply.Answer(new PeerPayload(GroupResponseCodec.Encode(response)));
+        return PeerReply.Answer(new PeerPayload(GroupResponseCodec.Encode(response, question.IsWhole)));
     }
 }

@@ -1,0 +1,41 @@
+import { admin, type Group, type Queue } from "./api.js";
+import { h, type Piece } from "./dom.js";
+import { count, number } from "./format.js";
+import { form, type Frame } from "./page.js";
+
+interface RetryStep {
+    republished: number;
+    missing: number;
+    until?: number[] | null;
+}
+
+export const queueFacts = (queue: Queue): Piece =>
+    h(
+        "p",
+        { class: queue.archiving > 0 ? "fair" : "facts" },
+        `${number(queue.in_flight)} in flight, ${number(queue.retrying)} awaiting a retry`,
+        queue.archiving > 0 && `, ${number(queue.archiving)} awaiting their dead letter`,
+    );
+
+/** The dialog that sends a queue's dead letters back to its topic. */
+export const retryForm = (frame: Frame, { topic, group }: Group): Piece =>
+    form(
+        `Retry the dead letters of ${group}?`,
+        h("p", null, `Their records are appended to ${topic} again. Other groups of that topic can see them too.`),
+        "Republish",
+        async () => {
+            let total: RetryStep = { republished: 0, missing: 0 };
+            do {
+                const step: RetryStep = await admin<RetryStep>("retry-dead-letters", { topic, group, until: total.until });
+                total = { ...step, republished: total.republished + step.republished, missing: total.missing + step.missing };
+            } while (total.until);
+
+            const done = `Republished ${count(total.republished, "record")}`;
+            if (total.missing > 0) {
+                throw new Error(`${done}. Skipped ${count(total.missing, "record")} that ${topic} no longer has.`);
+            }
+
+            frame.tell(done);
+        },
+        frame,
+    );

@@ -1,0 +1,185 @@
+using System.Collections.Immutable;
+using Walrus.Cluster;
+using Walrus.Kafka;
+
+namespace Walrus.Broker.Frontends.Kafka.Shares;
+
+/// <summary>One topic of a share session. It translates Kafka's offsets to the queue's receipts. Not thread-safe.</summary>
+internal sealed class SessionQueue(GroupKey key, long member, ConsumerGroups groups)
+{
+    private const int QueueBytes = 2_048;
+    private const int PartitionBytes = 64;
+
+    private readonly SortedSet<int> _partitions = [];
+    private readonly Dictionary<(int Partition, long Offset), (DeliveryStamp Stamp, TimeSpan Until)> _held = [];
+    private TimeSpan _pruneAt;
+    private uint _turn;
+
+    public GroupKey Key => key;
+
+    public IReadOnlyCollection<int> Partitions => _partitions;
+
+    public long Bytes => QueueBytes + (_partitions.Count * PartitionBytes) + (_held.Count * StateBudgets.DeliveryBytes);
+
+    /// <summary>Waits for records without acquiring them. It outlives a request, so that a slower queue gets its turn too.</summary>
+    public Task<GroupRpcResponse>? Probe { get; set; }
+
+    public TimeSpan ServedAt { get; private set; }
+
+    public void Add(int partition) => _partitions.Add(partition);
+
+    /// <summary>Returns zero if the session no longer holds the record.</summary>
+    public TimeSpan LockedFor(DeliveryReceipt receipt, TimeSpan now) =>
+        _held.GetValueOrDefault(KeyOf(receipt)).Until is var until && until > now ? until - now : TimeSpan.Zero;
+
+    public GroupRpcRequest RequestOf(GroupVerb verb, TimeSpan wait)
+    {
+        int first = (int)((verb == GroupVerb.Probe ? 0 : _turn++) % _partitions.Count);
+        return new(verb, key)
+        {
+            Member = member,
+            IsWhole = true,
+            EntriesMax = 1,
+            Wait = wait,
+            Partitions = [.. _partitions.Skip(first).Concat(_partitions.Take(first)).Select(static number => new PartitionNumber(number))],
+        };
+    }
+
+    public void Hold(ImmutableArray<GroupDelivery> deliveries, TimeSpan now, TimeSpan lockDuration)
+    {
+        ServedAt = now;
+        if (now >= _pruneAt)
+        {
+            _pruneAt = now + lockDuration;
+            foreach ((int, long) expired in _held.Where(one => one.Value.Until < now).Select(static one => one.Key))
+            {
+                _held.Remove(expired);
+            }
+        }
+
+        foreach ((DeliveryReceipt receipt, _, _) in deliveries)
+        {
+            _held[KeyOf(receipt)] = (receipt.Stamp, now + lockDuration);
+        }
+    }
+
+    /// <summary>Applies acknowledgements, and returns the error of each partition that has one.</summary>
+    public async Task<Dictionary<int, KafkaError>> AcknowledgeAsync(
+        IEnumerable<SharePartitionRequest> partitions, bool isRenewal, QueueSettings settings, TimeSpan now)
+    {
+        Dictionary<int, KafkaError> errors = [];
+        List<(GroupVerb Verb, DeliveryReceipt Receipt)> all = [];
+        foreach (IGrouping<int, SharePartitionRequest> partition in partitions.GroupBy(static one => one.Partition))
+        {
+            AcknowledgementBatch[] batches = [.. partition.SelectMany(static one => one.Acknowledgements)];
+            errors[partition.Key] = !AreValid(batches, isRenewal) ? KafkaError.InvalidRequest
+                : TryResolve(partition.Key, batches, settings.IsOn(QueueConfig.AllowsRenewal), all) ? KafkaError.None
+                : KafkaError.InvalidRecordState;
+        }
+
+        TimeSpan lockDuration = settings.Duration(QueueConfig.LockDuration);
+        GroupRpcRequest[] requests =
+        [
+            .. from same in all.GroupBy(static one => one.Verb, static one => one.Receipt)
+               from receipts in same.Chunk(Limits.GroupReceiptsMax)
+               select new GroupRpcRequest(same.Key, key) { Receipts = [.. receipts], Visibility = lockDuration },
+        ];
+        foreach ((GroupRpcRequest request, GroupSettlement result) in requests.Zip(await Task.WhenAll(requests.Select(SendAsync))))
+        {
+            foreach (DeliveryReceipt receipt in request.Receipts)
+            {
+                if (result.Status != CursorStatus.Done)
+                {
+                    errors[receipt.Partition.Value] = ErrorOf(result.Status);
+                }
+                else if (_held.Remove(KeyOf(receipt)) && request.Verb == GroupVerb.Extend)
+                {
+                    _held[KeyOf(receipt)] = (receipt.Stamp, now + lockDuration);
+                }
+            }
+
+            foreach (DeliveryReceipt late in result.Late)
+            {
+                errors[late.Partition.Value] = KafkaError.InvalidRecordState;
+            }
+        }
+
+        return errors;
+    }
+
+    /// <summary>Removes partitions, and releases their records. If that fails, the locks expire.</summary>
+    public Task ForgetAsync(Predicate<int> isForgotten)
+    {
+        _partitions.RemoveWhere(isForgotten);
+        return ReleaseAsync(isForgotten);
+    }
+
+    public Task ReleaseAsync(Predicate<int> ofPartition)
+    {
+        DeliveryReceipt[] receipts = [.. _held.Keys.Where(at => ofPartition(at.Partition)).Select(at => ReceiptOf(at, _held[at].Stamp))];
+        Array.ForEach(receipts, receipt => _held.Remove(KeyOf(receipt)));
+        return Task.WhenAll(receipts.Chunk(Limits.GroupReceiptsMax)
+            .Select(some => SendAsync(new(GroupVerb.Release, key) { Receipts = [.. some], Member = member })));
+    }
+
+    public static KafkaError ErrorOf(CursorStatus status) => status switch
+    {
+        CursorStatus.Done or CursorStatus.Empty => KafkaError.None,
+        CursorStatus.TopicGone => KafkaError.UnknownTopicId,
+        CursorStatus.Refused => KafkaError.PolicyViolation,
+        _ => KafkaError.NotLeader,
+    };
+
+    private static (int, long) KeyOf(in DeliveryReceipt receipt) => (receipt.Partition.Value, receipt.Offset.Value);
+
+    private static DeliveryReceipt ReceiptOf((int Partition, long Offset) at, DeliveryStamp stamp) =>
+        new(new PartitionNumber(at.Partition), new Offset(at.Offset), stamp);
+
+    private static bool AreValid(AcknowledgementBatch[] batches, bool isRenewal)
+    {
+        long previous = -1;
+        foreach ((long first, long last, ReadOnlyMemory<byte> types) in batches)
+        {
+            if (first <= previous || last < first || (types.Length != 1 && types.Length - 1 != last - first)
+                || types.Span.ContainsAnyExceptInRange((byte)0, (byte)(isRenewal ? AcknowledgeType.Renew : AcknowledgeType.Reject)))
+            {
+                return false;
+            }
+
+            previous = last;
+        }
+
+        return true;
+    }
+
+    /// <summary>Adds the receipts of all offsets, or none if the session does not hold one of them.</summary>
+    private bool TryResolve(int partition, AcknowledgementBatch[] batches, bool mayRenew, List<(GroupVerb, DeliveryReceipt)> into)
+    {
+        int before = into.Count;
+        foreach ((long first, long last, ReadOnlyMemory<byte> types) in batches)
+        {
+            for (long offset = first; offset <= last; offset++)
+            {
+                GroupVerb verb = (AcknowledgeType)types.Span[types.Length == 1 ? 0 : (int)(offset - first)] switch
+                {
+                    AcknowledgeType.Release => GroupVerb.Release,
+                    AcknowledgeType.Reject => GroupVerb.Reject,
+                    AcknowledgeType.Renew => GroupVerb.Extend,
+                    _ => GroupVerb.Acknowledge,
+                };
+                if ((verb == GroupVerb.Extend && !mayRenew)
+                    || !_held.TryGetValue((partition, offset), out (DeliveryStamp Stamp, TimeSpan) held))
+                {
+                    into.RemoveRange(before, into.Count - before);
+                    return false;
+                }
+
+                into.Add((verb, ReceiptOf((partition, offset), held.Stamp)));
+            }
+        }
+
+        return true;
+    }
+
+    private Task<GroupSettlement> SendAsync(GroupRpcRequest request) => groups.SettleAsync(request, CancellationToken.None).AsTask();
+}

@@ -1,0 +1,111 @@
+using Walrus.Broker.Results;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Kafka;
+using Walrus.Protocol;
+using Walrus.Security;
+
+namespace Walrus.Broker.Frontends.Kafka.Shares;
+
+/// <summary>Handles DescribeShareGroupOffsets, AlterShareGroupOffsets and DeleteShareGroupOffsets, on any node.</summary>
+internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices queues) : IKafkaHandler
+{
+    /// <inheritdoc/>
+    public IEnumerable<ApiKey> Keys => [ApiKey.DescribeShareGroupOffsets, ApiKey.AlterShareGroupOffsets, ApiKey.DeleteShareGroupOffsets];
+
+    /// <inheritdoc/>
+    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
+    {
+        AlterShareGroupOffsetsRequest alter =>
+            await ChangeAsync(alter.Group, isDeletion: false, alter.Topics, topic => AlterAsync(call, new(alter.Group), topic)),
+        DeleteShareGroupOffsetsRequest delete =>
+            await ChangeAsync(delete.Group, isDeletion: true, delete.Topics, topic => DeleteAsync(call, new(delete.Group), topic)),
+        _ => new DescribeShareGroupOffsetsResponse(
+            await EachAsync(((DescribeShareGroupOffsetsRequest)call.Fields).Groups, query => DescribeAsync(call, query))),
+    });
+
+    private static async Task<List<TResult>> EachAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> run)
+    {
+        List<TResult> results = [];
+        foreach (T item in items)
+        {
+            results.Add(await run(item));
+        }
+
+        return results;
+    }
+
+    /// <summary>Clients retry only a group's error, and the Java client takes a failed partition for one without an offset.</summary>
+    private static ShareOutcome FindUnavailable(IEnumerable<ShareTopicOffsets> topics) =>
+        topics.SelectMany(static topic => topic.Partitions.Select(static at => at.Outcome).Append(topic.Outcome))
+            .FirstOrDefault(static outcome => outcome.Error == KafkaError.CoordinatorNotAvailable);
+
+    private async Task<(TopicMetadata? Topic, ShareOutcome Outcome)> FindAsync(KafkaCall call, Operation operation, string name)
+    {
+        (TopicMetadata? topic, KafkaError error) = call.AllowsTopic(operation, name)
+            ? await context.FindAsync(new TopicReference(Guid.Empty, name), KafkaError.CoordinatorNotAvailable)
+            : (null, KafkaError.TopicAuthorizationFailed);
+        return topic is { IsInternal: true } ? (null, new(KafkaError.InvalidTopic)) : (topic, new(error));
+    }
+
+    private async Task<ShareGroupOffsets> DescribeAsync(KafkaCall call, GroupPositionsQuery query)
+    {
+        ShareOutcome check = ShareErrors.CheckGroup(query.Group, context.View.State);
+        Result<TopicMetadata[]> known = check == default ? await queues.Shares.TopicsOfAsync(query.Group) : default;
+        if (check != default || known.Error is not null)
+        {
+            return new(query.Group, [], check == default ? ShareErrors.Of(known.Error) : check);
+        }
+
+        IEnumerable<TopicPartitions> wanted = query.Topics ?? known.Value
+            .Where(topic => call.AllowsTopic(Operation.Describe, topic.Name.Value))
+            .Select(static topic => new TopicPartitions(topic.Name.Value, [.. Enumerable.Range(0, topic.Partitions.Length)]));
+        List<ShareTopicOffsets> topics = await EachAsync(wanted, topic => DescribeAsync(call, new CursorName(query.Group), topic));
+        return new(query.Group, topics, FindUnavailable(topics));
+    }
+
+    private async Task<ShareTopicOffsets> DescribeAsync(KafkaCall call, CursorName group, TopicPartitions wanted)
+    {
+        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, Operation.Describe, wanted.Topic);
+        IReadOnlyList<GroupPartitionDocument> known = [];
+        if (topic is not null)
+        {
+            Result<GroupDocument> found = await queues.Admin.DescribeAsync(topic.Name, group);
+            (known, outcome) = (found.Error is null ? found.Value.Partitions : [], ShareErrors.Of(found.Error));
+        }
+
+        outcome = outcome.Error == KafkaError.UnknownTopicOrPartition ? default : outcome;
+        return new(wanted.Topic, topic?.Uuid.Value ?? default, [.. wanted.Partitions.Select(number =>
+            known.ElementAtOrDefault(number) is { } at ? new ShareOffset(number, at.Position, at.Lag) : new(number, Outcome: outcome))]);
+    }
+
+    private async Task<ChangeShareGroupOffsetsResponse> ChangeAsync<T>(
+        string group, bool isDeletion, IEnumerable<T> topics, Func<T, Task<ShareTopicOffsets>> change)
+    {
+        ShareOutcome check = ShareErrors.CheckGroup(group, context.View.State);
+        check = check == default ? await queues.Shares.CheckEmptyAsync(group, mayBeNew: !isDeletion) : check;
+        List<ShareTopicOffsets> results = check == default ? await EachAsync(topics, change) : [];
+        return new(isDeletion, check == default ? FindUnavailable(results) : check, results);
+    }
+
+    private async Task<ShareTopicOffsets> AlterAsync(KafkaCall call, CursorName group, TopicItems<ShareOffset> wanted)
+    {
+        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, Operation.Read, wanted.Topic);
+        outcome = topic is null ? outcome : ShareErrors.Of(await queues.Shares.CreateAsync(topic, group));
+        return new(wanted.Topic, topic?.Uuid.Value ?? default, await EachAsync(wanted.Partitions, async at => at with
+        {
+            Outcome = outcome != default ? outcome
+                : at.Partition < 0 || at.Start < 0 ? new(KafkaError.InvalidRequest, "the partition and the offset must not be negative")
+                : ShareErrors.Of(
+                    await queues.Admin.SeekAsync(topic!.Name, new() { Group = group, Partition = at.Partition, Offset = at.Start })),
+        }));
+    }
+
+    private async Task<ShareTopicOffsets> DeleteAsync(KafkaCall call, CursorName group, string name)
+    {
+        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, Operation.Read, name);
+        return topic is null
+            ? new(name, default, [], outcome)
+            : new(name, topic.Uuid.Value, [], ShareErrors.Of(await queues.Admin.DeleteAsync(topic.Name, group)));
+    }
+}

@@ -1,0 +1,57 @@
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Protocol;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Reads and appends the single records of one dead-letter operation. Not thread-safe.</summary>
+internal sealed class RecordMover(IPartitionReader reader, ProduceService produce, TimeProvider time)
+{
+    public const int ReadBytes = 64 * 1024;
+
+    private (PartitionId Partition, Offset From, IReadOnlyList<Entry> Entries) _last = (default, default, []);
+
+    /// <summary>Waits until the node can take another append.</summary>
+    public ValueTask WaitForCapacityAsync() => produce.WaitForCapacityAsync();
+
+    /// <summary>Reads a record that was committed. The value is null if it has been removed since.</summary>
+    public async ValueTask<Result<Entry?>> FindAsync(PartitionId partition, Offset at)
+    {
+        if (_last.Partition != partition || at < _last.From || _last.Entries is not [.., var newest] || at > newest.Offset)
+        {
+            PartitionRead read = await ReadAsync(partition, at);
+            bool isRemoved = read.Status == PartitionReadStatus.OutOfRange || (read.Status == PartitionReadStatus.AtEnd && read.Next > at);
+            if (read.Status != PartitionReadStatus.Entries && !isRemoved)
+            {
+                return BrokerError.Unavailable(read.Reason ?? $"offset {at} of partition {partition.Number} is not readable yet");
+            }
+
+            _last = (partition, at, read.Entries);
+        }
+
+        return _last.Entries.FirstOrDefault(entry => entry.Offset == at);
+    }
+
+    public async ValueTask<PartitionRead> ReadAsync(PartitionId partition, Offset from)
+    {
+        try
+        {
+            return await reader.ReadAsync(partition, from, ReadBytes, CancellationToken.None);
+        }
+        catch (StorageException failure)
+        {
+            return new PartitionRead(PartitionReadStatus.Unavailable, [], default, failure.Message);
+        }
+    }
+
+    /// <summary>Appends a record with the current time, so that its retention starts again.</summary>
+    public async Task<BrokerError?> AppendAsync(TopicMetadata topic, int partition, Entry entry)
+    {
+        byte[] bytes = RecordBatchWriter.Write([entry.ToRecord() with { Timestamp = EntryTimestamp.From(time.GetUtcNow()) }]);
+        Result<PreparedBatch> batch = produce.Prepare(topic, partition % topic.Partitions.Length, bytes);
+        return batch.Error ?? (await produce.AppendBatchAsync(batch.Value) is { Outcome: not RoutingOutcome.Acknowledged } failed
+            ? ProduceService.ErrorOf(topic.Name, failed)
+            : null);
+    }
+}

@@ -1,0 +1,33 @@
+using Microsoft.Extensions.Logging;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>The services of work queues. The simulator runs them too.</summary>
+internal sealed class QueueServices
+{
+    public QueueServices(IClusterView view, LogServices log, DataPlane data, TimeProvider time, ILoggerFactory logging)
+    {
+        OffsetResolver offsets = new(log.Lookup, data.Ends, data.Reader);
+        Groups = data.Groups;
+        Configs = new QueueConfigService(view, log.Lookup, log.Metadata);
+        Shares = new ShareGroupService(view, Groups, Configs, offsets, new(view, new(view, data.KafkaRelay, time)), time);
+        Admin = new GroupAdminService(log.Lookup, Groups, data.Ends, data.Committed) { Configs = Configs, Shares = Shares };
+        Retries = new DeadLetterRetryService(Configs, offsets, data.Cursors, NewMover, time);
+        DeadLetterWriter writer = new(view, log.Lookup, NewMover, data.DeadLetters, time, logging.CreateLogger<DeadLetterWriter>());
+        data.ServeQueues(() => log.Lookup.TryCatchUpAsync().AsTask(), writer.WriteAsync);
+
+        RecordMover NewMover() => new(data.Committed, log.Produce, time);
+    }
+
+    public ConsumerGroups Groups { get; }
+
+    public QueueConfigService Configs { get; }
+
+    public GroupAdminService Admin { get; }
+
+    public ShareGroupService Shares { get; }
+
+    public DeadLetterRetryService Retries { get; }
+}

@@ -1,0 +1,47 @@
+using Walrus.Protocol;
+
+namespace Walrus.Client;
+
+public sealed partial class WalrusClient
+{
+    /// <summary>Sends entries to the group's dead-letter topic, or drops them if there is none. Needs format level 3.</summary>
+    /// <inheritdoc cref="AckAsync"/>
+    public Task<SettledReceipts> RejectAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
+        SettleAsync(RequestKind.Reject, topic, new() { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
+
+    /// <summary>Returns the queue configs that are set for a group.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public Task<IReadOnlyDictionary<string, string>> GetGroupConfigsAsync(string group, CancellationToken cancellationToken = default) =>
+        ConfigsAsync(new GroupConfigsRequest(group), cancellationToken);
+
+    /// <summary>Changes a group's queue configs, and returns those that are then set. A null value restores the default.</summary>
+    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 3.</exception>
+    public Task<IReadOnlyDictionary<string, string>> ConfigureGroupAsync(
+        string group, IReadOnlyDictionary<string, string?> configs, CancellationToken cancellationToken = default) =>
+        ConfigsAsync(new ConfigureGroupRequest(group, configs), cancellationToken);
+
+    /// <summary>
+    /// Appends the records that the broker has dead-lettered for a group to their topic again. After an interruption, the next call
+    /// resumes and may duplicate some records.
+    /// </summary>
+    /// <exception cref="WalrusException">The request failed, or the group has no dead-letter topic.</exception>
+    public async Task<DeadLetterRetryDocument> RetryDeadLettersAsync(
+        string topic, string group, CancellationToken cancellationToken = default)
+    {
+        DeadLetterRetryDocument total = new(0, 0);
+        do
+        {
+            DeadLetterRetryDocument step = ParseDocument(
+                await AdminAsync(new RetryDeadLettersRequest(topic, group, total.Until), cancellationToken).ConfigureAwait(false),
+                ProtocolJson.Default.DeadLetterRetryDocument);
+            total = new(total.Republished + step.Republished, total.Missing + step.Missing, step.Until);
+        }
+        while (total.Until is not null);
+        return total;
+    }
+
+    private async Task<IReadOnlyDictionary<string, string>> ConfigsAsync(AdminRequest request, CancellationToken cancellationToken) =>
+        ParseDocument(await AdminAsync(request, cancellationToken).ConfigureAwait(false), ProtocolJson.Default.GroupConfigsDocument)
+            .Configs;
+}

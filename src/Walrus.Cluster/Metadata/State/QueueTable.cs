@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+
+namespace Walrus.Cluster;
+
+/// <summary>The queue settings of all groups. <paramref name="version"/> counts the changes. Immutable.</summary>
+internal sealed class QueueTable(long version, ImmutableSortedDictionary<string, QueueSettings> groups)
+{
+    /// <summary>The limit of <see cref="Size"/>.</summary>
+    public const int SizeMax = 10_000;
+
+    private readonly HashSet<TopicId> _shareTopics = [.. groups.Values.SelectMany(static settings => settings.ShareTopics)];
+
+    public static QueueTable Empty { get; } = new(0, ImmutableSortedDictionary.Create<string, QueueSettings>(StringComparer.Ordinal));
+
+    public long Version => version;
+
+    public ImmutableSortedDictionary<string, QueueSettings> Groups { get; } = groups;
+
+    /// <summary>The number of groups. A share group counts once for each of its topics.</summary>
+    public int Size => Groups.Values.Sum(static settings => Math.Max(1, settings.ShareTopics.Count));
+
+    public QueueSettings Of(string group) => Groups.GetValueOrDefault(group, QueueSettings.None);
+
+    public bool HasShareGroup(TopicId topic) => _shareTopics.Contains(topic);
+
+    public QueueTable With(string group, QueueSettings settings) => new(version + 1, Set(Groups, group, settings));
+
+    public QueueTable Without(TopicId deleted) => !HasShareGroup(deleted) ? this : new(version + 1, Groups.Aggregate(
+        Groups, (all, group) => Set(all, group.Key, group.Value with { ShareTopics = group.Value.ShareTopics.Remove(deleted) })));
+
+    private static ImmutableSortedDictionary<string, QueueSettings> Set(
+        ImmutableSortedDictionary<string, QueueSettings> all, string group, QueueSettings settings) =>
+        settings.IsEmpty ? all.Remove(group) : all.SetItem(group, settings);
+}

@@ -1,0 +1,33 @@
+namespace Walrus.Protocol;
+
+/// <summary><c>GROUP-CONFIGS</c>: returns a group's queue configs.</summary>
+/// <param name="Group">The group's name.</param>
+public sealed record GroupConfigsRequest(string Group) : AdminRequest;
+
+/// <summary><c>CONFIGURE-GROUP</c>: changes a group's queue configs, which apply in all topics. Needs format level 3.</summary>
+/// <param name="Group">The group's name.</param>
+/// <param name="Configs">The new values. Null or an empty text restores the default.</param>
+public sealed record ConfigureGroupRequest(string Group, IReadOnlyDictionary<string, string?> Configs) : AdminRequest;
+
+/// <summary>The response to GROUP-CONFIGS and CONFIGURE-GROUP.</summary>
+/// <param name="Configs">The configs that are set.</param>
+public sealed record GroupConfigsDocument(IReadOnlyDictionary<string, string> Configs);
+
+/// <summary><c>RETRY-DEAD-LETTERS</c>: republishes dead letters that the broker has written, for a few seconds.</summary>
+/// <param name="Topic">The topic that the records came from.</param>
+/// <param name="Group">The group that failed to process them.</param>
+/// <param name="Until">The value in the previous response, or null in the first request.</param>
+public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOnlyList<long>? Until = null) : AdminRequest;
+
+/// <summary>The response to RETRY-DEAD-LETTERS.</summary>
+/// <param name="Republished">The number of records that were appended to the topic.</param>
+/// <param name="Missing">The number of dead letters that have no copy of their record, which the topic no longer has either.</param>
+/// <param name="Until">Null when finished. Otherwise the dead-letter offsets up to which the next request continues.</param>
+public sealed record DeadLetterRetryDocument(long Republished, long Missing, IReadOnlyList<long>? Until = null);
+
+/// <summary>A work queue in the response to DESCRIBE-GROUP.</summary>
+/// <param name="InFlight">The number of records that consumers hold.</param>
+/// <param name="Retrying">The number of records that await a redelivery.</param>
+/// <param name="Archiving">The number of records whose dead letter is not stored yet.</param>
+/// <param name="HasDeadLetterTopic">False if rejected and exhausted records are dropped.</param>
+public sealed record QueueDocument(int InFlight, int Retrying, int Archiving, bool HasDeadLetterTopic);

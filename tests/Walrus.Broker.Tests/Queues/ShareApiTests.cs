@@ -1,0 +1,109 @@
+using System.Text.Json.Nodes;
+using Walrus.Broker.Tests.Outages;
+using Walrus.Client;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
+using Walrus.Kafka;
+using Walrus.Testing;
+using static Walrus.Broker.Tests.Queues.Jobs;
+
+namespace Walrus.Broker.Tests.Queues;
+
+public sealed class ShareApiTests
+{
+    [Fact]
+    public async Task Session_BesideANativeConsumer_SharesTheQueueAndReleasesWhenItsConnectionCloses()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await client.AddAsync("before the group");
+        using ShareLine share = await ShareLine.OpenAsync(broker.Address);
+        Acquired(await share.FetchAsync()).ShouldBeEmpty();
+        await client.AddAsync("accepted", "rejected", "released", "held", "native");
+
+        Acquired(await share.FetchAsync(records: 4)).ShouldBe([(1, 4, 1)]);
+        (await client.NextAsync()).ShouldHaveSingleItem().Data.Text.ShouldBe("native");
+        (await share.AcknowledgeAsync(1, 3, "1,3")).Error().ShouldBe(KafkaError.InvalidRequest);
+        (await share.AcknowledgeAsync(1, long.MaxValue, "1")).Error().ShouldBe(KafkaError.InvalidRecordState);
+        (await share.AcknowledgeAsync(1, 3, "1,3,2")).Error().ShouldBe(KafkaError.None);
+        Acquired(await share.FetchAsync()).ShouldBe([(3, 3, 2)]);
+        share.Epoch++;
+        (await share.FetchAsync()).Error().ShouldBe(KafkaError.InvalidShareSessionEpoch);
+        share.Dispose();
+
+        await client.UntilAsync(at => at is { Retrying: 2, Position: 3 });
+        (await client.NextAsync()).Select(one => (one.Data.Text, one.Count)).ShouldBe([("released", 3), ("held", 2)]);
+    }
+
+    [Fact]
+    public async Task Group_WithAMember_RejectsOtherProtocolsAndChanges()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        using ShareLine share = await ShareLine.OpenAsync(broker.Address);
+        string offset = $"'group':'{Group}',{WireCluster.Partition("'offset':1", Topic)}";
+        await Wait.UntilAsync(async () => (await share.HeartbeatAsync(0)).Error() == KafkaError.None);
+        await client.AddAsync("a", "b", "c");
+
+        (await share.HeartbeatAsync(7)).Error().ShouldBe(KafkaError.FencedMemberEpoch);
+        (await share.CallAsync("OffsetCommit", 8, $"{offset},'generation':-1")).Error().ShouldBe(KafkaError.GroupIdNotFound);
+        (await share.CallAsync("AlterShareGroupOffsets", 0, offset)).Error().ShouldBe(KafkaError.NonEmptyGroup);
+        (await DeleteAsync()).Error().ShouldBe(KafkaError.NonEmptyGroup);
+        await share.FetchAsync();
+        (await Should.ThrowAsync<ServerErrorException>(() => client.ForgetGroupAsync(Topic, Group))).Message.ShouldContain("live members");
+        await share.HeartbeatAsync(-1);
+        (await share.CallAsync("AlterShareGroupOffsets", 0, offset)).Error().ShouldBe(KafkaError.None);
+        JsonNode offsets = await share.CallAsync("DescribeShareGroupOffsets", 1, $"'groups':[{{'group':'{Group}'}}]");
+        offsets["groups"]![0]!.FirstPartition().Number("lag").ShouldBe(2);
+        (await DeleteAsync()).Error().ShouldBe(KafkaError.None);
+        (await DeleteAsync()).Error().ShouldBe(KafkaError.GroupIdNotFound);
+        (await client.ListGroupsAsync()).ShouldBeEmpty();
+
+        Task<JsonNode> DeleteAsync() => share.CallAsync("DeleteGroups", 2, $"'groups':['{Group}']");
+    }
+
+    [Fact]
+    public async Task Rollover_OfATopicWithAShareGroup_KeepsTheLeaderAndTheLocks()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
+        await using WalrusClient client = Connect(cluster.AddressOf(1));
+        await client.CreateTopicAsync(Topic);
+        await WalrusCli.RunAsync("topics", "configure", Topic, "segment_entries=2", "--addr", cluster.AddressOf(1));
+        await client.SetAsync("share.record.lock.duration.ms=3600000");
+        int leader = await cluster.LeaderOfAsync(Topic);
+        using ShareLine share = await ShareLine.OpenAsync(cluster.AddressOf(leader));
+        (await share.FetchAsync()).Error().ShouldBe(KafkaError.None);
+        await client.AddAsync("held");
+        Acquired(await share.FetchAsync()).ShouldBe([(0, 0, 1)]);
+
+        await client.AddAsync("fills the segment");
+        await Wait.UntilAsync(async () => (await client.DescribeAsync(Topic)).Partitions[0].Segments.Count > 1);
+
+        (await client.DescribeAsync(Topic)).Partitions[0].Segments[1].Leader.ShouldBe(leader);
+        (await share.AcknowledgeAsync(0, 0, "1")).Error().ShouldBe(KafkaError.None);
+    }
+
+    [Fact]
+    public async Task LastAttempt_OfAMemberWithTwoTopics_IsNeverHeldWithAnotherRecord()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await client.SetAsync("share.delivery.count.limit=2", "share.auto.offset.reset=earliest", "share.record.lock.duration.ms=3600000");
+        await Task.WhenAll(client.AddAsync("job"), client.PutBatchAsync("logs", ["a"u8.ToArray(), "b"u8.ToArray()]));
+        Guid member = Guid.NewGuid();
+        using ShareLine jobs = await ShareLine.OpenAsync(broker.Address, Topic, member);
+        using ShareLine logs = await ShareLine.OpenAsync(broker.Address, "logs", member);
+        await Task.WhenAll(jobs.FetchAsync(), logs.FetchAsync(records: 1));
+        await jobs.AcknowledgeAsync(0, 0, "2");
+
+        Acquired(await jobs.FetchAsync()).ShouldBeEmpty();
+        await logs.AcknowledgeAsync(0, 0, "1");
+        await Wait.UntilAsync(async () => Acquired(await jobs.FetchAsync()).Contains((0, 0, 2)));
+        Acquired(await logs.FetchAsync()).ShouldBeEmpty();
+        await jobs.AcknowledgeAsync(0, 0, "1");
+        Acquired(await logs.FetchAsync()).ShouldBe([(1, 1, 1)]);
+    }
+
+    private static IEnumerable<(long, long, long)> Acquired(JsonNode response) => response["topics"]!.AsArray()
+        .SelectMany(topic => topic!["partitions"]![0]!["acquired"]!.AsArray())
+        .Select(range => (range!.Number("first"), range!.Number("last"), range!.Number("deliveries")));
+}

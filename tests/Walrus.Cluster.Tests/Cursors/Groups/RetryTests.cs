@@ -1,0 +1,149 @@
+using System.Buffers;
+using Walrus.Storage;
+
+namespace Walrus.Cluster.Tests.Cursors.Groups;
+
+public sealed class RetryTests
+{
+    private static readonly SegmentNumber Segment = new(1);
+    private static readonly DeliveryStamp Stamp = new(Segment, 1);
+    private static readonly GroupKey Key = new(new TopicId(5), new CursorName("g"));
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly RetryPolicy Twice = new(DeliveryLimit: 2, LocksMax: 10, TimeSpan.Zero, TimeSpan.Zero);
+
+    private readonly GroupDeliveries _group = new(new GroupState(default));
+
+    private Deliveries First => _group.Of(new PartitionNumber(0));
+
+    [Fact]
+    public void Backoff_AfterEachFailure_DoublesUpToItsMaximum()
+    {
+        _group.Configure(new RetryPolicy(100, 10, Second, 5 * Second));
+        TimeSpan now = Second;
+        foreach (int seconds in (int[])[1, 2, 4, 5, 5])
+        {
+            FailOnce(now);
+            now += seconds * Second;
+            First.Expire(now - TimeSpan.FromTicks(1));
+            (First.IsAvailable(Offset.Zero), First.NextEnd, First.Room).ShouldBe((false, now, 9));
+            First.Expire(now);
+            First.PeekReturned(9).ShouldBe([Offset.Zero]);
+        }
+    }
+
+    [Fact]
+    public void Record_BeyondANewLimit_StillGetsItsLastAttempt()
+    {
+        FailOnce();
+        FailOnce();
+        First.HandOut(Offset.Zero, Stamp, Second);
+        First.TakeUnstored().ShouldBeEmpty();
+
+        _group.Configure(Twice);
+        First.Expire(Second);
+
+        First.PeekReturned(9, areLastAttempts: true).ShouldBe([Offset.Zero]);
+        FailOnce();
+        First.TakeUnstored().ShouldBe([new FailedDelivery(Offset.Zero, 4, FailureKind.Exhausted)]);
+    }
+
+    [Fact]
+    public void ShareConsumer_AroundALastAttempt_HoldsNothingElse()
+    {
+        _group.Configure(Twice);
+        _group.Of(new PartitionNumber(1)).HandOut(Offset.Zero, Stamp, Second, member: 1);
+        _group.MustWait(1).ShouldBeFalse();
+
+        FailOnce();
+        (_group.MustWait(1), _group.MustWait(2)).ShouldBe((true, false));
+
+        First.HandOut(Offset.Zero, Stamp, Second, member: 2);
+        (_group.MustWait(1), _group.MustWait(2)).ShouldBe((false, true));
+    }
+
+    [Fact]
+    public void LastAttempt_OfAClosedSession_IsRepeatedTwice()
+    {
+        _group.Configure(Twice);
+        FailOnce();
+        foreach (bool isDead in (bool[])[false, false, true])
+        {
+            First.HandOut(Offset.Zero, Stamp, Second, member: 1).ShouldBe(2);
+            First.Abandon(Offset.Zero, Stamp, TimeSpan.Zero);
+            First.IsDead(Offset.Zero).ShouldBe(isDead);
+        }
+    }
+
+    [Fact]
+    public void Snapshot_AfterAnAcknowledgement_KeepsTheOtherCounts()
+    {
+        (CursorTable table, CursorTable loaded) = (new(isWhole: true), new(isWhole: false));
+        FailedDelivery rejected = new(new Offset(9), 1, FailureKind.Rejected);
+        table.Apply(Segment, new GroupCreated(Segment, Key, Stamp) { Starts = [new(default, new Offset(7), [])] });
+        table.Apply(Segment, new GroupFailed(Segment, Key, default, Segment, [new(new Offset(7), 2), rejected]));
+        table.Apply(Segment, new GroupAcknowledged(Segment, Key, [new(default, new Offset(8), [])]));
+
+        table.Snapshot(Segment, 1).ShouldAllBe(record => loaded.TryApply(Segment, record));
+
+        loaded.Groups.Find(Key)!.Of(default).Failures.Values.ShouldBe([rejected]);
+    }
+
+    [Fact]
+    public void Records_OfLevelThree_HaveTheDocumentedBytes()
+    {
+        GroupFailed failed = new(Segment, Key, default, Segment, [new(new(9), 3, FailureKind.Rejected)]);
+        Convert.ToHexString(CursorRecordCodec.Encode(failed)).ShouldBe("020801" + "050167" + "0001" + "01090302");
+        Convert.ToHexString(CursorRecordCodec.Encode(new GroupCreated(Segment, Key, Stamp) { Starts = [new(default, new(7), [])] }))
+            .ShouldBe("020901" + "050167" + "0101" + "0100070000");
+    }
+
+    [Fact]
+    public void Messages_AfterSeededDamage_AreRejectedOrEncodeAgain()
+    {
+        Entry entry = new(default, new(long.MinValue + 3), default) { IsTombstone = true, Key = new byte[2], Headers = [new("h", null)] };
+        QueueSettings settings = QueueSettings.None.With([new(QueueConfig.OffsetReset.Name, "by_duration:P1DT2.5S")]);
+        GroupRpcRequest request = new(GroupVerb.Probe, Key) { EntriesMax = 1, Member = 3, Partitions = [new(2)], Starts = [new(4)] };
+        (byte[] Bytes, Func<byte[], byte[]?> Recode)[] cases =
+        [
+            (GroupRequestCodec.Encode(request), bytes => GroupRequestCodec.Decode(bytes) is { } one ? GroupRequestCodec.Encode(one) : null),
+            (Whole(GroupRpcResponse.Done with { Deliveries = [new(new(default, default, Stamp), 2, entry)] }),
+                bytes => GroupResponseCodec.Decode(bytes) is { } one ? Whole(one) : null),
+            (Encode(QueueTable.Empty.With("g", settings with { ShareTopics = [Key.Topic] })), RecodeQueues),
+        ];
+        System.Random random = new(1);
+        foreach ((byte[] bytes, Func<byte[], byte[]?> recode) in cases)
+        {
+            recode(bytes).ShouldBe(bytes);
+            for (int round = 0; round < 2_000; round++)
+            {
+                byte[] damaged = [.. bytes];
+                damaged[random.Next(bytes.Length)] = (byte)random.Next(256);
+                if (recode(damaged) is { } again)
+                {
+                    recode(again).ShouldBe(again);
+                }
+            }
+        }
+
+        static byte[] Whole(GroupRpcResponse response) => GroupResponseCodec.Encode(response, isWhole: true).ToArray();
+    }
+
+    private static byte[] Encode(QueueTable table)
+    {
+        ArrayBufferWriter<byte> into = new();
+        new MetadataWriter(into).Write(table);
+        return into.WrittenSpan.ToArray();
+    }
+
+    private static byte[]? RecodeQueues(byte[] bytes)
+    {
+        MetadataReader from = new(bytes);
+        return from.ReadQueues() is var table && from.IsAtEnd ? Encode(table) : null;
+    }
+
+    private void FailOnce(TimeSpan now = default)
+    {
+        First.HandOut(Offset.Zero, Stamp, now + Second);
+        First.Release(Offset.Zero, Stamp, now);
+    }
+}
