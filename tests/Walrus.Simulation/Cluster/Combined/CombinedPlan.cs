@@ -87,6 +87,7 @@ internal sealed class CombinedPlan
             .. Runs(Workloads.Transactions) ? new[] { compaction?.Compact(outputs[0], _random) ?? outputs[0], outputs[1] } : [],
             .. Runs(Workloads.ConsumerGroups) ? new[] { ConsumerGroupWorkload.TopicLike(outputs[1]) } : [],
             .. compaction is null ? [] : new[] { compaction.Compact(Topic(compaction.Topic, disks.Retention[0]), _random) },
+            .. _features.Queues ? QueueWorkload.Topics.Select(name => Topic(name, QueueWorkload.Configuration, partitions: 2)) : [],
         ];
     }
 

@@ -45,6 +45,8 @@ internal sealed record Features
 
     public bool Mirror { get; private init; }
 
+    public bool Queues { get; private init; }
+
     public ZonePlan? Zones { get; private init; }
 
     public FsyncMode Fsync { get; private init; }
@@ -66,6 +68,7 @@ internal sealed record Features
         (nameof(LastingFault), LastingFault),
         (nameof(Weeks), Weeks),
         (nameof(Mirror), Mirror),
+        (nameof(Queues), Queues),
         (nameof(Zones), Zones is not null),
         .. Enum.GetValues<FsyncMode>().Select(mode => ($"Fsync={mode}", Fsync == mode)),
         ("Nodes=1", Nodes == 1), ("Nodes=3", Nodes == 3), ("Nodes=5", Nodes == 5),
@@ -89,6 +92,7 @@ internal sealed record Features
             Nodes = random.PickWeighted([(1, 1), (3, 3), (5, 1)]),
             ReplicationFactor = random.PickWeighted([(1, 1), (2, 1), (3, 3)]),
             Mirror = seed % 5 == 4,
+            Queues = seed % 8 == 0,
         };
         return ZonePlan.Draw(seed, features) is { } zones ? features with { Zones = zones, Nodes = zones.Racks.Length } : features;
     }

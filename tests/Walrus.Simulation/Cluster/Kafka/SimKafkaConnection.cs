@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Walrus.Broker.Frontends.Kafka;
 using Walrus.Broker.Frontends.Kafka.Fetching;
 using Walrus.Broker.Frontends.Kafka.Records;
+using Walrus.Broker.Frontends.Kafka.Shares;
 using Walrus.Broker.Security;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
@@ -18,6 +19,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
         new(null, null) { Connection = mistake?.FencesConnections == false ? Guid.Empty : Guid.NewGuid() };
     private readonly InFlightBatches _batches = new();
     private readonly FetchSessionHolder _fetchSession = new();
+    private readonly ShareSessionHolder _shareSession = new();
 
     public SimNode Node => node;
 
@@ -61,6 +63,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
             Session = _session,
             InFlightBatches = _batches,
             FetchSession = _fetchSession,
+            ShareSession = _shareSession,
         };
     }
 }

@@ -70,6 +70,12 @@ internal static class MistakeList
         new TrustsUploads(),
         new DeletesAllAttempts(),
         new IgnoresExpectedEnd(),
+        new ExpiresLocksEarly(),
+        new StoresNoAccepts(),
+        new StoresNoDeliveryCounts(),
+        new LosesDeadLetters(),
+        new DeliversAbortedRecords(),
+        new DropsLocksAtRollover(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>

@@ -18,11 +18,13 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         GroupClients? groups = plan.HasGroups ? new GroupClients(world) : null;
         CompactionWorkload? compaction = plan.Workloads.HasFlag(Workloads.Compaction) ? new CompactionWorkload(world) : null;
         ZoneCheck? zones = plan.Features?.Zones is { } zonePlan ? new ZoneCheck(world, zonePlan) : null;
+        QueueWorkload? queues = plan.Features is { Queues: true } ? new QueueWorkload(world) : null;
         IWorkload[] workloads =
         [
             .. plan.Workloads.HasFlag(Workloads.Native) ? new[] { clients } : [],
             .. groups is null ? [] : new[] { groups },
             .. KafkaWorkloads.Where(workload => plan.Workloads.HasFlag(workload.Kind)).Select(workload => workload.Create(world)),
+            .. queues is null ? [] : new[] { queues },
             .. plan.Features is { Mirror: true } ? new[] { new MirrorWorkload(world) } : [],
         ];
         Array.ForEach(workloads, static workload => workload.Start());
@@ -40,6 +42,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         await Task.WhenAll(workloads.Select(workload => world.WatchAsync(workload.StopAsync())));
         await faults.ChangesEnded;
         await new ClusterEnding(world, clients, groups, compaction, zones).DemandAsync();
+        await (queues?.RollOverAsync() ?? Task.CompletedTask);
         await (zones?.DemandSurvivalAsync(clients) ?? Task.CompletedTask);
 
         if (plan.Features is { Weeks: true })

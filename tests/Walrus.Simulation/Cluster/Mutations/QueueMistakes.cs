@@ -1,0 +1,79 @@
+using System.Buffers;
+using Walrus.Cluster;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>An injected bug in work queues. It counts as found only by a violation of <paramref name="rule"/>.</summary>
+internal abstract class QueueMistake(string rule) : Mistake
+{
+    public override int FirstSeed => CombinedPlan.FirstSeed;
+
+    public override bool CanShowIn(ClusterPlan plan) => plan is { Features.Queues: true, HasGroups: false };
+
+    public override bool IsFoundBy(Exception? failure) => failure is ClusterViolationException violation && violation.Rule == rule;
+}
+
+/// <summary>The brokers use a much shorter lock duration than the consumers expect.</summary>
+internal sealed class ExpiresLocksEarly() : QueueMistake(QueueOracle.OneHolder);
+
+internal sealed class StoresNoAccepts() : QueueMistake(QueueOracle.FinishedStaysFinished)
+{
+    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) =>
+        new GroupRecordsInFront(right, static record => record is GroupAcknowledged some ? some with { Parts = [] } : record);
+}
+
+internal sealed class StoresNoDeliveryCounts() : QueueMistake(QueueOracle.CountsNeverDecrease)
+{
+    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new GroupRecordsInFront(
+        right,
+        static record => record is GroupFailed some
+            ? some with { Failures = some.Failures.RemoveAll(static failure => failure.Kind == FailureKind.Retry) }
+            : record);
+}
+
+internal sealed class LosesDeadLetters() : QueueMistake(QueueOracle.AcceptedOrArchived)
+{
+    public override IPartitionAppender Appender(IPartitionAppender right, NodeSetting node) => new Front(right);
+
+    private sealed class Front(IPartitionAppender right) : AppenderInFront(right)
+    {
+        public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) =>
+            append.Batch.Bytes.Span.IndexOf("__dlq."u8) >= 0
+                ? new(new AppendOutcome(AppendStatus.Acknowledged))
+                : Right.AppendAsync(partition, append);
+    }
+}
+
+internal sealed class DeliversAbortedRecords() : QueueMistake(QueueOracle.OnlyCommittedDelivered)
+{
+    public override bool CanShowIn(ClusterPlan plan) => base.CanShowIn(plan) && plan.Workloads.HasFlag(Workloads.Transactions);
+
+    public override IPartitionReader CursorReader(IPartitionReader right, NodeSetting node) => new Front(right, node);
+
+    private sealed class Front(IPartitionReader right, NodeSetting node) : ReaderInFront(right)
+    {
+        public override ValueTask<PartitionRead> LendAsync(
+            PartitionId partition, Offset from, int bytesMax, CancellationToken cancellationToken) =>
+            node.World.Up[(int)node.Life.Node.Value].Data.Reader.LendAsync(partition, from, bytesMax, cancellationToken);
+    }
+}
+
+/// <summary>The coordinator's log ends with a record that it does not know, so it reloads its state at a rollover.</summary>
+internal sealed class DropsLocksAtRollover() : QueueMistake(QueueOracle.RolloverKeepsLocks)
+{
+    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new Front(right);
+
+    private sealed class Front(IPartitionAppender right) : AppenderInFront(right)
+    {
+        public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value)
+        {
+            ValueTask<AppendOutcome> first = Right.AppendAsync(partition, value);
+            if (CursorRecordCodec.Decode(value.ToArray()) is GroupAcknowledged)
+            {
+                _ = Right.AppendAsync(partition, value).AsTask();
+            }
+
+            return first;
+        }
+    }
+}

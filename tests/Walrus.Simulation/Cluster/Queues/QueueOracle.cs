@@ -1,0 +1,80 @@
+using Walrus.Cluster;
+
+namespace Walrus.Simulation.Cluster;
+
+internal readonly record struct QueueRecord(PartitionId Partition, long Offset);
+
+/// <summary>Checks the invariants of docs/internals/decisions/0048-work-queues.md from what consumers send and receive.</summary>
+internal sealed class QueueOracle(ClusterWorld world)
+{
+    public const int DeliveryLimit = 3;
+    public const int LockMs = 700;
+    public const string OneHolder = nameof(OneHolder);
+    public const string FinishedStaysFinished = nameof(FinishedStaysFinished);
+    public const string CountsNeverDecrease = nameof(CountsNeverDecrease);
+    public const string AcceptedOrArchived = nameof(AcceptedOrArchived);
+    public const string OnlyCommittedDelivered = nameof(OnlyCommittedDelivered);
+    public const string RolloverKeepsLocks = nameof(RolloverKeepsLocks);
+
+    private readonly Dictionary<QueueRecord, History> _records = [];
+
+    /// <summary>Locks are kept in memory, so they are checked only while no fault can make a coordinator reload its state.</summary>
+    public bool IsCalm { get; set; }
+
+    public IEnumerable<QueueRecord> Delivered => _records.Keys;
+
+    /// <summary>Call before a request that acquires records.</summary>
+    public Moment Now =>
+        new(world.Clock.GetElapsedTime(0), world.Oracle.Metadata.Newest.FindTopic(CursorTopic.Name)!.Partitions[0].Last, IsCalm);
+
+    public static void Demand(bool holds, string rule, string otherwise)
+    {
+        if (!holds)
+        {
+            throw new ClusterViolationException(rule, otherwise);
+        }
+    }
+
+    public bool MayBeAccepted(QueueRecord record) => _records.GetValueOrDefault(record) is { MayBeAccepted: true };
+
+    public void Deliver(QueueRecord record, int count, Moment asked)
+    {
+        (History history, Moment now) = (_records[record] = _records.GetValueOrDefault(record) ?? new History(), Now);
+        Demand(!(history.FinishedAt < asked.Time), FinishedStaysFinished, $"{record} returned after a confirmed accept or reject.");
+        Demand(
+            count <= DeliveryLimit && !history.Counts.Exists(seen => seen.At < asked.Time && seen.Count > count),
+            CountsNeverDecrease,
+            $"{record} has delivery count {count} after {string.Join(' ', history.Counts)}.");
+        if (history.LockedSince is { IsCalm: true } since && (now.Time - since.Time).TotalMilliseconds < LockMs * 0.9
+            && (since.Coordinator.Leader, since.Coordinator.Replicas) == (now.Coordinator.Leader, now.Coordinator.Replicas))
+        {
+            bool hasRolled = since.Coordinator.Number != now.Coordinator.Number;
+            Demand(holds: false, hasRolled ? RolloverKeepsLocks : OneHolder, $"{record} is still locked by another consumer.");
+        }
+
+        history.Counts.Add((now.Time, count));
+        history.LockedSince = asked;
+    }
+
+    public void Sending(QueueRecord record, GroupVerb verb)
+    {
+        _records[record].MayBeAccepted |= verb == GroupVerb.Acknowledge;
+        _records[record].LockedSince = verb == GroupVerb.Release ? null : _records[record].LockedSince;
+    }
+
+    public void Confirmed(QueueRecord record, GroupVerb verb) =>
+        _records[record].FinishedAt ??= verb is GroupVerb.Acknowledge or GroupVerb.Reject ? Now.Time : null;
+
+    internal sealed record Moment(TimeSpan Time, SegmentMetadata Coordinator, bool IsCalm);
+
+    private sealed class History
+    {
+        public List<(TimeSpan At, int Count)> Counts { get; } = [];
+
+        public Moment? LockedSince { get; set; }
+
+        public TimeSpan? FinishedAt { get; set; }
+
+        public bool MayBeAccepted { get; set; }
+    }
+}

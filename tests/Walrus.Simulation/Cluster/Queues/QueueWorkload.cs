@@ -1,0 +1,178 @@
+using System.Buffers;
+using Walrus.Broker.Services;
+using Walrus.Cluster;
+using Walrus.Storage;
+using PartitionId = Walrus.Cluster.PartitionId;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>One group of native and share consumers. It also reads a transactional, a compacted and an expiring topic.</summary>
+internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
+{
+    private static readonly TopicName Jobs = new("jobs");
+    private static readonly TopicName Dead = new("dead");
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(120);
+
+    private readonly QueueOracle _oracle = new(world);
+    private TopicMetadata[] _topics = [];
+    private Task _producing = Task.CompletedTask;
+    private Task _consuming = Task.CompletedTask;
+    private bool _isStopped;
+
+    public static IEnumerable<TopicName> Topics => [Jobs, Dead];
+
+    public static TopicConfiguration Configuration { get; } =
+        TopicConfiguration.Default with { Extra = ExtraTopicSettings.None.With(QueueConfig.AcceptsDeadLetters, "true")! };
+
+    private ClusterMetadata Newest => world.Oracle.Metadata.Newest;
+
+    public void Start()
+    {
+        string?[] names =
+        [
+            Jobs.Value, TransactionPlan.Topics[1], world.Plan.Compaction?.Topic,
+            world.Plan.Features!.Retention ? ClusterPlan.PlainTopics[0] : null,
+        ];
+        _topics = [.. names.OfType<string>().Select(name => Newest.FindTopic(new TopicName(name))).OfType<TopicMetadata>()];
+        (_producing, _consuming) = (world.WatchAsync(ProduceAsync(40)), world.WatchAsync(ConfigureAndConsumeAsync()));
+    }
+
+    public async Task StopAsync()
+    {
+        await _producing;
+        await UntilAsync(QueueOracle.AcceptedOrArchived, FindUnfinishedAsync);
+        _isStopped = true;
+        await _consuming;
+        foreach (TopicMetadata topic in _topics.Where(static topic => topic.Name.Value == TransactionPlan.Topics[1]))
+        {
+            await UntilAsync(QueueOracle.OnlyCommittedDelivered, async () => await ReadAsync(topic) is not { } log
+                ? $"{topic.Name} cannot be read."
+                : string.Join(' ', _oracle.Delivered.Where(record => record.Partition.Topic == topic.Id && !log.ContainsKey(record))));
+        }
+    }
+
+    /// <summary>In the healed cluster, rolls the coordinator's log over while consumers hold records.</summary>
+    public async Task RollOverAsync()
+    {
+        (_isStopped, _oracle.IsCalm, _topics) = (false, true, _topics[..1]);
+        (_producing, _consuming) = (world.WatchAsync(ProduceAsync(15)), world.WatchAsync(ConsumeAsync()));
+        TopicId cursors = Newest.FindTopic(CursorTopic.Name)!.Id;
+        while (!_producing.IsCompleted)
+        {
+            await PauseAsync(600);
+            await Task.WhenAll(world.Up.Values.Select(any => any.AskAsync(RollAsync, world.Clock, StepTimeout)));
+        }
+
+        _isStopped = true;
+        await _consuming;
+
+        async ValueTask<bool> RollAsync(SimNode node)
+        {
+            OpenSegmentFacts[] led = [.. node.Data.Segments.Open.Where(open => open.Partition.Topic == cursors)];
+            await node.Data.Rollover.RollInPlaceAsync(led, RolloverReason.Entries, CancellationToken.None);
+            return true;
+        }
+    }
+
+    private Task PauseAsync(int msMax) => Task.Delay(TimeSpan.FromMilliseconds(world.Loop.Random.Between(1, msMax)), world.Clock);
+
+    private async Task<T?> AskAsync<T>(Func<SimNode, ValueTask<T>> question)
+        where T : struct => world.Any() is { HasEntered: true } node ? await node.AskAsync(question, world.Clock, StepTimeout) : null;
+
+    private async Task UntilAsync(string rule, Func<Task<string>> findProblem)
+    {
+        for (long began = world.Clock.GetTimestamp(); await findProblem() is [_, ..] problem; await PauseAsync(1_000))
+        {
+            QueueOracle.Demand(world.Clock.GetElapsedTime(began) < DrainTimeout, rule, problem);
+        }
+    }
+
+    private async Task ProduceAsync(int records)
+    {
+        for (int number = 0; number < records; number++)
+        {
+            ReadOnlySequence<byte> value = new([(byte)number]);
+            _ = await AskAsync(node => node.Data.Router.AppendAsync(_topics[0].PartitionId(value.FirstSpan[0] % 2), value));
+            await PauseAsync(150);
+        }
+    }
+
+    private async Task ConfigureAndConsumeAsync()
+    {
+        Dictionary<string, string?> configs = new()
+        {
+            [QueueConfig.OffsetReset.Name] = "earliest",
+            [QueueConfig.DeliveryLimit.Name] = $"{QueueOracle.DeliveryLimit}",
+            [QueueConfig.LockDuration.Name] = $"{(world.Mistake is ExpiresLocksEarly ? 10 : QueueOracle.LockMs)}",
+            [QueueConfig.LocksMax.Name] = world.Loop.Random.Pick(["20", "2000"]),
+            [QueueConfig.Backoff.Name] = world.Loop.Random.Pick(["0", "50"]),
+            [QueueConfig.DeadLetterTopic.Name] = Dead.Value,
+            [QueueConfig.CopiesRecords.Name] = "true",
+        };
+        while (await AskAsync(node => node.Kafka.Queues.Configs.ChangeAsync(QueueConsumer.Group.Value, configs)) is not { Error: null }
+            || world.Up.Values.Any(static node => node.HasEntered && node.View.State.Queues.Version == 0))
+        {
+            await PauseAsync(50);
+        }
+
+        await ConsumeAsync();
+    }
+
+    private Task ConsumeAsync() => Task.WhenAll(Enumerable.Range(0, 4).Select(number => world.WatchAsync(ConsumeAsync(number))));
+
+    private async Task ConsumeAsync(int number)
+    {
+        QueueConsumer consumer = new(world, _oracle, number == 0 ? _topics[..1] : _topics, $"worker {number}");
+        while (!_isStopped)
+        {
+            await (number < 3 ? consumer.ShareFetchAsync() : consumer.ReceiveAsync());
+        }
+    }
+
+    private async Task<string> FindUnfinishedAsync()
+    {
+        foreach (TopicMetadata topic in _topics)
+        {
+            if (await ReadAsync(topic) is not { } log || await ReadAsync(Newest.FindTopic(Dead)!) is not { } letters)
+            {
+                return $"{topic.Name} or its dead letters cannot be read.";
+            }
+
+            ILookup<(int, Offset)?, Entry> copies =
+                letters.Values.ToLookup(letter => ((int, Offset)?)DeadLetterFormat.SourceOf(letter, topic.Name, QueueConsumer.Group.Value));
+            foreach ((QueueRecord record, Entry entry) in log.Where(one => !_oracle.MayBeAccepted(one.Key)))
+            {
+                if (!copies[(record.Partition.Number.Value, entry.Offset)].Any(copy => copy.Value.Span.SequenceEqual(entry.Value.Span)))
+                {
+                    return $"{record} of {topic.Name} is neither accepted nor in the dead-letter topic.";
+                }
+            }
+        }
+
+        return "";
+    }
+
+    private async Task<Dictionary<QueueRecord, Entry>?> ReadAsync(TopicMetadata topic)
+    {
+        Dictionary<QueueRecord, Entry> log = [];
+        foreach (PartitionId partition in Enumerable.Range(0, topic.Partitions.Length).Select(topic.PartitionId))
+        {
+            Offset next = Newest.FindPartition(partition)!.Start;
+            PartitionRead? read;
+            while ((read = await AskAsync(node => node.Data.Committed.ReadAsync(partition, next, 100_000, CancellationToken.None)))
+                is { Entries: [_, ..] entries })
+            {
+                next = entries[^1].Offset.Next;
+                entries.ToList().ForEach(entry => log.Add(new(partition, entry.Offset.Value), entry));
+            }
+
+            if (read?.Status != PartitionReadStatus.AtEnd)
+            {
+                return null;
+            }
+        }
+
+        return log;
+    }
+}
