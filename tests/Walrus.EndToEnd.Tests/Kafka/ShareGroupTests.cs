@@ -1,0 +1,133 @@
+using System.Globalization;
+using Confluent.Kafka;
+using Walrus.Client;
+using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.EndToEnd.Tests.Kafka.Moving;
+using Walrus.EndToEnd.Tests.Kafka.Traffic;
+using Walrus.Testing;
+using Walrus.Testing.Network;
+using Walrus.Testing.Processes;
+using Walrus.Testing.Programs;
+
+namespace Walrus.EndToEnd.Tests.Kafka;
+
+/// <summary>Runs Programs/Shares.java, which needs Apache Kafka 4.4.</summary>
+[Trait("Run", "long")]
+public sealed class ShareGroupTests
+{
+    private const int RecordsPerRound = 1_000;
+
+    private static readonly string? Libs = Environment.GetEnvironmentVariable("KAFKA_LIBS");
+
+    [SkippableFact]
+    public async Task JavaClient_OnKafkaAndOnOneAndThreeNodes_PassesTheSameChecks()
+    {
+        Skip.If(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        using TempDirectory folder = new();
+        await CompileAsync(folder.Path);
+        foreach (int nodes in (int[])[1, 3])
+        {
+            await using TestCluster cluster = await TestCluster.StartAsync(nodes);
+            await CheckAsync(cluster.ClientAddress(1));
+        }
+
+        using TestAuthority authority = new("source");
+        await using SecureKafka kafka = await SecureKafka.StartAsync(Libs!, folder.Path, authority);
+        await CheckAsync(kafka.PlainAddress);
+
+        async Task CheckAsync(string address)
+        {
+            await using ChildProcess java = Start(folder.Path, address, "check");
+            Finished end = await java.FinishAsync(Wait.LongTimeout);
+            end.Output.ShouldContain("passed", customMessage: end.Errors);
+        }
+    }
+
+    [SkippableFact]
+    public async Task TwentyConsumers_WhileNodesAndConsumersAreKilled_AcceptOrDeadLetterEveryRecord()
+    {
+        Skip.If(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        await using TestCluster cluster = await TestCluster.StartAsync(3, static settings => settings with { SegmentEntries = 200 });
+        string servers = string.Join(',', cluster.Running.Select(cluster.ClientAddress));
+        await Task.WhenAll(CompileAsync(cluster.Folder), CreateQueueAsync(cluster));
+        ProducerConfig config = new() { BootstrapServers = servers, EnableIdempotence = true };
+        using IProducer<int, string> producer = new ProducerBuilder<int, string>(config).SetLogHandler(static (_, _) => { }).Build();
+        await using ChildProcess steady = Start(cluster.Folder, servers, "work", "10");
+        List<string> outputs = [];
+        for (int node = 1; node <= 3; node++)
+        {
+            await using ChildProcess doomed = Start(cluster.Folder, servers, "work", "10");
+            await UntilMembersAsync(servers, 10 + (10 * node));
+            await Task.WhenAll(Enumerable.Range(node * RecordsPerRound, RecordsPerRound)
+                .Select(number => producer.ProduceAsync("jobs", new() { Key = number, Value = $"{number}" })));
+            await doomed.Output.FindAsync(static line => line.StartsWith("CONFIRMED", StringComparison.Ordinal));
+            await cluster.KillAsync(node);
+            outputs.Add(await KillAsync(doomed));
+            await cluster.RestartAsync(node);
+            await cluster.StrongAsync();
+        }
+
+        await using WalrusClient client = cluster[1].Connect();
+        await Wait.UntilAsync(async () => (await client.GroupAsync("jobs", "workers")).Partitions.All(static at => at.Lag == 0));
+        outputs.Add(await KillAsync(steady));
+        Judge(outputs, (await WalrusCli.RunAsync("consume", "dead", "--addr", servers)).Split('\n'));
+    }
+
+    private static void Judge(IEnumerable<string> outputs, string[] letters)
+    {
+        // A record that is redelivered just before the accept can wait in a client's buffer.
+        const int BufferedMsMax = 5_000;
+        ILookup<(string Event, string Value), long> times = outputs.SelectMany(static output => output.Split('\n'))
+            .Select(static line => line.Split(' ')).Where(static words => words.Length == 3)
+            .ToLookup(static words => (words[0], words[1]), static words => long.Parse(words[2], CultureInfo.InvariantCulture));
+        foreach (string value in Enumerable.Range(RecordsPerRound, 3 * RecordsPerRound).Select(static number => $"{number}"))
+        {
+            (times.Contains(("ACCEPT", value)) || letters.Contains(value)).ShouldBeTrue($"{value} is lost");
+            times[("CONFIRMED", value)].Any(confirmed => times[("ACCEPT", value)].Max() > confirmed + BufferedMsMax)
+                .ShouldBeFalse($"{value} returned after a confirmed accept");
+        }
+    }
+
+    private static async Task CreateQueueAsync(TestCluster cluster)
+    {
+        await cluster.CreateKafkaTopicAsync("jobs", partitions: 3, replicas: 3);
+        await cluster.CreateKafkaTopicAsync("dead", partitions: 1, replicas: 3);
+        await WalrusCli.RunAsync(
+            "topics", "configure", "dead", "errors.deadletterqueue.group.enable=true", "--addr", cluster.ClientAddress(1));
+        await WalrusCli.RunAsync(
+            "groups", "config", "workers", "errors.deadletterqueue.topic.name=dead", "errors.deadletterqueue.copy.record.enable=true",
+            "share.auto.offset.reset=earliest", "share.record.lock.duration.ms=8000", "share.session.timeout.ms=1800000",
+            "--addr", cluster.ClientAddress(1));
+    }
+
+    /// <summary>Killed members still count, because of the long session timeout.</summary>
+    private static async Task UntilMembersAsync(string servers, int count)
+    {
+        using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = servers }).Build();
+        await Wait.UntilAsync(async () =>
+            (await admin.DescribeConsumerGroupsAsync(["workers"])).ConsumerGroupDescriptions[0].Members.Count == count);
+    }
+
+    private static async Task<string> KillAsync(ChildProcess consumers)
+    {
+        consumers.Kill();
+        Finished end = await consumers.FinishAsync();
+        end.Errors.ShouldNotContain("Exception in thread", customMessage: end.Errors);
+        return end.Output;
+    }
+
+    private static async Task CompileAsync(string folder)
+    {
+        await using ChildProcess javac = ChildProcess.Start(
+            "javac", ["-proc:none", "-cp", Path.Combine(Libs!, "*"), "-d", ".", InstalledClients.ProgramOf("Shares.java")], folder);
+        (await javac.FinishAsync()).ExitCode.ShouldBe(0, javac.Errors.Text);
+    }
+
+    private static ChildProcess Start(string folder, params string[] arguments) => ChildProcess.Start(
+        "java",
+        [
+            "-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+            "-cp", $"{Path.Combine(Libs!, "*")}{Path.PathSeparator}.", "Shares", .. arguments,
+        ],
+        folder);
+}
