@@ -16,6 +16,7 @@ internal static class ComparisonCommand
     public const string Neighbours = "kafka-neighbours";
     public const string Transactions = "kafka-transactions";
     public const string Groups = "kafka-groups";
+    public const string Shares = "kafka-shares";
     public const string Tier = "kafka-tier";
     public const string Mirror = "kafka-mirror";
     public const string Faults = "kafka-faults";
@@ -82,7 +83,7 @@ internal static class ComparisonCommand
 
         string?[] missing =
         [
-            options.OlderProgram is null || command is Transactions or Groups ? ComparisonOptions.OlderBuild : null,
+            options.OlderProgram is null || command is Transactions or Groups or Shares ? ComparisonOptions.OlderBuild : null,
             options.KafkaLibs is null || command == Faults ? ComparisonOptions.ApacheKafka : null,
             options.KafkaLibs is null ? ComparisonOptions.Java : null,
         ];
@@ -97,6 +98,7 @@ internal static class ComparisonCommand
             Clients = [.. options.Clients.Where(client => !missing.Contains(client))],
         };
         return options.Brokers.Count > 0 && (command is not (Workloads or Faults) || options.Clients.Count > 0)
+            && (command != Shares || options.KafkaLibs is not null)
             ? options
             : throw new FormatException("No selected broker or client is available. Set KAFKA_LIBS or --older.");
     }
@@ -125,6 +127,7 @@ internal static class ComparisonCommand
                         : command == Neighbours ? NeighbourBench.MeasureAsync(broker, options, results, token)
                         : command == Transactions ? TransactionBench.MeasureAsync(broker, options, results, token)
                         : command == Groups ? GroupBench.MeasureAsync(broker, options, results, token)
+                        : command == Shares ? ShareBench.MeasureAsync(broker, options, results, token)
                         : command == Tier ? TierBench.MeasureAsync(broker, options, results, token)
                         : command == Mirror ? MirrorBench.MeasureAsync(broker, options, results, token)
                         : command == Faults ? FaultBench.MeasureAsync(broker, options, results, token)

@@ -42,6 +42,8 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
             controller.quorum.voters={voters}
             min.insync.replicas={(Nodes.Count / 2) + 1}
             offsets.topic.replication.factor={Nodes.Count}
+            share.coordinator.state.topic.replication.factor={Nodes.Count}
+            share.coordinator.state.topic.min.isr=1
             transaction.state.log.replication.factor={Nodes.Count}
             transaction.state.log.min.isr={(Nodes.Count / 2) + 1}
             auto.create.topics.enable=false
