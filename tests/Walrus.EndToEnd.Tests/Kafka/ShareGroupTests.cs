@@ -1,8 +1,10 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Moving;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.EndToEnd.Tests.Kafka.Traffic;
 using Walrus.Testing;
 using Walrus.Testing.Network;
@@ -57,7 +59,7 @@ public sealed class ShareGroupTests
         for (int node = 1; node <= 3; node++)
         {
             await using ChildProcess doomed = Start(cluster.Folder, servers, "work", "10");
-            await UntilMembersAsync(servers, 10 + (10 * node));
+            await UntilMembersAsync(cluster, 10 + (10 * node));
             await Task.WhenAll(Enumerable.Range(node * RecordsPerRound, RecordsPerRound)
                 .Select(number => producer.ProduceAsync("jobs", new() { Key = number, Value = $"{number}" })));
             await doomed.Output.FindAsync(static line => line.StartsWith("CONFIRMED", StringComparison.Ordinal));
@@ -101,11 +103,14 @@ public sealed class ShareGroupTests
     }
 
     /// <summary>Killed members still count, because of the long session timeout.</summary>
-    private static async Task UntilMembersAsync(string servers, int count)
+    private static async Task UntilMembersAsync(TestCluster cluster, int count)
     {
-        using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = servers }).Build();
+        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
         await Wait.UntilAsync(async () =>
-            (await admin.DescribeConsumerGroupsAsync(["workers"])).ConsumerGroupDescriptions[0].Members.Count == count);
+        {
+            await line.SendAsync("ShareGroupDescribe", 1, new() { ["groups"] = new JsonArray("workers") });
+            return (await line.ReceiveAsync())["groups"]![0]!["members"]!.AsArray().Count == count;
+        });
     }
 
     private static async Task<string> KillAsync(ChildProcess consumers)

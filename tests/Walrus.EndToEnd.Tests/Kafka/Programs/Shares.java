@@ -130,7 +130,7 @@ public class Shares {
                 String value = record.value();
                 var type = value.endsWith("00") ? AcknowledgeType.REJECT
                     : value.endsWith("01") ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT;
-                System.out.println(type + " " + value + " " + System.currentTimeMillis());
+                System.out.println(type.name() + " " + value + " " + System.currentTimeMillis());
                 consumer.acknowledge(record, type);
                 if (type == AcknowledgeType.ACCEPT) accepted.add(record);
             }
