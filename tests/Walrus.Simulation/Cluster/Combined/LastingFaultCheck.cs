@@ -46,6 +46,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
                select (item.Id, item.Topic.IsInternal),
         ];
         PartitionId[] stalled = await FindStalledAsync(partitions, sick);
+        await (fault.Kind == LastingFaultKind.SlowDisk ? WaitForSuccessorWithSpaceAsync(sick) : Task.CompletedTask);
         await Task.Delay(RecoveryTime / 2, world.Clock);
 
         // Until the fault is detected, a rollover can give the sick node a segment's only replica, or one of two.
@@ -105,6 +106,16 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
             () => world.Up.Values.Any(static node => node is { LeadsGroup: true, IsPaused: false }),
             "an election with slow disks",
             TimeSpan.FromMinutes(5));
+    }
+
+    /// <summary>A disk counts as full for a while after it has space again, and a slow node leads in preference to a full one.</summary>
+    private Task WaitForSuccessorWithSpaceAsync(int sick)
+    {
+        SimNode[] healthy = [.. world.Up.Values.Where(node => node.Number != sick)];
+        return world.UntilAsync(
+            () => healthy.Any(node => !healthy.Any(peer => peer.View.IsFull(node.Life.Node))),
+            "a healthy node with disk space",
+            Limits.FullDiskRest + RecoveryTime);
     }
 
     private bool HasMajority(PartitionId partition, int sick) => Newest.FindPartition(partition)!.Segments
