@@ -41,7 +41,7 @@ public sealed class CommandSequenceTests
         // Malformed bytes and the bounds of everything together have tests of their own.
         MetadataError.Malformed, MetadataError.UnknownCommand, MetadataError.UnknownCommandVersion,
         MetadataError.TooManyNodes, MetadataError.TooManyTopics, MetadataError.TooManySegments, MetadataError.TooManyGrants,
-        MetadataError.TooManySchemas,
+        MetadataError.TooManySchemas, MetadataError.TooManyQueues,
         MetadataError.InvalidPartitionCount,
         MetadataError.InvalidValue,
         MetadataError.LevelTooLow, // Said by proposers.
