@@ -80,7 +80,7 @@ internal sealed class ReplicaReconciler(
 
         foreach (Lease lease in diff.Granted)
         {
-            Grant(running, lease, state);
+            Grant(running, lease, before, state);
         }
 
         _leases = leases;
@@ -242,7 +242,14 @@ internal sealed class ReplicaReconciler(
         }
     }
 
-    private void Grant(RunningHost running, Lease lease, ClusterMetadata state)
+    /// <summary>
+    /// Returns a replica's node as it may have been when the segment opened. One metadata update can open a segment and then replace that
+    /// node's disk. The leader must still roll over, because a failover does not trust the replica.
+    /// </summary>
+    private static NodeMetadata AtOpening(NodeMetadata node, ClusterMetadata before) =>
+        before.FindNode(node.Id) is { } earlier && earlier.StoreNumber < node.StoreNumber ? earlier : node;
+
+    private void Grant(RunningHost running, Lease lease, ClusterMetadata before, ClusterMetadata state)
     {
         SegmentId id = new(lease.Partition, lease.Segment);
         if (running.Copies.Find(id) is not { } copy || copy.SealedEnd is not null)
@@ -259,7 +266,7 @@ internal sealed class ReplicaReconciler(
         TopicMetadata topic = state.FindTopic(lease.Partition.Topic)!;
         SegmentLeader leader = new(catalog.Own.Node, copy, lease, state.SettingsOf(topic).Acks, running.Context)
         {
-            Nodes = [.. lease.Replicas.Nodes.Select(state.FindNode).OfType<NodeMetadata>()],
+            Nodes = [.. lease.Replicas.Nodes.Select(state.FindNode).OfType<NodeMetadata>().Select(node => AtOpening(node, before))],
         };
         leader.SetMirror(topic.IsMirror);
         if (!copy.TryLead(leader))

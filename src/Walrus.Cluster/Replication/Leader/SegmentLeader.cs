@@ -43,7 +43,7 @@ internal sealed partial class SegmentLeader
         _lanes = _step is null ? [] : [.. _step.Followers.Select((follower, index) => new FollowerLane(this, index, follower.Node))];
     }
 
-    /// <summary>The nodes of the replicas, as they were registered when this leadership began.</summary>
+    /// <summary>The nodes of the replicas, as they were registered when the segment opened.</summary>
     public ImmutableArray<NodeMetadata> Nodes { get; init; } = [];
 
     public Lease Lease { get; }

@@ -89,6 +89,21 @@ public sealed class LostStoreTests
     }
 
     [Fact]
+    public async Task Leader_OneUpdateOpensItsSegmentAndReplacesAFollowersDisk_WantsToRollOver()
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync();
+        cluster.Publish();
+        cluster.Scene.Does(Create("orders", On(1, 2, 3)));
+        cluster.Scene.Does(Register(3, incarnation: 2, store: 50) with { ReplacesStore = true });
+        cluster.Scene.Does(new ActivateNode(Life(3, 2)));
+
+        cluster.Publish(1);
+        await cluster.UntilAsync(() => cluster[1].Host.Open.Count > 0, "the leader to create its log");
+
+        cluster[1].Host.Open.ShouldHaveSingleItem().HasReplicaLostItsStore.ShouldBeTrue();
+    }
+
+    [Fact]
     public async Task Gaps_OfANewStore_AreAllThatTheMetadataGivesIt()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
