@@ -136,6 +136,26 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await visitor.SeesAsync("Ongoing");
     }
 
+    [SkippableFact]
+    public async Task DeadLetters_OfAQueue_AreRepublishedByTheRetryButton()
+    {
+        await Client.CreateTopicAsync("spoiled", 1, new SettingsPatch().WithConfig("errors.deadletterqueue.group.enable", "true"));
+        await Client.ConfigureGroupAsync("scales", new Dictionary<string, string?> { ["errors.deadletterqueue.topic.name"] = "spoiled" });
+        await _broker.TestKit.SeedAsync("catches", "rejected", "held");
+        await (await Client.ReceiveBatchAsync("catches", "scales", 2, TimeSpan.FromHours(1)))[0].RejectAsync();
+        await Wait.UntilAsync(async () => (await Client.GroupAsync("catches", "scales")).Partitions[0].Position == 1);
+        await using Visitor visitor = await VisitAsync("/groups");
+
+        await visitor.ClickAsync("button", "scales");
+        await visitor.ClickAsync("button", "Retry dead letters…");
+        await ReviewAsync(visitor, "retry", "Their records are appended to catches again");
+        await visitor.SubmitAsync("Republish");
+
+        await visitor.IsNotifiedAsync("Republished 1 record");
+        await visitor.SeesAsync("1 in flight, 0 awaiting a retry");
+        (await Client.ReceiveBatchAsync("catches", "scales", 2)).ShouldHaveSingleItem().Data.Text.ShouldBe("rejected");
+    }
+
     /// <summary>Waits for a text, and checks the page's accessibility.</summary>
     private static async Task ReviewAsync(Visitor visitor, string name, string text)
     {

@@ -11,6 +11,17 @@ import { transactionLink } from "./transactions.js";
 const linesMax = 5;
 const keyOf = (group: Group): string => `${group.topic} ${group.group} ${group.kafka}`;
 
+/** Without an estimate, the backlog is older than the group's first sample. */
+function behindOf(group: Group, times: number[]): string {
+    if (group.behind !== null) {
+        return duration(group.behind);
+    }
+
+    const sampled = times.filter((_, index) => group.history[index] !== null);
+    const age = (sampled.at(-1) ?? 0) - (sampled[0] ?? 0);
+    return age > 0 ? `over ${duration(age)}` : "unknown";
+}
+
 /** Lists consumer groups and their lag. */
 export class GroupsPage implements Page {
     readonly title = "Groups";
@@ -152,7 +163,6 @@ export class GroupsPage implements Page {
     }
 
     #row(group: Group, index: number, times: number[]): Child {
-        const now = Date.now();
         const key = keyOf(group);
         const isOpen = this.#open !== null && keyOf(this.#open) === key;
         return [
@@ -180,11 +190,7 @@ export class GroupsPage implements Page {
                 h("td", { class: "wide" }, group.kafka ? "Kafka" : "native"),
                 h("td", { class: `wide line-${index}` }, spark([...group.history, group.lag])),
                 h("td", { class: "number strong" }, number(group.lag)),
-                h(
-                    "td",
-                    { class: "number" },
-                    group.lag === 0 ? "—" : group.behind === null ? `over ${duration(now - (times[0] ?? now))}` : duration(group.behind),
-                ),
+                h("td", { class: "number" }, group.lag === 0 ? "—" : behindOf(group, times)),
                 h("td", { class: "number wide" }, group.kafka ? "—" : number(group.in_flight)),
                 h("td", { class: "number wide" }, group.members === null ? "—" : number(group.members)),
             ),
