@@ -35,6 +35,22 @@ internal sealed partial class ActiveGroup
         }
 
         StoreFailures();
+        ForgetDeletedRetries();
+    }
+
+    /// <summary>A record in backoff is not read, so it would count against the lock limit after its deletion.</summary>
+    private void ForgetDeletedRetries()
+    {
+        foreach ((PartitionNumber partition, Deliveries part) in _deliveries.Partitions)
+        {
+            if (part.Failed.NextDue is not null
+                && _owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Start is { } start
+                && start > part.Acked.Position)
+            {
+                part.TrimTo(start);
+                Account();
+            }
+        }
     }
 
     private void StoreFailures()
@@ -90,7 +106,8 @@ internal sealed partial class ActiveGroup
             ReceiptVerdict verdict = missing.Contains((receipt.Partition, receipt.Offset)) ? ReceiptVerdict.Late : Judge(receipt);
             if (verdict == ReceiptVerdict.Good && (_deliveries.Of(receipt.Partition).IsTracked(receipt.Offset) || room-- > 0))
             {
-                _deliveries.Of(receipt.Partition).Reject(receipt.Offset);
+                // The record may be in a newer segment than the stored one. Noting that afterwards would look like a log truncation.
+                Renew(_owner.Context.View.State, receipt.Partition, out _).Reject(receipt.Offset);
             }
             else if (verdict != ReceiptVerdict.Done)
             {
