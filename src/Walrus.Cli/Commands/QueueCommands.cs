@@ -4,6 +4,7 @@ using Walrus.Cli.Common;
 using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
+using Walrus.Client;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
@@ -30,7 +31,7 @@ internal static class QueueCommands
     {
         if (!await new GroupOperations(session).HasDeadLetterTopicAsync(topic, group, cancellationToken))
         {
-            return await RetryFromAsync(session, $"{topic}.{group}.dead", cancellationToken);
+            return await RetryHostedAsync(session, topic, group, cancellationToken);
         }
 
         var (republished, missing, _) = await session.Client.RetryDeadLettersAsync(topic, group, cancellationToken);
@@ -39,8 +40,8 @@ internal static class QueueCommands
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"'{topic}' no longer has the records of {Quantity.Count(missing)} dead letters, which were skipped: to keep such records, "
-                    + "set errors.deadletterqueue.copy.record.enable=true");
+                $"'{topic}' no longer has the records of {Quantity.Count(missing)} dead letters, which were skipped: a letter has a copy "
+                    + "only with errors.deadletterqueue.copy.record.enable=true, and only if its record still existed when it failed");
         }
 
         session.Results.Done(topic);
@@ -56,6 +57,22 @@ internal static class QueueCommands
                 ExitCode.Refused,
                 $"the broker writes the dead letters of '{letters}': omit --from, and set the group's errors.deadletterqueue.topic.name")
             : await GroupsCommand.RetryAsync(session, letters, cancellationToken);
+    }
+
+    private static async Task<ExitCode> RetryHostedAsync(CommandSession session, string topic, string group, CancellationToken token)
+    {
+        var letters = $"{topic}.{group}.dead";
+        try
+        {
+            return await RetryFromAsync(session, letters, token);
+        }
+        catch (UnknownTopicException unknown) when (unknown.Topic == letters)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"found no dead-letter topic for group '{group}' of '{topic}', neither in its configs nor as '{letters}': "
+                    + $"check the name with `groups list {topic}`, and the configs with `groups config {group}`");
+        }
     }
 
     private static async Task<ExitCode> ConfigAsync(CommandSession session, string group, string[] words, CancellationToken token)

@@ -158,7 +158,10 @@ internal sealed class GroupOperations(CommandSession session)
         try
         {
             var groups = await session.Client.DescribeGroupAsync(group, topic, cancellationToken);
-            return groups.Any(static found => found.Queue is { HasDeadLetterTopic: true });
+
+            // Configs and dead letters outlive a deleted group.
+            return groups.Any(static found => found.Queue is { HasDeadLetterTopic: true })
+                || (await session.Client.GetGroupConfigsAsync(group, cancellationToken)).ContainsKey("errors.deadletterqueue.topic.name");
         }
         catch (ServerErrorException failure) when (failure.Code is ServerErrorCode.UnknownCommand or ServerErrorCode.AccessDenied)
         {

@@ -11,9 +11,11 @@ internal static class DeadLetterFormat
 {
     private const string Prefix = "__dlq.errors.";
     private const string Timestamp = "walrus.timestamp";
+    private const string Checksum = "walrus.checksum";
     private const string Copied = "walrus.copied";
     private const string OnlyGroupHeader = "walrus-only-group";
-    private const int HeadersAdded = 8;
+    private const int HeadersAdded = 9;
+    private const int BytesAddedMax = 4_096;
 
     public static BatchRecord ToRecord(this Entry entry) => new(entry.IsTombstone ? default(ReadOnlyMemory<byte>?) : entry.Value)
     {
@@ -26,7 +28,7 @@ internal static class DeadLetterFormat
     /// <summary><paramref name="record"/> is null if retention or compaction has removed it.</summary>
     public static Entry LetterOf(TopicName topic, int partition, CursorName group, FailedDelivery failure, Entry? record, bool copies)
     {
-        Entry? copy = copies && record?.Headers.Count <= Limits.EntryHeadersMax - HeadersAdded ? record : null;
+        Entry? copy = copies && record is not null && HasRoomForHeaders(record) ? record : null;
         return (copy ?? new Entry(default, default, default) { IsTombstone = true }) with
         {
             Headers =
@@ -39,6 +41,7 @@ internal static class DeadLetterFormat
                 Header("delivery.count", Text(failure.Count)),
                 Header("message", failure.Kind == FailureKind.Rejected ? "rejected by a consumer" : "the delivery limit was reached"),
                 Header(Timestamp, record is null ? "" : Text(record.Timestamp.UnixMilliseconds)),
+                Header(Checksum, record is null ? "" : ChecksumOf(record)),
                 Header(Copied, copy is null ? "false" : "true"),
             ],
         };
@@ -56,13 +59,20 @@ internal static class DeadLetterFormat
     public static bool HasCopy(Entry letter) => Find(letter, Copied) == "true";
 
     /// <summary>A recreated topic has another record at the same offset.</summary>
-    public static bool RefersTo(Entry letter, Entry record) => Find(letter, Timestamp) == Text(record.Timestamp.UnixMilliseconds);
+    public static bool RefersTo(Entry letter, Entry record) =>
+        Find(letter, Timestamp) == Text(record.Timestamp.UnixMilliseconds) && Find(letter, Checksum) == ChecksumOf(record);
 
     /// <summary>Prepares a record or its copy for republishing.</summary>
     public static Entry Revive(Entry record, string group) => record with
     {
         Headers = [.. WithoutOurs(record.Headers).Append(new(OnlyGroupHeader, Encoding.UTF8.GetBytes(group))).Take(Limits.EntryHeadersMax)],
     };
+
+    private static bool HasRoomForHeaders(Entry record) => record.Headers.Count <= Limits.EntryHeadersMax - HeadersAdded
+        && RecordBatchWriter.RecordBytesMax(record.ToRecord()) <= Limits.BatchBytesMax - BytesAddedMax;
+
+    private static string ChecksumOf(Entry record) =>
+        $"{Crc32C.Compute(record.Key.GetValueOrDefault().Span):x8}{Crc32C.Compute(record.Value.Span):x8}";
 
     private static IEnumerable<EntryHeader> WithoutOurs(IEnumerable<EntryHeader> headers) =>
         headers.Where(static header => header.Name != OnlyGroupHeader && !header.Name.StartsWith(Prefix, StringComparison.Ordinal));

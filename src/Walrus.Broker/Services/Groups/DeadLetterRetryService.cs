@@ -32,6 +32,18 @@ internal sealed class DeadLetterRetryService(
             return error;
         }
 
+        if (source.Value.Topic.Configuration.Extra.IsCompacted)
+        {
+            return BrokerError.Invalid(
+                $"invalid request: topic {topic} is compacted, so republished records would replace newer values of their keys; "
+                    + $"process the letters in {name} with a consumer");
+        }
+
+        if (request.Until is null && await FindOpenTransactionAsync(letters.Value.Topic, letters.Value.Ends) is { } blocked)
+        {
+            return blocked;
+        }
+
         // The ends are fixed by the first request, because republished records can fail again.
         IEnumerable<long> ends = letters.Value.Ends.Select(static at => at.End);
         long[] until = [.. ends.Zip(request.Until ?? ends, Math.Min)];
@@ -45,12 +57,29 @@ internal sealed class DeadLetterRetryService(
 
         AuditScope.Current?.Record($"republished {step.Republished} dead letters of group {request.Group} to {topic}", failure is null);
         return failure is null ? new DeadLetterRetryDocument(step.Republished, step.Missing, step.IsOver ? until : null)
+            : step.Missing > 0 ? BrokerError.OutcomeUnknown($"{failure.Message}; {step.Missing} letters without a record were skipped")
             : failure.Code == BrokerErrorCode.Unavailable && step.Republished > 0 ? BrokerError.OutcomeUnknown(failure.Message)
             : failure;
     }
 
     private ValueTask<Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)>> FindEndsAsync(TopicName topic) =>
         offsets.ResolveAsync(topic, new LogPosition(LogPositionKind.End), partitions: null);
+
+    /// <summary>Letters behind an open transaction are not readable, and the retry would appear complete without them.</summary>
+    private async Task<BrokerError?> FindOpenTransactionAsync(TopicMetadata letters, PartitionOffsetDocument[] ends)
+    {
+        RecordMover mover = newMover();
+        foreach (PartitionOffsetDocument at in ends)
+        {
+            if (await mover.ReadAsync(letters.PartitionId(at.Partition), new Offset(at.End)) is { Undecided: { } open })
+            {
+                return BrokerError.Invalid(
+                    $"invalid request: {letters.Name}/{at.Partition} has an open transaction at offset {open}; retry when it has ended");
+            }
+        }
+
+        return null;
+    }
 
     private async Task<BrokerError?> RetryAsync(Step step, TopicMetadata letters, int number, long end)
     {
@@ -60,16 +89,19 @@ internal sealed class DeadLetterRetryService(
         {
             PartitionRead read = await step.Mover.ReadAsync(partition, at);
             Offset next = read.Entries is [.., var last] ? last.Offset.Next : Offset.Max(read.Start, read.Next);
-            BrokerError? error = next <= at
-                ? BrokerError.Unavailable(read.Reason ?? $"offset {at} of {letters.Name}/{number} is not readable yet")
-                : await step.RepublishAsync(read.Entries.Where(letter => letter.Offset.Value < end));
+            if (next <= at)
+            {
+                return BrokerError.Unavailable(read.Reason ?? $"offset {at} of {letters.Name}/{number} is not readable yet");
+            }
+
+            (Offset failed, BrokerError? error) = await step.RepublishAsync(read.Entries.Where(letter => letter.Offset.Value < end));
+            at = error is null ? Offset.Min(next, new Offset(end)) : failed;
+            cursor = await cursors.CommitAsync(partition, step.Cursor, at, CancellationToken.None);
             if (error is not null)
             {
                 return error;
             }
 
-            at = Offset.Min(next, new Offset(end));
-            cursor = await cursors.CommitAsync(partition, step.Cursor, at, CancellationToken.None);
             step.IsOver = time.GetElapsedTime(step.Began) >= StepTime;
         }
 
@@ -89,11 +121,11 @@ internal sealed class DeadLetterRetryService(
 
         public bool IsOver { get; set; }
 
-        public async Task<BrokerError?> RepublishAsync(IEnumerable<Entry> letters)
+        /// <summary>Returns the first letter that failed, or a null error.</summary>
+        public async Task<(Offset Letter, BrokerError? Error)> RepublishAsync(IEnumerable<Entry> letters)
         {
-            List<Task<BrokerError?>> appends = [];
-            BrokerError? unreadable = null;
-            foreach (Entry letter in letters.TakeWhile(_ => unreadable is null))
+            List<(Offset Letter, Task<BrokerError?> Outcome)> appends = [];
+            foreach (Entry letter in letters)
             {
                 if (DeadLetterFormat.SourceOf(letter, Topic.Name, Group) is not var (partition, offset))
                 {
@@ -102,17 +134,22 @@ internal sealed class DeadLetterRetryService(
 
                 await Mover.WaitForCapacityAsync();
                 Result<Entry?> found = DeadLetterFormat.HasCopy(letter) ? letter : await FindOriginalAsync(letter, partition, offset);
-                unreadable = found.Error;
-                Missing += found is { Error: null, Value: null } ? 1 : 0;
-                if (found is { Error: null, Value: { } record })
+                if (found.Error is not null)
                 {
-                    appends.Add(Mover.AppendAsync(Topic, partition, DeadLetterFormat.Revive(record, Group)));
+                    appends.Add((letter.Offset, Task.FromResult<BrokerError?>(found.Error)));
+                    break;
+                }
+
+                Missing += found.Value is null ? 1 : 0;
+                if (found.Value is { } record)
+                {
+                    appends.Add((letter.Offset, Mover.AppendAsync(Topic, partition, DeadLetterFormat.Revive(record, Group))));
                 }
             }
 
-            BrokerError?[] errors = await Task.WhenAll(appends);
+            BrokerError?[] errors = await Task.WhenAll(appends.Select(static append => append.Outcome));
             Republished += errors.Count(static error => error is null);
-            return unreadable ?? errors.OfType<BrokerError>().FirstOrDefault();
+            return appends.Select(static append => append.Letter).Zip(errors).FirstOrDefault(static one => one.Second is not null);
         }
 
         private async ValueTask<Result<Entry?>> FindOriginalAsync(Entry letter, int partition, Offset offset) =>

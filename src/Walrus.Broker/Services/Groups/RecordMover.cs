@@ -46,10 +46,11 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
     }
 
     /// <summary>Appends a record with the current time, so that its retention starts again.</summary>
+    /// <remarks>The topic's size limit does not apply, because decompression and added headers enlarge an accepted record.</remarks>
     public async Task<BrokerError?> AppendAsync(TopicMetadata topic, int partition, Entry entry)
     {
         byte[] bytes = RecordBatchWriter.Write([entry.ToRecord() with { Timestamp = EntryTimestamp.From(time.GetUtcNow()) }]);
-        Result<PreparedBatch> batch = produce.Prepare(topic, partition % topic.Partitions.Length, bytes);
+        Result<PreparedBatch> batch = produce.PrepareCopy(topic, partition % topic.Partitions.Length, bytes);
         return batch.Error ?? (await produce.AppendBatchAsync(batch.Value) is { Outcome: not RoutingOutcome.Acknowledged } failed
             ? ProduceService.ErrorOf(topic.Name, failed)
             : null);

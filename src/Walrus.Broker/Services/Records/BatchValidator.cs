@@ -42,6 +42,10 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
         return validation.Batch.Producer is null ? validation : new(IntakeFault.Marks, "a mirrored batch must not have a producer ID");
     }
 
+    /// <summary>Omits the topic's size limit and schema check.</summary>
+    public BatchValidation ValidateCopy(TopicConfiguration topic, ReadOnlyMemory<byte> batch) =>
+        Validate(batch, RulesOf(topic, time.GetUtcNow()), schemaIds: null);
+
     private BatchValidation Validate(ReadOnlyMemory<byte> batch, in IntakeRules rules, SchemaIdCheck? schemaIds)
     {
         IntakeResult result = intake.Take(batch, rules);

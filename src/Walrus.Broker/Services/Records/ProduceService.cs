@@ -137,6 +137,15 @@ internal sealed class ProduceService(
         return new PreparedBatch(topic.PartitionId(chosen), append, validation.SchemaIds, topic);
     }
 
+    /// <summary>Validates a batch of records that the broker has read from its own log.</summary>
+    public Result<PreparedBatch> PrepareCopy(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch)
+    {
+        BatchValidation validation = _validator.ValidateCopy(topic.Configuration, batch);
+        return validation.Reason is { } reason
+            ? BrokerError.Invalid(BatchTexts.Invalid(reason))
+            : new PreparedBatch(topic.PartitionId(partition), new(validation.Batch, AckPolicy.Quorum), SchemaIds: null, topic);
+    }
+
     public ValueTask<RoutedAppend> AppendBatchAsync(in PreparedBatch batch) =>
         batch.Topic.IsMirror && !batch.Append.IsMirrored ? RejectReadOnlyAsync(batch.Topic)
         : batch.SchemaIds is { Problem: not null } failed ? RejectAsync(failed)

@@ -1,0 +1,133 @@
+using Confluent.Kafka;
+using Walrus.Broker.Tests.Tiering;
+using Walrus.Client;
+using Walrus.Protocol;
+using static Walrus.Broker.Tests.Queues.Jobs;
+
+namespace Walrus.Broker.Tests.Queues;
+
+public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
+{
+    private readonly TestStore _store = new();
+    private WalrusBroker _broker = null!;
+
+    private WalrusClient Client { get; set; } = null!;
+
+    private string[] Retry => ["groups", "retry", Topic, Group, "--addr", _broker.Address];
+
+    public async Task InitializeAsync()
+    {
+        _broker = await WalrusBroker.StartAsync(new() { Topics = Topics, ObjectStore = _store });
+        Client = Connect(_broker.Address);
+        await Client.SetAsync(DeadLetters);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Client.DisposeAsync();
+        await _broker.DisposeAsync();
+    }
+
+    public void Dispose() => _store.Dispose();
+
+    [Fact]
+    public async Task Retry_OfAMisspeltGroup_NamesTheGroup() =>
+        (await WalrusCli.FailAsync("groups", "retry", Topic, "wrokers", "--addr", _broker.Address))
+            .ShouldMention("no dead-letter topic", "'wrokers'");
+
+    [Fact]
+    public async Task Retry_OfADeletedGroup_Republishes()
+    {
+        await RejectAsync("a");
+        await Client.ForgetGroupAsync(Topic, Group);
+
+        await WalrusCli.RunAsync(Retry);
+
+        (await ValuesAsync()).ShouldBe(["a", "a"]);
+    }
+
+    [Fact]
+    public async Task Retry_OfARecordAtTheSizeLimitOfBothTopics_Republishes()
+    {
+        string value = new('x', 1_920);
+        await Client.SetAsync("errors.deadletterqueue.copy.record.enable=true");
+        await Client.ConfigureAsync(Topic, new SettingsPatch().WithConfig("max.message.bytes", "2000"));
+        await Client.ConfigureAsync(Dead, new SettingsPatch().WithConfig("max.message.bytes", "2000"));
+        await RejectAsync(value);
+
+        await WalrusCli.RunAsync(Retry);
+
+        (await ValuesAsync()).ShouldBe([value, value]);
+    }
+
+    [Fact]
+    public async Task Retry_IntoACompactedTopic_KeepsTheNewerValue()
+    {
+        await Client.ConfigureAsync(Topic, new SettingsPatch().WithConfig("cleanup.policy", "compact"));
+        await RejectAsync("old");
+        await PutAsync("new");
+
+        (await WalrusCli.FailAsync(Retry)).ShouldMention("compacted");
+
+        (await ValuesAsync()).Last().ShouldBe("new");
+    }
+
+    [Fact]
+    public async Task Retry_IntoARecreatedTopic_SkipsAnotherRecordWithTheSameOffsetAndTime()
+    {
+        await RejectAsync("old");
+        await Client.DeleteAsync(Topic);
+        await Client.CreateTopicAsync(Topic);
+        await PutAsync("new");
+
+        (await Client.RetryDeadLettersAsync(Topic, Group)).ShouldBe(new(Republished: 0, Missing: 1));
+    }
+
+    [Fact]
+    public async Task Retry_OfALetterBehindAnOpenTransaction_Fails()
+    {
+        ProducerConfig config = new() { BootstrapServers = _broker.Address, TransactionalId = "open", TransactionTimeoutMs = 600_000 };
+        using IProducer<Null, string> producer = new ProducerBuilder<Null, string>(config).Build();
+        producer.InitTransactions(Wait.Timeout);
+        producer.BeginTransaction();
+        await producer.ProduceAsync(Dead, new() { Value = "open" });
+        await RejectAsync("a");
+
+        (await WalrusCli.FailAsync(Retry)).ShouldMention("open transaction");
+    }
+
+    [Fact]
+    public async Task Retry_ThatFailsAtAnUnreadableRecord_DoesNotRepeatTheEarlierLetters()
+    {
+        await Client.AddAsync("tiered");
+        Delivery tiered = (await Client.NextAsync()).ShouldHaveSingleItem();
+        await Client.SetAsync("errors.deadletterqueue.copy.record.enable=true");
+        await Client.AddAsync("copied");
+        await (await Client.NextAsync()).ShouldHaveSingleItem().RejectAsync();
+        await Client.UntilAsync(static at => at.Lag == 1);
+        await Client.SetAsync("errors.deadletterqueue.copy.record.enable=false");
+        await tiered.RejectAsync();
+        await Client.UntilAsync(static at => at.Lag == 0);
+        await Client.ConfigureAsync(Topic, Tiered.Patch("remote.storage.enable=true", "segment.ms=1", "local.retention.bytes=0"));
+        await Wait.UntilAsync(async () => (await Client.DescribeAsync(Topic)).Partitions[0].Segments[0].Replicas.Count == 0);
+        _store.IsDown = true;
+        await Should.ThrowAsync<WalrusException>(() => Client.RetryDeadLettersAsync(Topic, Group));
+        _store.IsDown = false;
+
+        await WalrusCli.RunAsync(Retry);
+
+        (await ValuesAsync()).ShouldBe(["tiered", "copied", "copied", "tiered"]);
+    }
+
+    private async Task PutAsync(string value) =>
+        await Client.PutAsync(Topic, new EntryData(value) { Key = "k"u8.ToArray(), Time = DateTimeOffset.UnixEpoch.AddYears(50) });
+
+    private async Task RejectAsync(string value)
+    {
+        await PutAsync(value);
+        await (await Client.NextAsync()).ShouldHaveSingleItem().RejectAsync();
+        await Client.UntilAsync(static at => at.Lag == 0);
+    }
+
+    private async Task<IEnumerable<string?>> ValuesAsync() => (await Client.ReadAllAsync(Topic)).Select(static record => record.Text);
+}
