@@ -47,6 +47,13 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         // gaps, so that older clusters accept them.
         var maySkip = request.Backup.Cluster.Level >= 2;
         var live = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
+        if (live.Level < 3 && request.Topics is null && HasQueues(request.Backup.Positions))
+        {
+            throw new BackupException(
+                $"the backup has work queues, which need format level 3, but the cluster is at level {live.Level}: upgrade it and run "
+                    + "`cluster level 3`, or name the topics to restore them without queue state; nothing was changed");
+        }
+
         var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)
         {
@@ -103,6 +110,10 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             await RestoreClusterAsync(request.Backup.Cluster, cancellationToken);
         }
     }
+
+    private static bool HasQueues(PositionsDocument positions) => positions.Groups.Any(static group => group.IsShareGroup)
+        || (positions.GroupConfigs ?? []).SelectMany(static group => group.Configs.Keys)
+            .Any(static name => !name.StartsWith("consumer.", StringComparison.Ordinal));
 
     private static string NameOf(BackupTopic topic, RestoreRequest request) => request.Name ?? topic.Saved.Name;
 
