@@ -62,6 +62,19 @@ public sealed class ShareApiTests
     }
 
     [Fact]
+    public async Task AlterOffsets_BeyondTheLogEnd_CreatesNoQueue()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        using ShareLine share = await ShareLine.OpenAsync(broker.Address);
+        string offset = $"'group':'{Group}',{WireCluster.Partition("'offset':99", Topic)}";
+
+        (await share.CallAsync("AlterShareGroupOffsets", 0, offset)).Error().ShouldBe(KafkaError.InvalidRequest);
+
+        (await client.ListGroupsAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Rollover_OfATopicWithAShareGroup_KeepsTheLeaderAndTheLocks()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);

@@ -99,7 +99,8 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             ?? (Configs is not null && groups.SupportsQueues ? await Configs.SetSharedAsync(new(topic.Id, group), isShared: false) : null);
     }
 
-    public async ValueTask<BrokerError?> SeekAsync(TopicName name, GroupRequest group)
+    /// <summary><paramref name="asShareGroup"/> also adds the topic to the share group, if the position is valid.</summary>
+    public async ValueTask<BrokerError?> SeekAsync(TopicName name, GroupRequest group, bool asShareGroup = false)
     {
         TopicSearch search = await topics.FindAsync(name, TopicId.None, group.Partition ?? 0);
         if (search.Topic is not { } topic)
@@ -146,7 +147,8 @@ internal sealed class GroupAdminService(TopicLookup topics, ConsumerGroups group
             };
         }
 
-        return await MoveAsync(topic, group.Group, [.. positions.Select((offset, index) => (first + index, offset))]);
+        return (asShareGroup ? await Shares!.CreateAsync(topic, group.Group) : null)
+            ?? await MoveAsync(topic, group.Group, [.. positions.Select((offset, index) => (first + index, offset))]);
     }
 
     /// <summary>Sets the group's position in each listed partition, one after another.</summary>

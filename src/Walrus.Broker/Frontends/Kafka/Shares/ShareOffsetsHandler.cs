@@ -91,14 +91,19 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
     private async Task<ShareTopicOffsets> AlterAsync(KafkaCall call, CursorName group, TopicItems<ShareOffset> wanted)
     {
         (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, Operation.Read, wanted.Topic);
-        outcome = topic is null ? outcome : ShareErrors.Of(await queues.Shares.CreateAsync(topic, group));
-        return new(wanted.Topic, topic?.Uuid.Value ?? default, await EachAsync(wanted.Partitions, async at => at with
+        List<ShareOffset> results = [];
+        bool isCreated = false;
+        foreach (ShareOffset at in wanted.Partitions)
         {
-            Outcome = outcome != default ? outcome
+            ShareOutcome result = outcome != default ? outcome
                 : at.Partition < 0 || at.Start < 0 ? new(KafkaError.InvalidRequest, "the partition and the offset must not be negative")
-                : ShareErrors.Of(
-                    await queues.Admin.SeekAsync(topic!.Name, new() { Group = group, Partition = at.Partition, Offset = at.Start })),
-        }));
+                : ShareErrors.Of(await queues.Admin.SeekAsync(
+                    topic!.Name, new() { Group = group, Partition = at.Partition, Offset = at.Start }, asShareGroup: !isCreated));
+            isCreated |= result == default;
+            results.Add(at with { Outcome = result });
+        }
+
+        return new(wanted.Topic, topic?.Uuid.Value ?? default, results);
     }
 
     private async Task<ShareTopicOffsets> DeleteAsync(KafkaCall call, CursorName group, string name)
