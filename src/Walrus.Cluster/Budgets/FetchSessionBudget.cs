@@ -13,9 +13,10 @@ internal sealed class FetchSessionBudget(StateBudget budget)
     public static int PartitionBytes(string? topic) => 700 + (2 * (topic?.Length ?? 0));
 
     /// <summary>Changes the size of one session. Returns false, without a change, if the session may not grow that much.</summary>
-    public bool TryResize(long from, long to)
+    /// <remarks>With <paramref name="protectsExisting"/>, a new session leaves a third of the budget to those that are open.</remarks>
+    public bool TryResize(long from, long to, bool protectsExisting = false)
     {
-        if (to > from && !budget.Admits(Bytes, to - from, ownerBytes: Math.Max(from, 1)))
+        if (to > from && !budget.Admits(Bytes, to - from, ownerBytes: protectsExisting ? from : Math.Max(from, 1)))
         {
             return false;
         }

@@ -50,7 +50,7 @@ internal sealed class ShareSession(CursorName group, string memberId, ConsumerGr
     {
         long bytes = SessionBytes + (2L * memberId.Length) + (records * StateBudgets.DeliveryBytes)
             + Queues.Values.Sum(static one => one.Bytes);
-        bool fits = budget.TryResize(_bytes, bytes);
+        bool fits = budget.TryResize(_bytes, bytes, protectsExisting: true);
         _bytes = fits ? bytes : _bytes;
         return fits;
     }
