@@ -92,6 +92,20 @@ public sealed class NativeQueueTests
     }
 
     [Fact]
+    public async Task Backoff_OfADeletedRecord_FreesItsLock()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await client.SetAsync("walrus.share.backoff.ms=900000", "share.partition.max.record.locks=2");
+        await client.AddAsync("a", "b", "c");
+        await Task.WhenAll((await client.NextAsync()).Select(one => one.ReleaseAsync()));
+
+        await client.DeleteRecordsAsync(new(Topic, new LogPosition(LogPositionKind.Offset, 1)));
+
+        (await client.NextAsync()).ShouldHaveSingleItem().Data.Text.ShouldBe("c");
+    }
+
+    [Fact]
     public async Task Configs_ThatAreInvalid_AreRejectedWithTheirCause()
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
@@ -113,6 +127,31 @@ public sealed class NativeQueueTests
 
         (await client.GetGroupConfigsAsync(Group)).ShouldBeEmpty();
         (await WalrusCli.FailAsync("topics", "configure", Dead, "cleanup.policy=compact", "--addr", broker.Address)).ShouldContain(Accepts);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(6)]
+    [InlineData(12)]
+    public async Task Backlog_ThatIsPrefetchedAndThenTrimmed_IsDeliveredInOrderFromTheLogStart(int start)
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        string[] values = [.. Enumerable.Range(0, 20).Select(static number => new string((char)('a' + number), 100_000))];
+        foreach (string value in values)
+        {
+            await client.AddAsync(value);
+        }
+
+        int first = (await client.NextAsync()).Count;
+        await client.DeleteRecordsAsync(new(Topic, new LogPosition(LogPositionKind.Offset, start)));
+        List<string?> rest = [];
+        while (await client.NextAsync() is [_, ..] batch)
+        {
+            rest.AddRange(batch.Select(static one => one.Data.Text));
+        }
+
+        rest.ShouldBe(values[Math.Max(first, start)..]);
     }
 
     [Fact]

@@ -11,6 +11,8 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
     private readonly Dictionary<PartitionNumber, (Offset At, Task<PartitionRead> Read)> _late = [];
     private readonly HashSet<PartitionNumber> _slow = []; // Partitions that get the longer timeout.
 
+    public ReadPrefetcher Prefetcher => field ??= new(owner, topic, ReadOnceAsync);
+
     /// <summary>Reads from <paramref name="at"/>. Returns Unavailable if the read times out.</summary>
     public async ValueTask<PartitionRead> ReadAsync(PartitionNumber partition, Offset at, int bytesMax, CancellationToken cancellationToken)
     {
@@ -39,7 +41,7 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
         }
 
         TimeSpan timeout = _slow.Contains(partition) ? Limits.SlowPartitionReadPatience : Limits.PartitionReadPatience;
-        Task<PartitionRead> read = ReadOnceAsync(partition, at, owner.Context.Budget.ReadBytes(bytesMax), cancellationToken).AsTask();
+        Task<PartitionRead> read = Prefetcher.ReadAsync(partition, at, owner.Context.Budget.ReadBytes(bytesMax), cancellationToken);
         if (read.IsCompleted || owner.Context.View.State.FindTopic(topic) is { Partitions.Length: 1 })
         {
             return await read;
@@ -93,26 +95,18 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
         }
     }
 
-    /// <summary>Discards the results of reads that timed out and continued in the background.</summary>
+    /// <summary>Discards the results of prefetches, and of reads that timed out.</summary>
     public void Clear()
     {
         foreach ((_, Task<PartitionRead> read) in _late.Values)
         {
-            _ = ReleaseAsync(read);
+            _ = ReadPrefetcher.DiscardAsync(read);
         }
 
         _late.Clear();
+        Prefetcher.Clear();
     }
 
     private static PartitionRead IsLate(PartitionNumber partition) =>
         new(PartitionReadStatus.Unavailable, [], default, $"the read of partition {partition} has not completed yet");
-
-    private static async Task ReleaseAsync(Task<PartitionRead> read)
-    {
-        await read.Quietly();
-        if (read.IsCompletedSuccessfully)
-        {
-            (await read).Buffer?.Release();
-        }
-    }
 }

@@ -207,6 +207,7 @@ internal sealed partial class ActiveGroup
                 return;
             }
 
+            _entries.Prefetch(partition);
             from = next;
         }
     }

@@ -102,6 +102,16 @@ internal sealed class GroupEntries(CursorCoordinator owner, TopicId topic)
         return true;
     }
 
+    /// <summary>Starts the read that follows the cached one, if that one is large enough to indicate a backlog.</summary>
+    public void Prefetch(PartitionNumber partition)
+    {
+        if (_read.TryGetValue(partition, out (Offset From, PartitionRead Read) kept)
+            && kept.Read.Entries.Sum(static entry => (long)EntryBytes + entry.Value.Length) >= Limits.GroupAnswerBytes / 2)
+        {
+            _reads.Prefetcher.Start(partition, kept.Read.Entries[^1].Offset.Next);
+        }
+    }
+
     /// <inheritdoc cref="TopicReads.ProbeAsync"/>
     public ValueTask<PartitionRead> LookAsync(PartitionNumber partition, Offset at, CancellationToken cancellationToken) =>
         _reads.ProbeAsync(partition, at, cancellationToken);
