@@ -24,6 +24,9 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
     /// <summary>How long the current chunk took to read and write. The I/O budget is not charged for CPU time.</summary>
     private TimeSpan _diskTime;
 
+    /// <summary>The previous chunk's throttling delay. The next chunk is read and filtered meanwhile.</summary>
+    private Task _delay = Task.CompletedTask;
+
     /// <summary>
     /// True once the pass has tried to reserve a segment for its output. If the pass fails earlier, the metadata is unchanged.
     /// </summary>
@@ -152,6 +155,7 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
         {
             kept.ResetWrittenCount();
             filter.Filter(batches.Span, selector.Keeps, kept);
+            await _delay;
             long writeStart = context.Time.GetTimestamp();
             bool isPending = await writer.WriteAsync(kept.WrittenMemory, cancellationToken);
             _diskTime += context.Time.GetElapsedTime(writeStart);
@@ -201,7 +205,8 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
             }
 
             log.Read(batches.Length);
-            await _throttle.WaitAsync(batches.Length, context.IoBudget, _diskTime, cancellationToken);
+            await _delay;
+            _delay = _throttle.WaitAsync(batches.Length, context.IoBudget, _diskTime, cancellationToken);
             await Task.Yield(); // Local reads complete synchronously and would otherwise hold a pool thread for the whole pass.
         }
 

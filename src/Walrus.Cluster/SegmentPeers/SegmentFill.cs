@@ -36,7 +36,7 @@ internal sealed class SegmentFill(
         Offset end = from;
         IReadOnlyList<StoredAge>? ages = null;
         bool hasAsked = false;
-        TimeSpan lastWrite = TimeSpan.Zero;
+        Task diskIdle = Task.CompletedTask;
         while (end < sealedEnd)
         {
             if (time.GetElapsedTime(start) >= turn)
@@ -59,11 +59,13 @@ internal sealed class SegmentFill(
                 ages = await OriginalAges.AskAsync(view, peers, segment, cancellationToken);
             }
 
-            await pace.WaitAsync(piece.Batches.Length, IoBudget, lastWrite, cancellationToken);
+            await Task.WhenAll(pace.WaitAsync(piece.Batches.Length, cancellationToken), diskIdle);
             CopiedBatches batches = new(piece.Batches, ages is null ? null : [.. OriginalAges.From(ages, end)]);
             long writeStart = time.GetTimestamp();
             Offset next = await store(segment, end, batches, cancellationToken);
-            lastWrite = time.GetElapsedTime(writeStart);
+
+            // The next chunk is fetched during this delay.
+            diskIdle = Task.Delay(IoBudget?.Charge(time.GetElapsedTime(writeStart)) ?? TimeSpan.Zero, time, cancellationToken);
             Progress.Copied(piece.Batches.Length);
             if (next <= end)
             {
