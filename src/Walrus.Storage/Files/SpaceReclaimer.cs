@@ -9,7 +9,7 @@ namespace Walrus.Storage.Files;
 /// <param name="afterStep">Runs after each step, and may block.</param>
 internal sealed class SpaceReclaimer(IFileSystem files, Func<bool> isUrgent, Action afterStep)
 {
-    public const int StepBytes = 4 * 1024 * 1024;
+    public const int StepBytes = 1024 * 1024;
 
     private long _bytesInStep;
 
