@@ -89,10 +89,11 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     public async Task RunAsync()
     {
         _services.ControlledShutdown.Opened(_session);
+        using SendOffsetsWatchdog.Connection watchdog = new(_services.Watchdog, _client.HostText, Stop);
         Task writing = WriteAsync();
         try
         {
-            while (await ReadAsync() is { } body && await StartAsync(body))
+            while (await ReadAsync() is { } body && await StartAsync(body, watchdog))
             {
             }
         }
@@ -140,7 +141,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     }
 
     /// <summary>Starts a request. Returns false if the connection must be closed.</summary>
-    private async ValueTask<bool> StartAsync(ReadOnlyMemory<byte> body)
+    private async ValueTask<bool> StartAsync(ReadOnlyMemory<byte> body, SendOffsetsWatchdog.Connection watchdog)
     {
         bool isBare = _session.SendsBareTokens;
         RequestHeader header = RequestHeader.OfBareToken;
@@ -149,6 +150,8 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         {
             return false;
         }
+
+        watchdog.Received(header.Range.Key, fields);
 
         // A Produce request keeps its reserved memory until it is acknowledged. Other requests release theirs now, because a JoinGroup may
         // wait for other members' requests, which need memory too.

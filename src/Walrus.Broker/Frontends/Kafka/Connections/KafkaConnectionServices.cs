@@ -18,6 +18,8 @@ internal sealed record KafkaConnectionServices(
 
     public UnsupportedRequests Unsupported { get; } = new(Log);
 
+    public SendOffsetsWatchdog Watchdog { get; } = new(Time);
+
     public KafkaThrottle Throttle { get; } = new(Requests, Requests.Flow.Quotas, Time);
 
     /// <summary>The maximum bytes of small responses to coalesce into one write.</summary>

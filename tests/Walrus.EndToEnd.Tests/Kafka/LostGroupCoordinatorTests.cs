@@ -1,0 +1,62 @@
+using Confluent.Kafka;
+using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.EndToEnd.Tests.Kafka.Recorded;
+using Walrus.Testing;
+using Walrus.Testing.Processes;
+
+namespace Walrus.EndToEnd.Tests.Kafka;
+
+[Trait("Run", "long")]
+public sealed class LostGroupCoordinatorTests
+{
+    [Theory]
+    [InlineData(Signal.Kill)]
+    [InlineData(Signal.Stop)]
+    public async Task SendOffsets_OfLibrdkafkaWhoseGroupCoordinatorIsLost_Completes(Signal signal)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await cluster.CreateKafkaTopicAsync("orders", partitions: 1, replicas: 3);
+        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
+        (int survivor, int victim, string group) = (-1, -1, "");
+        await Wait.UntilAsync(async () =>
+        {
+            group = $"{Guid.NewGuid()}";
+            (survivor, victim) = (await FindCoordinatorAsync(line, "till", kind: 1), await FindCoordinatorAsync(line, group, kind: 0));
+            return survivor > 0 && victim > 0 && survivor != victim;
+        });
+        await cluster.StrongAsync();
+        string address = cluster.ClientAddress(survivor);
+        ProducerConfig config = new() { BootstrapServers = address, TransactionalId = "till" };
+        using IConsumer<Null, Null> consumer =
+            new ConsumerBuilder<Null, Null>(new ConsumerConfig { BootstrapServers = address, GroupId = group }).Build();
+
+        // It is not disposed after a timeout, because that would wait for the call in flight.
+        IProducer<Null, Null> producer = new ProducerBuilder<Null, Null>(config).SetLogHandler(static (_, _) => { }).Build();
+        producer.InitTransactions(Wait.Timeout);
+        Commit(1);
+
+        cluster[victim].Send(signal);
+        using (IAdminClient metadata = new DependentAdminClientBuilder(producer.Handle).Build())
+        {
+            await Wait.UntilAsync(() => signal == Signal.Stop || metadata.GetMetadata(Wait.Timeout).Brokers.Count == 2);
+        }
+
+        await Task.Run(() => Commit(2)).Soon();
+
+        producer.Dispose();
+        consumer.Committed([new("orders", 0)], Wait.Timeout).ShouldHaveSingleItem().Offset.Value.ShouldBe(2);
+
+        void Commit(long offset)
+        {
+            producer.BeginTransaction();
+            producer.SendOffsetsToTransaction([new("orders", 0, offset)], consumer.ConsumerGroupMetadata, Wait.Timeout);
+            producer.CommitTransaction(Wait.Timeout);
+        }
+    }
+
+    private static async Task<int> FindCoordinatorAsync(KafkaLine line, string key, int kind)
+    {
+        await line.SendAsync("FindCoordinator", 1, new() { ["key"] = key, ["kind"] = kind });
+        return (int)(await line.ReceiveAsync()).Number("node");
+    }
+}
