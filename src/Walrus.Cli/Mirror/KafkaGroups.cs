@@ -11,8 +11,9 @@ internal sealed class KafkaGroups(IAdminClient admin, TimeSpan timeout)
 
     public async Task<IReadOnlyList<SourceGroup>> ListAsync(IReadOnlySet<string>? promoting, CancellationToken cancellationToken)
     {
-        // Only the first call reports an unavailable coordinator. Only the second lists the groups of Kafka Streams' own protocol.
-        var consumers = (await admin.ListConsumerGroupsAsync(new() { RequestTimeout = timeout })).Valid
+        // Only the first call notices an unavailable coordinator. Only the second lists the groups of Kafka Streams' own protocol.
+        // With Confluent.Kafka 2.16, a broker's error in the first aborts the process. Only a promotion needs a complete list.
+        var consumers = promoting is null ? [] : (await admin.ListConsumerGroupsAsync(new() { RequestTimeout = timeout })).Valid
             .Select(static group => group.GroupId).ToHashSet(StringComparer.Ordinal);
         var names = consumers.Union(admin.ListGroups(timeout).Select(static group => group.Group), StringComparer.Ordinal);
         var groups = new List<SourceGroup>();
