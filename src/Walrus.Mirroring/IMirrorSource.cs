@@ -11,6 +11,7 @@ internal interface IMirrorSource
     Task<IReadOnlyDictionary<string, string>> IdentifyAsync(IReadOnlyList<string> topics, CancellationToken cancellationToken);
 
     /// <summary>For the topics of <paramref name="promoting"/>, also finds members, and requires stable offsets.</summary>
+    /// <remarks>If <paramref name="promoting"/> is null, the groups of an unavailable broker can be missing.</remarks>
     Task<IReadOnlyList<SourceGroup>> ListGroupsAsync(IReadOnlySet<string>? promoting, CancellationToken cancellationToken);
 
     void Assign(IReadOnlyList<(PartitionKey Partition, long Offset)> starts);

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Walrus.Protocol;
 
 namespace Walrus.Mirroring;
@@ -171,7 +172,7 @@ internal sealed class Promotion(MirrorContext context)
     private async Task<string[]> FindChangesAsync(IReadOnlyList<string> promoted, CancellationToken cancellationToken)
     {
         Survey survey = await new TopicSurveyor(context).CompareAsync(cancellationToken);
-        IReadOnlyList<SourceGroup> groups = await context.Source.ListGroupsAsync(promoting: null, cancellationToken);
+        IReadOnlyList<SourceGroup> groups = await context.Source.ListGroupsAsync(promoting: FrozenSet<string>.Empty, cancellationToken);
         return
         [
             .. survey.Topics.SelectMany(static topic => new TopicProgress(topic, []).Problems),
