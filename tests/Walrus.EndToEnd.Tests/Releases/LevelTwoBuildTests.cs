@@ -1,6 +1,8 @@
 using Confluent.Kafka;
+using Microsoft.VisualBasic.FileIO;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 
 namespace Walrus.EndToEnd.Tests.Releases;
@@ -8,6 +10,25 @@ namespace Walrus.EndToEnd.Tests.Releases;
 [Trait("Run", "long")]
 public sealed class LevelTwoBuildTests(LevelTwoBuild older) : MixedBuildsTests(older), IClassFixture<LevelTwoBuild>
 {
+    [Theory]
+    [InlineData("EmbeddedLog", "billing 0: two herrings")]
+    [InlineData("InProcess", "Persisted at offset 0")]
+    [InlineData("Client", "hello again")]
+    public async Task Sample_CompiledAgainstTheRelease_RunsWithTheseLibraries(string sample, string lastLine)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        (string released, string mixed) = (Path.Combine(cluster.Folder, "released"), Path.Combine(cluster.Folder, "mixed"));
+        string assembly = $"Walrus.Samples.{sample}.dll";
+        await Older.PublishAsync($"samples/{sample}", released);
+        FileSystem.CopyDirectory(Path.GetDirectoryName(BuiltProgram.PathOf($"samples/{sample}", assembly))!, mixed);
+        File.Copy(Path.Combine(released, assembly), Path.Combine(mixed, assembly), overwrite: true);
+
+        await using ChildProcess program = ChildProcess.Start("dotnet", [assembly, cluster.ClientAddress(1)], mixed);
+
+        (await program.WaitForExitAsync()).ShouldBe(0, program.Errors.Text);
+        program.Output.Text.ShouldEndWith(lastLine);
+    }
+
     [Fact]
     public async Task Backup_AtLevelTwo_WaitsForAnOpenTransactionAndWarns()
     {
@@ -26,6 +47,19 @@ public sealed class LevelTwoBuildTests(LevelTwoBuild older) : MixedBuildsTests(o
 
         await WalrusCli.RunAsync("restore", backup, Topic, "--as", "copy", "--addr", address);
         (await client.ReadAsync("copy", ReadFrom.Start).SingleAsync()).Data.Text.ShouldBe("behind it");
+    }
+
+    [Fact]
+    public async Task Backup_WithQueueConfigs_IsRestoredAtLevelTwoOnlyByTopic()
+    {
+        await using TestCluster source = await TestCluster.StartAsync(1);
+        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = OlderProgram });
+        (string address, string backup) = (cluster.ClientAddress(1), Path.Combine(source.Folder, "backup"));
+        await WalrusCli.RunAsync("groups", "config", Group, "share.delivery.count.limit=3", "--addr", source.ClientAddress(1));
+        await WalrusCli.RunAsync("backup", backup, "--addr", source.ClientAddress(1));
+
+        (await WalrusCli.FailAsync("restore", backup, "--addr", address)).ShouldMention("queues", "level 3");
+        await WalrusCli.RunAsync("restore", backup, "logs", "--addr", address);
     }
 
     [Fact]

@@ -17,10 +17,18 @@ public abstract class MixedBuildsTests(OlderBuild older)
     /// <summary>Which nodes change, one at a time: from all old to all new through every mixture.</summary>
     private static readonly int[] Changes = [1, 2, 1, 3, 2, 1, 2];
 
+    protected OlderBuild Older => older;
+
     protected string OlderProgram => older.Program;
 
     [Fact]
-    public async Task Nodes_OfTwoBuilds_WorkTogetherInEachMixture_UntilTheLevelRises()
+    public Task Nodes_OfTwoBuilds_WorkTogetherInEachMixture_UntilTheLevelRises() => SwitchBuildsUnderLoadAsync(Changes);
+
+    [Fact]
+    public Task Cluster_UpgradedRolledBackAndUpgradedUnderLoad_LosesNothing() => SwitchBuildsUnderLoadAsync([1, 2, 3, 3, 2, 1, 1, 2, 3]);
+
+    /// <summary>Restarts each of <paramref name="nodes"/> with the other build, and then raises the format level.</summary>
+    private async Task SwitchBuildsUnderLoadAsync(int[] nodes)
     {
         await using TestCluster cluster =
             await TestCluster.StartAsync(3, settings => settings with { Program = older.Program, SegmentEntries = 100 });
@@ -38,7 +46,7 @@ public abstract class MixedBuildsTests(OlderBuild older)
                 Task.Run(() => new GroupWorker(cluster, writing.History, (Topic, Group), first, ledger).RunAsync(stop.Token))));
 
         await MovesOnAsync(cluster, writing, ledger, "all are old");
-        foreach (int node in Changes)
+        foreach (int node in nodes)
         {
             (await cluster.StopAsync(node)).ShouldBe(0);
             cluster.Configure(node, settings => settings with { Program = settings.Program is null ? older.Program : null });

@@ -25,17 +25,24 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
             return;
         }
 
-        string tree = _directory.File("tree");
         string output = _directory.File("out");
-        await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, commit);
-        foreach (string project in (string[])["Walrus.Node", "Walrus.Cli"])
+        await PublishAsync("src/Walrus.Node", output);
+        await PublishAsync("src/Walrus.Cli", output);
+        Program = Path.Combine(output, "walrus");
+    }
+
+    /// <summary>Builds one of the release's projects.</summary>
+    public async Task PublishAsync(string project, string output)
+    {
+        string tree = _directory.File("tree");
+        if (!Directory.Exists(tree))
         {
-            await RunAsync(
-                "dotnet", "publish", Path.Combine(tree, "src", project), "-c", "Release", "-o", output, "--nologo", "-v", "quiet",
-                "-p:RunAnalyzers=false", "--disable-build-servers");
+            await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, commit);
         }
 
-        Program = Path.Combine(output, "walrus");
+        await RunAsync(
+            "dotnet", "publish", Path.Combine(tree, project), "-c", "Release", "-o", output, "--nologo", "-v", "quiet",
+            "-p:RunAnalyzers=false", "--disable-build-servers");
     }
 
     public async Task DisposeAsync()
