@@ -30,7 +30,7 @@ COMPILE = $(COMPILER) msbuild -restore -maxcpucount -nologo -verbosity:quiet -pr
 CLUSTER_TESTS := $(addprefix cluster-test-,logs rollover resilience recovery stress multi-topic topics kills)
 
 .PHONY: help build compile test test-quick test-all analyze run bench bench-cluster pack standalone simulate simulate-cluster spec screenshots \
-    accept-api accept-docs accept-manifest clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
+    soak accept-api accept-docs accept-manifest clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
 
 help: ## This list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-24s %s\n", $$1, $$2 }' '$(ROOT)/Makefile'
@@ -54,6 +54,9 @@ test-quick: ## Runs the in-process tests
 
 test-all: ## Runs the long tests too (several hours); ARGS selects parts
 	@DOTNET='$(DOTNET)' '$(ROOT)/eng/test-all' $(ARGS)
+
+soak: ## Runs every feature on five nodes with faults, as root; ARGS are the minutes (90) and a seed
+	@'$(ROOT)/eng/soak' $(ARGS)
 
 analyze: ## Rebuilds everything with the analyzers
 	@$(COMPILE) '$(ROOT)/Walrus.slnx' -target:Rebuild

@@ -1,30 +1,28 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Moving;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
-using Walrus.EndToEnd.Tests.Kafka.Traffic;
 using Walrus.Testing;
 using Walrus.Testing.Network;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
+using static Walrus.EndToEnd.Tests.Kafka.ShareProgram;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
-/// <summary>Runs Programs/Shares.java, which needs Apache Kafka 4.4.</summary>
 [Trait("Run", "long")]
 public sealed class ShareGroupTests
 {
     private const int RecordsPerRound = 1_000;
 
-    private static readonly string? Libs = Environment.GetEnvironmentVariable("KAFKA_LIBS");
+    private static readonly TimeSpan BufferedMax = TimeSpan.FromSeconds(5);
 
     [SkippableFact]
     public async Task JavaClient_OnKafkaAndOnOneAndThreeNodes_PassesTheSameChecks()
     {
-        Skip.If(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        Skip.If(Missing is not null, Missing);
         using TempDirectory folder = new();
         await CompileAsync(folder.Path);
         foreach (int nodes in (int[])[1, 3])
@@ -34,7 +32,7 @@ public sealed class ShareGroupTests
         }
 
         using TestAuthority authority = new("source");
-        await using SecureKafka kafka = await SecureKafka.StartAsync(Libs!, folder.Path, authority);
+        await using SecureKafka kafka = await SecureKafka.StartAsync(Libs, folder.Path, authority);
         await CheckAsync(kafka.PlainAddress);
 
         async Task CheckAsync(string address)
@@ -48,14 +46,14 @@ public sealed class ShareGroupTests
     [SkippableFact]
     public async Task TwentyConsumers_WhileNodesAndConsumersAreKilled_AcceptOrDeadLetterEveryRecord()
     {
-        Skip.If(string.IsNullOrEmpty(Libs), "set KAFKA_LIBS to the libs directory of Apache Kafka 4");
+        Skip.If(Missing is not null, Missing);
         await using TestCluster cluster = await TestCluster.StartAsync(3, static settings => settings with { SegmentEntries = 200 });
         string servers = string.Join(',', cluster.Running.Select(cluster.ClientAddress));
         await Task.WhenAll(CompileAsync(cluster.Folder), CreateQueueAsync(cluster));
         ProducerConfig config = new() { BootstrapServers = servers, EnableIdempotence = true };
         using IProducer<int, string> producer = new ProducerBuilder<int, string>(config).SetLogHandler(static (_, _) => { }).Build();
         await using ChildProcess steady = Start(cluster.Folder, servers, "work", "10");
-        List<string> outputs = [];
+        QueueLedger ledger = new();
         for (int node = 1; node <= 3; node++)
         {
             await using ChildProcess doomed = Start(cluster.Folder, servers, "work", "10");
@@ -64,30 +62,17 @@ public sealed class ShareGroupTests
                 .Select(number => producer.ProduceAsync("jobs", new() { Key = number, Value = $"{number}" })));
             await doomed.Output.FindAsync(static line => line.StartsWith("CONFIRMED", StringComparison.Ordinal));
             await cluster.KillAsync(node);
-            outputs.Add(await KillAsync(doomed));
+            await KillAsync(doomed, ledger, BufferedMax);
             await cluster.RestartAsync(node);
             await cluster.StrongAsync();
         }
 
         await using WalrusClient client = cluster[1].Connect();
         await Wait.UntilAsync(async () => (await client.GroupAsync("jobs", "workers")).Partitions.All(static at => at.Lag == 0));
-        outputs.Add(await KillAsync(steady));
-        Judge(outputs, (await WalrusCli.RunAsync("consume", "dead", "--addr", servers)).Split('\n'));
-    }
-
-    private static void Judge(IEnumerable<string> outputs, string[] letters)
-    {
-        // A record that is redelivered just before the accept can wait in a client's buffer.
-        const int BufferedMsMax = 5_000;
-        ILookup<(string Event, string Value), long> times = outputs.SelectMany(static output => output.Split('\n'))
-            .Select(static line => line.Split(' ')).Where(static words => words.Length == 3)
-            .ToLookup(static words => (words[0], words[1]), static words => long.Parse(words[2], CultureInfo.InvariantCulture));
-        foreach (string value in Enumerable.Range(RecordsPerRound, 3 * RecordsPerRound).Select(static number => $"{number}"))
-        {
-            (times.Contains(("ACCEPT", value)) || letters.Contains(value)).ShouldBeTrue($"{value} is lost");
-            times[("CONFIRMED", value)].Any(confirmed => times[("ACCEPT", value)].Max() > confirmed + BufferedMsMax)
-                .ShouldBeFalse($"{value} returned after a confirmed accept");
-        }
+        await KillAsync(steady, ledger, BufferedMax);
+        string[] letters = (await WalrusCli.RunAsync("consume", "dead", "--addr", servers)).Split('\n');
+        Enumerable.Range(RecordsPerRound, 3 * RecordsPerRound).ShouldAllBe(job => ledger.IsAccepted(job) || letters.Contains($"{job}"));
+        ledger.Returned.ShouldBeEmpty();
     }
 
     private static async Task CreateQueueAsync(TestCluster cluster)
@@ -112,27 +97,4 @@ public sealed class ShareGroupTests
             return (await line.ReceiveAsync())["groups"]![0]!["members"]!.AsArray().Count == count;
         });
     }
-
-    private static async Task<string> KillAsync(ChildProcess consumers)
-    {
-        consumers.Kill();
-        Finished end = await consumers.FinishAsync();
-        end.Errors.ShouldNotContain("Exception in thread", customMessage: end.Errors);
-        return end.Output;
-    }
-
-    private static async Task CompileAsync(string folder)
-    {
-        await using ChildProcess javac = ChildProcess.Start(
-            "javac", ["-proc:none", "-cp", Path.Combine(Libs!, "*"), "-d", ".", InstalledClients.ProgramOf("Shares.java")], folder);
-        (await javac.FinishAsync()).ExitCode.ShouldBe(0, javac.Errors.Text);
-    }
-
-    private static ChildProcess Start(string folder, params string[] arguments) => ChildProcess.Start(
-        "java",
-        [
-            "-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-            "-cp", $"{Path.Combine(Libs!, "*")}{Path.PathSeparator}.", "Shares", .. arguments,
-        ],
-        folder);
 }

@@ -46,10 +46,7 @@ public sealed class NodeProcess : IAsyncDisposable
         ChildProcess process = Launch(settings);
         try
         {
-            return new NodeProcess(process, await ReadyAsync(process))
-            {
-                Security = settings.AdminPassword is { } password ? new() { User = "admin", Password = password } : ClientSecurity.None,
-            };
+            return new NodeProcess(process, await ReadyAsync(process)) { Security = settings.Security };
         }
         catch
         {

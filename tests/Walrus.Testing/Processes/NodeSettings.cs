@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Client;
 
 namespace Walrus.Testing.Processes;
 
@@ -23,6 +24,9 @@ public sealed record NodeSettings(string DataDirectory)
     /// <summary>0 takes a free one.</summary>
     public int RaftPort { get; init; }
 
+    /// <summary>0 takes a free one.</summary>
+    public int HttpPort { get; init; }
+
     /// <summary>The node's number.</summary>
     public int NodeId { get; init; } = 1;
 
@@ -40,6 +44,16 @@ public sealed record NodeSettings(string DataDirectory)
 
     /// <summary>The password of the user <c>admin</c>, with which <see cref="NodeProcess.Connect"/> also logs in.</summary>
     public string? AdminPassword { get; init; }
+
+    /// <summary>The CA that clients must trust, if the flags enable TLS.</summary>
+    public string? CaFile { get; init; }
+
+    /// <summary>How the administrator connects.</summary>
+    public ClientSecurity Security => (CaFile is null ? ClientSecurity.None : ClientSecurity.None.WithFiles(CaFile)) with
+    {
+        User = AdminPassword is null ? null : "admin",
+        Password = AdminPassword,
+    };
 
     /// <summary>Further flags.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
@@ -61,7 +75,7 @@ public sealed record NodeSettings(string DataDirectory)
         yield return "--client-port";
         yield return Text(ClientPort);
         yield return "--http-port";
-        yield return "0";
+        yield return Text(HttpPort);
         yield return "--raft-port";
         yield return Text(RaftPort);
         yield return "--node-id";

@@ -16,6 +16,9 @@ internal sealed class CountingApplication
     private volatile int _processed;
     private long? _stopped;
 
+    /// <summary>The time for 100 inputs.</summary>
+    public TimeSpan InputPeriod { get; init; } = TimeSpan.FromMilliseconds(100);
+
     public int Inputs { get; private set; }
 
     public int Processed => _processed;
@@ -34,15 +37,18 @@ internal sealed class CountingApplication
             new() { RequestTimeout = Wait.Timeout });
     }
 
+    public static List<(int Partition, long Offset, string Key, string Value)> Read(ClientConfig cluster, string topic) =>
+        Read<string, string>(cluster, topic);
+
     /// <summary>Reads the committed records up to the end of each partition.</summary>
-    public static List<(int Partition, long Offset, string Key, string Value)> Read(ClientConfig cluster, string topic)
+    public static List<(int Partition, long Offset, TKey Key, TValue Value)> Read<TKey, TValue>(ClientConfig cluster, string topic)
     {
-        using IConsumer<string, string> consumer = Consumer(cluster, readsToEnd: true);
+        using IConsumer<TKey, TValue> consumer = Consumer<TKey, TValue>(cluster, readsToEnd: true);
         consumer.Assign(Enumerable.Range(0, Partitions).Select(number => new TopicPartitionOffset(topic, number, 0)));
-        List<(int, long, string, string)> records = [];
+        List<(int, long, TKey, TValue)> records = [];
         for (HashSet<int> ended = []; ended.Count < Partitions;)
         {
-            ConsumeResult<string, string> read = consumer.Consume(Wait.Timeout).ShouldNotBeNull();
+            ConsumeResult<TKey, TValue> read = consumer.Consume(Wait.Timeout).ShouldNotBeNull();
             if (read.IsPartitionEOF)
             {
                 _ = ended.Add(read.Partition);
@@ -56,11 +62,10 @@ internal sealed class CountingApplication
         return records;
     }
 
-    /// <summary>Writes about 1,000 inputs per second.</summary>
     public async Task WriteInputsAsync(ClientConfig cluster, CancellationToken stop)
     {
         using IProducer<string, string> producer = Producer(cluster, transactionalId: null);
-        using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(100));
+        using PeriodicTimer pace = new(InputPeriod);
         do
         {
             await Task.WhenAll(Enumerable.Range(Inputs, 100).Select(input =>
@@ -78,8 +83,8 @@ internal sealed class CountingApplication
         new ProducerConfig(cluster.ToDictionary()) { EnableIdempotence = true, TransactionalId = transactionalId })
         .SetLogHandler(static (_, _) => { }).Build();
 
-    private static IConsumer<string, string> Consumer(ClientConfig cluster, bool readsToEnd) => new ConsumerBuilder<string, string>(
-        new ConsumerConfig(cluster.ToDictionary())
+    private static IConsumer<TKey, TValue> Consumer<TKey, TValue>(ClientConfig cluster, bool readsToEnd) =>
+        new ConsumerBuilder<TKey, TValue>(new ConsumerConfig(cluster.ToDictionary())
         {
             GroupId = "app",
             EnableAutoCommit = false,
@@ -90,7 +95,7 @@ internal sealed class CountingApplication
     private void Process(ClientConfig cluster, Func<bool> isDone)
     {
         using IProducer<string, string> producer = Producer(cluster, "app");
-        using IConsumer<string, string> consumer = Consumer(cluster, readsToEnd: false);
+        using IConsumer<string, string> consumer = Consumer<string, string>(cluster, readsToEnd: false);
         consumer.Subscribe(Topics[0]);
         producer.InitTransactions(Wait.Timeout);
         Dictionary<string, int> counts = [];

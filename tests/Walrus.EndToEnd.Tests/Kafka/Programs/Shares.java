@@ -8,8 +8,9 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.serialization.*;
+import org.apache.kafka.common.utils.Utils;
 
-/** Shares SERVERS check: tests the share APIs. Shares SERVERS work COUNT: runs consumers until the process is killed. */
+/** Shares SERVERS check: tests the share APIs. Shares SERVERS work COUNT [PROPERTIES]: runs consumers until the process is killed. */
 public class Shares {
     static final String GROUP = "workers";
     static final Duration POLL = Duration.ofMillis(200);
@@ -17,7 +18,8 @@ public class Shares {
     static Map<String, Object> common;
 
     public static void main(String[] args) throws Exception {
-        common = Map.of("bootstrap.servers", args[0]);
+        common = new HashMap<>(Map.of("bootstrap.servers", args[0]));
+        if (args.length > 3) common.putAll(Utils.propsToMap(Utils.loadProps(args[3])));
         if (args[1].equals("work")) {
             for (int i = 0; i < Integer.parseInt(args[2]); i++) new Thread(Shares::work).start();
             return;

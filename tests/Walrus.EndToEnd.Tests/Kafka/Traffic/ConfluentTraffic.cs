@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Security.Cryptography;
 using Confluent.Kafka;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Traffic;
@@ -15,13 +16,17 @@ internal sealed class ConfluentTraffic : KafkaTraffic
     private readonly ConcurrentQueue<string> _log = [];
     private readonly Task _producing;
     private readonly Task[] _consuming;
-    private readonly string? _adminPassword;
 
     public ConfluentTraffic(string servers, string topic, string? adminPassword = null)
+        : this(Config(servers, adminPassword), topic, GroupProtocol.Classic, paddingBytes: 0)
     {
-        _adminPassword = adminPassword;
-        _producing = OnOwnThread(() => Produce(servers, topic));
-        _consuming = [.. Enumerable.Range(0, Members).Select(member => OnOwnThread(() => Consume(servers, topic, member)))];
+    }
+
+    /// <summary><paramref name="paddingBytes"/> adds a header of random bytes to each record.</summary>
+    public ConfluentTraffic(ClientConfig cluster, string topic, GroupProtocol protocol, int paddingBytes)
+    {
+        _producing = OnOwnThread(() => Produce(cluster, topic, paddingBytes));
+        _consuming = [.. Enumerable.Range(0, Members).Select(member => OnOwnThread(() => Consume(cluster, topic, protocol, member)))];
     }
 
     public override string Name => "Confluent.Kafka";
@@ -65,19 +70,19 @@ internal sealed class ConfluentTraffic : KafkaTraffic
         TaskCreationOptions.LongRunning,
         TaskScheduler.Default);
 
-    private ClientConfig Config(string servers) => _adminPassword is null ? new() { BootstrapServers = servers } : new()
+    private static ClientConfig Config(string servers, string? password) => password is null ? new() { BootstrapServers = servers } : new()
     {
         BootstrapServers = servers,
         SecurityProtocol = SecurityProtocol.SaslPlaintext,
         SaslMechanism = SaslMechanism.ScramSha512,
         SaslUsername = "admin",
-        SaslPassword = _adminPassword,
+        SaslPassword = password,
     };
 
-    private void Produce(string servers, string topic)
+    private void Produce(ClientConfig cluster, string topic, int paddingBytes)
     {
         using IProducer<long, long> producer = new ProducerBuilder<long, long>(
-            new ProducerConfig(Config(servers)) { EnableIdempotence = true, Debug = "eos" })
+            new ProducerConfig(cluster.ToDictionary()) { EnableIdempotence = true, Debug = "eos" })
             .SetLogHandler((_, line) => NoteOfProducer(line))
             .Build();
         TimeSpan due = Now;
@@ -87,7 +92,9 @@ internal sealed class ConfluentTraffic : KafkaTraffic
         {
             for (int partition = 0; partition < Partitions; partition++)
             {
-                producer.Produce(new TopicPartition(topic, partition), new Message<long, long> { Key = number, Value = due.Ticks }, Report);
+                Headers? padding = paddingBytes == 0 ? null : [new Header("padding", RandomNumberGenerator.GetBytes(paddingBytes))];
+                producer.Produce(
+                    new TopicPartition(topic, partition), new() { Key = number, Value = due.Ticks, Headers = padding }, Report);
             }
         }
 
@@ -106,10 +113,11 @@ internal sealed class ConfluentTraffic : KafkaTraffic
         }
     }
 
-    private void Consume(string servers, string topic, int member)
+    private void Consume(ClientConfig cluster, string topic, GroupProtocol protocol, int member)
     {
-        using IConsumer<long, long> consumer = new ConsumerBuilder<long, long>(
-            new ConsumerConfig(Config(servers)) { GroupId = topic, AutoOffsetReset = AutoOffsetReset.Earliest })
+        ConsumerConfig config =
+            new(cluster.ToDictionary()) { GroupId = topic, GroupProtocol = protocol, AutoOffsetReset = AutoOffsetReset.Earliest };
+        using IConsumer<long, long> consumer = new ConsumerBuilder<long, long>(config)
             .SetLogHandler((_, line) => Note(line))
             .SetPartitionsAssignedHandler((own, partitions) =>
                 Ledger.Assigned(member, own.MemberId, [.. partitions.Select(static place => place.Partition.Value)]))

@@ -26,6 +26,9 @@ internal sealed class TrafficLedger
     /// <summary>Entries that the group has read, of the partition that has the fewest.</summary>
     public long ReadOfEach => Locked(() => _read.Min(static partition => partition.Count));
 
+    /// <summary>The number of acknowledged records in each partition.</summary>
+    public long[] AcknowledgedCounts => Locked(() => Array.ConvertAll(_acknowledged, static partition => partition.Count));
+
     /// <summary>True when the group has read every acknowledged entry.</summary>
     public bool IsAllRead =>
         Locked(() => _read.Zip(_acknowledged).All(static partition => partition.First.Count >= partition.Second.Count));

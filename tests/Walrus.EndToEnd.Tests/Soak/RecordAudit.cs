@@ -1,0 +1,23 @@
+namespace Walrus.EndToEnd.Tests.Soak;
+
+/// <summary>Compares numbered records with what was acknowledged. It throws <see cref="InvalidDataException"/>.</summary>
+internal static class RecordAudit
+{
+    /// <summary>Numbers from <paramref name="acknowledged"/> on were in flight, and may be missing.</summary>
+    public static void Check(string topic, IReadOnlyCollection<(int Partition, long Number)> records, long acknowledged)
+    {
+        HashSet<long> seen = [];
+        None(topic, "duplicated", records.Where(record => !seen.Add(record.Number)));
+        None(topic, "lost", Enumerable.Range(0, (int)acknowledged).Where(number => !seen.Contains(number)));
+        None(topic, "reordered", records.GroupBy(static record => record.Partition)
+            .SelectMany(static partition => partition.Zip(partition.Skip(1))).Where(static pair => pair.First.Number > pair.Second.Number));
+    }
+
+    public static void None<T>(string topic, string problem, IEnumerable<T> records)
+    {
+        if (records.ToArray() is [_, ..] found)
+        {
+            throw new InvalidDataException($"{topic} has {found.Length} {problem} records: {string.Join(", ", found.Take(10))}");
+        }
+    }
+}
