@@ -113,6 +113,7 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
         _store.IsDown = true;
         await Should.ThrowAsync<WalrusException>(() => Client.RetryDeadLettersAsync(Topic, Group));
         _store.IsDown = false;
+        await Wait.UntilAsync(async () => (await ValuesAsync()).Any(), "the node uses the store again", static () => "");
 
         await WalrusCli.RunAsync(Retry);
 
