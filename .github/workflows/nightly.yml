@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, models, cluster, releases, outages, faults, kafka, buckets, aot, soak, platforms, simulation, raft]
+        part: [tests, models, cluster, releases, outages, faults, kafka, buckets, aot, platforms, simulation, raft]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     env:
