@@ -41,7 +41,16 @@ public sealed class LostGroupCoordinatorTests
             await Wait.UntilAsync(() => signal == Signal.Stop || metadata.GetMetadata(Wait.Timeout).Brokers.Count == 2);
         }
 
-        await Task.Run(() => Commit(2)).Soon();
+        try
+        {
+            await Task.Run(() => Commit(2)).Soon();
+        }
+        catch (KafkaTxnRequiresAbortException) when (signal == Signal.Stop)
+        {
+            // The request was in flight to the silent node when that left the broker list.
+            producer.AbortTransaction(Wait.Timeout);
+            await Task.Run(() => Commit(2)).Soon();
+        }
 
         producer.Dispose();
         consumer.Committed([new("orders", 0)], Wait.Timeout).ShouldHaveSingleItem().Offset.Value.ShouldBe(2);
