@@ -27,8 +27,8 @@ public sealed class LostGroupCoordinatorTests
         await cluster.StrongAsync();
         string address = cluster.ClientAddress(survivor);
         ProducerConfig config = new() { BootstrapServers = address, TransactionalId = "till" };
-        using IConsumer<Null, Null> consumer =
-            new ConsumerBuilder<Null, Null>(new ConsumerConfig { BootstrapServers = address, GroupId = group }).Build();
+        ConsumerBuilder<Null, Null> consumers = new(new ConsumerConfig { BootstrapServers = address, GroupId = group });
+        using IConsumer<Null, Null> consumer = consumers.Build();
 
         // It is not disposed after a timeout, because that would wait for the call in flight.
         IProducer<Null, Null> producer = new ProducerBuilder<Null, Null>(config).SetLogHandler(static (_, _) => { }).Build();
@@ -38,7 +38,7 @@ public sealed class LostGroupCoordinatorTests
         cluster[victim].Send(signal);
         using (IAdminClient metadata = new DependentAdminClientBuilder(producer.Handle).Build())
         {
-            await Wait.UntilAsync(() => signal == Signal.Stop || metadata.GetMetadata(Wait.Timeout).Brokers.Count == 2);
+            await Wait.UntilAsync(() => signal == Signal.Stop || CountBrokers(metadata) == 2);
         }
 
         try
@@ -53,13 +53,27 @@ public sealed class LostGroupCoordinatorTests
         }
 
         producer.Dispose();
-        consumer.Committed([new("orders", 0)], Wait.Timeout).ShouldHaveSingleItem().Offset.Value.ShouldBe(2);
+        using IConsumer<Null, Null> reader = consumers.Build(); // The first consumer can still be connected to the silent node.
+        reader.Committed([new("orders", 0)], Wait.Timeout).ShouldHaveSingleItem().Offset.Value.ShouldBe(2);
 
         void Commit(long offset)
         {
             producer.BeginTransaction();
             producer.SendOffsetsToTransaction([new("orders", 0, offset)], consumer.ConsumerGroupMetadata, Wait.Timeout);
             producer.CommitTransaction(Wait.Timeout);
+        }
+    }
+
+    /// <summary>Returns null if the client has chosen the killed node, for which it waits until the timeout.</summary>
+    private static int? CountBrokers(IAdminClient client)
+    {
+        try
+        {
+            return client.GetMetadata(TimeSpan.FromSeconds(1)).Brokers.Count;
+        }
+        catch (KafkaException error) when (error.Error.IsLocalError)
+        {
+            return null;
         }
     }
 
