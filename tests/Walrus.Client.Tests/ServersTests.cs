@@ -48,6 +48,27 @@ public sealed class ServersTests
         deliveries.ShouldBeEmpty();
     }
 
+    [Theory]
+    [InlineData("ERR unavailable: the cluster has no leader at the moment")]
+    [InlineData("ERR outcome unknown")]
+    public async Task Put_AfterAnErrorOfACutOffNode_UsesTheNextServerOnceAllResponsesHaveArrived(string error)
+    {
+        await using FakeServer alone = new();
+        await using FakeServer others = new FakeServer().Serve(static _ => "OK");
+        await using WalrusClient client = new(Of(alone, others));
+        Task[] inFlight = [client.PutAsync("logs", "a").AsTask(), client.PutAsync("logs", "b").AsTask()];
+        using FakePeer peer = await alone.AcceptAsync();
+        await peer.ReadAsync(inFlight.Length);
+        await peer.AnswerAsync(error);
+        await Should.ThrowAsync<WalrusException>(inFlight[0].Soon());
+
+        Task later = client.PutAsync("logs", "c").AsTask();
+        await peer.AnswerAsync("OK");
+
+        (await peer.TryReadAsync()).ShouldBeNull();
+        await Task.WhenAll(inFlight[1], later).Soon();
+    }
+
     [Fact]
     public async Task Read_FollowerWhoseServerCannotAnswerForAWhile_GoesOn()
     {

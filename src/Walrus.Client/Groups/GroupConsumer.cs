@@ -128,7 +128,12 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             }
             catch (WalrusException failure) when (MayPass(failure, kind) && settings.TimeProvider.GetElapsedTime(began) < options.RetryFor)
             {
-                receiving.TryAnotherServer(); // This node may be partitioned from the rest of the cluster.
+                // This node may be cut off from the cluster. After an error response, the connection has already switched.
+                if (failure is not (ServerErrorException or { InnerException: ServerErrorException }))
+                {
+                    receiving.TryAnotherServer();
+                }
+
                 await _pause.WaitAsync(cancellationToken).ConfigureAwait(false);
             }
         }

@@ -29,7 +29,7 @@ public sealed class WalrusClientOptions
 
     /// <summary>
     /// The broker addresses, at most <see cref="Limits.ClientServersMax"/>. Any broker serves any request. The client connects to one and
-    /// fails over to the next.
+    /// fails over to the next if the connection is lost, or if the broker responds that the cluster is unavailable.
     /// </summary>
     public IReadOnlyList<ServerAddress> Servers
     {

@@ -16,6 +16,7 @@ internal sealed class Connection : IDisposable
     private readonly WakeSignal _work;
     private readonly TimeProvider _time;
     private volatile bool _isClosed;
+    private volatile bool _isDraining;
     private volatile Exception? _abortCause;
 
     private ClientSecurity _security = ClientSecurity.None;
@@ -108,8 +109,14 @@ internal sealed class Connection : IDisposable
         {
             while (!_isClosed)
             {
+                if (_isDraining && _queue.NextAnswered() is null)
+                {
+                    return new IOException("switching to another server");
+                }
+
                 output.Clear();
-                ReadOnlyMemory<byte> borrowed = _queue.TakeForWriting(output, Limits.ClientWriteBytesTarget, _time.GetTimestamp());
+                ReadOnlyMemory<byte> borrowed =
+                    _isDraining ? default : _queue.TakeForWriting(output, Limits.ClientWriteBytesTarget, _time.GetTimestamp());
                 if (output.WrittenBytes == 0 && borrowed.IsEmpty)
                 {
                     await _work.WaitAsync().ConfigureAwait(false);
@@ -162,7 +169,7 @@ internal sealed class Connection : IDisposable
                 ReadOnlySequence<byte> bytes = input.Unused;
                 DeliverAnswers(frames, ref bytes, now);
                 input.UsedUpTo(bytes.Length);
-                if (_queue.HasWaiting)
+                if (_queue.HasWaiting || _isDraining)
                 {
                     // Wake the write loop, because these responses freed in-flight slots.
                     _work.Raise();
@@ -215,8 +222,14 @@ internal sealed class Connection : IDisposable
         }
 
         HasAnswered = true;
-        bool needsLogin =
-            response.Kind == ResponseKind.Error && ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.NotAuthenticated;
+        ServerErrorCode? error = response.Kind == ResponseKind.Error ? ServerErrors.Classify(response.ErrorMessage) : null;
+        if (_hasOtherServers && error is ServerErrorCode.Unavailable or ServerErrorCode.OutcomeUnknown)
+        {
+            // The node may be cut off from the cluster. Waiting for the other responses keeps their outcomes known and writes in order.
+            _isDraining = true;
+        }
+
+        bool needsLogin = error == ServerErrorCode.NotAuthenticated;
         if (needsLogin && _security.Token is not null)
         {
             throw new LoginExpiredException();
