@@ -4,27 +4,44 @@ using Walrus.Mirroring;
 
 namespace Walrus.Cli.Mirror;
 
-/// <summary>Describes the source's consumer groups. The failure of one group is part of the result.</summary>
-internal sealed class KafkaGroups(IAdminClient admin, TimeSpan timeout)
+/// <summary>Describes the source's consumer groups. The failure of one group is part of the result. Not thread-safe.</summary>
+internal sealed class KafkaGroups(Func<IAdminClient> connect, TimeSpan timeout, TimeProvider time) : IDisposable
 {
     private const int RequestsAtOnce = 32;
 
+    /// <summary>
+    /// librdkafka 2.16 aborts the process if it finds a coordinator after the request has timed out (its issue 4605). So requests get
+    /// the longest timeout that it allows, and a client with an overdue request is replaced.
+    /// </summary>
+    private static readonly TimeSpan TimeoutMax = TimeSpan.FromHours(1);
+
+    private IAdminClient _admin = connect();
+    private volatile bool _isStale;
+
     public async Task<IReadOnlyList<SourceGroup>> ListAsync(IReadOnlySet<string>? promoting, CancellationToken cancellationToken)
     {
-        // Only the first call notices an unavailable coordinator. Only the second lists the groups of Kafka Streams' own protocol.
-        // With Confluent.Kafka 2.16, a broker's error in the first aborts the process. Only a promotion needs a complete list.
-        var consumers = promoting is null ? [] : (await admin.ListConsumerGroupsAsync(new() { RequestTimeout = timeout })).Valid
+        // Only the first call lists the groups of Kafka Streams' own protocol. Only the second notices an unavailable coordinator.
+        // With Confluent.Kafka 2.16, a broker's error in the second aborts the process. Only a promotion needs a complete list.
+        var listed = _admin.ListGroups(timeout).Select(static group => group.Group);
+        var consumers = promoting is null ? [] : (await _admin.ListConsumerGroupsAsync(new() { RequestTimeout = timeout })).Valid
             .Select(static group => group.GroupId).ToHashSet(StringComparer.Ordinal);
-        var names = consumers.Union(admin.ListGroups(timeout).Select(static group => group.Group), StringComparer.Ordinal);
+        var names = consumers.Union(listed, StringComparer.Ordinal);
         var groups = new List<SourceGroup>();
         foreach (var chunk in names.Where(static name => name.Length > 0).Chunk(RequestsAtOnce))
         {
             cancellationToken.ThrowIfCancellationRequested();
             groups.AddRange(await Task.WhenAll(chunk.Select(name => DescribeAsync(name, promoting, consumers.Contains(name)))));
+            if (_isStale)
+            {
+                using var stale = _admin;
+                (_admin, _isStale) = (connect(), false);
+            }
         }
 
         return groups;
     }
+
+    public void Dispose() => _admin.Dispose();
 
     private async Task<SourceGroup> DescribeAsync(string name, IReadOnlySet<string>? promoting, bool isConsumerGroup)
     {
@@ -37,6 +54,11 @@ internal sealed class KafkaGroups(IAdminClient admin, TimeSpan timeout)
             var promoted = offsets.Keys.Where(key => promoting?.Contains(key.Topic) == true).ToList();
             offsets = promoted.Count == 0 ? offsets : await FetchOffsetsAsync(name, promoted);
             return new SourceGroup(name, offsets, promoting is not null && isConsumerGroup ? await FindTopicsAsync(name, promoted) : null);
+        }
+        catch (TimeoutException)
+        {
+            _isStale = true;
+            return new SourceGroup(name, offsets, [], "its coordinator on the source does not respond");
         }
         catch (KafkaException failure)
         {
@@ -58,9 +80,9 @@ internal sealed class KafkaGroups(IAdminClient admin, TimeSpan timeout)
 
     private async Task<Dictionary<PartitionKey, long>> FetchOffsetsAsync(string name, List<PartitionKey>? stable)
     {
-        var options = new ListConsumerGroupOffsetsOptions { RequestTimeout = timeout, RequireStableOffsets = stable is not null };
+        var options = new ListConsumerGroupOffsetsOptions { RequestTimeout = TimeoutMax, RequireStableOffsets = stable is not null };
         var partitions = stable?.ConvertAll(static key => new TopicPartition(key.Topic, key.Number));
-        return (await admin.ListConsumerGroupOffsetsAsync([new(name, partitions)], options))[0].Partitions
+        return (await _admin.ListConsumerGroupOffsetsAsync([new(name, partitions)], options).WaitAsync(timeout, time))[0].Partitions
             .Where(static offset => offset.Offset >= 0)
             .ToDictionary(static offset => new PartitionKey(offset.Topic, offset.Partition), static offset => offset.Offset.Value);
     }
@@ -68,7 +90,8 @@ internal sealed class KafkaGroups(IAdminClient admin, TimeSpan timeout)
     /// <summary>During a rebalance, members have no assignments. The topics with committed offsets then count as theirs.</summary>
     private async Task<string[]> FindTopicsAsync(string name, IEnumerable<PartitionKey> committed)
     {
-        var group = (await admin.DescribeConsumerGroupsAsync([name], new() { RequestTimeout = timeout })).ConsumerGroupDescriptions[0];
+        var group = (await _admin.DescribeConsumerGroupsAsync([name], new() { RequestTimeout = TimeoutMax }).WaitAsync(timeout, time))
+            .ConsumerGroupDescriptions[0];
         var assigned = group.Members.SelectMany(static member => member.Assignment?.TopicPartitions ?? []).Select(static one => one.Topic);
         var isRebalancing = group.Members.Count > 0 && group.State != ConsumerGroupState.Stable;
         return [.. assigned.Union(isRebalancing ? committed.Select(static key => key.Topic) : [], StringComparer.Ordinal)];

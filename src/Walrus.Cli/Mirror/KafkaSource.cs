@@ -12,19 +12,20 @@ internal sealed class KafkaSource : IMirrorSource, IDisposable
     private readonly TimeSpan _timeout;
     private readonly IAdminClient _admin;
     private readonly KafkaRecords _records;
+    private readonly KafkaGroups _groups;
     private volatile string? _connectionError;
 
     public KafkaSource(Dictionary<string, string> properties, TimeSpan timeout, TimeProvider time)
     {
         (_address, _timeout) = (properties["bootstrap.servers"], timeout);
         var config = new ClientConfig(new Dictionary<string, string>(properties, StringComparer.Ordinal)) { AllowAutoCreateTopics = false };
+        var admins = new AdminClientBuilder(config).SetLogHandler(static (_, _) => { }).SetErrorHandler(
+            (_, error) => _connectionError = error.Code == ErrorCode.Local_AllBrokersDown ? _connectionError : error.Reason);
         try
         {
-            _admin = new AdminClientBuilder(config).SetLogHandler(static (_, _) => { })
-                .SetErrorHandler((_, error) =>
-                    _connectionError = error.Code == ErrorCode.Local_AllBrokersDown ? _connectionError : error.Reason)
-                .Build();
+            _admin = admins.Build();
             _records = new KafkaRecords(config, time);
+            _groups = new KafkaGroups(admins.Build, timeout, time);
         }
         catch (Exception failure) when (failure is ArgumentException or InvalidOperationException)
         {
@@ -45,7 +46,7 @@ internal sealed class KafkaSource : IMirrorSource, IDisposable
         AskAsync(() => new KafkaTopics(_admin, _timeout).IdentifyAsync(topics), cancellationToken);
 
     public Task<IReadOnlyList<SourceGroup>> ListGroupsAsync(IReadOnlySet<string>? promoting, CancellationToken cancellationToken) =>
-        AskAsync(() => new KafkaGroups(_admin, _timeout).ListAsync(promoting, cancellationToken), cancellationToken);
+        AskAsync(() => _groups.ListAsync(promoting, cancellationToken), cancellationToken);
 
     public async Task<IReadOnlyList<AclBinding>> ListAclsAsync(CancellationToken cancellationToken)
     {
@@ -66,6 +67,7 @@ internal sealed class KafkaSource : IMirrorSource, IDisposable
     public void Dispose()
     {
         _records.Dispose();
+        _groups.Dispose();
         _admin.Dispose();
     }
 
