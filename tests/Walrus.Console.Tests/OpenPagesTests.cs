@@ -31,11 +31,11 @@ public sealed class OpenPagesTests(ITestOutputHelper output)
             TimeProvider.System,
             CancellationToken.None);
         await using WalrusClient client = new(new WalrusClientOptions { Address = node.Client.ToString() });
-        await Task.WhenAll(Enumerable.Range(0, Topics).Select(async number =>
+        await Parallel.ForAsync(0, Topics, new ParallelOptions { MaxDegreeOfParallelism = 100 }, async (number, token) =>
         {
-            await client.RegisterAsync($"topic-{number:0000}");
-            await client.PutAsync($"topic-{number:0000}", "herring");
-        }));
+            await client.RegisterAsync($"topic-{number:0000}", cancellationToken: token);
+            await client.PutAsync($"topic-{number:0000}", "herring", token);
+        });
         using HttpClient browser = new() { BaseAddress = new Uri($"http://{node.Http}") };
         long before = GC.GetTotalMemory(forceFullCollection: true);
 
