@@ -112,6 +112,7 @@ internal static class NodeServices
         return new KafkaConnectionServices(
             KafkaRequests.Create(node, services, kafka, provider.GetRequiredService<Lazy<SecurityContext>>().Value, shutdown, time),
             shutdown,
+            new StalledOffsets(node.View, node.Data),
             provider.GetRequiredService<ConnectionProbe>(),
             time,
             services.Log.Produce.WaitForCapacityAsync,

@@ -94,6 +94,7 @@ public sealed partial class TransactionTable
         }
 
         entry.EndFence = new ConnectionFence(call.Connection);
+        entry.AwaitsOffsets = participants.Any(IsGroup) ? true : entry.AwaitsOffsets;
         if (state.Phase != TransactionPhase.Ongoing)
         {
             TransactionState started = new(id, producer, state.Timeout)
@@ -135,6 +136,7 @@ public sealed partial class TransactionTable
         if (participant.Group is not null)
         {
             (entry.OffsetsFence, isAccepted) = entry.OffsetsFence.Check(call.Connection);
+            entry.AwaitsOffsets = !isAccepted;
         }
 
         return isAccepted ? Success(entry.State) : RepeatOnThisConnection;

@@ -52,6 +52,9 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
     /// <summary>Returns the state of a transactional ID, or null if it is unknown.</summary>
     public TransactionState? Find(string id) => _entries.GetValueOrDefault(id)?.State;
 
+    /// <summary>True between a producer's AddOffsetsToTxn and its TxnOffsetCommit. Null if this coordinator has seen neither.</summary>
+    public bool? AwaitsOffsets(string id) => _entries.GetValueOrDefault(id)?.AwaitsOffsets;
+
     /// <inheritdoc/>
     public bool TryApply(ReadOnlyMemory<byte> record, TimeSpan now)
     {
@@ -221,5 +224,7 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
         /// Rejects delayed TxnOffsetCommit requests. They need their own fence, because they use the connection to the group coordinator.
         /// </summary>
         public ConnectionFence OffsetsFence { get; set; }
+
+        public bool? AwaitsOffsets { get; set; }
     }
 }

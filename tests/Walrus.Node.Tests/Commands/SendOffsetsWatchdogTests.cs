@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Frontends.Kafka.Connections;
 using Walrus.Kafka;
 using Walrus.Testing;
@@ -6,39 +7,71 @@ namespace Walrus.Node.Tests.Commands;
 
 public sealed class SendOffsetsWatchdogTests
 {
+    private static readonly Peer Producer = new("app", "till", "librdkafka");
+
     private readonly ManualTime _time = new();
     private readonly SendOffsetsWatchdog _watchdog;
+    private bool _isStalled = true;
 
-    public SendOffsetsWatchdogTests() => _watchdog = new(_time);
+    public SendOffsetsWatchdogTests() => _watchdog = new(_ => () => _isStalled, _time, NullLogger.Instance);
 
     [Fact]
     public void Connection_ThatIsIdle_IsClosedOnlyAfterLibrdkafkaAddsOffsets()
     {
-        IsClosed("app", "librdkafka", ApiKey.Metadata).ShouldBeFalse();
-        IsClosed("app", "librdkafka", ApiKey.AddOffsetsToTxn, ApiKey.EndTxn).ShouldBeFalse();
-        IsClosed("app", "apache-kafka-java", ApiKey.AddOffsetsToTxn).ShouldBeFalse();
-        IsClosed("app", "librdkafka", ApiKey.AddOffsetsToTxn).ShouldBeTrue();
+        IsClosed(Producer, ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer, ApiKey.AddOffsetsToTxn, ApiKey.EndTxn).ShouldBeFalse();
+        IsClosed(Producer with { Software = "apache-kafka-java" }, ApiKey.AddOffsetsToTxn).ShouldBeFalse();
+        IsClosed(Producer, ApiKey.AddOffsetsToTxn, ApiKey.AddPartitionsToTxn).ShouldBeTrue();
+    }
+
+    [Fact]
+    public void Connection_OnceTheOffsetsHaveArrived_StaysOpen()
+    {
+        IsClosed(Producer, ApiKey.AddOffsetsToTxn).ShouldBeTrue();
+
+        _isStalled = false;
+
+        IsClosed(Producer, ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer, ApiKey.AddOffsetsToTxn).ShouldBeFalse();
     }
 
     [Fact]
     public void Connection_AfterAStall_IsClosedOnlyIfItMayBeTheStalledProducers()
     {
-        IsClosed("app", "librdkafka", ApiKey.AddOffsetsToTxn).ShouldBeTrue();
+        IsClosed(Producer, ApiKey.AddOffsetsToTxn).ShouldBeTrue();
 
-        IsClosed("app", "librdkafka", ApiKey.Metadata).ShouldBeTrue();
-        IsClosed("app", "librdkafka", ApiKey.Produce, ApiKey.Metadata).ShouldBeFalse();
-        IsClosed("other", "librdkafka", ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer, ApiKey.Produce, ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer with { Host = "other" }, ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer with { Id = "other" }, ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer with { Software = "confluent-kafka-go" }, ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer, ApiKey.Metadata).ShouldBeTrue();
         _time.Advance(SendOffsetsWatchdog.RepeatTime);
-        IsClosed("app", "librdkafka", ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer, ApiKey.Metadata).ShouldBeFalse();
     }
 
-    private bool IsClosed(string host, string software, params ApiKey[] requests)
+    [Fact]
+    public void Connection_AfterTheStalledTransactionHasEnded_StaysOpen()
+    {
+        IsClosed(Producer, ApiKey.AddOffsetsToTxn).ShouldBeTrue();
+        IsClosed(Producer, ApiKey.EndTxn).ShouldBeFalse();
+
+        IsClosed(Producer, ApiKey.Metadata).ShouldBeFalse();
+    }
+
+    private bool IsClosed(Peer peer, params ApiKey[] requests)
     {
         bool isClosed = false;
-        using SendOffsetsWatchdog.Connection connection = new(_watchdog, host, () => isClosed = true);
-        connection.Received(ApiKey.ApiVersions, new ApiVersionsRequest(software, "1"));
-        Array.ForEach(requests, key => connection.Received(key, request: null));
-        _time.Advance(SendOffsetsWatchdog.IdleMax);
+        using SendOffsetsWatchdog.Connection connection = new(_watchdog, peer.Host, () => isClosed = true);
+        connection.Received(ApiKey.ApiVersions, peer.Id, new ApiVersionsRequest(peer.Software, "1"));
+        Array.ForEach(requests, key => connection.Received(key, peer.Id, key switch
+        {
+            ApiKey.AddOffsetsToTxn => new AddOffsetsToTxnRequest("till-1", ProducerIdentity.None, "billing"),
+            ApiKey.EndTxn => new EndTxnRequest("till-1", ProducerIdentity.None, IsCommit: true),
+            _ => null,
+        }));
+        _time.Advance(SendOffsetsWatchdog.CheckInterval);
         return isClosed;
     }
+
+    private sealed record Peer(string Host, string Id, string Software);
 }

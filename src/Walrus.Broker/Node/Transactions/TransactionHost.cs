@@ -17,6 +17,9 @@ internal sealed class TransactionHost(CoordinatorDependencies context, Leadershi
     public TransactionState[] Unfinished =>
         [.. Serving.SelectMany(static coordinator => coordinator.Read(static (table, _) => table.Unfinished.ToArray()) ?? [])];
 
+    /// <inheritdoc cref="TransactionTable.AwaitsOffsets"/>
+    public bool? AwaitsOffsets(string id) => Find(id)?.Read((table, _) => Tuple.Create(table.AwaitsOffsets(id)))?.Item1;
+
     /// <summary>
     /// Runs a request on the local coordinator of a transactional ID. If the request must wait for transaction markers, it is retried once
     /// they are written, so clients need no backoff. With <paramref name="awaitsMarkers"/>, a successful request also waits for the markers

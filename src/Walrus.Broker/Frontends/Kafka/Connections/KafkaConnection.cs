@@ -151,7 +151,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             return false;
         }
 
-        watchdog.Received(header.Range.Key, fields);
+        watchdog.Received(header.Range.Key, header.ClientId, fields);
 
         // A Produce request keeps its reserved memory until it is acknowledged. Other requests release theirs now, because a JoinGroup may
         // wait for other members' requests, which need memory too.

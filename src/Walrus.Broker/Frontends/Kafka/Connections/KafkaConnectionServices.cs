@@ -9,6 +9,7 @@ namespace Walrus.Broker.Frontends.Kafka.Connections;
 internal sealed record KafkaConnectionServices(
     KafkaAuthorizer Requests,
     ControlledShutdown ControlledShutdown,
+    StalledOffsets StalledOffsets,
     ConnectionProbe Probe,
     TimeProvider Time,
     Func<ValueTask> WaitForCapacity,
@@ -18,7 +19,7 @@ internal sealed record KafkaConnectionServices(
 
     public UnsupportedRequests Unsupported { get; } = new(Log);
 
-    public SendOffsetsWatchdog Watchdog { get; } = new(Time);
+    public SendOffsetsWatchdog Watchdog { get; } = new(StalledOffsets.Watch, Time, Log);
 
     public KafkaThrottle Throttle { get; } = new(Requests, Requests.Flow.Quotas, Time);
 

@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Connections;
@@ -7,63 +7,124 @@ namespace Walrus.Broker.Frontends.Kafka.Connections;
 /// Releases librdkafka producers that hang in <c>send_offsets_to_transaction</c>. If Metadata no longer lists their cached group
 /// coordinator, they look for the new one only when a connection opens or closes. One instance serves a node. Thread-safe.
 /// </summary>
-internal sealed class SendOffsetsWatchdog(TimeProvider time)
+/// <param name="watch">Returns a check of whether the sender of the request is stalled.</param>
+/// <param name="time">Schedules the checks.</param>
+/// <param name="log">Gets a warning for each stalled producer.</param>
+internal sealed partial class SendOffsetsWatchdog(Func<AddOffsetsToTxnRequest, Func<bool>> watch, TimeProvider time, ILogger log)
 {
-    public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(3);
 
     /// <summary>The hang begins only when a silent coordinator leaves the broker list.</summary>
     public static readonly TimeSpan RepeatTime = TimeSpan.FromSeconds(30);
 
-    private const int HostsMax = 1_000;
+    private const int StallsMax = 1_000;
+    private const int IdCharsMax = 1_000;
 
-    private readonly ConcurrentDictionary<string, long> _stalledAt = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
+    private readonly List<Stall> _stalls = [];
 
-    private TimeProvider Time => time;
-
-    private bool HasStalled(string host) => _stalledAt.TryGetValue(host, out long at) && time.GetElapsedTime(at) < RepeatTime;
-
-    private void NoteStall(string host)
+    private ITimer WatchProducer(AddOffsetsToTxnRequest request, int client, string host, Action close)
     {
-        if (_stalledAt.Count >= HostsMax)
-        {
-            _stalledAt.Clear();
-        }
+        Func<bool> isStalled = watch(request);
+        return time.CreateTimer(_ => Check(), state: null, CheckInterval, CheckInterval);
 
-        _stalledAt[host] = time.GetTimestamp();
+        void Check()
+        {
+            if (isStalled())
+            {
+                LogStalled(log, request.TransactionalId, host, request.Group);
+                Add(new Stall(request.TransactionalId, client, time.GetTimestamp(), isStalled));
+                close();
+            }
+        }
     }
 
-    /// <summary>
-    /// Closes a connection that is idle after AddOffsetsToTxn. A producer that still hangs reconnects, but sends nothing that identifies
-    /// it. So for a while, its host's connections that are idle after their handshake are closed too.
-    /// </summary>
+    /// <summary>A producer that still hangs reconnects, but does not repeat its transactional ID.</summary>
+    private ITimer? WatchReconnect(int client, Action close)
+    {
+        return StallsOf(client) is [] ? null : time.CreateTimer(_ => Check(), state: null, CheckInterval, Timeout.InfiniteTimeSpan);
+
+        void Check()
+        {
+            if (StallsOf(client).Exists(static stall => stall.Persists()))
+            {
+                close();
+            }
+        }
+    }
+
+    private List<Stall> StallsOf(int client)
+    {
+        lock (_gate)
+        {
+            _ = _stalls.RemoveAll(stall => time.GetElapsedTime(stall.At) >= RepeatTime);
+            return _stalls.FindAll(stall => stall.Client == client);
+        }
+    }
+
+    private void Add(Stall stall)
+    {
+        lock (_gate)
+        {
+            if (_stalls.Count < StallsMax && stall.Id.Length <= IdCharsMax)
+            {
+                _stalls.Add(stall);
+            }
+        }
+    }
+
+    private void Remove(string id)
+    {
+        lock (_gate)
+        {
+            _ = _stalls.RemoveAll(stall => stall.Id == id);
+        }
+    }
+
+    [LoggerMessage(
+        1604,
+        LogLevel.Warning,
+        "The producer {TransactionalId} at {Client} may be waiting for a lost coordinator of group {Group}; "
+        + "its connection is closed, so that it finds the new one")]
+    private static partial void LogStalled(ILogger logger, string transactionalId, string client, string group);
+
+    private sealed record Stall(string Id, int Client, long At, Func<bool> Persists);
+
+    /// <summary>Follows the requests of one connection.</summary>
     internal sealed class Connection(SendOffsetsWatchdog node, string host, Action close) : IDisposable
     {
+        /// <summary>A hash of the host, the client ID and the client software. Null unless the client is librdkafka.</summary>
+        private int? _client;
         private ITimer? _timer;
-        private bool _isLibrdkafka;
-        private bool _isNew = true;
-        private volatile bool _hasAddedOffsets;
 
-        public void Received(ApiKey key, object? request)
+        public void Received(ApiKey key, string? clientId, object? request)
         {
-            _isLibrdkafka |= request is ApiVersionsRequest versions && ClientSoftware.IsLibrdkafka(versions.Software);
-            _isNew &= key is ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate or ApiKey.Metadata;
-            _hasAddedOffsets = key == ApiKey.AddOffsetsToTxn;
+            if (request is ApiVersionsRequest versions && ClientSoftware.IsLibrdkafka(versions.Software))
+            {
+                _client = HashCode.Combine(host, clientId, versions);
+            }
+
+            // A hanging producer still sends these requests.
+            if (_client is not { } client
+                || key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate or ApiKey.Metadata or ApiKey.AddPartitionsToTxn)
+            {
+                return;
+            }
+
+            if (request is EndTxnRequest end)
+            {
+                node.Remove(end.TransactionalId);
+            }
+
             _timer?.Dispose();
-            _timer = _isLibrdkafka && (_hasAddedOffsets || (_isNew && node.HasStalled(host)))
-                ? node.Time.CreateTimer(_ => Expire(), state: null, IdleMax, Timeout.InfiniteTimeSpan)
-                : null;
+            _timer = request switch
+            {
+                AddOffsetsToTxnRequest add => node.WatchProducer(add, client, host, close),
+                ApiVersionsRequest => node.WatchReconnect(client, close),
+                _ => null,
+            };
         }
 
         public void Dispose() => _timer?.Dispose();
-
-        private void Expire()
-        {
-            if (_hasAddedOffsets)
-            {
-                node.NoteStall(host);
-            }
-
-            close();
-        }
     }
 }
