@@ -1,3 +1,4 @@
+using System.Numerics;
 using Microsoft.Extensions.Logging;
 using Walrus.Cluster.Producers;
 
@@ -5,13 +6,22 @@ namespace Walrus.Cluster;
 
 internal sealed partial class ProducerLog(ILogger logger, NodeId node)
 {
+    private long _storeFailures;
+
     public void Opened(SegmentId segment, int producers, SegmentNumber from) => LogOpened(logger, node, segment, producers, from);
 
     public void Waiting(SegmentId segment, SegmentNumber from) => LogWaiting(logger, node, segment, from);
 
     public void BaseLost(SegmentId segment, SegmentNumber from) => LogBaseLost(logger, node, segment, from);
 
-    public void StoreFailed(string reason) => LogStoreFailed(logger, node, reason);
+    /// <summary>Throttled exponentially, because every retry hits the same error.</summary>
+    public void StoreFailed(string reason)
+    {
+        if (BitOperations.IsPow2(Interlocked.Increment(ref _storeFailures)))
+        {
+            LogStoreFailed(logger, node, reason);
+        }
+    }
 
     public void Died(SegmentId segment, Exception cause) => LogDied(logger, node, segment, cause);
 

@@ -58,7 +58,7 @@ internal sealed partial class ReadLog(Meter meter, ILoggerFactory loggers) : IDi
     [LoggerMessage(
         2100,
         LogLevel.Error,
-        "The local replica of segment {Segment} cannot be read from offset {From}; readers are served from another node: "
+        "The local replica of segment {Segment} cannot be read from offset {From}; readers use another replica, if there is one: "
             + "{Reason} ({Count} such reads)")]
     private static partial void LogUnreadable(ILogger logger, SegmentId segment, Offset from, string reason, long count);
 

@@ -158,7 +158,7 @@ public sealed class SealOperationTests
     }
 
     /// <summary>What is logged for operators.</summary>
-    private sealed class Lines : ILogger
+    internal sealed class Lines : ILogger
     {
         private readonly Lock _gate = new();
 
