@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using Walrus.Broker.Tests.Tiering;
 using Walrus.Client;
 using Walrus.Testing;
 using Walrus.Testing.Network;
@@ -48,6 +49,26 @@ public sealed class MemoryBudgetTests
 
         await FillAsync(node, partitions: 64, count: 12_800, bytes: 10_000);
         await ConsumeAsync(node, consumers: 16, partitions: 64, count: 12_800);
+
+        node.Log.ShouldNotContain(nameof(OutOfMemoryException));
+    }
+
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task TieredBacklog_LargerThanTheHeap_IsReadWithTheDefaultCache()
+    {
+        using TempDirectory data = new();
+        await using NodeProcess node = await NodeProcess.StartAsync(new NodeSettings(data.File("node"))
+        {
+            Flags = ["--tier", data.File("tier")],
+            Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{192 << 20:X}" },
+        });
+        await using WalrusClient client = node.Connect();
+        await FillAsync(node, partitions: 1, count: 20_000, bytes: 10_000);
+        await client.ConfigureAsync(Topic, Tiered.Patch("remote.storage.enable=true", "segment.ms=1", "local.retention.bytes=0"));
+        await Wait.UntilAsync(async () => (await client.DescribeAsync(Topic)).Partitions[0].Segments[0].Replicas.Count == 0);
+
+        await ConsumeAsync(node, consumers: 1, partitions: 1, count: 20_000);
 
         node.Log.ShouldNotContain(nameof(OutOfMemoryException));
     }

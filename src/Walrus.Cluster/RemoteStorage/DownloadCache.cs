@@ -27,9 +27,12 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
     /// <summary>The memory that finished and running downloads have reserved.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>Called when a download throws, for example because the heap is full. Its readers get a failed download.</summary>
+    public Action<Exception>? Failed { get; init; }
+
     /// <summary>
     /// Waits for a key's download and passes the result to <paramref name="use"/>. The result cannot be evicted during that call. The
-    /// callback's Boolean argument is true if the download had already finished. <paramref name="download"/> must not throw.
+    /// callback's Boolean argument is true if the download had already finished.
     /// </summary>
     public async ValueTask<T> UseAsync<T>(
         TKey key, long bytes, Func<Task<Download>> download, Func<Download, bool, T> use, CancellationToken cancellationToken)
@@ -145,9 +148,31 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
         (entry.Finished?.Value as IDisposable)?.Dispose();
     }
 
+    private void EvictIdle()
+    {
+        lock (_gate)
+        {
+            while (_idle.First is { } oldest)
+            {
+                Evict(oldest.Value);
+            }
+        }
+    }
+
     private async Task RunAsync(Entry entry)
     {
-        Download result = await entry.Download();
+        Download result;
+        try
+        {
+            result = await entry.Download();
+        }
+        catch (Exception failure)
+        {
+            EvictIdle(); // Otherwise a cache that has filled the heap would fail every retry.
+            result = new Download(null, $"a download from the object store failed: {failure.Message}");
+            Failed?.Invoke(failure);
+        }
+
         lock (_gate)
         {
             long kept = result.Problem is null ? entry.Bytes : EntryBytes;

@@ -16,7 +16,9 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
 
     private static readonly TimeSpan DownloadTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly DownloadCache<(SegmentKey Key, int Chunk)> _cache = new(options.CacheBytes, options.Interval, time);
+    private readonly DownloadCache<(SegmentKey Key, int Chunk)> _cache =
+        new(options.CacheBytes, options.Interval, time) { Failed = log.DownloadFailed };
+
     private readonly ConcurrentDictionary<(Source Source, long Position), string> _damaged = new();
     private readonly CancellationTokenSource _stop = new();
 
@@ -181,7 +183,7 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
         }
         catch (Exception failure)
         {
-            // Report every exception as a failed download. Otherwise the readers would wait for this download forever.
+            // A store can throw any exception. Its failure must not empty the cache.
             problem = failure is ObjectStoreException ? failure.Message : $"cannot read {NameOf(source)}: {failure.Message}";
         }
 

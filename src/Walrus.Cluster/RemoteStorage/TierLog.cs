@@ -73,6 +73,12 @@ internal sealed partial class TierLog : IDisposable
 
     public void Damaged(string problem) => LogDamaged(_log, problem);
 
+    public void DownloadFailed(Exception failure)
+    {
+        CountError("download");
+        LogDownloadFailed(_log, failure);
+    }
+
     public void Died(Exception defect) => LogDied(_log, defect);
 
     public void Dispose() => Meter.Dispose();
@@ -88,4 +94,7 @@ internal sealed partial class TierLog : IDisposable
 
     [LoggerMessage(2803, LogLevel.Critical, "Tiered storage stopped because of an unexpected exception")]
     private static partial void LogDied(ILogger logger, Exception exception);
+
+    [LoggerMessage(2804, LogLevel.Error, "Tiered storage: a download failed. If the node is out of memory, lower --tier-cache-bytes")]
+    private static partial void LogDownloadFailed(ILogger logger, Exception exception);
 }

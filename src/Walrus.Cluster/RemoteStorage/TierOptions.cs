@@ -15,8 +15,8 @@ public sealed record TierOptions(IObjectStore Store, Func<Guid> NewId)
     /// </summary>
     public bool IsPrivate { get; init; }
 
-    /// <summary>The memory for downloaded chunks and indexes.</summary>
-    public long CacheBytes { get; init; } = CacheBytesDefault;
+    /// <summary>The heap memory for downloaded chunks and indexes. By default, it is at most an eighth of the heap limit.</summary>
+    public long CacheBytes { get; init; } = Math.Min(CacheBytesDefault, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8);
 
     public long UploadBytesPerSecond { get; init; } = UploadBytesPerSecondDefault;
 

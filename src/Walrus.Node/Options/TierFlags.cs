@@ -10,6 +10,9 @@ namespace Walrus.Node.Options;
 /// <summary>The flags of tiered storage.</summary>
 internal sealed class TierFlags
 {
+    private const long CacheBytesMin = 8 << 20;
+    private const long CacheBytesMax = 1L << 40;
+
     private readonly Option<string?> _location = Flags.Flag<string?>(
         "--tier",
         "URL",
@@ -25,8 +28,9 @@ internal sealed class TierFlags
         "--tier-credentials", "FILE|default", "File with the access keys for --tier, or 'default' for the environment's credentials.", null,
         "a path or default", Flags.TryNotEmpty);
 
-    private readonly Option<long> _cacheBytes = Flags.Number(
-        "--tier-cache-bytes", "BYTES", "Size of the in-memory read cache for --tier.", TierOptions.CacheBytesDefault, 8 << 20, 1L << 40);
+    private readonly Option<long?> _cacheBytes = Flags.Flag<long?>(
+        "--tier-cache-bytes", "BYTES", "Size of the in-memory read cache for --tier (default: an eighth of the heap limit, up to 256 MiB).",
+        null, $"a whole number from {CacheBytesMin} to {CacheBytesMax}", TryCacheBytes);
 
     private readonly Option<long> _uploadRate = Flags.Number(
         "--tier-upload-rate", "BYTES", "Limit of this node's uploads to --tier, in bytes per second.",
@@ -56,18 +60,20 @@ internal sealed class TierFlags
         try
         {
             IObjectStore store = settings.Open(static s3 => new S3ObjectStore(s3), static azure => new AzureObjectStore(azure));
-            return new OptionsOutcome.Run(options with
-            {
-                Tier = new TierOptions(store, Guid.NewGuid)
-                {
-                    CacheBytes = parsed.GetValue(_cacheBytes),
-                    UploadBytesPerSecond = parsed.GetValue(_uploadRate),
-                },
-            });
+            TierOptions tier = new(store, Guid.NewGuid) { UploadBytesPerSecond = parsed.GetValue(_uploadRate) };
+            tier = tier with { CacheBytes = parsed.GetValue(_cacheBytes) ?? tier.CacheBytes };
+            return new OptionsOutcome.Run(options with { Tier = tier });
         }
         catch (ObjectStoreException invalid)
         {
             return new OptionsOutcome.UsageError($"--tier: {invalid.Message.TrimEnd('.')}.");
         }
+    }
+
+    private static bool TryCacheBytes(string text, out long? bytes)
+    {
+        bool isValid = FlagParsers.TryNumber(text, CacheBytesMin, CacheBytesMax, out long parsed);
+        bytes = parsed;
+        return isValid;
     }
 }

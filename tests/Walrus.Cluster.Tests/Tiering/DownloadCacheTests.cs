@@ -65,6 +65,20 @@ public sealed class DownloadCacheTests
     }
 
     [Fact]
+    public async Task Download_ThatThrows_FailsItsReaderAndFreesMemoryForTheRetry()
+    {
+        Task<Download> good = Task.FromResult(new Download("value"));
+        await ReadAsync(1, Item, good).Soon();
+
+        Download failed = await ReadAsync(2, Item, Task.FromException<Download>(new InsufficientMemoryException("no memory"))).Soon();
+
+        failed.Problem.ShouldNotBeNull().ShouldContain("no memory");
+        _cache.Bytes.ShouldBeLessThan(Item);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        (await ReadAsync(2, Item, good).Soon()).Value.ShouldBe("value");
+    }
+
+    [Fact]
     public void Prefetch_OfManyItems_TakesAtMostHalfOfTheCache()
     {
         for (int key = 0; key < 10; key++)
