@@ -22,6 +22,9 @@ internal static class ChangingLeaders
     private static readonly TimeSpan DownFor = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan GapMax = TimeSpan.FromSeconds(3);
 
+    /// <summary>librdkafka's default <c>reconnect.backoff.max.ms</c>. A client can avoid a restarted node for this long.</summary>
+    private static readonly TimeSpan ReconnectBackoffMax = TimeSpan.FromSeconds(10);
+
     public static Task MeasureAsync(BenchOptions options) => options.What switch
     {
         Rollovers => RollOverAsync(options),
@@ -70,6 +73,7 @@ internal static class ChangingLeaders
         {
             await cluster.Nodes.StopAsync(node);
             await cluster.ComeBackAsync(node, DownFor);
+            await Task.Delay(ReconnectBackoffMax);
         }
 
         TrafficFigures[] figures = await cluster.FinishAsync($"{options.Runs} rolling restarts");
