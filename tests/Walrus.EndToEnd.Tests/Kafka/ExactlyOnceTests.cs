@@ -45,7 +45,9 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
             int count = await inputs;
             foreach (string library in Libraries)
             {
-                Read(servers, library, count).Order().ShouldBe(Enumerable.Range(0, count), library);
+                List<int> outputs = Read(servers, library, count);
+                output.WriteLine($"{library}: {outputs.Count} outputs, {outputs.Distinct().Count()} distinct, for {count} inputs");
+                outputs.Order().ShouldBe(Enumerable.Range(0, count), library);
             }
 
             output.WriteLine($"{count} inputs, {faults} faults, {string.Join(", ", Libraries)}");

@@ -132,7 +132,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
                     [new(query.Group, error,
                         error == KafkaError.None ? Positions(query, table.PositionsOf(query.Group), unstable, state) : [])]);
             },
-            _ => new OffsetFetchResponse([CoordinatorErrors.Unavailable(query)]),
+            _ => new OffsetFetchResponse([CoordinatorErrors.Unavailable(query, requiresStable)]),
             stopWaiting);
         return ((OffsetFetchResponse)response).Groups[0];
     }
@@ -160,7 +160,7 @@ internal sealed class GroupOffsetsHandler(KafkaContext context, GroupHost groups
         ];
 
         CommittedPosition Of(PositionKey key) =>
-            unstable.Contains(key) ? new(key.Partition, -1, -1, "") { Error = KafkaError.UnstableOffsetCommit }
+            unstable.Contains(key) ? CoordinatorErrors.Unstable(key.Partition)
             : known.TryGetValue(key, out GroupPosition position)
             ? new(key.Partition, position.Offset, position.LeaderEpoch, position.Metadata)
             : new(key.Partition, -1, -1, "");

@@ -6,6 +6,9 @@ namespace Walrus.Broker.Frontends.Kafka.Relaying;
 /// <summary>Responses to group and transaction requests that no coordinator could serve.</summary>
 internal static class CoordinatorErrors
 {
+    /// <summary>librdkafka's <c>RD_KAFKA_OFFSET_STORED</c>, which means "request the committed offset".</summary>
+    private const long StoredOffset = -1000;
+
     /// <summary>The response that reports <paramref name="error"/> for every item of the request.</summary>
     public static IKafkaResponse Reject(object request, KafkaError error) => request switch
     {
@@ -20,7 +23,7 @@ internal static class CoordinatorErrors
         LeaveGroupRequest => new LeaveGroupResponse(error, []),
         OffsetCommitRequest commit => new OffsetCommitResponse(Errors(commit.Topics, error)),
         OffsetDeleteRequest => new OffsetDeleteResponse(error, []),
-        OffsetFetchRequest fetch => new OffsetFetchResponse([.. fetch.Groups.Select(Unavailable)]),
+        OffsetFetchRequest fetch => new OffsetFetchResponse([.. fetch.Groups.Select(query => Unavailable(query, fetch.RequiresStable))]),
         DescribeGroupsRequest describe => new DescribeGroupsResponse(
             [.. describe.Groups.Select(group => new DescribedGroup(error, group, "", "", "", [], MetadataResponse.RightsNotRequested))]),
         DeleteGroupsRequest delete => new DeleteGroupsResponse([.. delete.Groups.Select(group => new DeletedGroup(group, error))]),
@@ -57,11 +60,27 @@ internal static class CoordinatorErrors
     /// The OffsetFetch result for a group whose coordinator is unavailable. The error is always COORDINATOR_LOAD_IN_PROGRESS, because after
     /// NOT_COORDINATOR librdkafka does not retry and leaves the partitions unread. This node forwards the retry to the coordinator.
     /// </summary>
-    public static GroupPositions Unavailable(GroupPositionsQuery query) => new(
-        query.Group,
-        KafkaError.CoordinatorLoading,
-        [.. (query.Topics ?? []).Select(static topic => new TopicItems<CommittedPosition>(
-            topic.Topic, [.. topic.Partitions.Select(static partition => new CommittedPosition(partition, -1, -1, ""))]))]);
+    /// <remarks>
+    /// Each partition has an error too, because Sarama ignores the group's. If librdkafka's assignment has changed since the request, it
+    /// asks again only for unstable partitions.
+    /// </remarks>
+    public static GroupPositions Unavailable(GroupPositionsQuery query, bool requiresStable)
+    {
+        return new GroupPositions(
+            query.Group,
+            KafkaError.CoordinatorLoading,
+            [.. (query.Topics ?? []).Select(topic => new TopicItems<CommittedPosition>(topic.Topic, [.. topic.Partitions.Select(Of)]))]);
+
+        CommittedPosition Of(int partition) =>
+            requiresStable ? Unstable(partition) : new(partition, -1, -1, "") { Error = KafkaError.CoordinatorLoading };
+    }
+
+    /// <summary>
+    /// The OffsetFetch result for a partition without a stable offset. If librdkafka's assignment has changed since the request, it uses
+    /// the offset despite the error. Kafka's -1 would make it apply <c>auto.offset.reset</c>.
+    /// </summary>
+    public static CommittedPosition Unstable(int partition) =>
+        new(partition, StoredOffset, -1, "") { Error = KafkaError.UnstableOffsetCommit };
 
     private static TopicItems<PartitionError>[] Errors(IEnumerable<TopicItems<CommittedPosition>> topics, KafkaError error) =>
     [
