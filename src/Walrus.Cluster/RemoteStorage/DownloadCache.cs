@@ -24,6 +24,9 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
     private readonly LinkedList<Entry> _idle = [];
     private long _idleBytes;
 
+    /// <summary>The size of the prefetched entries that no reader has requested yet.</summary>
+    private long _unreadBytes;
+
     /// <summary>The memory that finished and running downloads have reserved.</summary>
     public long Bytes { get; private set; }
 
@@ -41,6 +44,7 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
         lock (_gate)
         {
             entry = Find(key) ?? Add(key, bytes, download);
+            SetUnread(entry, 0);
             entry.Readers++;
             Update(entry);
         }
@@ -65,24 +69,37 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
     /// the capacity remains available for regular reads. The caller must not use a disposable value, because the cache can evict and
     /// dispose it at any time.
     /// </summary>
+    /// <remarks>
+    /// Unread entries take at most a quarter of the capacity. Otherwise the prefetches of many partitions would evict each other.
+    /// </remarks>
     public object? Prefetch(TKey key, long bytes, Func<Task<Download>> download)
     {
         lock (_gate)
         {
             if (Find(key) is { } known)
             {
+                if (known.Node.List == _idle)
+                {
+                    _idle.Remove(known.Node);
+                    _idle.AddLast(known.Node);
+                }
+
                 return known.Finished?.Value;
             }
 
-            if (_waiting.Count == 0 && Bytes - _idleBytes + Math.Max(bytes, EntryBytes) <= capacity / 2)
+            bytes = Math.Max(bytes, EntryBytes);
+            if (_waiting.Count == 0 && Bytes - _idleBytes + bytes <= capacity / 2 && _unreadBytes + bytes <= capacity / 4)
             {
-                _ = Add(key, bytes, download);
+                SetUnread(Add(key, bytes, download), bytes);
                 Admit();
             }
 
             return null;
         }
     }
+
+    private void SetUnread(Entry entry, long bytes) =>
+        (_unreadBytes, entry.UnreadBytes) = (_unreadBytes - entry.UnreadBytes + bytes, bytes);
 
     private Entry? Find(TKey key)
     {
@@ -142,6 +159,7 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
 
     private void Evict(Entry entry)
     {
+        SetUnread(entry, 0);
         _idle.Remove(entry.Node);
         _ = _entries.Remove(entry.Key);
         (Bytes, _idleBytes) = (Bytes - entry.Bytes, _idleBytes - entry.Bytes);
@@ -196,6 +214,8 @@ internal sealed class DownloadCache<TKey>(long capacity, TimeSpan failureLifetim
         public TaskCompletionSource<Download> Result { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public long Bytes { get; set; }
+
+        public long UnreadBytes { get; set; }
 
         public int Readers { get; set; }
 

@@ -79,27 +79,46 @@ public sealed class DownloadCacheTests
     }
 
     [Fact]
-    public void Prefetch_OfManyItems_TakesAtMostHalfOfTheCache()
+    public void Prefetch_OfManyItems_TakesAtMostAQuarterOfTheCache()
     {
         for (int key = 0; key < 10; key++)
         {
             _ = _cache.Prefetch(key, Item, static () => new TaskCompletionSource<Download>().Task);
         }
 
-        _cache.Bytes.ShouldBe(4 * Item);
+        _cache.Bytes.ShouldBe(2 * Item);
+    }
+
+    [Fact]
+    public async Task Prefetch_ForMorePartitionsThanFit_DownloadsEachChunkOnce()
+    {
+        const int Partitions = 3;
+        const int Chunks = 10;
+        Task<Download> chunk = Task.FromResult(new Download("chunk"));
+        IEnumerable<int> reads = from number in Enumerable.Range(0, Chunks)
+                                 from piece in Enumerable.Range(0, 4)
+                                 from partition in Enumerable.Range(0, Partitions)
+                                 select (partition * Chunks) + number;
+        foreach (int key in reads)
+        {
+            await ReadAsync(key, Item, chunk).Soon();
+            for (int next = key + 1; next <= key + 3 && next % Chunks != 0; next++)
+            {
+                _ = _cache.Prefetch(next, Item, Counting(chunk));
+            }
+        }
+
+        _downloads.ShouldBe(Partitions * Chunks);
     }
 
     private Task<Download> ReadAsync(int key, long bytes, Task<Download> result, CancellationToken cancellationToken = default) =>
-        _cache.UseAsync(
-        key,
-        bytes,
-        () =>
-        {
-            Interlocked.Increment(ref _downloads);
-            return result;
-        },
-        static (item, _) => item,
-        cancellationToken).AsTask();
+        _cache.UseAsync(key, bytes, Counting(result), static (item, _) => item, cancellationToken).AsTask();
+
+    private Func<Task<Download>> Counting(Task<Download> result) => () =>
+    {
+        Interlocked.Increment(ref _downloads);
+        return result;
+    };
 
     private sealed class Counted(Action disposed) : MemoryStream
     {
