@@ -12,9 +12,13 @@ namespace Walrus.Cli.Records;
 internal sealed class TopicReader(CommandSession session, string topic, IReadOnlyList<int>? partitions, bool follows)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan UnavailablePollInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryFor = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<int, long> _next = [];
+
+    /// <summary>The partitions whose end offset the broker could not determine in the last round.</summary>
+    private HashSet<int> _unavailable = [];
     private TopicId _id;
     private bool _hasTransactions;
 
@@ -51,7 +55,12 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
                 yield break;
             }
 
-            await Task.Delay(PollInterval, session.Time, cancellationToken);
+            if (_unavailable.Count > 0)
+            {
+                ((IGroupRequests)session.Client).TryAnotherServer(); // This node may be cut off from the cluster.
+            }
+
+            await Task.Delay(_unavailable.Count > 0 ? UnavailablePollInterval : PollInterval, session.Time, cancellationToken);
             ends = await RetryAsync(() => RefreshAsync(cancellationToken), cancellationToken);
         }
     }
@@ -67,6 +76,7 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
 
         _hasTransactions = state.HasTransactions;
         Dictionary<int, long> ends = [];
+        HashSet<int> unavailable = [];
         foreach (var partition in state.Partitions.Where(partition => partitions?.Contains(partition.Partition) != false))
         {
             var next = _next.GetValueOrDefault(partition.Partition);
@@ -77,9 +87,22 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
             }
 
             _next[partition.Partition] = Math.Max(next, partition.StartOffset);
-            ends[partition.Partition] = partition.ReadableEnd ?? 0;
+            if (partition.ReadableEnd is { } end)
+            {
+                ends[partition.Partition] = end;
+            }
+            else
+            {
+                unavailable.Add(partition.Partition);
+            }
         }
 
+        foreach (var partition in unavailable.Except(_unavailable))
+        {
+            session.Note($"partition {partition} of topic {topic} has no reachable leader; retrying");
+        }
+
+        _unavailable = unavailable;
         return ends;
     }
 

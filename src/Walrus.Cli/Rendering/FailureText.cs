@@ -38,10 +38,10 @@ internal static class FailureText
         } => Describe(last, address),
         RequestTimeoutException { IsOutcomeUnknown: false, InnerException: ConnectionFailedException failed } => Describe(failed, address),
         RequestTimeoutException { IsOutcomeUnknown: true } => (ExitCode.NoConnection,
-            $"{address} did not respond in time, so the request may or may not have taken effect: "
+            $"{address.OneOf} did not respond in time, so the request may or may not have taken effect: "
                 + $"check with `state` or `tail` before you retry, or wait longer with --timeout"),
         RequestTimeoutException => (ExitCode.NoConnection,
-            $"{address} did not respond in time: raise --timeout, or check --addr"),
+            $"{address.OneOf} did not respond in time: raise --timeout, or check --addr"),
         ProtocolViolationException => (ExitCode.NoConnection,
             $"the server at {address} does not speak Walrus's client protocol: set --addr to the broker's client port (default: 8080), not "
                 + $"its Raft or HTTP port"),
