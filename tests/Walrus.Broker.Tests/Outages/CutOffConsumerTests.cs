@@ -3,9 +3,9 @@ using Walrus.Testing;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 
-namespace Walrus.Broker.Tests;
+namespace Walrus.Broker.Tests.Outages;
 
-public sealed class CutOffNodeTests
+public sealed class CutOffConsumerTests
 {
     [Fact]
     [Trait("Run", "long")]
