@@ -25,7 +25,9 @@ public sealed class ProduceTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         int leader = (await cluster.CreateKafkaTopicAsync(Topic, partitions: 1, replicas: 1))[0];
-        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[cluster.Running.First(node => node != leader)].Client);
+        int forwarder = cluster.Running.First(node => node != leader);
+        await using WalrusClient client = cluster[forwarder].Connect();
+        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[forwarder].Client);
         for (int sequence = 0; sequence < storedBefore; sequence++)
         {
             (await line.ProduceAsync(Topic, 0, Producer, sequence)).Number("error").ShouldBe(0);
@@ -35,11 +37,15 @@ public sealed class ProduceTests
         JsonNode failed = await line.ProduceAsync(Topic, 0, Producer, storedBefore);
         await cluster.RestartAsync(leader);
         await cluster.StrongAsync();
+
+        // After an outage of 3 s, every batch is rejected at once until the partition has a new segment.
+        await Wait.UntilAsync(async () => (await client.StateAsync(Topic)).Partitions[0] is { CurrentSegment: > 1, EndOffset: not null });
         JsonNode behind = await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1);
 
         ((ErrorCode)failed.Number("error")).ShouldBeOneOf(ErrorCode.NotLeaderForPartition, ErrorCode.RequestTimedOut);
         behind.Number("error").ShouldBe((long)ErrorCode.NotEnoughReplicas);
-        (await line.ProduceAsync(Topic, 0, Producer, storedBefore)).Number("base").ShouldBe(storedBefore);
+        JsonNode retried = await line.ProduceAsync(Topic, 0, Producer, storedBefore);
+        retried.Number("base").ShouldBe(storedBefore, $"{retried}");
         (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("base").ShouldBe(storedBefore + 1);
     }
 
