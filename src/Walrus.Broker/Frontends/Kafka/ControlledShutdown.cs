@@ -20,15 +20,22 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
     /// <summary>The interval between repeated leadership transfers. Each transfer starts new segments.</summary>
     private static readonly TimeSpan HandOverPause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The open connections. The value is true if a group member uses the connection to reach its coordinator.</summary>
-    private readonly ConcurrentDictionary<ClientSession, bool> _connections = new();
+    /// <summary>
+    /// How long a redirected member may still use its connection. kafkajs drops NOT_COORDINATOR if its fetchers are restarting for the
+    /// leader change, and needs the error again for its next heartbeat.
+    /// </summary>
+    private static readonly TimeSpan RedirectLinger = TimeSpan.FromSeconds(1);
+
+    /// <summary>The open connections. <c>IsMember</c> is true if a group member uses the connection to reach its coordinator.</summary>
+    private readonly ConcurrentDictionary<ClientSession, (bool IsMember, long? RedirectedAt)> _connections = new();
     private volatile bool _hasBegun;
 
     private bool HasOthers => view.State.Nodes.Keys.Any(node => node != view.Own.Node && view.IsLive(node));
 
-    private bool HasMembers => _connections.Values.Contains(true);
+    private bool HasMembers =>
+        _connections.Values.Any(use => use.IsMember || (use.RedirectedAt is { } at && time.GetElapsedTime(at) < RedirectLinger));
 
-    public void Opened(ClientSession session) => _connections[session] = false;
+    public void Opened(ClientSession session) => _connections[session] = default;
 
     public void Closed(ClientSession session) => _connections.TryRemove(session, out _);
 
@@ -51,9 +58,9 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
     {
         if (key is ApiKey.SyncGroup or ApiKey.Heartbeat or ApiKey.LeaveGroup)
         {
-            _connections[session] = key != ApiKey.LeaveGroup
-                && response is not (HeartbeatResponse { Error: KafkaError.NotCoordinator }
-                    or SyncGroupResponse { Error: KafkaError.NotCoordinator });
+            bool isRedirected = response is HeartbeatResponse { Error: KafkaError.NotCoordinator }
+                or SyncGroupResponse { Error: KafkaError.NotCoordinator };
+            _connections[session] = isRedirected ? (false, time.GetTimestamp()) : (key != ApiKey.LeaveGroup, null);
         }
     }
 
