@@ -38,8 +38,8 @@ public sealed class ProduceTests
         await cluster.RestartAsync(leader);
         await cluster.StrongAsync();
 
-        // After an outage of 3 s, every batch is rejected at once until the partition has a new segment.
-        await Wait.UntilAsync(async () => (await client.StateAsync(Topic)).Partitions[0] is { CurrentSegment: > 1, EndOffset: not null });
+        // After an outage of 3 s, every batch is rejected at once until the partition has a leader again.
+        await Wait.UntilAsync(async () => (await client.StateAsync(Topic)).Partitions[0].EndOffset is not null);
         JsonNode behind = await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1);
 
         ((ErrorCode)failed.Number("error")).ShouldBeOneOf(ErrorCode.NotLeaderForPartition, ErrorCode.RequestTimedOut);
