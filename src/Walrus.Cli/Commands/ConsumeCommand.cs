@@ -207,7 +207,7 @@ internal sealed class ConsumeCommand
             {
                 return await delivery.AckAsync(cancellationToken);
             }
-            catch (WalrusException failure) when (failure.IsTransient)
+            catch (WalrusException failure) when (failure.IsTransient || failure is OutcomeUnknownException) // ACK is idempotent.
             {
                 if (session.Time.GetElapsedTime(began) >= visibility)
                 {

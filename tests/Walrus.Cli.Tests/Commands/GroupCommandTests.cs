@@ -62,6 +62,27 @@ public sealed class GroupCommandTests
     }
 
     [Fact]
+    public async Task Consume_WhoseAckHasAnUnknownOutcome_RetriesItAtTheNextAddress()
+    {
+        List<string> requests = [];
+        await using var cutOff = new FakeBroker
+        {
+            Unsupported = ["DESCRIBE-GROUP"],
+            Answers = static request => request.StartsWith("RECEIVE", StringComparison.Ordinal)
+                ? "OK 1\n0 5 1 0.5.1.9 1\na\n"
+                : "ERR outcome unknown: the request did not finish in time",
+        };
+        await using var healthy = new FakeBroker { Answers = request => $"OK {Remember(requests, request)}" };
+        using var harness = new CliHarness { Time = new ShortPauses() };
+
+        var result = await harness.RunAsync(
+            "consume", "logs", "-g", "billing", "--ack", "--count", "1", "--addr", $"{cutOff.Address},{healthy.Address}");
+
+        (result.Code, result.Out, result.Error).ShouldBe((0, "a\n", string.Empty));
+        requests.ShouldBe(["ACK logs billing 0.5.1.9"]);
+    }
+
+    [Fact]
     public async Task GroupsDescribe_Text_ShowsEachPartition()
     {
         await using var broker = new FakeBroker { Answers = request => request == "GROUP logs billing" ? Billing : null };
