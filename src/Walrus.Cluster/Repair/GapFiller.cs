@@ -83,13 +83,18 @@ internal sealed class GapFiller(
 
             return null;
         });
-        if (retryReason is not null)
+        if (retryReason is not null && IsKnownToExist(gap.Segment))
         {
             _log.GapStays(gap, retryReason);
         }
 
         return retryReason is null;
     }
+
+    /// <summary>Until a starting node has applied its own registration, its metadata can list segments that are long deleted.</summary>
+    private bool IsKnownToExist(SegmentId segment) =>
+        view.State.FindNode(view.Own.Node)?.CurrentIncarnation == view.Own
+        && view.State.FindPartition(segment.Partition)?.Find(segment.Number) is not null;
 
     /// <summary>
     /// Replaces a corrupt replica with a new copy from another node. Returns false if that fails, for example because no node can serve the
