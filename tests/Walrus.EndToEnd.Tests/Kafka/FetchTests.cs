@@ -80,13 +80,18 @@ public sealed class FetchTests
     [InlineData("apache-kafka-java", ErrorCode.NoError)]
     public async Task EndOfAnEpoch_WithEntriesBehindIt_IsRejectedOnceForLibrdkafkaOnly(string software, ErrorCode firstError)
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { SegmentEntries = 1 });
+        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { SegmentEntries = Plenty });
         await cluster.CreateKafkaTopicAsync(Topic, partitions: 6, replicas: 1);
-        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
-        await line.SendAsync("ApiVersions", 3, new JsonObject { ["software"] = software, ["version"] = "1" });
-        await line.ReceiveAsync();
-        await line.ProduceAsync(Topic, 0);
-        await cluster[1].FindLogAsync(logged => logged.Contains("rolled over at offset 1 ", StringComparison.Ordinal));
+        using (KafkaLine producer = await KafkaLine.ConnectAsync(cluster[1].Client))
+        {
+            await producer.ProduceAsync(Topic, 0);
+        }
+
+        // A failover ends the epoch, so the consumer needs its exact end offset.
+        await cluster.KillAsync(1);
+        await cluster.RestartAsync(1);
+        using KafkaLine line = await ConnectAsync(cluster, software);
+        await Wait.UntilAsync(async () => (await line.FindEpochEndAsync(Topic, 0, epoch: 1, currentEpoch: -1)).Number("end") == 1);
         JsonNode withNothingBehind = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 0);
         await line.ProduceAsync(Topic, 0);
 
@@ -96,5 +101,33 @@ public sealed class FetchTests
 
         first.Number("error").ShouldBe((long)firstError);
         new[] { withNothingBehind, ofATool, second }.ShouldAllBe(answer => answer.Number("error") == 0 && answer.Number("end") == 1);
+    }
+
+    [Theory]
+    [InlineData("librdkafka", long.MaxValue, long.MaxValue)]
+    [InlineData("apache-kafka-java", 1, 2)]
+    public async Task EndOfAnEpoch_WithoutAFailover_CannotRewindLibrdkafka(string software, long firstEnd, long laterEnd)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { SegmentEntries = 1 });
+        await cluster.CreateKafkaTopicAsync(Topic, partitions: 6, replicas: 1);
+        using KafkaLine line = await ConnectAsync(cluster, software);
+        foreach (int end in (int[])[1, 2])
+        {
+            await line.ProduceAsync(Topic, 0);
+            await cluster[1].FindLogAsync(logged => logged.Contains($"rolled over at offset {end} ", StringComparison.Ordinal));
+        }
+
+        (await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 2)).Number("end").ShouldBe(firstEnd);
+        (await line.FindEpochEndAsync(Topic, 0, epoch: 1, currentEpoch: 2)).Number("end").ShouldBe(laterEnd);
+        (await line.FindEpochEndAsync(Topic, 0, epoch: 2, currentEpoch: 2)).Number("end").ShouldBe(laterEnd);
+        (await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: -1)).Number("end").ShouldBe(1, "A tool gets the exact offset.");
+    }
+
+    private static async Task<KafkaLine> ConnectAsync(TestCluster cluster, string software)
+    {
+        KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
+        await line.SendAsync("ApiVersions", 3, new JsonObject { ["software"] = software, ["version"] = "1" });
+        await line.ReceiveAsync();
+        return line;
     }
 }

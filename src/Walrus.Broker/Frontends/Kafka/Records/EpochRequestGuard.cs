@@ -6,7 +6,7 @@ namespace Walrus.Broker.Frontends.Kafka.Records;
 /// Works around a race in librdkafka, for one connection. A Fetch in flight can deliver records of the next epoch before the response to
 /// OffsetForLeaderEpoch arrives. librdkafka then assumes a truncation and reads those records again. To prevent that, the first
 /// OffsetForLeaderEpoch request is rejected. librdkafka starts no Fetch until its retry succeeds, so the retry uses its real position.
-/// Thread-safe.
+/// Needed only for an epoch that may be truncated. Thread-safe.
 /// </summary>
 internal sealed class EpochRequestGuard
 {

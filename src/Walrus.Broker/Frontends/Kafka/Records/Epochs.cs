@@ -47,6 +47,26 @@ internal static class Epochs
     }
 
     /// <summary>
+    /// Returns false if the epoch is open, or its own leader ended it. Only a failover can remove records, and it raises the segment's
+    /// fencing epoch. Returns true if the metadata no longer shows how the epoch ended.
+    /// </summary>
+    public static bool MayBeTruncated(PartitionMetadata partition, int epoch)
+    {
+        (SegmentNumber Number, SegmentEpoch Epoch) withoutFailover = (SegmentNumber.First, SegmentEpoch.First);
+        foreach (SegmentMetadata segment in partition.Segments)
+        {
+            if (NumberOf(segment) == epoch)
+            {
+                return segment.Status != SegmentStatus.Open && (segment.Number, segment.Epoch) != withoutFailover;
+            }
+
+            withoutFailover = (segment.Number.Next, segment.Epoch.Next);
+        }
+
+        return true;
+    }
+
+    /// <summary>
     /// Rejects a client's leader epoch only if it is in the future. A stale epoch is accepted, because any node can serve the request.
     /// </summary>
     public static KafkaError Check(PartitionMetadata partition, int known) =>

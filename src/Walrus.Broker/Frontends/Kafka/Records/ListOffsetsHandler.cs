@@ -136,15 +136,21 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             return new EpochEnd(query.Partition, KafkaError.None);
         }
 
-        // Checks whether a concurrent Fetch could have read past the end of the epoch (see EpochRequestGuard). That requires a consumer,
-        // which is the only client that sends its current epoch, and records after the epoch's end.
-        bool mayBeOvertaken = query.CurrentEpoch >= 0 && end < confirmed.HighWatermark;
-        bool isFenced = mayBeOvertaken
-            && call.EpochRequestGuard is { } guard
-            && guard.IsLibrdkafka(call.Header.Version)
-            && guard.Reject(id, query.Epoch, Epochs.NumberOf(confirmed.Metadata.Last));
-        return isFenced
+        // Only a consumer sends its current epoch.
+        EpochEnd exact = new(query.Partition, KafkaError.None, epoch, end.Value);
+        if (query.CurrentEpoch < 0 || call.EpochRequestGuard is not { } guard || !guard.IsLibrdkafka(call.Header.Version))
+        {
+            return exact;
+        }
+
+        // librdkafka rewinds to the end offset if its position is larger when the response arrives. A Fetch in flight can cause that.
+        if (!Epochs.MayBeTruncated(confirmed.Metadata, query.Epoch))
+        {
+            return new EpochEnd(query.Partition, KafkaError.None, epoch, long.MaxValue);
+        }
+
+        return end < confirmed.HighWatermark && guard.Reject(id, query.Epoch, Epochs.NumberOf(confirmed.Metadata.Last))
             ? new EpochEnd(query.Partition, KafkaError.FencedLeaderEpoch)
-            : new EpochEnd(query.Partition, KafkaError.None, epoch, end.Value);
+            : exact;
     }
 }
