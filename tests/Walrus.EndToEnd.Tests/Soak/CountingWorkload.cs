@@ -35,7 +35,8 @@ internal sealed class CountingWorkload(Site site, SoakLog log) : ISoakWorkload
             RecordAudit.Check(Topic, inputs, acknowledged);
             await CatchUpAsync(target, inputs.Count);
             var outputs = Read(target.Kafka, Topics[1]).ToLookup(static one => Parse(one.Key), static one => Parse(one.Value));
-            RecordAudit.None(Topic, "miscounted", inputs.Where(input => !outputs[input.Number].SequenceEqual([(input.Number / Keys) + 1])));
+            RecordAudit.None(Topic, "miscounted", inputs.Where(input => !outputs[input.Number].SequenceEqual([(input.Number / Keys) + 1]))
+                .Select(input => $"{input} has the counts [{string.Join(' ', outputs[input.Number])}]"));
             outputs.Count.ShouldBe(inputs.Count);
         };
     }
