@@ -10,7 +10,8 @@ internal sealed class CountingWorkload(Site site, SoakLog log) : ISoakWorkload
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(100);
 
-    private readonly CountingApplication _application = new() { InputPeriod = TimeSpan.FromSeconds(1) };
+    private readonly CountingApplication _application =
+        new() { InputPeriod = TimeSpan.FromSeconds(1), ConsumerLog = message => log.Note($"Exactly-once consumer: {message}") };
 
     public string Topic => Topics[0];
 

@@ -16,6 +16,7 @@ internal sealed class SoakRun(SoakCluster cluster, Site site, SoakLog log)
 
     private readonly ISoakWorkload[] _others = [new SchemaWorkload(site, log), new QueueWorkload(site, log)];
     private readonly GroupWorkload _expiring = new(site, log, GroupProtocol.Consumer, expires: true);
+    private readonly List<string> _failedAudits = [];
     private Dictionary<ISoakWorkload, Func<Site, Task>> _backedUp = [];
     private TimeSpan _backedUpAt;
     private int _mirrorExits;
@@ -117,12 +118,21 @@ internal sealed class SoakRun(SoakCluster cluster, Site site, SoakLog log)
         }
     }
 
+    /// <summary>Continues after wrong records, because the other audits show how far the damage reaches.</summary>
     private async Task AuditAsync(string name, Site target, Dictionary<ISoakWorkload, Func<Site, Task>> checks)
     {
         foreach ((ISoakWorkload workload, Func<Site, Task> check) in checks)
         {
-            await check(target);
-            log.Note($"The {name} passed the audit of {workload.Topic}");
+            try
+            {
+                await check(target);
+                log.Note($"The {name} passed the audit of {workload.Topic}");
+            }
+            catch (InvalidDataException failure)
+            {
+                _failedAudits.Add($"The {name} FAILED the audit of {workload.Topic}: {failure.Message}");
+                log.Note(_failedAudits[^1]);
+            }
         }
     }
 
@@ -133,6 +143,7 @@ internal sealed class SoakRun(SoakCluster cluster, Site site, SoakLog log)
         Site restored = new(empty);
         await restored.RunCliAsync("restore", Backups);
         await AuditAsync("restored backup", restored, _backedUp);
+        _failedAudits.ShouldBeEmpty();
         foreach (ISoakWorkload workload in Workloads.Except([_expiring]))
         {
             await restored.DeleteFirstRecordAsync(workload.Topic);

@@ -19,6 +19,9 @@ internal sealed class CountingApplication
     /// <summary>The time for 100 inputs.</summary>
     public TimeSpan InputPeriod { get; init; } = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Receives the input consumer's log, where librdkafka reports each offset reset.</summary>
+    public Action<string>? ConsumerLog { get; init; }
+
     public int Inputs { get; private set; }
 
     public int Processed => _processed;
@@ -83,19 +86,19 @@ internal sealed class CountingApplication
         new ProducerConfig(cluster.ToDictionary()) { EnableIdempotence = true, TransactionalId = transactionalId })
         .SetLogHandler(static (_, _) => { }).Build();
 
-    private static IConsumer<TKey, TValue> Consumer<TKey, TValue>(ClientConfig cluster, bool readsToEnd) =>
+    private static IConsumer<TKey, TValue> Consumer<TKey, TValue>(ClientConfig cluster, bool readsToEnd, Action<string>? log = null) =>
         new ConsumerBuilder<TKey, TValue>(new ConsumerConfig(cluster.ToDictionary())
         {
             GroupId = "app",
             EnableAutoCommit = false,
             EnablePartitionEof = readsToEnd,
             AutoOffsetReset = AutoOffsetReset.Earliest,
-        }).SetLogHandler(static (_, _) => { }).Build();
+        }).SetLogHandler((_, entry) => log?.Invoke(entry.Message)).Build();
 
     private void Process(ClientConfig cluster, Func<bool> isDone)
     {
         using IProducer<string, string> producer = Producer(cluster, "app");
-        using IConsumer<string, string> consumer = Consumer<string, string>(cluster, readsToEnd: false);
+        using IConsumer<string, string> consumer = Consumer<string, string>(cluster, readsToEnd: false, ConsumerLog);
         consumer.Subscribe(Topics[0]);
         producer.InitTransactions(Wait.Timeout);
         Dictionary<string, int> counts = [];
