@@ -176,11 +176,9 @@ internal sealed class ConsumeCommand
 
             format?.Write(session.Output, new ConsumedRecord(topic, delivery.Partition, delivery.Offset, data));
             await session.Output.FlushAsync(cancellationToken);
-            if (acknowledges && !await AcknowledgeAsync(session, delivery, options.Visibility, cancellationToken))
+            if (acknowledges)
             {
-                session.Note(
-                    $"the entry at offset {delivery.Offset} of partition {delivery.Partition} was redelivered before it was acknowledged: "
-                        + $"choose a longer --visibility");
+                await AcknowledgeAsync(session, delivery, options.Visibility, cancellationToken);
             }
 
             if (++consumed == wanted)
@@ -193,11 +191,8 @@ internal sealed class ConsumeCommand
         return ExitCode.Done;
     }
 
-    /// <summary>
-    /// Acknowledges a delivery, retrying transient failures until the visibility timeout expires. Returns false if the retries ran out or
-    /// the record was already redelivered.
-    /// </summary>
-    private static async Task<bool> AcknowledgeAsync(
+    /// <summary>Retries transient failures until the visibility timeout expires. Reports a failed acknowledgement on stderr.</summary>
+    private static async Task AcknowledgeAsync(
         CommandSession session, Delivery delivery, TimeSpan visibility, CancellationToken cancellationToken)
     {
         var began = session.Time.GetTimestamp();
@@ -205,17 +200,25 @@ internal sealed class ConsumeCommand
         {
             try
             {
-                return await delivery.AckAsync(cancellationToken);
+                if (!await delivery.AckAsync(cancellationToken))
+                {
+                    Report("was redelivered before it was acknowledged: choose a longer --visibility");
+                }
+
+                return;
             }
             catch (WalrusException failure) when (failure.IsTransient || failure is OutcomeUnknownException) // ACK is idempotent.
             {
                 if (session.Time.GetElapsedTime(began) >= visibility)
                 {
-                    return false;
+                    Report($"may be redelivered, because its acknowledgement failed: {failure.Message}");
+                    return;
                 }
 
                 await Task.Delay(RetryPause, session.Time, cancellationToken);
             }
         }
+
+        void Report(string problem) => session.Note($"the entry at offset {delivery.Offset} of partition {delivery.Partition} {problem}");
     }
 }

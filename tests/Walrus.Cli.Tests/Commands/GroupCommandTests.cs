@@ -83,6 +83,26 @@ public sealed class GroupCommandTests
     }
 
     [Fact]
+    public async Task Consume_WhoseAckFailsUntilTheVisibilityTimeout_ReportsTheFailure()
+    {
+        await using var broker = new FakeBroker
+        {
+            Unsupported = ["DESCRIBE-GROUP"],
+            Answers = static request => request.StartsWith("RECEIVE", StringComparison.Ordinal)
+                ? "OK 1\n0 5 1 0.5.1.9 1\na\n"
+                : "ERR outcome unknown: the request did not finish in time",
+        };
+        using var harness = new CliHarness { Time = new ShortPauses() };
+
+        var result = await harness.RunAsync(
+            "consume", "logs", "-g", "billing", "--ack", "--visibility", "100ms", "--count", "1", "--addr", broker.Address);
+
+        result.Out.ShouldBe("a\n");
+        result.Error.ShouldContain("offset 5 of partition 0 may be redelivered, because its acknowledgement failed");
+        result.Error.ShouldContain("the request did not finish in time");
+    }
+
+    [Fact]
     public async Task GroupsDescribe_Text_ShowsEachPartition()
     {
         await using var broker = new FakeBroker { Answers = request => request == "GROUP logs billing" ? Billing : null };
