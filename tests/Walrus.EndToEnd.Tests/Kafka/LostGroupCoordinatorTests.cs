@@ -3,6 +3,7 @@ using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Testing;
 using Walrus.Testing.Processes;
+using Walrus.Testing.Programs;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
@@ -15,6 +16,34 @@ public sealed class LostGroupCoordinatorTests
     public async Task SendOffsets_OfLibrdkafkaWhoseGroupCoordinatorIsLost_Completes(Signal signal)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
+
+        await ShouldCommitAfterAsync(cluster, isSilent: signal == Signal.Stop, (_, victim) =>
+        {
+            cluster[victim].Send(signal);
+            return Task.CompletedTask;
+        });
+    }
+
+    [Fact]
+    public async Task SendOffsets_ThroughARelayAfterTheGroupCoordinatorWasRemoved_Completes()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(5);
+
+        await ShouldCommitAfterAsync(cluster, isSilent: false, async (survivor, victim) =>
+        {
+            await WalrusCli.RunAsync("node", "remove", $"{victim}", "--addr", cluster.ClientAddress(survivor));
+            await cluster.KillAsync(victim);
+
+            // The drain comes last, because librdkafka repeats its coordinator lookup 500 ms after it has connected.
+            await WalrusCli.RunAsync("node", "drain", $"{survivor}", "--addr", cluster.ClientAddress(survivor));
+            using KafkaLine line = await KafkaLine.ConnectAsync(cluster[survivor].Client);
+            await Wait.UntilAsync(async () => await FindCoordinatorAsync(line, "till", kind: 1) is > 0 and var node && node != survivor);
+        });
+    }
+
+    /// <summary><paramref name="fault"/> gets the transaction's coordinator, and the group's coordinator, which it must stop.</summary>
+    private static async Task ShouldCommitAfterAsync(TestCluster cluster, bool isSilent, Func<int, int, Task> fault)
+    {
         await cluster.CreateKafkaTopicAsync("orders", partitions: 1, replicas: 3);
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
         (int survivor, int victim, string group) = (-1, -1, "");
@@ -35,17 +64,18 @@ public sealed class LostGroupCoordinatorTests
         producer.InitTransactions(Wait.Timeout);
         Commit(1);
 
-        cluster[victim].Send(signal);
+        int brokers = cluster.Running.Count;
+        await fault(survivor, victim);
         using (IAdminClient metadata = new DependentAdminClientBuilder(producer.Handle).Build())
         {
-            await Wait.UntilAsync(() => signal == Signal.Stop || CountBrokers(metadata) == 2);
+            await Wait.UntilAsync(() => isSilent || CountBrokers(metadata) == brokers - 1);
         }
 
         try
         {
             await Task.Run(() => Commit(2)).Soon();
         }
-        catch (KafkaTxnRequiresAbortException) when (signal == Signal.Stop)
+        catch (KafkaTxnRequiresAbortException) when (isSilent)
         {
             // The request was in flight to the silent node when that left the broker list.
             producer.AbortTransaction(Wait.Timeout);

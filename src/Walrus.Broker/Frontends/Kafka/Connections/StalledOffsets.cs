@@ -7,15 +7,14 @@ namespace Walrus.Broker.Frontends.Kafka.Connections;
 /// <summary>Tells a producer that cannot complete its TxnOffsetCommit from an application that works before it commits.</summary>
 internal sealed class StalledOffsets(IClusterView view, IDataPlane data)
 {
-    private bool HasLostNode => view.State.Nodes.Values.Any(node => node.Status != NodeStatus.Removed && !view.IsLive(node.Id));
-
     /// <summary>
-    /// Returns a check that is true while the offsets have not arrived, or while the group's coordinator of this moment is unreachable.
-    /// A node that only relays the transaction cannot see the offsets, so it suspects any lost node.
+    /// Returns a check that is true until this node has seen the offsets arrive. A node that only relays the transaction never sees them.
+    /// The check is also true once any node is lost, because that node may have been relaying the TxnOffsetCommit response.
     /// </summary>
     public Func<bool> Watch(AddOffsetsToTxnRequest request)
     {
-        (string id, NodeId? coordinator) = (request.TransactionalId, data.KafkaGroups.LeaderOf(request.Group)?.Node);
-        return () => (coordinator is { } node && !view.IsLive(node)) || (data.Transactions.Coordinators.AwaitsOffsets(id) ?? HasLostNode);
+        string id = request.TransactionalId;
+        NodeId[] live = [.. view.State.Nodes.Keys.Where(view.IsLive)];
+        return () => data.Transactions.Coordinators.AwaitsOffsets(id) is not false || !live.All(view.IsLive);
     }
 }
