@@ -16,6 +16,9 @@ internal sealed class NodeSampler(TestCluster cluster, SoakLog log)
     private static readonly (string Plot, string Metric, string Label, double Unit)[] Metrics =
     [
         ("Heap after the last collection, MiB", "dotnet_gc_last_collection_heap_size_bytes", "", Mebibyte),
+        ("Free space within that heap, MiB", "dotnet_gc_last_collection_heap_fragmentation_size_bytes", "", Mebibyte),
+        ("Large objects within that heap, MiB", "dotnet_gc_last_collection_heap_size_bytes", "\"loh\"", Mebibyte),
+        ("Tier cache, MiB", "walrus_tier_cache_bytes", "", Mebibyte),
         ("Anonymous memory, MiB", "walrus_node_memory_anonymous_bytes", "", Mebibyte),
         ("Metadata of topics and segments, KiB", "walrus_state_used_bytes", "kind=\"topics\"", 1_024),
     ];

@@ -59,7 +59,9 @@ internal sealed class SoakRun(SoakCluster cluster, Site site, SoakLog log)
         Task first = await Task.WhenAny(tasks);
         log.Note($"The load ends. {first.Exception?.InnerException}");
         await stop.CancelAsync();
-        await Task.WhenAll([first, .. tasks]);
+
+        // A client that hangs in native code ignores the cancellation.
+        await Task.WhenAll([first, .. tasks]).WaitAsync(Wait.LongTimeout, TimeProvider.System, CancellationToken.None);
     }
 
     /// <summary>Each round has every kind of fault. All workloads must advance between two faults.</summary>
