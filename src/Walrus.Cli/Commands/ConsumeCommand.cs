@@ -80,7 +80,7 @@ internal sealed class ConsumeCommand
         return command;
     }
 
-    private Task<ExitCode> RunAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
+    private async Task<ExitCode> RunAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
     {
         var format = result.GetValue(_format) is { } text ? new RecordFormat(text) : null;
         if (format is not null && session.Settings.Format == OutputFormat.Json)
@@ -88,9 +88,21 @@ internal sealed class ConsumeCommand
             throw new CliException(ExitCode.Usage, "--format cannot be used with --output json");
         }
 
-        return result.GetValue(_group) is { } group
-            ? ConsumeInGroupAsync(session, result, group, format, cancellationToken)
-            : ReadAsync(session, result, format, cancellationToken);
+        if (result.GetValue(_group) is not { } group)
+        {
+            return await ReadAsync(session, result, format, cancellationToken);
+        }
+
+        try
+        {
+            return await ConsumeInGroupAsync(session, result, group, format, cancellationToken);
+        }
+        catch (WalrusException failure)
+            when (!result.GetValue(_ack) && failure is OutcomeUnknownException or RequestTimeoutException { IsOutcomeUnknown: true })
+        {
+            session.Note($"group {group} may have skipped a record, because a response was lost: use --ack for at-least-once delivery");
+            throw;
+        }
     }
 
     private async Task<ExitCode> ReadAsync(
@@ -178,7 +190,7 @@ internal sealed class ConsumeCommand
             await session.Output.FlushAsync(cancellationToken);
             if (acknowledges)
             {
-                await AcknowledgeAsync(session, delivery, options.Visibility, cancellationToken);
+                await AcknowledgeAsync(session, delivery, options, cancellationToken);
             }
 
             if (++consumed == wanted)
@@ -191,34 +203,35 @@ internal sealed class ConsumeCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Retries transient failures until the visibility timeout expires. Reports a failed acknowledgement on stderr.</summary>
+    /// <summary>Retries transient failures at least as long as a RECEIVE does, and then fails the command.</summary>
     private static async Task AcknowledgeAsync(
-        CommandSession session, Delivery delivery, TimeSpan visibility, CancellationToken cancellationToken)
+        CommandSession session, Delivery delivery, GroupOptions options, CancellationToken cancellationToken)
     {
         var began = session.Time.GetTimestamp();
+        var entry = $"the entry at offset {delivery.Offset} of partition {delivery.Partition}";
+        var problem = "was redelivered before it was acknowledged: choose a longer --visibility";
         while (true)
         {
             try
             {
                 if (!await delivery.AckAsync(cancellationToken))
                 {
-                    Report("was redelivered before it was acknowledged: choose a longer --visibility");
+                    session.Note($"{entry} {problem}");
                 }
 
                 return;
             }
             catch (WalrusException failure) when (failure.IsTransient || failure is OutcomeUnknownException) // ACK is idempotent.
             {
-                if (session.Time.GetElapsedTime(began) >= visibility)
+                problem = $"may be redelivered, because its acknowledgement failed: {failure.Message}";
+                var elapsed = session.Time.GetElapsedTime(began);
+                if (elapsed >= options.RetryFor && elapsed >= options.Visibility)
                 {
-                    Report($"may be redelivered, because its acknowledgement failed: {failure.Message}");
-                    return;
+                    throw new CliException(ExitCode.NoConnection, $"{entry} {problem}", failure);
                 }
 
                 await Task.Delay(RetryPause, session.Time, cancellationToken);
             }
         }
-
-        void Report(string problem) => session.Note($"the entry at offset {delivery.Offset} of partition {delivery.Partition} {problem}");
     }
 }

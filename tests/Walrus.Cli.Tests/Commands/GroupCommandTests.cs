@@ -83,23 +83,55 @@ public sealed class GroupCommandTests
     }
 
     [Fact]
-    public async Task Consume_WhoseAckFailsUntilTheVisibilityTimeout_ReportsTheFailure()
+    public async Task Consume_WhoseAckKeepsFailing_StopsAtThatRecordAndExitsWith3()
     {
         await using var broker = new FakeBroker
         {
             Unsupported = ["DESCRIBE-GROUP"],
             Answers = static request => request.StartsWith("RECEIVE", StringComparison.Ordinal)
-                ? "OK 1\n0 5 1 0.5.1.9 1\na\n"
+                ? "OK 2\n0 5 1 0.5.1.9 1\na\n0 6 1 0.6.1.9 1\nb\n"
                 : "ERR outcome unknown: the request did not finish in time",
         };
-        using var harness = new CliHarness { Time = new ShortPauses() };
+        using var harness = new CliHarness { Time = new MinutePauses() };
 
-        var result = await harness.RunAsync(
-            "consume", "logs", "-g", "billing", "--ack", "--visibility", "100ms", "--count", "1", "--addr", broker.Address);
+        var result = await harness.RunAsync("consume", "logs", "-g", "billing", "--ack", "--count", "2", "--addr", broker.Address);
 
-        result.Out.ShouldBe("a\n");
+        (result.Code, result.Out).ShouldBe((3, "a\n"));
         result.Error.ShouldContain("offset 5 of partition 0 may be redelivered, because its acknowledgement failed");
         result.Error.ShouldContain("the request did not finish in time");
+    }
+
+    [Fact]
+    public async Task Consume_WhoseOutageOutlastsTheVisibilityTimeout_ReportsTheCauseAndContinues()
+    {
+        List<string> acks = [];
+        await using var broker = new FakeBroker
+        {
+            Unsupported = ["DESCRIBE-GROUP"],
+            Answers = request => request.StartsWith("RECEIVE", StringComparison.Ordinal) ? "OK 1\n0 5 1 0.5.1.9 1\na\n"
+                : Remember(acks, request) < 3 ? "ERR outcome unknown: the request did not finish in time" : "OK 0 0.5.1.9",
+        };
+        using var harness = new CliHarness { Time = new MinutePauses() };
+
+        var result = await harness.RunAsync("consume", "logs", "-g", "billing", "--ack", "--count", "1", "--addr", broker.Address);
+
+        (result.Code, result.Out, acks.Count).ShouldBe((0, "a\n", 3));
+        result.Error.ShouldMention("offset 5", "may be redelivered", "the request did not finish in time");
+    }
+
+    [Fact]
+    public async Task Consume_WhoseTakeHasAnUnknownOutcome_ReportsThatARecordMayBeSkipped()
+    {
+        await using var broker = new FakeBroker
+        {
+            Unsupported = ["DESCRIBE-GROUP"],
+            Answers = static _ => "ERR outcome unknown: the request did not finish in time",
+        };
+
+        var (code, _, error) = await Run(broker, "consume", "logs", "-g", "billing");
+
+        code.ShouldBe(3);
+        error.ShouldMention("billing", "skipped", "--ack");
     }
 
     [Fact]
