@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
@@ -39,6 +40,43 @@ public sealed class LostGroupCoordinatorTests
             using KafkaLine line = await KafkaLine.ConnectAsync(cluster[survivor].Client);
             await Wait.UntilAsync(async () => await FindCoordinatorAsync(line, "till", kind: 1) is > 0 and var node && node != survivor);
         });
+    }
+
+    /// <summary>The requests are scripted, because librdkafka reconnects to another node only in some runs.</summary>
+    [Fact]
+    public async Task IdleConnection_ToTheCoordinatorOfATransactionThatWaitsForOffsets_IsClosed()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        using KafkaLine line = await KafkaLine.ConnectAsync(cluster[1].Client);
+        await Wait.UntilAsync(async () => await FindCoordinatorAsync(line, "till", kind: 1) > 0);
+        JsonObject producer = [];
+        await Wait.UntilAsync(async () =>
+        {
+            await line.SendAsync("InitProducerId", 1, new() { ["txn"] = "till", ["txnTimeout"] = 900_000 });
+            return (producer = await line.ReceiveAsync()).Number("error") == 0;
+        });
+        await Wait.UntilAsync(async () =>
+        {
+            await line.SendAsync("AddOffsetsToTxn", 1, new()
+            {
+                ["txn"] = "till", ["producer"] = producer.Number("producer"), ["epoch"] = producer.Number("epoch"), ["group"] = "billing",
+            });
+            return (await line.ReceiveAsync()).Number("error") == 0;
+        });
+
+        await cluster.StrongAsync();
+        await cluster.KillAsync(2);
+
+        await Wait.UntilAsync(async () => await FindCoordinatorAsync(line, "till", kind: 1) is > 0 and not 2 and var coordinator
+            && await IsClosedWhenIdleAsync(cluster[coordinator]));
+    }
+
+    private static async Task<bool> IsClosedWhenIdleAsync(NodeProcess node)
+    {
+        using KafkaLine line = await KafkaLine.ConnectAsync(node.Client);
+        await line.SendAsync("ApiVersions", 3, new() { ["software"] = "librdkafka", ["version"] = "2.16.0" });
+        _ = await line.ReceiveAsync();
+        return await line.ListenAsync(TimeSpan.FromSeconds(15)) == "closed";
     }
 
     /// <summary><paramref name="fault"/> gets the transaction's coordinator, and the group's coordinator, which it must stop.</summary>

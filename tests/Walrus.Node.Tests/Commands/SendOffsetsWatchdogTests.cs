@@ -12,8 +12,9 @@ public sealed class SendOffsetsWatchdogTests
     private readonly ManualTime _time = new();
     private readonly SendOffsetsWatchdog _watchdog;
     private bool _isStalled = true;
+    private Func<(string Id, long Number)[]> _listWaiting = static () => [];
 
-    public SendOffsetsWatchdogTests() => _watchdog = new(_ => () => _isStalled, _time, NullLogger.Instance);
+    public SendOffsetsWatchdogTests() => _watchdog = new(_ => () => _isStalled, () => _listWaiting(), _time, NullLogger.Instance);
 
     [Fact]
     public void Connection_ThatIsIdle_IsClosedOnlyAfterLibrdkafkaAddsOffsets()
@@ -58,7 +59,44 @@ public sealed class SendOffsetsWatchdogTests
         IsClosed(Producer, ApiKey.Metadata).ShouldBeFalse();
     }
 
-    private bool IsClosed(Peer peer, params ApiKey[] requests)
+    [Fact]
+    public void Connection_WhileATransactionOfAnUnknownClientWaits_IsClosedIfItIsIdle()
+    {
+        _listWaiting = static () => [("till-1", 7)];
+
+        IsClosedAfter(intervals: 2, Producer, ApiKey.Metadata).ShouldBeTrue();
+
+        _listWaiting = static () => []; // The transaction has timed out, which does not release its producer.
+        IsClosed(Producer, ApiKey.Metadata).ShouldBeTrue();
+        IsClosed(Producer, ApiKey.Produce).ShouldBeFalse();
+        IsClosed(Producer with { Software = "apache-kafka-java" }, ApiKey.Metadata).ShouldBeFalse();
+        _time.Advance(SendOffsetsWatchdog.RepeatTime);
+        IsClosed(Producer, ApiKey.Metadata).ShouldBeFalse();
+    }
+
+    [Fact]
+    public void Connection_WhileEachTransactionWaitsOnlyBriefly_StaysOpenAndIsCheckedTwice()
+    {
+        int checks = 0;
+        _listWaiting = () => [("till-1", ++checks)];
+
+        IsClosedAfter(intervals: 5, Producer, ApiKey.Metadata).ShouldBeFalse();
+
+        checks.ShouldBe(2);
+    }
+
+    [Fact]
+    public void Connection_OfAnotherClientThanTheWaitingTransactions_StaysOpen()
+    {
+        _listWaiting = static () => [("till-1", 7)];
+        IsClosed(Producer, ApiKey.AddOffsetsToTxn).ShouldBeTrue();
+
+        IsClosedAfter(intervals: 2, Producer with { Host = "other" }, ApiKey.Metadata).ShouldBeFalse();
+    }
+
+    private bool IsClosed(Peer peer, params ApiKey[] requests) => IsClosedAfter(intervals: 1, peer, requests);
+
+    private bool IsClosedAfter(int intervals, Peer peer, params ApiKey[] requests)
     {
         bool isClosed = false;
         using SendOffsetsWatchdog.Connection connection = new(_watchdog, peer.Host, () => isClosed = true);
@@ -69,7 +107,7 @@ public sealed class SendOffsetsWatchdogTests
             ApiKey.EndTxn => new EndTxnRequest("till-1", ProducerIdentity.None, IsCommit: true),
             _ => null,
         }));
-        _time.Advance(SendOffsetsWatchdog.CheckInterval);
+        _time.Advance(intervals * SendOffsetsWatchdog.CheckInterval);
         return isClosed;
     }
 

@@ -19,7 +19,7 @@ internal sealed record KafkaConnectionServices(
 
     public UnsupportedRequests Unsupported { get; } = new(Log);
 
-    public SendOffsetsWatchdog Watchdog { get; } = new(StalledOffsets.Watch, Time, Log);
+    public SendOffsetsWatchdog Watchdog { get; } = new(StalledOffsets.Watch, StalledOffsets.ListWaiting, Time, Log);
 
     public KafkaThrottle Throttle { get; } = new(Requests, Requests.Flow.Quotas, Time);
 

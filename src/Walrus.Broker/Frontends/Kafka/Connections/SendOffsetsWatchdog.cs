@@ -7,10 +7,12 @@ namespace Walrus.Broker.Frontends.Kafka.Connections;
 /// Releases librdkafka producers that hang in <c>send_offsets_to_transaction</c>. If Metadata no longer lists their cached group
 /// coordinator, they look for the new one only when a connection opens or closes. One instance serves a node. Thread-safe.
 /// </summary>
-/// <param name="watch">Returns a check of whether the sender of the request is stalled.</param>
+/// <param name="watch">Returns a check of whether the producer with a transactional ID is stalled.</param>
+/// <param name="listWaiting">Lists the transactions that wait for their offsets at this node's coordinators.</param>
 /// <param name="time">Schedules the checks.</param>
 /// <param name="log">Gets a warning for each stalled producer.</param>
-internal sealed partial class SendOffsetsWatchdog(Func<AddOffsetsToTxnRequest, Func<bool>> watch, TimeProvider time, ILogger log)
+internal sealed partial class SendOffsetsWatchdog(
+    Func<string, Func<bool>> watch, Func<(string Id, long Number)[]> listWaiting, TimeProvider time, ILogger log)
 {
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(3);
 
@@ -25,7 +27,7 @@ internal sealed partial class SendOffsetsWatchdog(Func<AddOffsetsToTxnRequest, F
 
     private ITimer WatchProducer(AddOffsetsToTxnRequest request, int client, string host, Action close)
     {
-        Func<bool> isStalled = watch(request);
+        Func<bool> isStalled = watch(request.TransactionalId);
         return time.CreateTimer(_ => Check(), state: null, CheckInterval, CheckInterval);
 
         void Check()
@@ -33,22 +35,43 @@ internal sealed partial class SendOffsetsWatchdog(Func<AddOffsetsToTxnRequest, F
             if (isStalled())
             {
                 LogStalled(log, request.TransactionalId, host, request.Group);
-                Add(new Stall(request.TransactionalId, client, time.GetTimestamp(), isStalled));
+                _ = Add(new Stall(request.TransactionalId, client, time.GetTimestamp(), isStalled));
                 close();
             }
         }
     }
 
-    /// <summary>A producer that still hangs reconnects, but does not repeat its transactional ID.</summary>
-    private ITimer? WatchReconnect(int client, Action close)
+    /// <summary>
+    /// A producer that still hangs reconnects, but does not repeat its transactional ID. It can reconnect to another node, which knows only
+    /// that a transaction has been waiting for a whole interval.
+    /// </summary>
+    private ITimer WatchReconnect(int client, Action close)
     {
-        return StallsOf(client) is [] ? null : time.CreateTimer(_ => Check(), state: null, CheckInterval, Timeout.InfiniteTimeSpan);
+        (string Id, long Number)[]? waiting = null;
+        ITimer? timer = null;
+        return timer = time.CreateTimer(_ => Check(), state: null, CheckInterval, CheckInterval);
 
         void Check()
         {
+            bool isFirst = waiting is null;
+            (string Id, long Number)[] previous = waiting ?? [];
+            waiting = listWaiting();
+            foreach ((string id, _) in waiting.Intersect(previous))
+            {
+                if (Add(new Stall(id, Client: null, time.GetTimestamp(), watch(id))))
+                {
+                    LogWaiting(log, id);
+                }
+            }
+
             if (StallsOf(client).Exists(static stall => stall.Persists()))
             {
                 close();
+            }
+
+            if (!isFirst || waiting is [])
+            {
+                timer?.Dispose();
             }
         }
     }
@@ -57,21 +80,29 @@ internal sealed partial class SendOffsetsWatchdog(Func<AddOffsetsToTxnRequest, F
     {
         lock (_gate)
         {
-            _ = _stalls.RemoveAll(stall => time.GetElapsedTime(stall.At) >= RepeatTime);
-            return _stalls.FindAll(stall => stall.Client == client);
+            RemoveExpired();
+            return _stalls.FindAll(stall => stall.Client is null || stall.Client == client);
         }
     }
 
-    private void Add(Stall stall)
+    /// <summary>A stall of an unknown client is added only if its transactional ID has none yet.</summary>
+    private bool Add(Stall stall)
     {
         lock (_gate)
         {
-            if (_stalls.Count < StallsMax && stall.Id.Length <= IdCharsMax)
+            RemoveExpired();
+            if (_stalls.Count == StallsMax || stall.Id.Length > IdCharsMax
+                || (stall.Client is null && _stalls.Exists(known => known.Id == stall.Id)))
             {
-                _stalls.Add(stall);
+                return false;
             }
+
+            _stalls.Add(stall);
+            return true;
         }
     }
+
+    private void RemoveExpired() => _stalls.RemoveAll(stall => time.GetElapsedTime(stall.At) >= RepeatTime);
 
     private void Remove(string id)
     {
@@ -88,7 +119,14 @@ internal sealed partial class SendOffsetsWatchdog(Func<AddOffsetsToTxnRequest, F
         + "its connection is closed, so that it finds the new one")]
     private static partial void LogStalled(ILogger logger, string transactionalId, string client, string group);
 
-    private sealed record Stall(string Id, int Client, long At, Func<bool> Persists);
+    [LoggerMessage(
+        1605,
+        LogLevel.Warning,
+        "The producer {TransactionalId} may be waiting for a lost group coordinator; "
+        + "idle new connections of librdkafka clients are closed, so that it finds the new one")]
+    private static partial void LogWaiting(ILogger logger, string transactionalId);
+
+    private sealed record Stall(string Id, int? Client, long At, Func<bool> Persists);
 
     /// <summary>Follows the requests of one connection.</summary>
     internal sealed class Connection(SendOffsetsWatchdog node, string host, Action close) : IDisposable
