@@ -64,14 +64,15 @@ public sealed class SendOffsetsWatchdogTests
     {
         _listWaiting = static () => [("till-1", 7)];
 
-        IsClosedAfter(intervals: 2, Producer, ApiKey.Metadata).ShouldBeTrue();
+        IsClosedAfter(intervals: 2, Producer).ShouldBeTrue();
 
         _listWaiting = static () => []; // The transaction has timed out, which does not release its producer.
-        IsClosed(Producer, ApiKey.Metadata).ShouldBeTrue();
-        IsClosed(Producer, ApiKey.Produce).ShouldBeFalse();
-        IsClosed(Producer with { Software = "apache-kafka-java" }, ApiKey.Metadata).ShouldBeFalse();
-        _time.Advance(SendOffsetsWatchdog.RepeatTime);
+        IsClosed(Producer, ApiKey.SaslHandshake).ShouldBeTrue();
         IsClosed(Producer, ApiKey.Metadata).ShouldBeFalse();
+        IsClosed(Producer, ApiKey.Produce).ShouldBeFalse();
+        IsClosed(Producer with { Software = "apache-kafka-java" }).ShouldBeFalse();
+        _time.Advance(SendOffsetsWatchdog.RepeatTime);
+        IsClosed(Producer).ShouldBeFalse();
     }
 
     [Fact]
@@ -80,7 +81,7 @@ public sealed class SendOffsetsWatchdogTests
         int checks = 0;
         _listWaiting = () => [("till-1", ++checks)];
 
-        IsClosedAfter(intervals: 5, Producer, ApiKey.Metadata).ShouldBeFalse();
+        IsClosedAfter(intervals: 5, Producer).ShouldBeFalse();
 
         checks.ShouldBe(2);
     }
@@ -91,7 +92,7 @@ public sealed class SendOffsetsWatchdogTests
         _listWaiting = static () => [("till-1", 7)];
         IsClosed(Producer, ApiKey.AddOffsetsToTxn).ShouldBeTrue();
 
-        IsClosedAfter(intervals: 2, Producer with { Host = "other" }, ApiKey.Metadata).ShouldBeFalse();
+        IsClosedAfter(intervals: 2, Producer with { Host = "other" }).ShouldBeFalse();
     }
 
     private bool IsClosed(Peer peer, params ApiKey[] requests) => IsClosedAfter(intervals: 1, peer, requests);

@@ -45,7 +45,7 @@ internal sealed partial class SendOffsetsWatchdog(
     /// A producer that still hangs reconnects, but does not repeat its transactional ID. It can reconnect to another node, which knows only
     /// that a transaction has been waiting for a whole interval.
     /// </summary>
-    private ITimer WatchReconnect(int client, Action close)
+    private ITimer WatchReconnect(int client, Func<bool> hasRequestedMetadata, Action close)
     {
         (string Id, long Number)[]? waiting = null;
         ITimer? timer = null;
@@ -64,7 +64,9 @@ internal sealed partial class SendOffsetsWatchdog(
                 }
             }
 
-            if (StallsOf(client).Exists(static stall => stall.Persists()))
+            // A connection that requests Metadata can be a client's only one, and kcat exits when that closes. A producer that knows its
+            // topics does not request Metadata on its connection to the transaction coordinator.
+            if (StallsOf(client).Exists(stall => (stall.Client is not null || !hasRequestedMetadata()) && stall.Persists()))
             {
                 close();
             }
@@ -134,6 +136,7 @@ internal sealed partial class SendOffsetsWatchdog(
         /// <summary>A hash of the host, the client ID and the client software. Null unless the client is librdkafka.</summary>
         private int? _client;
         private ITimer? _timer;
+        private volatile bool _hasRequestedMetadata;
 
         public void Received(ApiKey key, string? clientId, object? request)
         {
@@ -141,6 +144,8 @@ internal sealed partial class SendOffsetsWatchdog(
             {
                 _client = HashCode.Combine(host, clientId, versions);
             }
+
+            _hasRequestedMetadata |= key == ApiKey.Metadata;
 
             // A hanging producer still sends these requests.
             if (_client is not { } client
@@ -158,7 +163,7 @@ internal sealed partial class SendOffsetsWatchdog(
             _timer = request switch
             {
                 AddOffsetsToTxnRequest add => node.WatchProducer(add, client, host, close),
-                ApiVersionsRequest => node.WatchReconnect(client, close),
+                ApiVersionsRequest => node.WatchReconnect(client, () => _hasRequestedMetadata, close),
                 _ => null,
             };
         }
