@@ -28,8 +28,8 @@ internal interface INativeCoordinatorRequest
     /// <summary>"cursor" or "group", for error messages.</summary>
     static abstract string Noun { get; }
 
-    /// <summary>The cursor's or group's name, for error messages.</summary>
-    string Subject { get; }
+    /// <summary>The cursor or group, for error messages.</summary>
+    IHasDisplayName Subject { get; }
 
     TopicId Topic { get; }
 

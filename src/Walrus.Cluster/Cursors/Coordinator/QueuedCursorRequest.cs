@@ -18,7 +18,7 @@ internal readonly record struct CursorRpcRequest(CursorVerb Verb, CursorKey Key,
 {
     public static string Noun => "cursor";
 
-    public string Subject => Key.ToString();
+    public IHasDisplayName Subject => Key;
 
     public TopicId Topic => Key.Partition.Topic;
 

@@ -91,8 +91,8 @@ internal abstract class CoordinatorCall<TRequest, TResponse>(CoordinatorRoute ro
 
         if (Repeats(answer))
         {
-            return new RetryReason(
-                state, $"node {owner}, the coordinator of {TRequest.Noun} {Question.Subject}, cannot serve the request: {answer.Reason}");
+            string subject = $"{TRequest.Noun} {Question.Subject.NameIn(state)}";
+            return new RetryReason(state, $"node {owner}, the coordinator of {subject}, cannot serve the request: {answer.Reason}");
         }
 
         Complete(answer);

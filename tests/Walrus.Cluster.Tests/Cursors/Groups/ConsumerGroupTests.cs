@@ -399,6 +399,14 @@ public sealed class ConsumerGroupTests
     });
 
     [Fact]
+    public void DescribeAsync_WhenTheCoordinatorCannotServeIt_NamesTheGroupAndTheTopic() => Run(async cluster =>
+    {
+        cluster[2].Calls.Fault = _ => LinkFault.LostAfter;
+        GroupRpcResponse response = await cluster[2].Groups.DescribeAsync(Topic, Billing, CancellationToken.None);
+        response.Reason.ShouldNotBeNull().ShouldContain("the coordinator of group billing of logs,");
+    });
+
+    [Fact]
     public void ReceiveAsync_WhenEntriesCannotBeRead_SaysWhy() => Run(async cluster =>
     {
         cluster.Put(Logs, 1);

@@ -54,7 +54,7 @@ internal sealed record GroupRpcRequest(GroupVerb Verb, GroupKey Key) : INativeCo
 {
     public static string Noun => "group";
 
-    public string Subject => Key.ToString();
+    public IHasDisplayName Subject => Key;
 
     public TopicId Topic => Key.Topic;
 
