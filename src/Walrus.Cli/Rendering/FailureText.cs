@@ -23,7 +23,7 @@ internal static class FailureText
         ConnectionFailedException failed => (ExitCode.NoConnection,
             $"cannot connect to {address}{Reason(failed)}: start a broker with `walrus`, or set --addr"),
         OutcomeUnknownException { InnerException: ServerErrorException error } => (ExitCode.NoConnection,
-            $"ERR {OneLine(error.Message)}; it may or may not have taken effect: check with `state` or `tail` before you retry"),
+            $"ERR {OneLine(error.Message)}{Uncertainty(error)}: check with `state` or `tail` before you retry"),
         OutcomeUnknownException => (ExitCode.NoConnection,
             $"the connection to {address} broke before the response arrived, so the request may or may not have taken effect: "
                 + $"check with `state` or `tail` before you retry"),
@@ -73,6 +73,9 @@ internal static class FailureText
         SocketException socket => $" ({OneLine(socket.Message)})",
         _ => string.Empty,
     };
+
+    private static string Uncertainty(ServerErrorException error) =>
+        error.Message.EndsWith("may have taken effect", StringComparison.Ordinal) ? string.Empty : "; it may or may not have taken effect";
 
     private static string Advice(ServerErrorException error) => error switch
     {

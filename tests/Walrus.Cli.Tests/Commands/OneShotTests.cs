@@ -292,6 +292,19 @@ public sealed class OneShotTests
         error.ShouldMention("ERR outcome unknown: the leader died", "may or may not");
     }
 
+    [Fact]
+    public async Task Put_WhenTheErrorStatesThatItMayHaveTakenEffect_DoesNotRepeatThat()
+    {
+        const string Response = "ERR outcome unknown: the request may have taken effect";
+        await using var broker = new FakeBroker();
+        broker.Register("logs");
+        broker.Answers = static request => request.StartsWith("PUT ", StringComparison.Ordinal) ? Response : null;
+
+        var (_, _, error) = await Run(broker, "put", "logs", "a");
+
+        error.ShouldContain($"{Response}: check with");
+    }
+
     /// <summary>A broker that has just started, or whose topic's leader is gone, does not know how much was acknowledged.</summary>
     [Fact]
     public async Task Export_WhileNobodyCanTellTheEnd_FailsAndKeepsTheOldFile()
