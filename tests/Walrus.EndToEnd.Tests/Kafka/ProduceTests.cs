@@ -26,7 +26,6 @@ public sealed class ProduceTests
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         int leader = (await cluster.CreateKafkaTopicAsync(Topic, partitions: 1, replicas: 1))[0];
         int forwarder = cluster.Running.First(node => node != leader);
-        await using WalrusClient client = cluster[forwarder].Connect();
         using KafkaLine line = await KafkaLine.ConnectAsync(cluster[forwarder].Client);
         for (int sequence = 0; sequence < storedBefore; sequence++)
         {
@@ -38,15 +37,16 @@ public sealed class ProduceTests
         await cluster.RestartAsync(leader);
         await cluster.StrongAsync();
 
-        // After an outage of 3 s, every batch is rejected at once until the partition has a leader again.
-        await Wait.UntilAsync(async () => (await client.StateAsync(Topic)).Partitions[0].EndOffset is not null);
+        // After an outage of 3 s, every batch is rejected at once until the leader has recovered its producer state.
+        using KafkaLine other = await KafkaLine.ConnectAsync(cluster[forwarder].Client);
+        await Wait.UntilAsync(async () => (await other.ProduceAsync(Topic, 0, Producer + 1, 0)).Number("error") == 0);
         JsonNode behind = await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1);
 
         ((ErrorCode)failed.Number("error")).ShouldBeOneOf(ErrorCode.NotLeaderForPartition, ErrorCode.RequestTimedOut);
         behind.Number("error").ShouldBe((long)ErrorCode.NotEnoughReplicas);
         JsonNode retried = await line.ProduceAsync(Topic, 0, Producer, storedBefore);
-        retried.Number("base").ShouldBe(storedBefore, $"{retried}");
-        (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("base").ShouldBe(storedBefore + 1);
+        retried.Number("base").ShouldBe(storedBefore + 1, $"{retried}");
+        (await line.ProduceAsync(Topic, 0, Producer, storedBefore + 1)).Number("base").ShouldBe(storedBefore + 2);
     }
 
     [Fact]
