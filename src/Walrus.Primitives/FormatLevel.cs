@@ -19,11 +19,14 @@ public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
     /// <summary>Version 2 of the on-disk and inter-node formats, introduced by release f129492a.</summary>
     public static FormatLevel Two => new(2);
 
-    /// <summary>Version 3 of the on-disk and inter-node formats.</summary>
+    /// <summary>Version 3 of the on-disk and inter-node formats, introduced by release 814c3bdd.</summary>
     public static FormatLevel Three => new(3);
 
+    /// <summary>Version 4 of the on-disk and inter-node formats.</summary>
+    public static FormatLevel Four => new(4);
+
     /// <summary>The newest format version that this build supports. New data directories and clusters use it by default.</summary>
-    public static FormatLevel Newest => Three;
+    public static FormatLevel Newest => Four;
 
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator <(FormatLevel left, FormatLevel right) => left.Value < right.Value;
