@@ -58,6 +58,12 @@ public sealed record WalrusBrokerOptions
     /// </summary>
     public TimeSpan ConsumerHeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>
+    /// The longest timeout that a transactional producer may request (<c>transaction.max.timeout.ms</c>), from 1 s to 7 days. The default
+    /// is one hour.
+    /// </summary>
+    public TimeSpan TransactionTimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+
     /// <summary>The partition count of topics that Kafka clients create without one (<c>num.partitions</c>).</summary>
     public int DefaultPartitions { get; init; } = 1;
 
@@ -138,6 +144,7 @@ public sealed record WalrusBrokerOptions
             PeerTls = files,
             FirstRebalanceDelay = FirstRebalanceDelay,
             ConsumerHeartbeatInterval = ConsumerHeartbeatInterval,
+            TransactionTimeoutMax = TransactionTimeoutMax,
             KafkaPartitions = DefaultPartitions,
             CreatesTopics = AutoCreateTopics,
             CreatesLogsTopic = CreateLogsTopic,
@@ -164,6 +171,11 @@ public sealed record WalrusBrokerOptions
     private string? FindProblem() =>
         CheckRange(nameof(DefaultPartitions), DefaultPartitions, 1, Limits.TopicPartitionsMax)
         ?? CheckRange($"{nameof(ConsumerHeartbeatInterval)} in ms", (int)ConsumerHeartbeatInterval.TotalMilliseconds, 100, 15_000)
+        ?? CheckRange(
+            $"{nameof(TransactionTimeoutMax)} in ms",
+            (int)TransactionTimeoutMax.TotalMilliseconds,
+            NodeOptions.TransactionTimeoutMaxRangeMs.Min,
+            NodeOptions.TransactionTimeoutMaxRangeMs.Max)
         ?? CheckRange(nameof(MessageBytesMax), MessageBytesMax, Limits.FrameBytesMin, Limits.FrameBytesMax)
         ?? CheckRange(nameof(HttpPort), HttpPort ?? 0, 0, ushort.MaxValue)
         ?? Topics.Select(CheckTopic).Concat(HttpAllowedHosts.Select(CheckHost)).FirstOrDefault(static problem => problem is not null)

@@ -3,12 +3,15 @@ namespace Walrus;
 /// <content>Limits for idempotent producers.</content>
 public static partial class Limits
 {
-    /// <summary>The longest timeout that a transactional producer may request: Kafka's <c>transaction.max.timeout.ms</c>.</summary>
-    public static readonly TimeSpan TransactionTimeoutMax = TimeSpan.FromMinutes(15);
+    /// <summary>
+    /// The default of the longest timeout that a transactional producer may request, which is Kafka's <c>transaction.max.timeout.ms</c>.
+    /// Flink requests an hour.
+    /// </summary>
+    public static readonly TimeSpan TransactionTimeoutMax = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Idle time after which an open transaction counts as abandoned by its coordinator and is aborted. Longer than the maximum transaction
-    /// timeout.
+    /// Idle time after which an open transaction is aborted if no coordinator knows it. A transaction that its coordinator knows stays open
+    /// until its own timeout.
     /// </summary>
     public static readonly TimeSpan TransactionAbandonedAfter = TimeSpan.FromMinutes(16);
 

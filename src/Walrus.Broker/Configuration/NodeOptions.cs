@@ -82,6 +82,13 @@ internal sealed record NodeOptions
     /// <summary>Kafka's <c>group.consumer.heartbeat.interval.ms</c>.</summary>
     public TimeSpan ConsumerHeartbeatInterval { get; init; } = Walrus.Kafka.KafkaLimits.ConsumerHeartbeatInterval;
 
+    /// <summary>Kafka's <c>transaction.max.timeout.ms</c>.</summary>
+    public TimeSpan TransactionTimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+
+    /// <summary>The values that <see cref="TransactionTimeoutMax"/> can have. An idle transactional ID outlasts each of them.</summary>
+    public static (int Min, int Max) TransactionTimeoutMaxRangeMs =>
+        (1_000, (int)Walrus.Kafka.KafkaLimits.TransactionalIdExpiration.TotalMilliseconds);
+
     /// <summary>Whether the node handles SIGTERM, SIGINT, SIGQUIT (graceful shutdown) and SIGHUP.</summary>
     public bool HandlesSignals { get; init; } = true;
 

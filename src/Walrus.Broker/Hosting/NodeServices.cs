@@ -103,6 +103,7 @@ internal static class NodeServices
             BatchBytesMax = options.BatchBytesMax,
             FirstRebalanceDelay = options.FirstRebalanceDelay,
             ConsumerHeartbeatInterval = options.ConsumerHeartbeatInterval,
+            TransactionTimeoutMax = options.TransactionTimeoutMax,
             Directory = Path.GetFullPath(store.Directory),
             Advertised = provider.GetRequiredService<ClusterNodeHandle>().Part!.Advertised,
         };

@@ -94,10 +94,19 @@ internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider tim
         return new ClusterCut(cluster, positions, topics) { Time = began, MayTearTransactions = hasTransactions };
     }
 
+    private async Task<TimeSpan> FindLongestTimeoutAsync(SavedTopicDocument topic, CancellationToken cancellationToken)
+    {
+        var open = await retrying.RetryAsync(client => client.ListTransactionsAsync(request: null, cancellationToken), cancellationToken);
+        var timeouts = from transaction in open
+                       where transaction.Topics.Any(written => written.Topic == topic.Name)
+                       select transaction.TimeoutMs;
+        return TimeSpan.FromMilliseconds(timeouts.DefaultIfEmpty().Max());
+    }
+
     /// <summary>Waits until no open transaction hides a record that the topic has now. Returns null if the topic is deleted.</summary>
     private async Task<TopicState?> WaitUntilStableAsync(SavedTopicDocument topic, CancellationToken cancellationToken)
     {
-        var (began, isReported) = (time.GetTimestamp(), false);
+        var (began, isReported, timeout) = (time.GetTimestamp(), false, Limits.TransactionAbandonedAfter);
         for (TopicState? first = null; await FindAsync(topic, cancellationToken) is { } state;)
         {
             first ??= state;
@@ -108,7 +117,12 @@ internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider tim
             }
 
             var subject = $"the open transaction at offset {open.StableOffset} of partition {open.Partition} of topic '{topic.Name}'";
-            if (time.GetElapsedTime(began) > Limits.TransactionAbandonedAfter)
+            if (time.GetElapsedTime(began) > timeout)
+            {
+                timeout = await FindLongestTimeoutAsync(topic, cancellationToken) + Limits.TransactionAbandonedAfter;
+            }
+
+            if (time.GetElapsedTime(began) > timeout)
             {
                 throw new BackupException($"{subject} did not end: see `transactions list`; earlier backups are unchanged");
             }

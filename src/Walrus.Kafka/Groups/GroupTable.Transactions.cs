@@ -58,7 +58,8 @@ public sealed partial class GroupTable
         (_groups.GetValueOrDefault(group)?.Transactions?.PendingKeys ?? []).ToHashSet();
 
     /// <summary>
-    /// Returns abort markers for the transactions whose offsets have been pending for longer than the maximum transaction timeout.
+    /// Returns abort markers for the transactions whose offsets have been pending for <see cref="Limits.TransactionAbandonedAfter"/>. A
+    /// marker may be written only if no transaction coordinator knows its transaction.
     /// </summary>
     public IEnumerable<TransactionEnded> FindOverdue(TimeSpan now) =>
         from entry in _groups.Values

@@ -84,7 +84,7 @@ internal sealed class GroupTransactions
         }
     }
 
-    /// <summary>Removes the producers whose last marker is older than the maximum transaction timeout.</summary>
+    /// <summary>Removes the producers whose last marker is so old that no offset commit of its transaction is in flight.</summary>
     public void RemoveIdleProducers(TimeSpan now)
     {
         foreach ((long producer, (_, TimeSpan at)) in _ended)

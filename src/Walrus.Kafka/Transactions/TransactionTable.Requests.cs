@@ -29,7 +29,7 @@ public sealed partial class TransactionTable
     /// </summary>
     public TransactionResult Initialize(string id, TimeSpan timeout, ProducerIdentity claimed, in TransactionCall call)
     {
-        if (timeout <= TimeSpan.Zero || timeout > Limits.TransactionTimeoutMax)
+        if (timeout <= TimeSpan.Zero || timeout > TimeoutMax)
         {
             return new TransactionResult(KafkaError.InvalidTransactionTimeout);
         }

@@ -34,6 +34,9 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
     /// <summary>Limits the memory of the transactional IDs. Replay does not use it.</summary>
     public GrowthCheck MayGrow { get; init; } = static (_, _, _) => true;
 
+    /// <summary>The longest timeout that a producer may request. A stored ID keeps its timeout, even if that is longer.</summary>
+    public TimeSpan TimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+
     /// <inheritdoc/>
     public long Bytes { get; private set; }
 

@@ -102,6 +102,7 @@ internal static class CommandLine
         SpeaksKafka = parsed.GetValue(flags.Kafka) == OnOff.On,
         KafkaPartitions = (int)parsed.GetValue(flags.KafkaPartitions),
         FirstRebalanceDelay = TimeSpan.FromMilliseconds(parsed.GetValue(flags.KafkaRebalanceDelay)),
+        TransactionTimeoutMax = TimeSpan.FromMilliseconds(parsed.GetValue(flags.KafkaTransactionTimeoutMax)),
         CreatesTopics = parsed.GetValue(flags.KafkaCreateTopics) == OnOff.On,
         Raft = new ListenAddress(parsed.GetValue(flags.RaftHost)!, parsed.GetValue(flags.RaftPort)),
         RaftAdvertisedHost = parsed.GetValue(flags.RaftAdvertiseHost),

@@ -106,6 +106,14 @@ internal sealed class Flags
         0,
         300_000);
 
+    public Option<long> KafkaTransactionTimeoutMax { get; } = Number(
+        "--kafka-transaction-max-timeout-ms",
+        "MS",
+        "Longest timeout that a transactional producer may request, like transaction.max.timeout.ms.",
+        (long)Limits.TransactionTimeoutMax.TotalMilliseconds,
+        NodeOptions.TransactionTimeoutMaxRangeMs.Min,
+        NodeOptions.TransactionTimeoutMaxRangeMs.Max);
+
     public Option<int?> KafkaPort { get; } = Flag<int?>(
         "--kafka-port",
         "PORT",
@@ -319,7 +327,7 @@ internal sealed class Flags
         Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, Rack, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
-        Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes, StateMemoryBytes,
+        KafkaTransactionTimeoutMax, Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes, StateMemoryBytes,
         ReplicationFactor, Acks, FailureTimeout, .. Background.All,
         PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
         ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,

@@ -50,12 +50,12 @@ public sealed class ProducerTransactionsTests
     }
 
     [Fact]
-    public void AbandonedMarker_IsAppended_OnlyAfterTheLongestTimeout()
+    public void AbandonedMarker_IsAppended_OnlyForAnIdleProducer()
     {
         ProducerTable table = Replay([Batch(Stamp)], 0, 1);
         TransactionMarker marker = Marker(Stamp, ProducerTable.AbandonedNumber).Marker!.Value;
 
-        table.DecideMarker(marker, Limits.TransactionTimeoutMax).Verdict.ShouldBe(SequenceVerdict.Duplicate);
+        table.DecideMarker(marker, Limits.TransactionAbandonedAfter - TimeSpan.FromTicks(1)).Verdict.ShouldBe(SequenceVerdict.Duplicate);
         table.DecideMarker(marker, Limits.TransactionAbandonedAfter).Verdict.ShouldBe(SequenceVerdict.Append);
     }
 

@@ -91,6 +91,28 @@ public sealed class TransactionTableTests
         _table.Initialize(Id, Timeout, bumped, Call()).Error.ShouldBe(KafkaError.ProducerFenced);
     }
 
+    [Theory]
+    [InlineData(3_600_000, KafkaError.None)]
+    [InlineData(3_600_001, KafkaError.InvalidTransactionTimeout)]
+    public void Timeout_ByDefault_MayBeAnHour(int milliseconds, KafkaError expected) =>
+        _table.Initialize(Id, TimeSpan.FromMilliseconds(milliseconds), ProducerIdentity.None, Call()).Error.ShouldBe(expected);
+
+    [Fact]
+    public void Transaction_OnACoordinatorWithALowerLimit_KeepsItsTimeout()
+    {
+        TimeSpan hour = TimeSpan.FromHours(1);
+        ProducerIdentity producer = _table.Initialize(Id, hour, ProducerIdentity.None, Call()).Producer;
+        _ = _table.Add(Id, producer, [Orders], Call());
+        _table = new(static () => 0) { TimeoutMax = Timeout };
+        _effects.Records.ShouldAllBe(record => _table.TryApply(record.Encode(), _now));
+
+        _now = hour - TimeSpan.FromSeconds(1);
+        _table.Advance(_now, _effects);
+
+        End(producer, commits: true, bumpsEpoch: false).Error.ShouldBe(KafkaError.None);
+        _table.Initialize("other", hour, ProducerIdentity.None, Call()).Error.ShouldBe(KafkaError.InvalidTransactionTimeout);
+    }
+
     [Fact]
     public void IdleId_AfterItsRetention_Expires()
     {

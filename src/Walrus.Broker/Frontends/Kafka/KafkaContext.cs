@@ -88,6 +88,9 @@ internal sealed record KafkaOptions
     /// <summary>Kafka's <c>group.consumer.heartbeat.interval.ms</c>.</summary>
     public TimeSpan ConsumerHeartbeatInterval { get; init; } = KafkaLimits.ConsumerHeartbeatInterval;
 
+    /// <summary>Kafka's <c>transaction.max.timeout.ms</c>.</summary>
+    public TimeSpan TransactionTimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+
     /// <summary>The data directory that DescribeLogDirs reports.</summary>
     public string Directory { get; init; } = "";
 

@@ -90,6 +90,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         ILogger log = context.Logging.CreateLogger<TransactionHost>();
         Transactions = new TransactionService(coordinators with { Log = log }, _calls, isLed, Router, KafkaGroups, hooks.ForTransactions);
         (KafkaGroups.Budget, Transactions.Coordinators.Budget) = (Budgets.KafkaGroups, Budgets.Transactions);
+        Transactions.Coordinators.TimeoutMax = context.Options.TransactionTimeoutMax;
         _abandoned = new AbandonedTransactions(view, Segments, KafkaGroups, Transactions, time, log);
     }
 

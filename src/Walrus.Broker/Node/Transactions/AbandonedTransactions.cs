@@ -23,10 +23,16 @@ internal sealed partial class AbandonedTransactions(
         while (true)
         {
             await Task.Delay(Interval, time, cancellationToken);
+
+            // A transaction with a long timeout is overdue in all its partitions, so the coordinators are queried once for each producer.
+            HashSet<ProducerId> known = [];
             foreach ((Participant participant, TransactionMarker marker) in view.State.HasTransactions() ? FindOverdue() : [])
             {
-                if (await IsUnknownAsync(marker.Producer).WaitAsync(cancellationToken)
-                    && await transactions.TryWriteAsync(participant, marker).WaitAsync(cancellationToken))
+                if (known.Contains(marker.Producer) || !await IsUnknownAsync(marker.Producer).WaitAsync(cancellationToken))
+                {
+                    _ = known.Add(marker.Producer);
+                }
+                else if (await transactions.TryWriteAsync(participant, marker).WaitAsync(cancellationToken))
                 {
                     PartitionId partition = new(participant.Topic, new PartitionNumber(participant.Partition));
                     LogAborted(log, marker.Producer, participant.Group is { } group ? $"group {group}" : view.State.NameOf(partition));

@@ -13,6 +13,9 @@ internal delegate TransactionResult TransactionDecision(TransactionTable table, 
 internal sealed class TransactionHost(CoordinatorDependencies context, LeadershipCheck isLed, MarkerWriter writeMarkers)
     : CoordinatorHost<TransactionTable, TransactionCoordinator>(TransactionTopic.Name, context, isLed)
 {
+    /// <summary>The longest timeout that a producer may request. Set before the first coordinator starts.</summary>
+    public TimeSpan TimeoutMax { get; set; } = Limits.TransactionTimeoutMax;
+
     /// <summary>The transactions that this node coordinates and that are open or whose markers are not all written yet.</summary>
     public TransactionState[] Unfinished =>
         [.. Serving.SelectMany(static coordinator => coordinator.Read(static (table, _) => table.Unfinished.ToArray()) ?? [])];
@@ -68,8 +71,12 @@ internal sealed class TransactionHost(CoordinatorDependencies context, Leadershi
     }
 
     /// <inheritdoc/>
-    protected override TransactionTable CreateTable() =>
-        new(() => Time.GetUtcNow().ToUnixTimeMilliseconds()) { MayGrow = MayGrow, StoresIdleTimes = StoresIdleTimes };
+    protected override TransactionTable CreateTable() => new(() => Time.GetUtcNow().ToUnixTimeMilliseconds())
+    {
+        MayGrow = MayGrow,
+        StoresIdleTimes = StoresIdleTimes,
+        TimeoutMax = TimeoutMax,
+    };
 
     /// <inheritdoc/>
     protected override TransactionCoordinator CreateCoordinator(OwnedSegment segment, CoordinatorLog<TransactionTable> log) =>

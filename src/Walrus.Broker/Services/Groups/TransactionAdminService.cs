@@ -49,12 +49,13 @@ internal sealed class TransactionAdminService(IClusterView view, TopicLookup top
     public async ValueTask<BrokerError?> AbortAsync(string id)
     {
         Result<TransactionListDocument> current = await ListAsync(new TransactionListRequest(id), static _ => true, static _ => false);
-        if (current.Error is not null || current.Value.Transactions is not [{ State: nameof(TransactionPhase.Ongoing) } open])
+        if (current.Error is not null || current.Value.Transactions is not [{ State: nameof(TransactionPhase.Ongoing) }])
         {
             return current.Error ?? BrokerError.NotFound($"unknown transaction: the transactional ID {id} has no open transaction");
         }
 
-        InitProducerIdRequest fence = new(id) { Timeout = TimeSpan.FromMilliseconds(open.TimeoutMs) };
+        // The transaction's own timeout can exceed the limit of its present coordinator. No producer uses the timeout of this request.
+        InitProducerIdRequest fence = new(id) { Timeout = TimeSpan.FromMilliseconds(1) };
         Result<string> fenced = await client.RetryAsync<string>(id, ErrorOf, async () =>
             ((await client.SendAsync(ApiKey.InitProducerId, version: 4, fence.Write, InitProducerIdResponse.Read))?.Error
                 ?? KafkaError.NotCoordinator, id));

@@ -18,7 +18,7 @@ public sealed class RecordedTests
     [Fact]
     public async Task Node_AskedWhatKafkaWasAsked_AnswersAlike()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        await using TestCluster cluster = await TestCluster.StartAsync(1, WithKafkaDefaults);
         (await PlayAsync(cluster[1].Client, [])).ShouldBeEmpty();
     }
 
@@ -26,7 +26,7 @@ public sealed class RecordedTests
     [Trait("Run", "long")]
     public async Task EachOfThreeNodes_AskedWhatKafkaWasAsked_AnswersAlike()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await using TestCluster cluster = await TestCluster.StartAsync(3, WithKafkaDefaults);
         foreach (int node in cluster.Running)
         {
             (await PlayAsync(
@@ -60,6 +60,9 @@ public sealed class RecordedTests
 
         differences.ShouldBeEmpty();
     }
+
+    private static NodeSettings WithKafkaDefaults(NodeSettings settings) =>
+        settings with { Flags = [.. settings.Flags, "--kafka-transaction-max-timeout-ms", "900000"] };
 
     private static UserPatch UserOf(string name) => new(name)
     {

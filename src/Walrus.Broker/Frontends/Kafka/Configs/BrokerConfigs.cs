@@ -36,6 +36,7 @@ internal static class BrokerConfigs
             "min.insync.replicas", Text(defaults.Acks == AckPolicy.Quorum ? (defaults.ReplicationFactor / 2) + 1 : 1), ConfigType.Int);
         yield return Of("num.partitions", Text(options.Partitions), ConfigType.Int);
         yield return Of("offsets.retention.minutes", Text((long)KafkaLimits.OffsetsRetention.TotalMinutes), ConfigType.Int);
+        yield return Of("transaction.max.timeout.ms", Text((long)options.TransactionTimeoutMax.TotalMilliseconds), ConfigType.Int);
     }
 
     private static DescribedConfig Of(string name, string value, ConfigType type) =>
