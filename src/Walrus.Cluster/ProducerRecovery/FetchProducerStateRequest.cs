@@ -10,6 +10,7 @@ internal readonly record struct FetchProducerStateRequest(SegmentId Segment, Off
 {
     private const byte First = 1;
     private const byte Second = 2;
+    private const byte Third = 3;
     private const int Bytes = sizeof(byte) + ClusterFields.SegmentBytes + sizeof(long); // Version, segment, end.
 
     /// <summary>The format level, which selects the encoding version of the request and its response.</summary>
@@ -19,7 +20,7 @@ internal readonly record struct FetchProducerStateRequest(SegmentId Segment, Off
     {
         byte[] bytes = new byte[Bytes];
         SpanWriter writer = new(bytes);
-        writer.Byte(Level == FormatLevel.First ? First : Second);
+        writer.Byte(Level == FormatLevel.First ? First : Level < FormatLevel.Four ? Second : Third);
         writer.Segment(Segment);
         writer.Int64(End.Value);
         return bytes;
@@ -29,8 +30,9 @@ internal readonly record struct FetchProducerStateRequest(SegmentId Segment, Off
     public static bool TryDecode(ReadOnlySpan<byte> bytes, out FetchProducerStateRequest ask)
     {
         SpanReader reader = new(bytes);
-        byte version = reader.Byte(Second);
-        ask = new FetchProducerStateRequest(reader.Segment(), reader.Offset()) { Level = new FormatLevel(version - First) };
+        byte version = reader.Byte(Third);
+        FormatLevel level = version == Third ? FormatLevel.Four : new FormatLevel(version - First);
+        ask = new FetchProducerStateRequest(reader.Segment(), reader.Offset()) { Level = level };
         return version >= First && reader.IsComplete;
     }
 }

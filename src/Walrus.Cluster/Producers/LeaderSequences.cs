@@ -4,7 +4,9 @@ namespace Walrus.Cluster.Producers;
 /// <param name="TakesUnknown">See <see cref="BatchAppend.TakesUnknownProducers"/>.</param>
 /// <param name="Transaction">See <see cref="BatchAppend.Transaction"/>.</param>
 /// <param name="LogEnd">A lower bound for the offset that the batch will get.</param>
-internal readonly record struct SequenceContext(bool TakesUnknown = false, long Transaction = 0, Offset LogEnd = default);
+/// <param name="Duplicates">Which batches count as duplicates.</param>
+internal readonly record struct SequenceContext(
+    bool TakesUnknown = false, long Transaction = 0, Offset LogEnd = default, DuplicateRule Duplicates = DuplicateRule.StoredRange);
 
 /// <summary>
 /// Sequence and transaction validation on a segment leader. Validation and append are atomic, so log order matches validation order. A
@@ -163,10 +165,10 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     {
         TimeSpan now = ProducerClock.ElapsedOf(time);
         SequenceDecision decision = batch.Marker is { } marker ? table.DecideMarker(marker, now)
-            : batch.IsTransactional && table.CheckTransaction(batch.Stamp, batch.Count, context.Transaction) is { } rejection
+            : batch.IsTransactional && table.CheckTransaction(batch.Stamp, batch.Count, context.Transaction, context.Duplicates) is { } rejection
                 ? new SequenceDecision(rejection)
             : !table.Contains(batch.Stamp.Id) && !Budget.TryAdd(table.Count) ? new SequenceDecision(SequenceVerdict.TooManyProducers)
-            : table.Decide(batch.Stamp, batch.Count, now, context.TakesUnknown);
+            : table.Decide(batch.Stamp, batch.Count, now, context.TakesUnknown, context.Duplicates);
         if (table.Displaced != _displaced)
         {
             meter.Forgotten(table.Displaced - _displaced);

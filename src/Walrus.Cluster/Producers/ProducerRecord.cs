@@ -7,6 +7,7 @@ namespace Walrus.Cluster.Producers;
 internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int runs = 1)
 {
     private readonly List<SequenceRun> _runs = new(runs);
+    private readonly List<SequenceRun> _batches = new(1);
     private List<(SequenceNumber First, int Count)>? _inFlight;
 
     public ProducerEpoch Epoch { get; private set; } = epoch;
@@ -23,6 +24,12 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     /// <summary>The latest stored sequence ranges in offset order, at most <see cref="Limits.ProducerRunsKept"/>.</summary>
     public IReadOnlyList<SequenceRun> Runs => _runs;
 
+    /// <summary>
+    /// The latest stored batches in offset order, at most <see cref="Limits.ProducerRunsKept"/>. A snapshot below format level 4 does not
+    /// have them, so <see cref="Runs"/> can cover recent records that are in none of these.
+    /// </summary>
+    public IReadOnlyList<SequenceRun> Batches => _batches;
+
     /// <summary>The producer's transaction state, or null if it has no transactions. A new epoch does not clear this state.</summary>
     public ProducerTransactions? Transactions { get; set; }
 
@@ -35,6 +42,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         Epoch = epoch;
         Next = SequenceNumber.First;
         _runs.Clear();
+        _batches.Clear();
         _inFlight?.Clear();
     }
 
@@ -48,14 +56,14 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     /// <summary>True if exactly this batch is in flight.</summary>
     public bool IsBatchInFlight(SequenceNumber first, int count) => _inFlight?.Contains((first, count)) == true;
 
-    /// <summary>Returns the offset of a stored batch, or null if it is unknown.</summary>
-    public Offset? Find(SequenceNumber first, int count)
+    /// <summary>Returns the offset of the stored records that a batch repeats, or null if the batch is not a known duplicate.</summary>
+    public Offset? Find(SequenceNumber first, int count, DuplicateRule rule)
     {
         for (int index = _runs.Count - 1; index >= 0; index--)
         {
             if (_runs[index].TryFind(first, count, out Offset at))
             {
-                return at;
+                return rule == DuplicateRule.StoredRange || MayBeRecentBatch(new SequenceRun(first, count, at)) ? at : null;
             }
         }
 
@@ -68,6 +76,11 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         foreach (SequenceRun run in other._runs)
         {
             Add(other.Epoch, run);
+        }
+
+        foreach (SequenceRun batch in other._batches)
+        {
+            AddBounds(other.Epoch, batch);
         }
 
         if (other.Epoch > Epoch)
@@ -84,7 +97,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         Seen = other.Seen > Seen ? other.Seen : Seen;
     }
 
-    /// <summary>Records a stored batch. Idempotent. Ignores batches of older epochs.</summary>
+    /// <summary>Records a stored range of one or more batches. Idempotent. Ignores older epochs.</summary>
     public void Add(ProducerEpoch epoch, SequenceRun run)
     {
         if (epoch < Epoch)
@@ -107,26 +120,41 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
             }
             else if (_runs[index].Overlaps(run))
             {
-                _runs.RemoveAt(index); // The old range was lost in a log truncation, and its offsets have been reused.
+                // The old range was lost in a log truncation, and its offsets have been reused.
+                _ = _batches.RemoveAll(_runs[index].Overlaps);
+                _runs.RemoveAt(index);
             }
         }
 
-        int place = _runs.Count;
-        while (place > 0 && _runs[place - 1].Offset > run.Offset)
-        {
-            place--;
-        }
-
-        _runs.Insert(place, run);
-        if (_runs.Count > Limits.ProducerRunsKept)
-        {
-            _runs.RemoveAt(0);
-        }
-
+        Insert(_runs, run);
         if (!wasInFlight && !IsUnderWay)
         {
             Next = _runs[^1].Next;
         }
+    }
+
+    /// <summary>Records that a range, which <see cref="Add"/> has recorded, is one batch. Idempotent. Ignores older epochs.</summary>
+    public void AddBounds(ProducerEpoch epoch, SequenceRun batch)
+    {
+        if (epoch != Epoch)
+        {
+            return;
+        }
+
+        for (int index = _batches.Count - 1; index >= 0 && _batches[index].End > batch.Offset; index--)
+        {
+            if (_batches[index].Covers(batch))
+            {
+                return; // A replica whose log starts within a batch has only the rest of it.
+            }
+
+            if (_batches[index].Overlaps(batch))
+            {
+                _batches.RemoveAt(index);
+            }
+        }
+
+        Insert(_batches, batch);
     }
 
     /// <summary>
@@ -146,6 +174,11 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     public void Cut(Offset end)
     {
         Transactions?.Cut(end);
+        while (_batches is [.., var batch] && batch.End > end)
+        {
+            _batches.RemoveAt(_batches.Count - 1);
+        }
+
         while (_runs.Count > 0 && _runs[^1].End > end)
         {
             SequenceRun last = _runs[^1];
@@ -158,4 +191,27 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
             Next = last.Offset < end ? _runs[^1].Next : last.First;
         }
     }
+
+    private static void Insert(List<SequenceRun> latest, SequenceRun run)
+    {
+        int place = latest.Count;
+        while (place > 0 && latest[place - 1].Offset > run.Offset)
+        {
+            place--;
+        }
+
+        latest.Insert(place, run);
+        if (latest.Count > Limits.ProducerRunsKept)
+        {
+            latest.RemoveAt(0);
+        }
+    }
+
+    /// <summary>
+    /// Whether stored records are one of the last five batches. Records in no known batch get the benefit of the doubt, because rejecting
+    /// a true retry would stop its producer.
+    /// </summary>
+    private bool MayBeRecentBatch(SequenceRun stored) =>
+        _batches.TrueForAll(batch => batch == stored || !batch.Overlaps(stored))
+        && _batches.Count(batch => batch.Offset > stored.Offset) + (_inFlight?.Count ?? 0) < Limits.ProducerBatchesInFlightMax;
 }

@@ -37,12 +37,12 @@ internal sealed partial class ProducerTable
     /// <see cref="Decide"/> should check its epoch and sequence next. <paramref name="number"/> is the transaction number that the
     /// coordinator has confirmed, or 0 if it has confirmed none.
     /// </summary>
-    public SequenceVerdict? CheckTransaction(in ProducerStamp stamp, int count, long number)
+    public SequenceVerdict? CheckTransaction(in ProducerStamp stamp, int count, long number, DuplicateRule rule = DuplicateRule.StoredRange)
     {
         ProducerRecord? record = _producers.GetValueOrDefault(stamp.Id);
         bool isOpen = record?.Transactions?.OpenFrom is not null;
         bool isSameEpoch = stamp.Epoch == record?.Epoch;
-        if (stamp.Epoch < record?.Epoch || (isSameEpoch && (isOpen || record!.Find(stamp.First, count) is not null)))
+        if (stamp.Epoch < record?.Epoch || (isSameEpoch && (isOpen || record!.Find(stamp.First, count, rule) is not null)))
         {
             return null;
         }

@@ -60,7 +60,8 @@ internal sealed partial class ProducerTable
     /// Validates a batch's epoch and sequence. An accepted batch is in flight until <see cref="Stored"/> or <see cref="Failed"/>. A new
     /// producer or epoch must start at sequence 0, but <paramref name="takesUnknown"/> lets an unknown producer start anywhere.
     /// </summary>
-    public SequenceDecision Decide(in ProducerStamp stamp, int count, TimeSpan now, bool takesUnknown = false)
+    public SequenceDecision Decide(
+        in ProducerStamp stamp, int count, TimeSpan now, bool takesUnknown = false, DuplicateRule rule = DuplicateRule.StoredRange)
     {
         ProducerRecord? record = _producers.GetValueOrDefault(stamp.Id);
         if (record is null || stamp.Epoch > record.Epoch)
@@ -90,7 +91,7 @@ internal sealed partial class ProducerTable
         }
 
         // Check for a duplicate first, so that a stored batch is never appended again.
-        if (record.Find(stamp.First, count) is { } at)
+        if (record.Find(stamp.First, count, rule) is { } at)
         {
             return new SequenceDecision(SequenceVerdict.Duplicate) { Offset = at };
         }
@@ -117,7 +118,9 @@ internal sealed partial class ProducerTable
         }
 
         ProducerRecord record = Touch(batch.Stamp.Id, batch.Stamp.Epoch, now);
-        record.Add(batch.Stamp.Epoch, new SequenceRun(batch.Stamp.First, batch.Count, offset));
+        SequenceRun stored = new(batch.Stamp.First, batch.Count, offset);
+        record.Add(batch.Stamp.Epoch, stored);
+        record.AddBounds(batch.Stamp.Epoch, stored);
         if (batch.IsTransactional)
         {
             (record.Transactions ??= new()).AddBatch(offset);

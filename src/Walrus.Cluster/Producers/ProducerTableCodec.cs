@@ -13,6 +13,9 @@ internal static class ProducerTableCodec
     /// <summary>The encoding version for a table with transaction state. Such tables exist only from format level 2.</summary>
     private const byte TransactionsVersion = 3;
 
+    /// <summary>The encoding version from format level 4, which adds the bounds of the last batches to the transaction state.</summary>
+    private const byte BatchesVersion = 4;
+
     /// <summary>
     /// Encodes a table deterministically for a format level, in at most <see cref="Limits.ProducerStateBytesMax"/> bytes.
     /// </summary>
@@ -25,8 +28,10 @@ internal static class ProducerTableCodec
 
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
-        bool hasTransactions = table.All.Any(static pair => pair.Value.Transactions is not null);
-        writer.Byte(hasTransactions ? TransactionsVersion : Version);
+        byte version = level >= FormatLevel.Four ? BatchesVersion
+            : table.All.Any(static pair => pair.Value.Transactions is not null) ? TransactionsVersion
+            : Version;
+        writer.Byte(version);
         writer.Number(table.Count);
         long before = 0;
         foreach ((ProducerId id, ProducerRecord record) in table.All.OrderBy(static pair => pair.Key))
@@ -46,12 +51,17 @@ internal static class ProducerTableCodec
                 end = run.End;
             }
 
-            if (hasTransactions)
+            if (version >= TransactionsVersion)
             {
                 // Offsets are stored plus one, so that 0 means none.
                 writer.Number(record.Transactions?.LastMarker?.Next.Value ?? 0);
                 writer.Number(record.Transactions?.LastMarker is null ? 0 : record.Transactions.EndedNumber);
                 writer.Number(record.Transactions?.OpenFrom?.Next.Value ?? 0);
+            }
+
+            if (version == BatchesVersion)
+            {
+                WriteBatches(writer, record);
             }
         }
 
@@ -64,7 +74,7 @@ internal static class ProducerTableCodec
     /// </summary>
     public static ProducerTable? Decode(ReadOnlySpan<byte> bytes, TimeSpan at)
     {
-        if (bytes.Length is 0 or > Limits.ProducerStateBytesMax || bytes[0] is not (Version or TransactionsVersion))
+        if (bytes.Length is 0 or > Limits.ProducerStateBytesMax || bytes[0] is < Version or > BatchesVersion)
         {
             return FirstProducerTableCodec.Decode(bytes, at);
         }
@@ -83,11 +93,48 @@ internal static class ProducerTableCodec
             }
 
             ProducerRecord record = ReadRecord(ref reader, at);
-            record.Transactions = bytes[0] == TransactionsVersion ? ReadTransactions(ref reader) : null;
+            record.Transactions = bytes[0] >= TransactionsVersion ? ReadTransactions(ref reader) : null;
+            if (bytes[0] == BatchesVersion)
+            {
+                ReadBatches(ref reader, record);
+            }
+
             producers.Add(new KeyValuePair<ProducerId, ProducerRecord>(new ProducerId(id), record));
         }
 
         return reader.IsAtEnd ? new ProducerTable(producers) : null;
+    }
+
+    /// <summary>An encoded table is never truncated, so it needs only the batches that can be retried.</summary>
+    private static void WriteBatches(MetadataWriter writer, ProducerRecord record)
+    {
+        SequenceRun[] batches =
+            [.. record.Batches.TakeLast(Limits.ProducerBatchesInFlightMax).Where(batch => record.Runs.Any(run => run.Covers(batch)))];
+        writer.Number(batches.Length);
+        for (int index = 0; index < batches.Length; index++)
+        {
+            writer.Number(batches[index].Offset - (index == 0 ? record.Runs[0].Offset : batches[index - 1].End));
+            writer.Number(batches[index].Count);
+        }
+    }
+
+    private static void ReadBatches(ref MetadataReader reader, ProducerRecord record)
+    {
+        long end = record.Runs is [var first, ..] ? first.Offset.Value : 0;
+        for (int batches = reader.Count(Limits.ProducerBatchesInFlightMax); batches > 0; batches--)
+        {
+            long offset = end + reader.Number();
+            int count = reader.Number(Limits.ProducerRunEntriesMax);
+            end = offset + count;
+            SequenceRun run = record.Runs.FirstOrDefault(run => run.Offset.Value <= offset && offset + count <= run.End.Value);
+            if (count == 0 || run.Count == 0)
+            {
+                reader.Break();
+                return;
+            }
+
+            record.AddBounds(record.Epoch, new SequenceRun(run.First + (int)(offset - run.Offset.Value), count, new Offset(offset)));
+        }
     }
 
     private static ProducerTransactions? ReadTransactions(ref MetadataReader reader)

@@ -39,4 +39,6 @@ internal readonly record struct SequenceRun(SequenceNumber First, int Count, Off
     }
 
     public bool Overlaps(SequenceRun other) => Offset < other.End && other.Offset < End;
+
+    public bool Covers(SequenceRun other) => Offset <= other.Offset && other.End <= End;
 }

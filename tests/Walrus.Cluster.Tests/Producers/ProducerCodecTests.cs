@@ -17,10 +17,21 @@ public sealed class ProducerCodecTests
     public void Table_OfTwoProducers_IsTheDocumentedBytes()
     {
         ProducerTable table = TwoProducers();
-        Convert.ToHexString(ProducerTableCodec.Encode(table, FormatLevel.Newest, Now)).ShouldBe(
+        Convert.ToHexString(ProducerTableCodec.Encode(table, FormatLevel.Three, Now)).ShouldBe(
             "02" + "02"
             + "01" + "00" + "AC02" + "06" + "01" + "04" + "02" + "14"
             + "01" + "01" + "3C" + "03" + "01" + "00" + "03" + "0A");
+    }
+
+    [Fact]
+    public void Table_OfLevel4_IsTheDocumentedBytes()
+    {
+        ProducerTable table = new();
+        table.Stored(new(Stamp(1, 0), 3), new Offset(10), Now.Elapsed);
+        table.Stored(new(Stamp(1, 3), 2), new Offset(13), Now.Elapsed);
+        table.Stored(new(Stamp(1, 5), 1), new Offset(20), Now.Elapsed);
+        Convert.ToHexString(ProducerTableCodec.Encode(table, FormatLevel.Four, Now)).ShouldBe(
+            "04" + "01" + "01" + "00" + "00" + "06" + "02" + "00050A" + "050105" + "000000" + "03" + "0003" + "0002" + "0501");
     }
 
     /// <summary>What commit 5ac2a0a wrote, and its nodes read.</summary>
@@ -119,7 +130,10 @@ public sealed class ProducerCodecTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("04" + "00")]
+    [InlineData("05" + "00")]
+    [InlineData("04" + "01" + "01" + "00" + "00" + "05" + "01" + "00050A" + "000000" + "01" + "0303")]
+    [InlineData("04" + "01" + "01" + "00" + "00" + "05" + "01" + "00050A" + "000000" + "01" + "0000")]
+    [InlineData("04" + "01" + "01" + "00" + "00" + "05" + "00" + "000000" + "01" + "0001")]
     [InlineData("02" + "01")]
     [InlineData("02" + "00" + "00")]
     [InlineData("02" + "01" + "00" + "00" + "00" + "06" + "00")]
@@ -139,7 +153,7 @@ public sealed class ProducerCodecTests
     [Fact]
     public void Messages_WrittenAndRead_AreTheSame()
     {
-        foreach (FormatLevel level in new[] { FormatLevel.First, FormatLevel.One })
+        foreach (FormatLevel level in new[] { FormatLevel.First, FormatLevel.One, FormatLevel.Four })
         {
             FetchProducerStateRequest ask = new(Segment, new Offset(77)) { Level = level };
             FetchProducerStateRequest.TryDecode(ask.Encode(), out FetchProducerStateRequest asked).ShouldBeTrue();

@@ -40,7 +40,11 @@ internal sealed partial class SegmentLeader
         if (ProducerBatch.Of(append.Batch) is { } sequenced)
         {
             ReadyBatch batch = append.Batch;
-            SequenceContext context = new(append.TakesUnknownProducers, append.Transaction);
+            SequenceContext context = new(append.TakesUnknownProducers, append.Transaction)
+            {
+                // Below format level 4, only the second flag reveals that a forwarded batch is a Kafka client's.
+                Duplicates = append.IsFromKafka || append.TakesUnknownProducers ? DuplicateRule.RecentBatch : DuplicateRule.StoredRange,
+            };
             return AppendSequenced(sequenced, log => log.AppendAsync(batch), PolicyOf(append), context);
         }
 

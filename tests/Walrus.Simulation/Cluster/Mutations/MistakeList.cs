@@ -55,6 +55,7 @@ internal static class MistakeList
         new IgnoresAcksAll(),
         new IgnoresSequenceNumbers(),
         new ReversesBatches(),
+        new AcknowledgesReusedSequences(),
         new SwapsBeforeReplication(),
         new RemovesTombstonesEarly(),
         new ServesStaleCompactedReplicas(),

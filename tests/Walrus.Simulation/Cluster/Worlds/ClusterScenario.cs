@@ -24,6 +24,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
             .. plan.Workloads.HasFlag(Workloads.Native) ? new[] { clients } : [],
             .. groups is null ? [] : new[] { groups },
             .. KafkaWorkloads.Where(workload => plan.Workloads.HasFlag(workload.Kind)).Select(workload => workload.Create(world)),
+            .. plan.Features?.Workloads.HasFlag(Workloads.ClassicGroups) == true ? new[] { new RewindingProducer(world) } : [],
             .. queues is null ? [] : new[] { queues },
             .. plan.Features is { Mirror: true } ? new[] { new MirrorWorkload(world) } : [],
         ];
