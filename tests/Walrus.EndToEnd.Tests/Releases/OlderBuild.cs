@@ -83,3 +83,5 @@ public sealed class LevelZeroBuild() : OlderBuild("5ac2a0a");
 public sealed class LevelOneBuild() : OlderBuild("20a7ae65");
 
 public sealed class LevelTwoBuild() : OlderBuild("f129492a");
+
+public sealed class LevelThreeBuild() : OlderBuild("814c3bdd");

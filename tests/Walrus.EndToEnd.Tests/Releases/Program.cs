@@ -38,6 +38,15 @@ await using (TestCluster cluster = await TestCluster.StartAsync(1, settings => F
     await StoreArchive.PackAsync(cluster.Folder, Path.Combine(folder, FeatureData.Archive));
 }
 
+await using (TestCluster cluster =
+    await TestCluster.StartAsync(1, settings => LevelThreeData.Settings(settings) with { Program = program }))
+{
+    await LevelThreeData.WriteAsync(cluster, $"{program}-cli");
+    await BackUpAsync(cluster);
+    await cluster.KillAsync(1);
+    await StoreArchive.PackAsync(cluster.Folder, Path.Combine(folder, LevelThreeData.Archive));
+}
+
 await using (TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = program }))
 {
     await using WalrusClient client = cluster[1].Connect();
