@@ -13,17 +13,26 @@ internal static class AppendRejections
     /// </summary>
     public static bool IsTaken(this ValueTask<AppendOutcome> append, out ValueTask<AppendOutcome> taken, out AppendStatus status)
     {
+        status = append.Peek(out taken)?.Status ?? default;
+        return !status.IsRejection();
+    }
+
+    /// <summary>
+    /// Returns the outcome of an append that has already completed, or null. The caller must await <paramref name="taken"/> instead of the
+    /// original task.
+    /// </summary>
+    public static AppendOutcome? Peek(this ValueTask<AppendOutcome> append, out ValueTask<AppendOutcome> taken)
+    {
         taken = append;
-        status = default;
         if (append.IsCompletedSuccessfully)
         {
 #pragma warning disable CA1849, MA0042 // The task has completed, so this does not block.
             AppendOutcome outcome = append.GetAwaiter().GetResult();
 #pragma warning restore CA1849, MA0042
             taken = new ValueTask<AppendOutcome>(outcome); // A pooled ValueTask can be consumed only once.
-            status = outcome.Status;
+            return outcome;
         }
 
-        return !status.IsRejection();
+        return null;
     }
 }

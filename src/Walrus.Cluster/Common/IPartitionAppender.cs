@@ -49,11 +49,19 @@ public readonly record struct BatchAppend(ReadyBatch Batch, AckPolicy Acks)
     /// </summary>
     public long Transaction { get; init; }
 
-    /// <summary>
-    /// True if the batch comes from a Kafka client connected to this node. Such clients find a new leader by themselves. The flag is not
-    /// forwarded to other nodes.
-    /// </summary>
+    /// <summary>True if the batch comes from a Kafka client. Such clients find a new leader by themselves.</summary>
     internal bool IsFromKafka { get; init; }
+
+    /// <summary>
+    /// True if the batch should wait briefly on the leader if the producer's previous batch is missing. The flag is not forwarded, but
+    /// <see cref="TakesUnknownProducers"/> implies it.
+    /// </summary>
+    internal bool WaitsForPredecessor { get; init; }
+
+    /// <summary>
+    /// True to get a sequence error at once. The leader has then not confirmed its leadership, so the error must not reach the producer.
+    /// </summary>
+    internal bool IsTentative { get; init; }
 
     /// <summary>True if the batch has an expected log end, and must be rejected unless the topic is still a mirror.</summary>
     internal bool IsMirrored { get; init; }

@@ -25,6 +25,9 @@ public sealed record ClusterHealth
     /// <summary>How long a write waits for the disks of the fastest majority of the nodes.</summary>
     public TimeSpan MajorityDiskDelay { get; init; }
 
+    /// <summary>True if all nodes and links are healthy. No node then has stale metadata for long, or redirects its clients.</summary>
+    internal bool IsAllHealthy => Conditions.IsEmpty && BrokenLinks.IsEmpty;
+
     /// <summary>Returns a node's condition.</summary>
     public NodeCondition ConditionOf(NodeId node) => Conditions.GetValueOrDefault(node);
 

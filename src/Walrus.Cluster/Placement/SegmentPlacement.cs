@@ -35,8 +35,7 @@ public static class SegmentPlacement
     /// <summary>
     /// Chooses the next segment's leader and replicas after a rollover, or returns null if too few nodes are eligible. Leadership rotates
     /// in node ID order. A node is skipped if it leads more than <see cref="Limits.LeadershipSlackSegments"/> + 1 segments above the least
-    /// loaded node. If <paramref name="keepsLeader"/> is true, the current leader stays if it is eligible, as internal topics and
-    /// <see cref="OpenSegmentFacts.NeedsStableLeader"/> require.
+    /// loaded node. If <paramref name="keepsLeader"/> is true, the current leader stays if it is eligible.
     /// </summary>
     public static SegmentAssignment? AfterRollover(
         PlacementFacts facts, SegmentMetadata current, int replicationFactor, bool keepsLeader = false)

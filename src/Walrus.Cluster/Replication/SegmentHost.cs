@@ -70,7 +70,10 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
 
     /// <summary>A snapshot of the open segments that this node leads, as input for <see cref="RolloverPolicy"/>.</summary>
     public IReadOnlyCollection<OpenSegmentFacts> Open =>
-        [.. _reconciler.Leaders.Select(led => led.Value.Describe(_catalog.Metadata)).OfType<OpenSegmentFacts>()];
+    [
+        .. _reconciler.Leaders.Select(led => led.Value.Describe(_catalog.Metadata)).OfType<OpenSegmentFacts>()
+            .Select(open => open with { HasKafkaClients = KafkaPartitions.Contains(open.Partition) }),
+    ];
 
     /// <summary>The high watermarks of the partitions that this node leads.</summary>
     public IEnumerable<(PartitionId Partition, Offset End)> LedEnds =>
@@ -80,6 +83,8 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     internal long LeaderVisits => _catalog.Running?.Context.Active.Visits ?? 0;
 
     internal ReplicationHandler Handler { get; }
+
+    internal KafkaPartitions KafkaPartitions { get; } = new();
 
     /// <summary>
     /// Registers the replication handlers. Call before the network starts. Messages before <see cref="StartAsync"/> are dropped.
@@ -145,10 +150,20 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
 
     /// <inheritdoc/>
-    public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) =>
-        _reconciler.Leaders.TryGetValue(partition, out SegmentLeader? leader)
-            ? leader.AppendAsync(append)
-            : new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
+    public ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append)
+    {
+        if (!_reconciler.Leaders.TryGetValue(partition, out SegmentLeader? leader))
+        {
+            return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.NotLeader));
+        }
+
+        if (append.IsFromKafka)
+        {
+            KafkaPartitions.Add(partition);
+        }
+
+        return leader.AppendAsync(append);
+    }
 
     /// <summary>Returns the number of offsets that were committed under this node's leadership, by topic.</summary>
     public IReadOnlyDictionary<TopicId, long> CountCommitted() => _reconciler.CountCommitted();

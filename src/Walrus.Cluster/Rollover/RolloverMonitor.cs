@@ -274,7 +274,8 @@ internal sealed partial class RolloverMonitor(
                 }
 
                 PlacementFacts placement = PlacementFacts.From(view.State, mayLead, view.IsFull).Considering(view.Health);
-                SegmentAssignment? other = Next(view.State, decision.Partition, decision.Segment, ref placement);
+                bool keepsLeader = decision.Next.Leader == view.Own;
+                SegmentAssignment? other = Next(view.State, decision.Partition, decision.Segment, ref placement, keepsLeader);
                 if (!mayBeInFlight && (other is null || !IsAboutPlacement(rejected.Rejection)))
                 {
                     LogRefused(segment, MetadataErrorTexts.Describe(rejected));

@@ -50,12 +50,6 @@ public static class RolloverPolicy
                 ?? (mustResign ? RolloverReason.LeaderUnhealthy : null);
             RolloverReason? reason = urgent
                 ?? (tidied < Limits.TidyRolloversPerLookMax ? Tidy(state, own.Node, (facts, segment), settings, placement) : null);
-            bool isLong = reason is RolloverReason.Entries or RolloverReason.Bytes; // Only a size limit was reached.
-
-            // The Java share consumer fails its pending acknowledgements when a leader changes.
-            bool keepsLeader = reason == RolloverReason.Zones
-                || (isLong && state.Queues.HasShareGroup(facts.Partition.Topic))
-                || (isLong && (facts.NeedsStableLeader || state.FindTopic(facts.Partition.Topic) is { IsInternal: true }));
             SegmentAssignment? next = reason switch
             {
                 null => null,
@@ -63,7 +57,8 @@ public static class RolloverPolicy
                 // Rotation would overload the next node, which would pass the same partitions on again.
                 RolloverReason.Balance or RolloverReason.LeaderUnhealthy =>
                     SegmentPlacement.AfterFailover(placement, segment, settings.ReplicationFactor),
-                _ => SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader),
+                { } other =>
+                    SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, KeepsLeader(state, facts, other)),
             };
             if (reason is { } why && next is not null)
             {
@@ -100,6 +95,22 @@ public static class RolloverPolicy
         open is { Snapshot.Entries: > 0, FirstAppend: { } first }
         && open.Entries - open.Snapshot.Entries > OldChangesMax
         && now.ToUnixTimeMilliseconds() - first.UnixMilliseconds >= TimeSpan.MillisecondsPerDay;
+
+    /// <summary>
+    /// Leadership rotates only for partitions of native clients. Kafka changes no leader on a healthy cluster, so its clients handle that
+    /// worst: they pause, reorder records or fail their acknowledgements.
+    /// </summary>
+    private static bool KeepsLeader(ClusterMetadata state, OpenSegmentFacts facts, RolloverReason reason)
+    {
+        bool hasKafkaClients = facts.HasKafkaClients || state.Queues.HasShareGroup(facts.Partition.Topic);
+        return reason switch
+        {
+            RolloverReason.Zones => true,
+            RolloverReason.Entries or RolloverReason.Bytes => hasKafkaClients || state.FindTopic(facts.Partition.Topic)!.IsInternal,
+            RolloverReason.Replicas or RolloverReason.FollowerFull => hasKafkaClients,
+            _ => false,
+        };
+    }
 
     /// <summary>Orders segments so that each prefix has the same share of every topic. Balancing moves such a prefix.</summary>
     private static IEnumerable<OpenSegmentFacts> InterleaveTopics(IEnumerable<OpenSegmentFacts> open) =>
@@ -244,11 +255,8 @@ public readonly record struct OpenSegmentFacts(PartitionId Partition, SegmentNum
     /// </summary>
     public bool IsStuck { get; init; }
 
-    /// <summary>
-    /// True when a Kafka producer without idempotence wrote to the segment. If leadership moved, its requests to the new leader could
-    /// overtake those still queued at the old one, and no node could detect that.
-    /// </summary>
-    internal bool NeedsStableLeader { get; init; }
+    /// <summary>True if a Kafka client has written or read the partition on this node.</summary>
+    internal bool HasKafkaClients { get; init; }
 
     /// <summary>The arrival time of the first record, or null if the segment is empty.</summary>
     internal EntryTimestamp? FirstAppend { get; init; }

@@ -29,16 +29,20 @@ internal static class BatchRequestCodec
 
     private const byte MirroredFlag = 16;
 
+    /// <summary>Set for <see cref="BatchAppend.IsFromKafka"/> if the leader's release supports format level 4.</summary>
+    private const byte KafkaFlag = 32;
+
     /// <summary>Bytes before a batch that has no expected log end.</summary>
     public const int HeadBytes = FlagsAt + sizeof(byte);
 
     public static int HeadBytesOf(in BatchAppend append) => HeadBytes + (append.Batch.ExpectedEnd is null ? 0 : sizeof(long));
 
-    public static void Write(Span<byte> into, in AppendRequestHeader header, in BatchAppend append)
+    public static void Write(Span<byte> into, in AppendRequestHeader header, in BatchAppend append, FormatLevel leaderLevel)
     {
         AppendRequestCodec.Write(into, header);
         into[AcksAt] = (byte)append.Acks;
         into[FlagsAt] = (byte)((append.TakesUnknownProducers ? TakesUnknownFlag : 0)
+            | (append.IsFromKafka && leaderLevel >= FormatLevel.Four ? KafkaFlag : 0)
             | (append.Transaction > 0 ? TransactionFlag : append.Batch.Gap > 0 ? GapFlag : 0));
         if (append.Batch.ExpectedEnd is { } end)
         {
@@ -56,7 +60,7 @@ internal static class BatchRequestCodec
         if (!AppendRequestCodec.TryRead(bytes, out header)
             || bytes.Length < HeadBytes
             || bytes[AcksAt] > (byte)AckPolicy.Quorum
-            || (bytes[FlagsAt] & ~(isConditional ? ExpectedEndFlag | MirroredFlag : 0)) > (TakesUnknownFlag | TransactionFlag)
+            || (bytes[FlagsAt] & ~(isConditional ? ExpectedEndFlag | MirroredFlag : KafkaFlag)) > (TakesUnknownFlag | TransactionFlag)
             || !ReadyBatch.TryTrust(request[(HeadBytes + (isConditional ? sizeof(long) : 0))..], out ReadyBatch batch))
         {
             return false;
@@ -68,6 +72,7 @@ internal static class BatchRequestCodec
         {
             Transaction = (bytes[FlagsAt] & TransactionFlag) != 0 ? field : 0,
             TakesUnknownProducers = (bytes[FlagsAt] & TakesUnknownFlag) != 0,
+            IsFromKafka = (bytes[FlagsAt] & (KafkaFlag | TakesUnknownFlag)) != 0, // Older releases set only the second flag.
             IsMirrored = (bytes[FlagsAt] & MirroredFlag) != 0,
         };
         return true;

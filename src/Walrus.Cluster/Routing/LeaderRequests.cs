@@ -1,3 +1,5 @@
+using Walrus.Peers;
+
 namespace Walrus.Cluster;
 
 /// <summary>Forwards appends to a remote leader and interprets the responses.</summary>
@@ -52,8 +54,8 @@ internal sealed class LeaderRequests(INodeRpcClient calls, FailoverTokens failov
         CancellationToken failedOver = failovers.For(append.Partition, open);
         try
         {
-            return await calls.AskAsync(
-                open.Leader.Node, ClusterChannels.Appends, append.Kind, append.RequestFor(open.Number, run), timeout, failedOver);
+            PeerPayload request = append.RequestFor(open.Number, run, calls.LevelOf(open.Leader.Node));
+            return await calls.AskAsync(open.Leader.Node, ClusterChannels.Appends, append.Kind, request, timeout, failedOver);
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {

@@ -38,14 +38,14 @@ internal sealed class PartitionRouter : IAsyncDisposable
         Room = new AppendBackpressure(engineRoom, view, time);
         Outages = new PartitionOutages(view, time);
         _view = view;
-        _appender = appender;
+        _appender = new OvertakingBatches(appender, view, time);
         _runs = new AppendRuns(time);
         _log = new RoutingLog(loggers.CreateLogger<PartitionRouter>(), view.Own.Node);
         _gates = new(view, calls, ClusterChannels.Appends.Lane, time, _log, Room) { RouteChanged = RouteChangedAsync };
         _sequencedGates = new(view, calls, ClusterChannels.Appends.Lane, time, _log, Room) { RouteChanged = RouteChangedAsync };
         _watcher = new PartitionWatcher(view, _gates.Stopping);
         _leaders = new LeaderRequests(calls, new FailoverTokens(view, _watcher, time, _gates.Stopping), _log, _gates.Stopping);
-        Service = new AppendService(view, appender, Room, time, _log);
+        Service = new AppendService(view, _appender, Room, time, _log);
     }
 
     /// <summary>The backpressure that a client connection awaits before each append.</summary>

@@ -36,4 +36,7 @@ internal sealed class PeerRpcClient : INodeRpcClient
         Volatile.Read(ref _network)?.Find(node) is { } link
             ? link.WaitConnectedAsync(lane, cancellationToken)
             : new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously).Task.WaitAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public FormatLevel LevelOf(NodeId node) => Volatile.Read(ref _network)?.LevelOf(node) ?? FormatLevel.First;
 }

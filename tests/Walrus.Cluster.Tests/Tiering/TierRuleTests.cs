@@ -222,10 +222,12 @@ public sealed class TierRuleTests
         TierPolicy.RetentionNeedsReplicas(scene.Chain(1), scene.Chain(1).First, retention).ShouldBe(keeps);
     }
 
-    [Fact]
-    public void AttachSegments_NewestFirst_BuildsAChainThatContinuesIntoTheOpenSegment()
+    [Theory]
+    [InlineData(2, new[] { 2, 3, 7, 9 })]
+    [InlineData(4, new[] { 1, 1, 1, 9 })]
+    public void AttachSegments_NewestFirst_BuildsAChainThatContinuesIntoTheOpenSegment(int level, int[] leaderEpochs)
     {
-        Scene scene = Of(3, level: 2);
+        Scene scene = Of(3, level);
         scene.Does(Create("a", On(1, 2, 3), On(2)) with { Uuid = TopicUuid.Of(Seed), Starts = [new(30), new(0)],
             FirstSegments = [Segment(9), Segment(1)] });
         PartitionId id = scene.State.FindTopic(new TopicName("a"))!.PartitionId(0);
@@ -238,6 +240,7 @@ public sealed class TierRuleTests
         PartitionMetadata chain = SnapshotCodec.Read(scene.Snapshot())!.FindPartition(id)!;
         (chain.Start.Value, chain.RebuiltAt.Value).ShouldBe((5, 30));
         new long[] { 5, 19, 20, 30 }.Select(offset => chain.At(new(offset))!.Number.Value).ShouldBe([2, 3, 7, 9]);
+        new long[] { 5, 19, 20, 30 }.Select(offset => chain.At(new(offset))!.LeaderEpoch.Value).ShouldBe(leaderEpochs);
 
         AttachSegments Attach(params (int Number, long Base, long End)[] segments) => new(
             id, [.. segments.Select(static s => new AttachedSegment(new(s.Number), new(s.Base), new(s.End), 0, Facts, Store(1).Object))],

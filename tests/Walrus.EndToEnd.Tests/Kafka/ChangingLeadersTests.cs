@@ -16,6 +16,7 @@ public sealed class ChangingLeadersTests(ITestOutputHelper output)
     private const string Topic = "traffic";
     private const string KafkaJs = "kafkajs";
     private const int SegmentEntries = 10;
+    private const int Drains = 10;
 
     /// <summary>A round with kafkajs takes about half a minute, so 100 rounds would exceed the timeout of a test.</summary>
     private const int KafkaJsKillsMax = 15;
@@ -32,6 +33,17 @@ public sealed class ChangingLeadersTests(ITestOutputHelper output)
             int leader = await LeaderAsync(cluster);
             await cluster.KillAsync(leader);
             await ComeBackAsync(cluster, traffic, leader);
+        }
+    });
+
+    [SkippableTheory]
+    [MemberData(nameof(Clients))]
+    public Task Traffic_WhileLeadersAreDrained_LosesAndRepeatsNothing(string client) => RunAsync(client, async (cluster, traffic) =>
+    {
+        for (int drain = 0; drain < Drains; drain++)
+        {
+            await cluster.MoveLeaderAsync(Topic);
+            await traffic.FlowAsync(SegmentEntries);
         }
     });
 

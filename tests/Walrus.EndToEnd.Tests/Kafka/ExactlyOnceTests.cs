@@ -9,7 +9,7 @@ namespace Walrus.EndToEnd.Tests.Kafka;
 
 /// <summary>
 /// Two instances each of Confluent.Kafka, Streamiz and, with <c>KAFKA_LIBS</c>, Kafka Streams copy a topic while nodes and instances are
-/// killed and paused. <c>WALRUS_EXACTLY_ONCE_MINUTES</c> sets the duration.
+/// killed and paused, and leaders move. <c>WALRUS_EXACTLY_ONCE_MINUTES</c> sets the duration.
 /// </summary>
 [Trait("Run", "long")]
 public sealed class ExactlyOnceTests(ITestOutputHelper output)
@@ -131,6 +131,7 @@ public sealed class ExactlyOnceTests(ITestOutputHelper output)
         for (; !stop.IsCancellationRequested; faults++)
         {
             await Task.Delay(TimeSpan.FromSeconds(random.Next(4, 10)), TimeProvider.System, CancellationToken.None);
+            await cluster.MoveLeaderAsync("inputs");
 
             // Some faults outlast the session and the transaction timeout.
             Task outage = Task.Delay(TimeSpan.FromSeconds(random.Next(2, 14)), TimeProvider.System, CancellationToken.None);

@@ -3,7 +3,6 @@ using Confluent.Kafka;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
-using Walrus.Protocol;
 
 namespace Walrus.EndToEnd.Tests.Kafka;
 
@@ -54,14 +53,11 @@ public sealed class FetchTests
         await Wait.UntilAsync(
             async () =>
             {
-                await admin.ConfigureAsync(Topic, new SettingsPatch { SegmentEntries = new(1) });
-                return true;
+                await admin.DrainNodeAsync(leaders[other]);
+                return (await admin.StateAsync(Topic)).Partitions[other].LeaderNode != leaders[other];
             },
-            "segments are short",
+            "the partition has a new leader",
             () => cluster.Logs);
-        await Task.WhenAny(
-            cluster.Running.Select(node =>
-                cluster[node].FindLogAsync(line => line.Contains("rolled over at offset 1 ", StringComparison.Ordinal))));
         await producer.ProduceAsync(Topic, other);
         JsonArray batches = (await consumer.ReceivePartitionsAsync())[1]["records"]!.AsArray();
 
@@ -92,7 +88,7 @@ public sealed class FetchTests
         await cluster.RestartAsync(1);
         using KafkaLine line = await ConnectAsync(cluster, software);
         await Wait.UntilAsync(async () => (await line.FindEpochEndAsync(Topic, 0, epoch: 1, currentEpoch: -1)).Number("end") == 1);
-        JsonNode withNothingBehind = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 0);
+        JsonNode withNothingBehind = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 1);
         await line.ProduceAsync(Topic, 0);
 
         JsonNode ofATool = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: -1);
@@ -108,13 +104,13 @@ public sealed class FetchTests
     [InlineData("apache-kafka-java", 1, 2)]
     public async Task EndOfAnEpoch_WithoutAFailover_CannotRewindLibrdkafka(string software, long firstEnd, long laterEnd)
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { SegmentEntries = 1 });
-        await cluster.CreateKafkaTopicAsync(Topic, partitions: 6, replicas: 1);
+        await using TestCluster cluster = await TestCluster.StartAsync(2);
+        await cluster.CreateKafkaTopicAsync(Topic, partitions: 1, replicas: 1);
         using KafkaLine line = await ConnectAsync(cluster, software);
-        foreach (int end in (int[])[1, 2])
+        for (int move = 0; move < 2; move++)
         {
             await line.ProduceAsync(Topic, 0);
-            await cluster[1].FindLogAsync(logged => logged.Contains($"rolled over at offset {end} ", StringComparison.Ordinal));
+            await cluster.MoveLeaderAsync(Topic);
         }
 
         (await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 2)).Number("end").ShouldBe(firstEnd);

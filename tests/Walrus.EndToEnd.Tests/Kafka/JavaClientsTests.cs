@@ -27,13 +27,17 @@ public sealed class JavaClientsTests(ITestOutputHelper output)
             [
                 "-Xmx512m", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", Path.Combine(libs, "*"),
                 InstalledClients.ProgramOf("Traffic.java"), string.Join(',', cluster.Running.Select(cluster.ClientAddress)),
-                "rollovers", "kill", "restart", "outage",
+                "rollovers", "drains", "kill", "restart", "outage",
             ],
             cluster.Folder);
         try
         {
             await PassAsync("rollovers");
             (await admin.StateAsync("numbers")).Partitions.ShouldAllBe(partition => partition.CurrentSegment > 1);
+
+            await cluster.MoveLeaderAsync("numbers");
+            await cluster.MoveLeaderAsync("numbers");
+            await PassAsync("drains");
 
             await cluster.KillAsync(1);
             await PassAsync("kill");

@@ -6,9 +6,9 @@ namespace Walrus.Node.Tests.Commands;
 public sealed class CoordinatorErrorsTests
 {
     [Theory]
-    [InlineData(false, KafkaError.CoordinatorLoading, -1)]
-    [InlineData(true, KafkaError.UnstableOffsetCommit, -1000)]
-    public void OffsetFetch_WithoutACoordinator_FailsTheGroupAndEachPartition(bool requiresStable, KafkaError error, long offset)
+    [InlineData(false, KafkaError.CoordinatorLoading)]
+    [InlineData(true, KafkaError.UnstableOffsetCommit)]
+    public void OffsetFetch_WithoutACoordinator_FailsTheGroupAndEachPartition(bool requiresStable, KafkaError error)
     {
         OffsetFetchRequest request = new([new("billing", [new("orders", [0, 1])])]) { RequiresStable = requiresStable };
 
@@ -17,6 +17,6 @@ public sealed class CoordinatorErrorsTests
 
         group.Error.ShouldBe(KafkaError.CoordinatorLoading);
         group.Topics.ShouldHaveSingleItem().Partitions.Select(static one => (one.Partition, one.Error, one.Offset))
-            .ShouldBe([(0, error, offset), (1, error, offset)]);
+            .ShouldBe([(0, error, -1), (1, error, -1)]);
     }
 }

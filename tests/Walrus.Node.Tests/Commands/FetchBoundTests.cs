@@ -38,6 +38,8 @@ public sealed class FetchBoundTests
 
         public SegmentHost Segments => null!;
 
+        public KafkaPartitions KafkaPartitions => null!;
+
         public PartitionRouter Router => null!;
 
         public PartitionReader Reader => null!;

@@ -13,11 +13,11 @@ public sealed class InFlightBatchesTests
     [Fact]
     public void Add_BehindABatchThatIsNotAcknowledged_FollowsIt()
     {
-        _open.Add(Partition, Stamp(0), 3).ShouldBeFalse();
-        _open.Add(Partition, Stamp(3), 2).ShouldBeTrue();
+        _open.Add(Partition, Stamp(0), 3).ShouldBe(BatchAttempt.First);
+        _open.Add(Partition, Stamp(3), 2).ShouldBe(BatchAttempt.FollowsUnacknowledged);
         _open.Acknowledge(Partition, Stamp(0), 3);
 
-        _open.Add(Partition, Stamp(5), 1).ShouldBeTrue();
+        _open.Add(Partition, Stamp(5), 1).ShouldBe(BatchAttempt.FollowsUnacknowledged);
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class InFlightBatchesTests
         _open.Add(Partition, Stamp(0), 3);
         _open.Acknowledge(Partition, Stamp(0), 3);
 
-        _open.Add(Partition, Stamp(3), 1).ShouldBeFalse();
+        _open.Add(Partition, Stamp(3), 1).ShouldBe(BatchAttempt.First);
     }
 
     /// <summary>Else a producer whose numbers have a real gap would be told to try again for ever.</summary>
@@ -36,7 +36,8 @@ public sealed class InFlightBatchesTests
         _open.Add(Partition, Stamp(0), 3);
         _open.Add(Partition, Stamp(3), 2);
 
-        _open.Add(Partition, Stamp(3), 2).ShouldBeFalse();
+        _open.Add(Partition, Stamp(3), 2).ShouldBe(BatchAttempt.First);
+        _open.Add(Partition, Stamp(3), 2).ShouldBe(BatchAttempt.Retry);
     }
 
     [Theory]
@@ -48,7 +49,8 @@ public sealed class InFlightBatchesTests
     {
         _open.Add(Partition, Stamp(0), 3);
 
-        _open.Add(new PartitionId(Partition.Topic, new PartitionNumber(partition)), Stamp(first, producer, epoch), 1).ShouldBeFalse();
+        _open.Add(new PartitionId(Partition.Topic, new PartitionNumber(partition)), Stamp(first, producer, epoch), 1)
+            .ShouldBe(BatchAttempt.First);
     }
 
     private static ProducerStamp Stamp(int first, long producer = 7, short epoch = 0) =>

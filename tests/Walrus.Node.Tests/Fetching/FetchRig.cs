@@ -66,6 +66,8 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
 
     public StateBudgets Budgets { get; }
 
+    public KafkaPartitions KafkaPartitions { get; } = new();
+
     SegmentHost IDataPlane.Segments => null!;
 
     PartitionRouter IDataPlane.Router => null!;

@@ -84,6 +84,9 @@ internal sealed record ClientOrigin(EndPoint? Remote, IPEndPoint? Local)
     /// </summary>
     public Guid Connection { get; set; }
 
+    /// <summary>True if the client has named librdkafka or one of its bindings in an ApiVersions request.</summary>
+    public bool IsLibrdkafka { get; set; }
+
     /// <summary>
     /// Assigns a new <c>Connection</c> ID after a forwarded request got no response. If that request reaches the transaction coordinator
     /// late, it then counts as a delayed request from an earlier connection.

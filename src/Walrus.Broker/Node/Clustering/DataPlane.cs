@@ -67,7 +67,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         ISegmentPeers peers = hooks.ForMaintenance(_peers);
         Contents = new SegmentContents(view, peers, time);
         _maintenance = new SegmentMaintenance(context, metadata, (Segments, _peers), peers, Clock, hooks);
-        Rollover = CreateRollover(context, proposer);
+        Rollover = CreateRollover(context, proposer, hooks.ForRollover(Segments));
         Balancer = CreateBalancer(context, metadata, peers, hooks);
         CompactionPause = new CompactionPause(view, _calls, time);
         _compactor = CreateCompactor(context, proposer, peers, hooks);
@@ -112,6 +112,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     /// <summary>The local segment replicas.</summary>
     public SegmentHost Segments { get; }
+
+    public KafkaPartitions KafkaPartitions => Segments.KafkaPartitions;
 
     /// <summary>Routes appends to the partition leader.</summary>
     public PartitionRouter Router { get; }
@@ -252,8 +254,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         await Segments.DisposeAsync();
     }
 
-    private RolloverMonitor CreateRollover(NodeDependencies context, IMetadataProposer proposer) =>
-        new(_view, proposer, Segments, context.Options.MonitorInterval, _time, context.Logging.CreateLogger<RolloverMonitor>())
+    private RolloverMonitor CreateRollover(NodeDependencies context, IMetadataProposer proposer, ILedSegments led) =>
+        new(_view, proposer, led, context.Options.MonitorInterval, _time, context.Logging.CreateLogger<RolloverMonitor>())
         {
             Contents = Contents,
             EntriesMaxHere = context.Options.IsSegmentEntriesSet ? context.Options.SegmentEntriesMax : null,

@@ -32,6 +32,8 @@ internal class DataPlaneHooks
 
     public virtual INodeRpcClient ForRouter(INodeRpcClient calls) => calls;
 
+    public virtual ILedSegments ForRollover(ILedSegments led) => led;
+
     public virtual ISegmentReplicas ForPeers(ISegmentReplicas replicas) => replicas;
 
     public virtual ISegmentReplicas ForReader(ISegmentReplicas replicas) => replicas;

@@ -12,6 +12,8 @@ internal interface IDataPlane
 
     SegmentHost Segments { get; }
 
+    KafkaPartitions KafkaPartitions { get; }
+
     PartitionRouter Router { get; }
 
     PartitionReader Reader { get; }

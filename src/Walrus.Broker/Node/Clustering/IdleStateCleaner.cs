@@ -16,6 +16,7 @@ internal sealed class IdleStateCleaner(
             await Task.Delay(Interval, time, cancellationToken);
             HashSet<PartitionId> withIdleProducers = segments.RemoveIdleProducers(producers);
             (ClusterMetadata state, DateTimeOffset now) = (view.State, time.GetUtcNow());
+            segments.KafkaPartitions.RemoveDeleted(state);
             SegmentAllowance allowance = new(state, rollover.SegmentsMax);
             IEnumerable<OpenSegmentFacts> due =
                 from open in rollover.Open

@@ -165,11 +165,14 @@ internal static class SealTransitions
             ? [SlotAfter(done, next, state.NextSerial)]
             : [];
         SegmentMetadata previous = slots.LastOrDefault(done);
+
+        // As in Kafka, the leader epoch stays while the leader stays. A failover always raises it, because it can truncate the log.
+        bool keepsEpoch = state.Level >= FormatLevel.Four && segment.Status == SegmentStatus.Open && command.Next.Leader == segment.Leader;
         SegmentMetadata opened = new()
         {
             Number = previous.Number.Next,
             Serial = state.NextSerial.After(slots.Length),
-            LeaderEpoch = segment.LeaderEpoch.Next,
+            LeaderEpoch = keepsEpoch ? segment.LeaderEpoch : segment.LeaderEpoch.Next,
             Epoch = previous.Epoch.Next,
             Leader = command.Next.Leader,
 

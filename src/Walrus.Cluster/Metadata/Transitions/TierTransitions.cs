@@ -85,7 +85,7 @@ internal static class TierTransitions
 
         PartitionMetadata after = partition with
         {
-            Segments = partition.Segments.InsertRange(0, SegmentsOf(command.Segments, first)),
+            Segments = partition.Segments.InsertRange(0, SegmentsOf(command.Segments, first, state.Level)),
             Trimmed = Math.Max(0, command.Start - oldest.Base),
         };
         return MetadataTransition.Done(state.With(command.Partition, after) with { IsRebuilt = true }, Done);
@@ -113,9 +113,11 @@ internal static class TierTransitions
 
     /// <summary>
     /// Builds the metadata of segments taken over from a lost cluster. Their epochs and serial numbers were reserved when the topic was
-    /// created, one for each segment number below the partition's first segment.
+    /// created, one for each segment number below the partition's first segment. From format level 4, they share the first leader epoch.
+    /// A consumer's epoch from the lost cluster then ends where the rebuilt records end, whichever segments it covered.
     /// </summary>
-    private static IEnumerable<SegmentMetadata> SegmentsOf(ImmutableArray<AttachedSegment> attached, SegmentMetadata next)
+    private static IEnumerable<SegmentMetadata> SegmentsOf(
+        ImmutableArray<AttachedSegment> attached, SegmentMetadata next, FormatLevel level)
     {
         (int index, Offset start) = (0, attached[0].Base);
         for (int number = attached[0].Number.Value; number < next.Number.Value; number++)
@@ -124,7 +126,7 @@ internal static class TierTransitions
             {
                 Number = new SegmentNumber(number),
                 Serial = new SegmentSerial(next.Serial.Value - (next.Number.Value - number)),
-                LeaderEpoch = new LeaderEpoch(number),
+                LeaderEpoch = level >= FormatLevel.Four ? LeaderEpoch.First : new LeaderEpoch(number),
                 Epoch = new SegmentEpoch(number),
                 Leader = next.Leader,
                 Replicas = ReplicaSet.None,

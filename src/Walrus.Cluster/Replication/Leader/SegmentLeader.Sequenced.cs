@@ -8,7 +8,6 @@ namespace Walrus.Cluster.Replication;
 internal sealed partial class SegmentLeader
 {
     private LeaderSequences? _sequences;
-    private volatile bool _needsStableLeader;
 
     /// <summary>True once this leader has permanently stopped accepting appends.</summary>
     public bool IsEnded => _fence.IsEnded;
@@ -42,15 +41,9 @@ internal sealed partial class SegmentLeader
             ReadyBatch batch = append.Batch;
             SequenceContext context = new(append.TakesUnknownProducers, append.Transaction)
             {
-                // Below format level 4, only the second flag reveals that a forwarded batch is a Kafka client's.
-                Duplicates = append.IsFromKafka || append.TakesUnknownProducers ? DuplicateRule.RecentBatch : DuplicateRule.StoredRange,
+                Duplicates = append.IsFromKafka ? DuplicateRule.RecentBatch : DuplicateRule.StoredRange,
             };
-            return AppendSequenced(sequenced, log => log.AppendAsync(batch), PolicyOf(append), context);
-        }
-
-        if (append.IsFromKafka)
-        {
-            _needsStableLeader = true;
+            return AppendSequenced(sequenced, log => log.AppendAsync(batch), PolicyOf(append), context, append.IsTentative);
         }
 
         return Log is { } log
@@ -116,7 +109,11 @@ internal sealed partial class SegmentLeader
     }
 
     private ValueTask<AppendOutcome> AppendSequenced(
-        in ProducerBatch batch, Func<PartitionLog, ValueTask<AppendResult>> store, AckPolicy policy, SequenceContext context)
+        in ProducerBatch batch,
+        Func<PartitionLog, ValueTask<AppendResult>> store,
+        AckPolicy policy,
+        SequenceContext context,
+        bool isTentative = false)
     {
         if (_fence.IsEnded)
         {
@@ -165,8 +162,9 @@ internal sealed partial class SegmentLeader
         return end is not null ? new ValueTask<AppendOutcome>(end) : decision.Verdict switch
         {
             SequenceVerdict.Duplicate => CommittedAsync(decision.Offset, batch.Count, policy),
-            SequenceVerdict.OutOfOrder => RejectAsync(new AppendOutcome(AppendStatus.OutOfOrder) { Number = decision.Expected.Value }),
-            SequenceVerdict.UnknownProducer => RejectAsync(new AppendOutcome(AppendStatus.UnknownProducer)),
+            SequenceVerdict.OutOfOrder =>
+                RejectAsync(new AppendOutcome(AppendStatus.OutOfOrder) { Number = decision.Expected.Value }, isTentative),
+            SequenceVerdict.UnknownProducer => RejectAsync(new AppendOutcome(AppendStatus.UnknownProducer), isTentative),
             SequenceVerdict.Unverified => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Unverified)),
             SequenceVerdict.TransactionEnded => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.TransactionEnded)),
             SequenceVerdict.TooManyProducers => new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.TooManyProducers)),
@@ -181,9 +179,9 @@ internal sealed partial class SegmentLeader
     /// error. A replaced leader has stale producer state, so it could wrongly report an out-of-order sequence, which producers do not
     /// retry.
     /// </summary>
-    private async ValueTask<AppendOutcome> RejectAsync(AppendOutcome rejection)
+    private async ValueTask<AppendOutcome> RejectAsync(AppendOutcome rejection, bool isTentative)
     {
-        bool? isOpen = _context.Preparer is { } preparer ? await preparer.IsStillOpenAsync(this) : true;
+        bool? isOpen = !isTentative && _context.Preparer is { } preparer ? await preparer.IsStillOpenAsync(this) : true;
         return isOpen switch
         {
             true => rejection,

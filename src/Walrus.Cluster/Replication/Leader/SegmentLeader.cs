@@ -83,7 +83,6 @@ internal sealed partial class SegmentLeader
         : new OpenSegmentFacts(Lease.Partition, Lease.Segment, Lease.Epoch, end - Lease.Base, log.Statistics.Bytes)
         {
             IsStuck = IsStuck && Committed < end,
-            NeedsStableLeader = _needsStableLeader,
             FirstAppend = _copy.Times?.First,
             HasReplicaLostItsStore = Nodes.Any(before => MayHaveLostRecords(before, now.FindNode(before.Id))),
         };

@@ -16,10 +16,17 @@ internal sealed class KafkaClient(ClusterWorld world, KafkaOracle oracle, string
     private bool _isRouted;
 
     /// <summary>Sends pipelined requests to a topic's leader. The responses are null if the connection is lost.</summary>
-    public Task<JsonObject?[]> SendToLeaderAsync(string topic, params KafkaRequest[] requests) => RouteAsync(
-        new KafkaRequest(ApiKey.Metadata, 9, new JsonObject { ["topics"] = new JsonArray(new JsonObject { ["name"] = topic }) }),
-        metadata => metadata.Partition().Number("leader"),
-        requests);
+    public Task<JsonObject?[]> SendToLeaderAsync(string topic, params KafkaRequest[] requests) =>
+        RouteAsync(Metadata(topic), metadata => metadata.Partition().Number("leader"), requests);
+
+    /// <summary>Requests a topic's leader and leader epoch from any node. Returns null if that fails.</summary>
+    public async Task<(int Leader, int Epoch)?> DescribeAsync(string topic)
+    {
+        JsonObject? metadata = await SendToNodeAsync(world.Any()?.Number ?? 0, Metadata(topic));
+        return metadata.Error() == KafkaError.None
+            ? ((int)metadata!.Partition().Number("leader"), (int)metadata!.Partition().Number("leaderEpoch"))
+            : null;
+    }
 
     public async Task<JsonObject?> SendToCoordinatorAsync(KafkaRequest request) => (await RouteAsync(
         new KafkaRequest(ApiKey.FindCoordinator, 3, new JsonObject { ["key"] = request.Fields.Text("group") }),
@@ -33,6 +40,9 @@ internal sealed class KafkaClient(ClusterWorld world, KafkaOracle oracle, string
     }
 
     public Task PauseAsync(int msMax) => Task.Delay(TimeSpan.FromMilliseconds(world.Loop.Random.Between(1, msMax)), world.Clock);
+
+    private static KafkaRequest Metadata(string topic) =>
+        new(ApiKey.Metadata, 9, new JsonObject { ["topics"] = new JsonArray(new JsonObject { ["name"] = topic }) });
 
     private async Task<JsonObject?[]> RouteAsync(KafkaRequest lookup, Func<JsonObject, long> nodeOf, KafkaRequest[] requests)
     {

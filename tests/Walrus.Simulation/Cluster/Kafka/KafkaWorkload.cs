@@ -30,6 +30,8 @@ internal sealed class KafkaWorkload(ClusterWorld world) : IWorkload
             _ = Task.WhenAll(new KafkaConsumer(world, _oracle, member, _topics).Run(() => _isDrained).Select(world.WatchAsync));
         }
 
+        _clients.Add(world.WatchAsync(new OvertakingProducer(world, _oracle, _topics[0]).RunAsync(() => _isStopped)));
+        _clients.Add(world.WatchAsync(new CachedEpochReader(world, _oracle, _topics[0]).RunAsync(() => _isStopped)));
         _clients.AddRange([world.WatchAsync(MonitorOffsetsAsync()), world.WatchAsync(CommitThroughRelaysAsync())]);
         _clients.AddRange(world.Nodes.Select(node => world.WatchAsync(ProbeAsync(node))));
         if (world.Plan.Kafka == KafkaScenario.Rollovers)

@@ -56,6 +56,7 @@ internal static class MistakeList
         new IgnoresSequenceNumbers(),
         new ReversesBatches(),
         new AcknowledgesReusedSequences(),
+        new AcceptsOvertakingBatches(),
         new SwapsBeforeReplication(),
         new RemovesTombstonesEarly(),
         new ServesStaleCompactedReplicas(),

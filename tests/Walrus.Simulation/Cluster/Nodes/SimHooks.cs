@@ -32,6 +32,8 @@ internal sealed class SimHooks(NodeSetting node, SimClock clock) : DataPlaneHook
 
     public override INodeRpcClient ForRouter(INodeRpcClient calls) => _bug.Calls(calls);
 
+    public override ILedSegments ForRollover(ILedSegments led) => ForcedRotation.AppliesTo(_plan.Seed) ? new ForcedRotation(led) : led;
+
     public override ISegmentReplicas ForPeers(ISegmentReplicas replicas) => _bug.SealedReplicas(replicas, node);
 
     public override ISegmentReplicas ForReader(ISegmentReplicas replicas) => _bug.ReadReplicas(replicas, node);

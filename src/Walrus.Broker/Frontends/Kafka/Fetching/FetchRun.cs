@@ -1,3 +1,4 @@
+using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
@@ -46,7 +47,7 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
             {
                 if (partition.Rejection is null && !(isUnchanged && partition.IsValidated) && Resolve(partition) is { } id)
                 {
-                    partition.Validate(id, session.Watch, confirm);
+                    partition.Validate(id, session.Watch, confirm, Epochs.FencesStale(state.Level, context.View.Health));
                     RedirectIfPreferred(partition, id);
                 }
             }
@@ -170,8 +171,11 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         return partition.Lookup is { IsCompleted: true } ? Resolve(partition) : id;
     }
 
-    private Task<ConfirmedPartition?> ConfirmAsync(PartitionId id) =>
-        session.WakingAsync(context.Services.Fetch.ConfirmAsync(id, call.Left), null);
+    private Task<ConfirmedPartition?> ConfirmAsync(PartitionId id)
+    {
+        context.Data.KafkaPartitions.Add(id);
+        return session.WakingAsync(context.Services.Fetch.ConfirmAsync(id, call.Left), null);
+    }
 
     private List<FetchedTopic> Respond()
     {

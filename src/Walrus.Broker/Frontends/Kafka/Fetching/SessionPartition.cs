@@ -170,12 +170,12 @@ internal sealed class SessionPartition(TopicReference topic)
 
     /// <summary>
     /// Validates the fetch position, and sets <see cref="Tail"/> or <see cref="Rejection"/>. Sets neither while it must wait for the
-    /// leader's confirmation.
+    /// leader's confirmation. For <paramref name="fencesStale"/>, see <see cref="Epochs.FencesStale"/>.
     /// </summary>
-    public void Validate(PartitionId id, PartitionWatch watch, Func<PartitionId, Task<ConfirmedPartition?>> confirm)
+    public void Validate(PartitionId id, PartitionWatch watch, Func<PartitionId, Task<ConfirmedPartition?>> confirm, bool fencesStale)
     {
         Tail = null;
-        while (TakeConfirmation())
+        while (TakeConfirmation(fencesStale))
         {
             if (watch.Find(id) is not { } tail)
             {
@@ -184,7 +184,8 @@ internal sealed class SessionPartition(TopicReference topic)
             }
 
             Offset logEnd = Offset.Max(tail.HighWatermark, _logEnd.Segment == tail.Metadata.Last.Number ? _logEnd.End : Offset.Zero);
-            bool isServable = _isConfirmed && Check(Request, new ConfirmedPartition(tail.Metadata, tail.HighWatermark, logEnd)) is null;
+            bool isServable = _isConfirmed
+                && Check(Request, new ConfirmedPartition(tail.Metadata, tail.HighWatermark, logEnd), fencesStale) is null;
             if (_confirming is not null || (isServable && tail.LeaderFailures == _leaderFailures))
             {
                 Tail = isServable ? tail : null;
@@ -312,10 +313,14 @@ internal sealed class SessionPartition(TopicReference topic)
     }
 
     /// <summary>The response for an offset or epoch that does not match the log. Null when the position is valid.</summary>
-    private static FetchedPartition? Check(FetchPartition fetch, ConfirmedPartition known)
+    private static FetchedPartition? Check(FetchPartition fetch, ConfirmedPartition known, bool fencesStale)
     {
         PartitionMetadata metadata = known.Metadata;
-        if (Epochs.Check(metadata, fetch.LeaderEpoch) is var error and not KafkaError.None)
+        (int Epoch, long End)? diverging = Epochs.FindEnd(metadata, fetch.LastEpoch, new Offset(long.MaxValue)) is var (epoch, end)
+            && (end.Value < fetch.Offset || epoch < fetch.LastEpoch) ? (epoch, end.Value) : null;
+
+        // Kafka never returns a diverging epoch for a stale leader epoch. @platformatic/kafka would repeat its request indefinitely.
+        if (Epochs.Check(metadata, fetch.LeaderEpoch, fencesStale || diverging is not null) is var error and not KafkaError.None)
         {
             return new FetchedPartition(fetch.Partition, error);
         }
@@ -325,10 +330,9 @@ internal sealed class SessionPartition(TopicReference topic)
             return new FetchedPartition(fetch.Partition, KafkaError.OffsetOutOfRange);
         }
 
-        if (Epochs.FindEnd(metadata, fetch.LastEpoch, new Offset(long.MaxValue)) is var (epoch, end)
-            && (end.Value < fetch.Offset || epoch < fetch.LastEpoch))
+        if (diverging is not null)
         {
-            return WithOffsets(KafkaError.None) with { Diverging = (epoch, end.Value) };
+            return WithOffsets(KafkaError.None) with { Diverging = diverging };
         }
 
         return fetch.Offset >= metadata.Start.Value && fetch.Offset <= known.LogEnd.Value ? null : WithOffsets(KafkaError.OffsetOutOfRange);
@@ -340,7 +344,7 @@ internal sealed class SessionPartition(TopicReference topic)
     /// <summary>
     /// Applies the leader's response to the offset query, if it has arrived. Returns false if that sets <see cref="Rejection"/>.
     /// </summary>
-    private bool TakeConfirmation()
+    private bool TakeConfirmation(bool fencesStale)
     {
         if (_confirming is not { IsCompleted: true } finished)
         {
@@ -357,7 +361,7 @@ internal sealed class SessionPartition(TopicReference topic)
 
         (_logEnd, HasFailed) = ((confirmed.Metadata.Last.Number, confirmed.LogEnd), false);
         _confirmedEnds = (confirmed.HighWatermark, confirmed.StableEnd);
-        Rejection = _isConfirmed && _confirmingFor == Request ? Check(Request, confirmed) : null;
+        Rejection = _isConfirmed && _confirmingFor == Request ? Check(Request, confirmed, fencesStale) : null;
         return Rejection is null;
     }
 }

@@ -4,7 +4,7 @@ using Walrus.Kafka;
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
 /// <summary>
-/// Leader epoch lookups for truncation detection (KIP-320). Each segment has one epoch, so the metadata has every epoch's end offset.
+/// Leader epoch lookups for truncation detection (KIP-320). An epoch starts with a segment, so the metadata has each end offset.
 /// </summary>
 internal static class Epochs
 {
@@ -53,22 +53,29 @@ internal static class Epochs
     public static bool MayBeTruncated(PartitionMetadata partition, int epoch)
     {
         (SegmentNumber Number, SegmentEpoch Epoch) withoutFailover = (SegmentNumber.First, SegmentEpoch.First);
-        foreach (SegmentMetadata segment in partition.Segments)
+        bool mayBeTruncated = true;
+        foreach (SegmentMetadata segment in partition.Segments.TakeWhile(segment => NumberOf(segment) <= epoch))
         {
-            if (NumberOf(segment) == epoch)
+            if (NumberOf(segment) == epoch && !segment.IsSlot)
             {
-                return segment.Status != SegmentStatus.Open && (segment.Number, segment.Epoch) != withoutFailover;
+                mayBeTruncated = segment.Status != SegmentStatus.Open && (segment.Number, segment.Epoch) != withoutFailover;
             }
 
             withoutFailover = (segment.Number.Next, segment.Epoch.Next);
         }
 
-        return true;
+        return mayBeTruncated;
     }
 
     /// <summary>
-    /// Rejects a client's leader epoch only if it is in the future. A stale epoch is accepted, because any node can serve the request.
+    /// True if a stale leader epoch is rejected, as in Kafka. While a node is unhealthy, a client may get only stale metadata, so it is
+    /// served instead. Below format level 4, every rollover raises the epoch, and each rejection would pause Sarama for 2 s.
     /// </summary>
-    public static KafkaError Check(PartitionMetadata partition, int known) =>
-        known > NumberOf(partition.Last) ? KafkaError.UnknownLeaderEpoch : KafkaError.None;
+    public static bool FencesStale(FormatLevel level, ClusterHealth health) => level >= FormatLevel.Four && health.IsAllHealthy;
+
+    /// <summary>Validates the leader epoch that a client knows. A negative epoch skips the check.</summary>
+    public static KafkaError Check(PartitionMetadata partition, int known, bool fencesStale) =>
+        known > NumberOf(partition.Last) ? KafkaError.UnknownLeaderEpoch
+        : fencesStale && known >= 0 && known < NumberOf(partition.Last) ? KafkaError.FencedLeaderEpoch
+        : KafkaError.None;
 }

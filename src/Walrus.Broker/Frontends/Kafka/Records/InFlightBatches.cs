@@ -3,10 +3,23 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Frontends.Kafka.Records;
 
+/// <summary>How an idempotent batch relates to the earlier batches on its connection.</summary>
+internal enum BatchAttempt
+{
+    /// <summary>The batch is new here. The producer may have an earlier batch in flight to another node.</summary>
+    First,
+
+    /// <summary>The batch has failed here before. Producers retry in order, so no earlier batch is in flight.</summary>
+    Retry,
+
+    /// <summary>The producer's previous batch is in flight here, or has failed here and will be retried.</summary>
+    FollowsUnacknowledged,
+}
+
 /// <summary>
-/// Tracks the last unacknowledged batch per partition on one connection, to detect when the producer's next batch overtakes it on the way
-/// to the leader. That next batch must get a retriable error. After OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka would bump its producer epoch
-/// for all partitions, and its retries would be stored twice. Thread-safe.
+/// Tracks the unacknowledged batches of each partition on one connection, to tell a real sequence gap from a batch that has overtaken its
+/// predecessor. The latter must not get OUT_OF_ORDER_SEQUENCE_NUMBER, which aborts the Java producer's transaction and makes librdkafka
+/// write duplicates. Thread-safe.
 /// </summary>
 internal sealed class InFlightBatches
 {
@@ -16,30 +29,21 @@ internal sealed class InFlightBatches
     /// <summary>Each partition's unacknowledged batch that was last sent with no predecessor in flight.</summary>
     private readonly Dictionary<PartitionId, ProducerStamp> _first = [];
 
-    /// <summary>
-    /// True for librdkafka. After a leader change, its thread for the new leader can send the next batch before its thread for the old
-    /// leader has queued a failed batch again. Only a retry proves that the producer has no earlier batch.
-    /// </summary>
-    public bool MaySkipBatches { get; set; }
-
-    /// <summary>
-    /// Starts tracking a batch. Returns true if the producer may still have to send or retry an earlier batch. The leader must then not
-    /// take this one as the producer's first, and a sequence error must be retriable.
-    /// </summary>
-    public bool Add(PartitionId partition, in ProducerStamp stamp, int count)
+    /// <summary>Starts tracking a batch.</summary>
+    public BatchAttempt Add(PartitionId partition, in ProducerStamp stamp, int count)
     {
         lock (_gate)
         {
             bool followsInFlight = _next.TryGetValue(partition, out ProducerStamp next) && next == stamp;
             _next[partition] = Behind(stamp, count);
-            if (followsInFlight || !MaySkipBatches)
+            if (followsInFlight)
             {
-                return followsInFlight;
+                return BatchAttempt.FollowsUnacknowledged;
             }
 
             bool isRetry = _first.TryGetValue(partition, out ProducerStamp first) && first == stamp;
             _first[partition] = stamp;
-            return !isRetry;
+            return isRetry ? BatchAttempt.Retry : BatchAttempt.First;
         }
     }
 

@@ -42,6 +42,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
         KafkaCall call)
     {
         bool needsStable = call.Fields is ListOffsetsRequest { IsReadCommitted: true };
+        bool fencesStale = Epochs.FencesStale(context.View.State.Level, context.View.Health);
         TopicItems<TResult>[] results = new TopicItems<TResult>[topics.Count];
         for (int i = 0; i < results.Length; i++)
         {
@@ -64,7 +65,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
             PartitionId id = topic.PartitionId(partition);
             return await context.Services.Fetch.ConfirmAsync(id, call.Left, needsStable) is not { } confirmed
                 ? reject(partition, KafkaError.NotLeader)
-                : Epochs.Check(confirmed.Metadata, epoch) is var error and not KafkaError.None ? reject(partition, error)
+                : Epochs.Check(confirmed.Metadata, epoch, fencesStale) is var error and not KafkaError.None ? reject(partition, error)
                 : await find(query, id, confirmed);
         }
     }

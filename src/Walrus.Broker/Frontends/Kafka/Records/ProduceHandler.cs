@@ -142,7 +142,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         BatchAppend append =
             new(validation.Batch with { Memory = call.Memory }, request.Acks == AcksAll ? AckPolicy.Quorum : AckPolicy.Leader);
-        Sender sender = new(call.InFlightBatches, request.TransactionalId, call.Header.Version);
+        Sender sender = new(call.InFlightBatches, request.TransactionalId, call.Header.Version, call.Client.IsLibrdkafka);
         return AppendAsync(topic.PartitionId(partition.Partition), append, sender, metadata, validation.AppendTime?.UnixMilliseconds ?? -1);
     }
 
@@ -179,8 +179,15 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
     {
         InFlightBatches? open = sender.InFlight;
         (ProducerStamp? stamp, int count) = (append.Batch.Producer, append.Batch.Count);
-        bool mayOvertake = stamp is not null && open?.Add(partition, stamp.Value, count) == true;
-        append = append with { TakesUnknownProducers = !mayOvertake, IsFromKafka = true };
+        BatchAttempt? attempt = stamp is null ? null : open?.Add(partition, stamp.Value, count);
+        bool mayOvertake =
+            attempt == BatchAttempt.FollowsUnacknowledged || (attempt == BatchAttempt.First && MayHaveEarlierBatch(sender, metadata));
+        append = append with
+        {
+            IsFromKafka = true,
+            TakesUnknownProducers = !mayOvertake,
+            WaitsForPredecessor = attempt == BatchAttempt.First && !sender.IsLibrdkafka, // librdkafka retries in order.
+        };
 
         // Reject the batch if this node is isolated from the majority. As a leader it could still acknowledge with acks=1, but the majority
         // would later discard those records.
@@ -203,7 +210,8 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         // While a peer is unreachable, the client may succeed on another node. Only NOT_LEADER_OR_FOLLOWER makes librdkafka refresh its
         // metadata. It then assumes that the batch was not stored, so the code must not be used when the outcome is unknown.
         bool redirects = end.Outcome == RoutingOutcome.Unavailable && (!context.View.ReachesAllNodes() || produce.IsCutOffFrom(partition));
-        if (end.Outcome == RoutingOutcome.OutOfOrder && mayOvertake)
+        if (end.Outcome == RoutingOutcome.OutOfOrder && mayOvertake
+            && (attempt == BatchAttempt.FollowsUnacknowledged || OvertakingBatches.IsAhead(stamp!.Value, end.Number)))
         {
             end = new RoutedAppend(RoutingOutcome.Unavailable, default,
                 "the producer's previous batch is not stored yet; retry this batch after it");
@@ -227,6 +235,14 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
             AppendTime = appendTime,
         };
     }
+
+    /// <summary>
+    /// True if only a retry proves that a producer has no earlier batch, in flight or failed, on another connection. That needs a Metadata
+    /// response that named another node, which a healthy cluster sends only if the leader has changed. librdkafka can also skip a failed
+    /// batch that its thread for the old leader has not queued again yet.
+    /// </summary>
+    private bool MayHaveEarlierBatch(Sender sender, PartitionMetadata metadata) => sender.IsLibrdkafka
+        || (context.View.State.Nodes.Count > 1 && (metadata.Last.LeaderEpoch > LeaderEpoch.First || !context.View.Health.IsAllHealthy));
 
     private static Task<ProducedPartition> Reject(ProducePartition partition, KafkaError error, string? reason = null) =>
         Task.FromResult(new ProducedPartition(partition.Partition, error) { Reason = reason });
@@ -255,5 +271,5 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         _ => KafkaError.InvalidRecord,
     };
 
-    private readonly record struct Sender(InFlightBatches? InFlight, string? TransactionalId, short Version);
+    private readonly record struct Sender(InFlightBatches? InFlight, string? TransactionalId, short Version, bool IsLibrdkafka);
 }

@@ -6,9 +6,6 @@ namespace Walrus.Broker.Frontends.Kafka.Relaying;
 /// <summary>Responses to group and transaction requests that no coordinator could serve.</summary>
 internal static class CoordinatorErrors
 {
-    /// <summary>librdkafka's <c>RD_KAFKA_OFFSET_STORED</c>, which means "request the committed offset".</summary>
-    private const long StoredOffset = -1000;
-
     /// <summary>The response that reports <paramref name="error"/> for every item of the request.</summary>
     public static IKafkaResponse Reject(object request, KafkaError error) => request switch
     {
@@ -75,12 +72,8 @@ internal static class CoordinatorErrors
             requiresStable ? Unstable(partition) : new(partition, -1, -1, "") { Error = KafkaError.CoordinatorLoading };
     }
 
-    /// <summary>
-    /// The OffsetFetch result for a partition without a stable offset. If librdkafka's assignment has changed since the request, it uses
-    /// the offset despite the error. Kafka's -1 would make it apply <c>auto.offset.reset</c>.
-    /// </summary>
-    public static CommittedPosition Unstable(int partition) =>
-        new(partition, StoredOffset, -1, "") { Error = KafkaError.UnstableOffsetCommit };
+    /// <summary>The OffsetFetch result for a partition without a stable offset.</summary>
+    public static CommittedPosition Unstable(int partition) => new(partition, -1, -1, "") { Error = KafkaError.UnstableOffsetCommit };
 
     private static TopicItems<PartitionError>[] Errors(IEnumerable<TopicItems<CommittedPosition>> topics, KafkaError error) =>
     [

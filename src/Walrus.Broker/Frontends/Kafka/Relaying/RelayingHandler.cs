@@ -21,7 +21,12 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
     private NodeId Own => context.View.Own.Node;
 
     /// <inheritdoc/>
-    public ValueTask<KafkaReply> HandleAsync(KafkaCall call)
+    public ValueTask<KafkaReply> HandleAsync(KafkaCall call) =>
+        call is { Client.IsLibrdkafka: true, Fields: OffsetFetchRequest { RequiresStable: true } }
+            ? UnstableOffsets.ForLibrdkafkaAsync(DispatchAsync(call), call.Header)
+            : DispatchAsync(call);
+
+    private ValueTask<KafkaReply> DispatchAsync(KafkaCall call)
     {
         if (!call.IsRelayed && shutdown.FindRejection(call.Fields) is { } rejection)
         {

@@ -1,0 +1,15 @@
+using Walrus.Cluster;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>A leader takes a batch that has overtaken its predecessor for the producer's first.</summary>
+internal sealed class AcceptsOvertakingBatches() : KafkaMistake(OvertakingProducer.Rule)
+{
+    public override IPartitionAppender Appender(IPartitionAppender right, NodeSetting node) => new Accepting(right);
+
+    private sealed class Accepting(IPartitionAppender right) : AppenderInFront(right)
+    {
+        public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) =>
+            Right.AppendAsync(partition, append with { TakesUnknownProducers = true });
+    }
+}
