@@ -80,7 +80,7 @@ internal sealed class WalrusTarget(CommandSession session) : IMirrorTarget, IAsy
             : $"cannot reach the target at {session.Settings.Address}: {FailureText.Cause(failure)}",
         failure);
 
-    /// <summary>Returns the batch itself unless zstd saves a tenth of its records.</summary>
+    /// <summary>Returns the batch itself unless zstd saves a tenth of its records. The target decompresses it for consumers.</summary>
     private ReadOnlySpan<byte> Compress(byte[] batch, Span<byte> result)
     {
         const int header = RecordBatchWriter.HeaderBytes;

@@ -19,6 +19,9 @@ public static class ControlBatches
 
     private const int ValueBytes = NumberAt + sizeof(long);
 
+    /// <summary>A producer ID that is valid in Kafka, and that Walrus never assigns.</summary>
+    private const long UnusedProducer = 0;
+
     /// <summary>The record's length, attributes, two deltas, key length, value length and header count take one byte each.</summary>
     private const int OverheadBytes = 7;
 
@@ -39,8 +42,8 @@ public static class ControlBatches
     }
 
     /// <summary>
-    /// Creates a placeholder: a control batch that only occupies an offset. Kafka clients parse it as a commit marker without a producer,
-    /// and skip it.
+    /// Creates a placeholder: a control batch that only occupies an offset. Some Kafka clients cannot decode it, so
+    /// <see cref="ServedBatches"/> converts it to a commit marker.
     /// </summary>
     public static byte[] Placeholder(Offset offset, EntryTimestamp time) => Encode(HeaderOf(offset, time), isCommit: true, []);
 
@@ -55,6 +58,27 @@ public static class ControlBatches
                 BinaryPrimitives.ReadInt64BigEndian(value[NumberAt..]),
                 IsCommit: key[^1] == 1)
             : null;
+    }
+
+    /// <summary>
+    /// Returns a stored control batch as Kafka would have written it. A marker loses its transaction number. A placeholder becomes the
+    /// commit marker of an empty transaction, because an empty batch stalls kafkajs and rewinds kafka-go.
+    /// </summary>
+    internal static byte[] ToKafkaMarker(ReadOnlySpan<byte> batch, in BatchHeader header)
+    {
+        ReadOnlySpan<byte> value = [0, 0, 0, 0, 0, 0]; // The version and the coordinator epoch.
+        if (header.Kind == BatchKind.Marker)
+        {
+            return Encode(header, ReadMarker(batch, header) is { IsCommit: true }, value);
+        }
+
+        BatchHeader marker = HeaderOf(header.BaseOffset, header.MaxTimestamp) with
+        {
+            Attributes = BatchHeader.ControlBit | BatchHeader.TransactionalBit,
+            ProducerId = UnusedProducer,
+            ProducerEpoch = 0,
+        };
+        return Encode(marker, isCommit: true, value);
     }
 
     /// <summary>True if the batch has exactly the record that <see cref="Placeholder"/> writes.</summary>

@@ -104,6 +104,27 @@ public static class RecordBatches
     }
 
     /// <summary>
+    /// If the first validated batch is uncompressed and exceeds <paramref name="bytesMax"/>, returns a new batch with its leading entries
+    /// that fit. Otherwise, or if no entry fits, the result is empty.
+    /// </summary>
+    public static ReadOnlyMemory<byte> SplitOversized(ReadOnlySpan<byte> batches, int bytesMax)
+    {
+        if (!BatchHeader.TryRead(batches, out BatchHeader header) || header.IsCompressed || header.TotalBytes <= bytesMax)
+        {
+            return default;
+        }
+
+        ReadOnlySpan<byte> rest = batches[BatchHeader.Bytes..header.TotalBytes];
+        Offset until = header.BaseOffset;
+        while (RawEntry.TryTake(ref rest, out RawEntry entry) && header.TotalBytes - rest.Length <= bytesMax)
+        {
+            until = header.BaseOffset + (entry.OffsetDelta + 1);
+        }
+
+        return until > header.BaseOffset ? BatchSlicer.TrySlice(batches[..header.TotalBytes], header.BaseOffset, until) : default;
+    }
+
+    /// <summary>
     /// Writes the accepting leader's epoch into batches; their checksums exclude that field. Consumers use it to detect truncation.
     /// </summary>
     public static void WriteLeaderEpoch(Span<byte> batches, int epoch)

@@ -64,7 +64,8 @@ public sealed class FetchSessionTests
         rig.Nodes[1].Replicas.Make(new SegmentId(Partition(2), Segment(1)), Offset.Zero);
 
         FetchedPartition partition = (await rig.FetchAsync(Incremental(session, 1, LongWait))).Partitions().Single();
-        (partition.Error, partition.HighWatermark).ShouldBe((KafkaError.OffsetOutOfRange, 0));
+        (partition.Error, partition.HighWatermark).ShouldBe((KafkaError.OffsetOutOfRange, -1));
+        (await rig.FetchAsync(Incremental(session, 2, TimeSpan.Zero, At(0, 0)))).Partitions().Single().HighWatermark.ShouldBe(0);
     }
 
     [Fact]

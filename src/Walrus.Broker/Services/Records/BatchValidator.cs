@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Walrus.Cluster;
 using Walrus.Storage;
 
@@ -32,10 +33,15 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
             AllowsPlaceholder = alsoAllowed == BatchKind.Placeholder,
             Visitor = schemaIds is null ? null : schemaIds.Add,
         };
-        return Validate(batch, rules, schemaIds);
+        BatchValidation validation = Validate(batch, rules, schemaIds);
+        ServedBatches.RecordProducerCodec(MemoryMarshal.AsMemory(validation.Batch.Bytes).Span);
+        return validation;
     }
 
-    /// <summary>Checks only the format. The source has accepted these records, possibly under other topic settings.</summary>
+    /// <summary>
+    /// Checks only the format. The source has accepted these records, possibly under other topic settings. The batch's codec is the
+    /// mirror's and not the producer's, so the batch is served uncompressed.
+    /// </summary>
     public BatchValidation ValidateMirrored(ReadOnlyMemory<byte> batch)
     {
         BatchValidation validation = Validate(batch, new IntakeRules { AllowsPlaceholder = true }, schemaIds: null);

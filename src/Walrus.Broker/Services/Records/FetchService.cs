@@ -105,13 +105,28 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
 
     /// <summary>
     /// Reads batches for a Kafka consumer. For a read_committed consumer, pass the high watermark as <paramref name="stableBelow"/>; the
-    /// read then stops at the first open transaction.
+    /// read then stops at the first open transaction. <paramref name="areStored"/> keeps batches in their producer's codec.
     /// </summary>
-    public ValueTask<PartitionRead> ReadBatchesAsync(
-        PartitionId partition, Offset from, int bytesMax, bool areStored, Offset? stableBelow, CancellationToken cancellationToken) =>
-        stableBelow is { } highWatermark
+    public async ValueTask<PartitionRead> ReadBatchesAsync(
+        PartitionId partition, Offset from, int bytesMax, bool areStored, Offset? stableBelow, CancellationToken cancellationToken)
+    {
+        PartitionRead read = await (stableBelow is { } highWatermark
             ? _committed.ReadDecidedAsync(partition, from, bytesMax, areStored, highWatermark, cancellationToken)
-            : _reader.ReadBatchesAsync(partition, from, bytesMax, areStored, cancellationToken);
+            : _reader.ReadBatchesAsync(partition, from, bytesMax, areStored, cancellationToken));
+        if (ServedBatches.Convert(read.Batches.Span, bytesMax) is not { } served)
+        {
+            return read;
+        }
+
+        read.Buffer?.Release();
+        if (served.Batches.IsEmpty)
+        {
+            served.Dispose();
+            return new PartitionRead(PartitionReadStatus.Unavailable, [], read.Start, $"the batch at offset {from} cannot be decompressed");
+        }
+
+        return read with { Batches = served.Batches, Buffer = new PooledValues(served, served.BufferBytes) };
+    }
 
     /// <summary>
     /// Reads batches from one segment for the native READ command. If the segment number is 0, the position's index is a partition offset.

@@ -15,6 +15,7 @@ internal static class RecordedBatches
     private const int HeadBytes = 21;
     private const int TailHeadBytes = 40;
     private const int ControlBit = 0x20;
+    private const int MarkerAttributes = 0x30;
     private const long Then = 1_700_000_000_000;
 
     public static byte[] Write(JsonNode batches)
@@ -125,6 +126,11 @@ internal static class RecordedBatches
             JsonObject marker = ReadRecord(new ByteReader(tail.Take((int)tail.ZigZag())), first, firstTime);
             (batch["producer"], batch["end"]) = (producer, marker["k"]!.ToString() == "\0\0\0\0" ? "abort" : "commit");
             _ = batch.Remove("maxTime");
+            if ((attributes, sequence, marker["v"]?.ToString()) != (MarkerAttributes, -1, "\0\0\0\0\0\0") || producer < 0 || epoch < 0)
+            {
+                batch["marker"] = "wrong";
+            }
+
             return batch;
         }
 

@@ -140,6 +140,13 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         int bytesMax = (int)Math.Min(ResponseBytesMax - _sentBytes, partition.Request.BytesMax);
         ReadOnlyMemory<byte> committed = RecordBatches.Until(result.Batches, tail.HighWatermark);
         ReadOnlyMemory<byte> records = RecordBatches.Within(committed, bytesMax, hasFirst: _sentBytes == 0);
+        if (records.IsEmpty && bytesMax == partition.Request.BytesMax)
+        {
+            // Merging or decompression can make a batch exceed a limit that its producer kept to. The partition would then starve for as
+            // long as an earlier one has records.
+            records = RecordBatches.SplitOversized(committed.Span, bytesMax);
+        }
+
         _sentBytes += records.Length;
         RecordBatches.WriteLeaderEpoch(
             MemoryMarshal.AsMemory(records).Span, Epochs.NumberOf(read.Metadata.At(read.From) ?? read.Metadata.Last));

@@ -335,7 +335,10 @@ internal sealed class SessionPartition(TopicReference topic)
             return WithOffsets(KafkaError.None) with { Diverging = diverging };
         }
 
-        return fetch.Offset >= metadata.Start.Value && fetch.Offset <= known.LogEnd.Value ? null : WithOffsets(KafkaError.OffsetOutOfRange);
+        // As in Kafka, the error has no offsets. @platformatic/kafka would reset to them instead of calling ListOffsets.
+        return fetch.Offset >= metadata.Start.Value && fetch.Offset <= known.LogEnd.Value
+            ? null
+            : new FetchedPartition(fetch.Partition, KafkaError.OffsetOutOfRange);
 
         FetchedPartition WithOffsets(KafkaError code) =>
             new(fetch.Partition, code) { HighWatermark = known.HighWatermark.Value, LogStart = metadata.Start.Value };
