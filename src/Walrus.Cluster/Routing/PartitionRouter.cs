@@ -58,6 +58,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     public IPeerRequestHandler Service { get; }
 
+    public LeaderEpoch? LeaderEpochOf(PartitionId partition) => _view.State.FindPartition(partition)?.Last.LeaderEpoch;
+
     /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services
         .OnRequest(ClusterChannels.Appends, AppendService.Kind, Service)

@@ -8,10 +8,12 @@ namespace Walrus.Cluster;
 internal sealed class PendingBatch : PendingCall
 {
     private readonly BatchAppend _append;
+    private readonly LeaderEpoch? _submittedIn;
 
     public PendingBatch(PartitionRouter router, PartitionId partition, in BatchAppend append)
         : base(router, partition, BatchRequestCodec.HeadBytesOf(append), append.Batch.Bytes.Length, append.Batch.Producer?.Id)
     {
+        _submittedIn = LeaderEpoch;
         append.Batch.Bytes.Span.CopyTo(Values.Span);
 
         // The leader assigns the base offset, so that field is free to carry the transaction number or the number of offsets to skip.
@@ -22,9 +24,10 @@ internal sealed class PendingBatch : PendingCall
 
     /// <summary>
     /// The batch to append. A leader normally accepts any first sequence number from a producer that it does not know. That is disabled
-    /// while the producer's previous batch is in flight, so that this batch cannot overtake the previous one.
+    /// while the producer's previous batch is in flight, so that this batch cannot overtake the previous one. It is also disabled
+    /// once the leader has changed, because the previous batch may then be in flight on another node.
     /// </summary>
-    private BatchAppend Append => MayOvertake ? _append with { TakesUnknownProducers = false } : _append;
+    private BatchAppend Append => MayOvertake || LeaderEpoch != _submittedIn ? _append with { TakesUnknownProducers = false } : _append;
 
     /// <inheritdoc cref="BatchAppend.IsFromKafka"/>
     public bool IsFromKafka => _append.IsFromKafka;

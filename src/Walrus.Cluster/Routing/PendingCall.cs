@@ -47,6 +47,9 @@ internal abstract class PendingCall : RoutedCall
     /// <inheritdoc cref="PartitionOutages.IsLasting"/>
     protected bool IsOutageLasting => _router.Outages.IsLasting(Partition);
 
+    /// <summary>The partition's current leader epoch, or null if its topic was deleted.</summary>
+    protected LeaderEpoch? LeaderEpoch => _router.LeaderEpochOf(Partition);
+
     /// <summary>The payload. Valid until <see cref="Complete"/>.</summary>
     protected Memory<byte> Values => _request.AsMemory(_headBytes, _length - _headBytes);
 

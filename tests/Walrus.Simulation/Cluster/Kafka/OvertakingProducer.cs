@@ -23,24 +23,30 @@ internal sealed class OvertakingProducer(ClusterWorld world, KafkaOracle oracle,
     {
         for (int leader = 0; !isStopped(); await _toNew.PauseAsync(300))
         {
-            if (await _toNew.DescribeAsync(topic) is not var (next, epoch) || next == leader || !await HasIdAsync())
+            if (await _toNew.DescribeAsync(topic) is not var (next, epoch))
             {
                 continue;
             }
 
-            // Until its first leader change, a partition guarantees the order only for a batch that is at most a second late.
-            int delayMsMax = world.Loop.Random.Pick([5, 200, epoch > 0 ? 2_000 : 200]);
-            KafkaRequest[] batches = [NextBatch(), NextBatch()];
-            JsonObject?[] responses = await Task.WhenAll(
-                SendLateAsync(leader == 0 ? next : leader, batches[0], delayMsMax), _toNew.SendToNodeAsync(next, batches[1]));
-            Array.ForEach(responses, Check);
-            foreach ((KafkaRequest batch, JsonObject? response) in batches.Zip(responses))
+            // In the first epoch, another node in the response is a redirect, and no leader change.
+            if (epoch > 0 && leader != 0 && next != leader && await HasIdAsync())
             {
-                await RetryAsync(batch, response);
+                await SendToBothAsync(leader, next);
+                _id = world.Loop.Random.Chance(NewIdsPerMille) ? null : _id;
             }
 
             leader = next;
-            _id = world.Loop.Random.Chance(NewIdsPerMille) ? null : _id;
+        }
+    }
+
+    private async Task SendToBothAsync(int oldLeader, int newLeader)
+    {
+        KafkaRequest[] batches = [NextBatch(), NextBatch()];
+        JsonObject?[] responses = await Task.WhenAll(SendLateAsync(oldLeader, batches[0]), _toNew.SendToNodeAsync(newLeader, batches[1]));
+        Array.ForEach(responses, Check);
+        foreach ((KafkaRequest batch, JsonObject? response) in batches.Zip(responses))
+        {
+            await RetryAsync(batch, response);
         }
     }
 
@@ -55,9 +61,9 @@ internal sealed class OvertakingProducer(ClusterWorld world, KafkaOracle oracle,
         return _id is not null;
     }
 
-    private async Task<JsonObject?> SendLateAsync(int node, KafkaRequest batch, int delayMsMax)
+    private async Task<JsonObject?> SendLateAsync(int node, KafkaRequest batch)
     {
-        await _toOld.PauseAsync(delayMsMax);
+        await _toOld.PauseAsync(world.Loop.Random.Pick([5, 200, 2_000]));
         return await _toOld.SendToNodeAsync(node, batch);
     }
 

@@ -210,8 +210,9 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         // While a peer is unreachable, the client may succeed on another node. Only NOT_LEADER_OR_FOLLOWER makes librdkafka refresh its
         // metadata. It then assumes that the batch was not stored, so the code must not be used when the outcome is unknown.
         bool redirects = end.Outcome == RoutingOutcome.Unavailable && (!context.View.ReachesAllNodes() || produce.IsCutOffFrom(partition));
-        if (end.Outcome == RoutingOutcome.OutOfOrder && mayOvertake
-            && (attempt == BatchAttempt.FollowsUnacknowledged || OvertakingBatches.IsAhead(stamp!.Value, end.Number)))
+        if (end.Outcome == RoutingOutcome.OutOfOrder
+            && (attempt == BatchAttempt.FollowsUnacknowledged
+                || (OvertakingBatches.IsAhead(stamp!.Value, end.Number) && (mayOvertake || HasNewLeader(partition, metadata)))))
         {
             end = new RoutedAppend(RoutingOutcome.Unavailable, default,
                 "the producer's previous batch is not stored yet; retry this batch after it");
@@ -243,6 +244,9 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
     /// </summary>
     private bool MayHaveEarlierBatch(Sender sender, PartitionMetadata metadata) => sender.IsLibrdkafka
         || (context.View.State.Nodes.Count > 1 && (metadata.Last.LeaderEpoch > LeaderEpoch.First || !context.View.Health.IsAllHealthy));
+
+    private bool HasNewLeader(PartitionId partition, PartitionMetadata before) =>
+        context.Data.Router.LeaderEpochOf(partition) != before.Last.LeaderEpoch;
 
     private static Task<ProducedPartition> Reject(ProducePartition partition, KafkaError error, string? reason = null) =>
         Task.FromResult(new ProducedPartition(partition.Partition, error) { Reason = reason });
