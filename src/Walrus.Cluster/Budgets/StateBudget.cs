@@ -42,6 +42,9 @@ internal sealed partial class StateBudget(string kind, long limit, ILogger log)
     /// </summary>
     public bool Guarantees(long transient, long growth, long ownerBytes) => transient + growth <= Allowed(limit / 4, growth, ownerBytes);
 
+    /// <summary>Whether idle state should expire early.</summary>
+    public bool IsHalfFull(long used) => used > limit / 2;
+
     public void Reject(long needed, long allowed)
     {
         long count = Interlocked.Increment(ref _rejections);

@@ -211,7 +211,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             return false;
         }
 
-        table.RemoveIdle(ProducerClock.ElapsedOf(_time), Budget.IdleProducersKept);
+        table.RemoveIdle(leader.Lease.Base, ProducerClock.ElapsedOf(_time), Budget.Retention);
 
         // The producer state at offset 0 is empty and needs no snapshot. Below format level 2 it is stored anyway, because a later leader
         // may still require one.
@@ -249,7 +249,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         // An empty segment has no batches, and possibly no replica.
         ProducerStateCoverage known = last.SealedLength == 0 ? ProducerStateCoverage.Batches : ProducerStateCoverage.None;
         known |= last.Base == Offset.Zero ? ProducerStateCoverage.Base : ProducerStateCoverage.None;
-        known |= Take(table, await HereAsync(_service.AnswerAsync(ask, stop)));
+        known |= Take(table, await HereAsync(_service.AnswerAsync(ask, stop)), ask.End);
         if (known == ProducerStateCoverage.All)
         {
             return table;
@@ -265,7 +265,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
             _ = asking.Remove(done);
             ProducerStateResponse? response = await done;
             answered += response is null ? 0 : 1;
-            known |= Take(table, response);
+            known |= Take(table, response, ask.End);
         }
 
         if (known == ProducerStateCoverage.Batches && answered == others.Length)
@@ -278,7 +278,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         return known == ProducerStateCoverage.All ? table : null;
     }
 
-    private static ProducerStateCoverage Take(ProducerTable table, ProducerStateResponse? response)
+    private static ProducerStateCoverage Take(ProducerTable table, ProducerStateResponse? response, Offset end)
     {
         if (response is not { } given)
         {
@@ -286,6 +286,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
 
         table.Merge(given.Table);
+        table.Compact(end); // Hundreds of partitions can wait for responses at once.
         return given.Knowledge;
     }
 

@@ -146,18 +146,13 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         }
     }
 
-    /// <summary>
-    /// Removes idle producers. It does nothing while a transaction marker may be uncommitted, because that transaction still holds back
-    /// the last stable offset.
-    /// </summary>
-    public void RemoveIdle(Offset highWatermark)
+    /// <summary>Removes idle producers, and returns the estimated heap use of the rest.</summary>
+    public long RemoveIdle(Offset highWatermark)
     {
         lock (_gate)
         {
-            if (!table.HasUncommittedMarker(highWatermark))
-            {
-                table.RemoveIdle(ProducerClock.ElapsedOf(time), Budget.IdleProducersKept);
-            }
+            table.RemoveIdle(highWatermark, ProducerClock.ElapsedOf(time), Budget.Retention);
+            return table.Bytes;
         }
     }
 
@@ -165,9 +160,12 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
     {
         TimeSpan now = ProducerClock.ElapsedOf(time);
         SequenceDecision decision = batch.Marker is { } marker ? table.DecideMarker(marker, now)
-            : batch.IsTransactional && table.CheckTransaction(batch.Stamp, batch.Count, context.Transaction, context.Duplicates) is { } rejection
+            : batch.IsTransactional
+                && table.CheckTransaction(batch.Stamp, batch.Count, context.Transaction, context.Duplicates) is { } rejection
                 ? new SequenceDecision(rejection)
-            : !table.Contains(batch.Stamp.Id) && !Budget.TryAdd(table.Count) ? new SequenceDecision(SequenceVerdict.TooManyProducers)
+            : !table.Contains(batch.Stamp.Id)
+                && !Budget.TryAdd(table.Count - table.FinishedCount, table.FinishedCount, isFirstTransaction: context.Transaction == 1)
+                ? new SequenceDecision(SequenceVerdict.TooManyProducers)
             : table.Decide(batch.Stamp, batch.Count, now, context.TakesUnknown, context.Duplicates);
         if (table.Displaced != _displaced)
         {

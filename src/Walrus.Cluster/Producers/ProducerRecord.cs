@@ -6,6 +6,10 @@ namespace Walrus.Cluster.Producers;
 /// </summary>
 internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int runs = 1)
 {
+    private const int FixedBytes = 300;
+    private const int RunBytes = 16;
+    private const int InFlightBytes = 64;
+
     private readonly List<SequenceRun> _runs = new(runs);
     private readonly List<SequenceRun> _batches = new(1);
     private List<(SequenceNumber First, int Count)>? _inFlight;
@@ -35,6 +39,17 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
 
     /// <summary>True if the producer has in-flight batches.</summary>
     public bool IsUnderWay => _inFlight is { Count: > 0 };
+
+    /// <summary>True if this record has seen the producer's very first batch, so that no earlier segment knows the producer.</summary>
+    public bool HasFirstBatch { get; set; }
+
+    /// <summary>True if the producer's last write is a transaction marker.</summary>
+    public bool IsFinished =>
+        !IsUnderWay && Transactions is { OpenFrom: null, LastMarker: { } marker } && (_runs.Count == 0 || _runs[^1].End <= marker);
+
+    /// <summary>The estimated heap use, including the entries in its table.</summary>
+    public int Bytes => FixedBytes + (RunBytes * (_runs.Capacity + _batches.Capacity)) + (_inFlight is null ? 0 : InFlightBytes)
+        + (Transactions?.Bytes ?? 0);
 
     /// <summary>Starts a new epoch and clears the sequence history.</summary>
     public void Begin(ProducerEpoch epoch)

@@ -39,7 +39,7 @@ internal sealed partial class ProducerTable
     /// </summary>
     public SequenceVerdict? CheckTransaction(in ProducerStamp stamp, int count, long number, DuplicateRule rule = DuplicateRule.StoredRange)
     {
-        ProducerRecord? record = _producers.GetValueOrDefault(stamp.Id);
+        ProducerRecord? record = Find(stamp.Id);
         bool isOpen = record?.Transactions?.OpenFrom is not null;
         bool isSameEpoch = stamp.Epoch == record?.Epoch;
         if (stamp.Epoch < record?.Epoch || (isSameEpoch && (isOpen || record!.Find(stamp.First, count, rule) is not null)))
@@ -74,7 +74,7 @@ internal sealed partial class ProducerTable
     /// </summary>
     public SequenceDecision DecideMarker(in TransactionMarker marker, TimeSpan now)
     {
-        ProducerRecord? record = _producers.GetValueOrDefault(marker.Producer);
+        ProducerRecord? record = Find(marker.Producer);
         bool isDue = marker.Number == AbandonedNumber
             ? record is { Transactions.OpenFrom: not null, IsUnderWay: false } && now - record.Seen >= Limits.TransactionAbandonedAfter
             : marker.Number > (record?.Transactions?.EndedNumber ?? 0);
@@ -100,20 +100,23 @@ internal sealed partial class ProducerTable
         return stable;
     }
 
-    public bool HasUncommittedMarker(Offset highWatermark) => _unstable.Any(record => record.Transactions!.LastMarker >= highWatermark);
-
     /// <summary>Describes all producers, or only those with an open transaction.</summary>
     public ProducerSummary[] Describe(bool onlyOpen, TimeSpan now) =>
     [
-        .. (onlyOpen ? _unstable.Where(static record => record.Transactions!.OpenFrom is not null) : _producers.Values)
-            .Select(record => new ProducerSummary(
-                record.Place!.Value,
-                record.Epoch,
-                record.Runs is [.., var last] ? (last.First + (last.Count - 1)).Value : null,
-                now - record.Seen,
-                record.Transactions?.OpenFrom))
+        .. (onlyOpen
+                ? from record in _unstable
+                  where record.Transactions!.OpenFrom is not null
+                  select SummaryOf(record.Place!.Value, record, now)
+                : from pair in All select SummaryOf(pair.Key, pair.Value, now))
             .OrderBy(static producer => producer.Id),
     ];
+
+    private static ProducerSummary SummaryOf(ProducerId id, ProducerRecord record, TimeSpan now) => new(
+        id,
+        record.Epoch,
+        record.Runs is [.., var last] ? (last.First + (last.Count - 1)).Value : null,
+        now - record.Seen,
+        record.Transactions?.OpenFrom);
 
     private void StoredMarker(in TransactionMarker marker, Offset offset, TimeSpan now)
     {

@@ -29,7 +29,7 @@ internal sealed partial class ProducerTable
         SortByLastSeen();
     }
 
-    public int Count => _producers.Count;
+    public int Count => _producers.Count + _finished.Count;
 
     /// <summary>
     /// The number of producers that were evicted because the table was full, before they had been idle for
@@ -37,24 +37,11 @@ internal sealed partial class ProducerTable
     /// </summary>
     public int Displaced { get; private set; }
 
-    public IEnumerable<KeyValuePair<ProducerId, ProducerRecord>> All => _producers;
+    /// <summary>All producers, for reading.</summary>
+    public IEnumerable<KeyValuePair<ProducerId, ProducerRecord>> All =>
+        _producers.Concat(_finished.All.Select(static finished => KeyValuePair.Create(finished.Id, finished.Expand())));
 
-    public bool Contains(ProducerId id) => _producers.ContainsKey(id);
-
-    public int CountIdle(TimeSpan now) => Idle(now).Count();
-
-    /// <summary>
-    /// Removes idle producers, but leaves at least <paramref name="kept"/>. Not for a partial table, whose entries override older state.
-    /// </summary>
-    public void RemoveIdle(TimeSpan now, int kept)
-    {
-        foreach (ProducerRecord record in Idle(now).Take(Count - kept).ToArray())
-        {
-            Forget(record.Place!);
-        }
-
-        _producers.TrimExcess(2 * Count);
-    }
+    public bool Contains(ProducerId id) => _producers.ContainsKey(id) || _finished.Find(id) is not null;
 
     /// <summary>
     /// Validates a batch's epoch and sequence. An accepted batch is in flight until <see cref="Stored"/> or <see cref="Failed"/>. A new
@@ -63,7 +50,7 @@ internal sealed partial class ProducerTable
     public SequenceDecision Decide(
         in ProducerStamp stamp, int count, TimeSpan now, bool takesUnknown = false, DuplicateRule rule = DuplicateRule.StoredRange)
     {
-        ProducerRecord? record = _producers.GetValueOrDefault(stamp.Id);
+        ProducerRecord? record = Activate(stamp.Id);
         if (record is null || stamp.Epoch > record.Epoch)
         {
             bool acceptsAnySequence = record is null && takesUnknown;
@@ -121,6 +108,7 @@ internal sealed partial class ProducerTable
         SequenceRun stored = new(batch.Stamp.First, batch.Count, offset);
         record.Add(batch.Stamp.Epoch, stored);
         record.AddBounds(batch.Stamp.Epoch, stored);
+        record.HasFirstBatch |= batch.Stamp.Epoch.Value == 0 && batch.Stamp.First == SequenceNumber.First;
         if (batch.IsTransactional)
         {
             (record.Transactions ??= new()).AddBatch(offset);
@@ -137,7 +125,7 @@ internal sealed partial class ProducerTable
         }
     }
 
-    /// <summary>Discards the batches at or after <paramref name="end"/>. No batch may be in flight.</summary>
+    /// <summary>Discards the batches at or after <paramref name="end"/>. None may be committed, and no batch in flight.</summary>
     public void Cut(Offset end)
     {
         foreach (ProducerRecord record in _producers.Values)
@@ -150,18 +138,16 @@ internal sealed partial class ProducerTable
     /// <summary>Merges another table of the same log. No batch may be in flight.</summary>
     public void Merge(ProducerTable other)
     {
-        foreach ((ProducerId id, ProducerRecord theirs) in other._producers)
+        foreach ((ProducerId id, ProducerRecord theirs) in other.All)
         {
-            if (!_producers.TryGetValue(id, out ProducerRecord? own))
-            {
-                own = Add(id, new ProducerRecord(theirs.Epoch, theirs.Seen, theirs.Runs.Count) { Next = theirs.Next });
-            }
-
+            ProducerRecord own =
+                Activate(id) ?? Add(id, new ProducerRecord(theirs.Epoch, theirs.Seen, theirs.Runs.Count) { Next = theirs.Next });
             own.Merge(theirs);
             TrackIfOpen(own);
         }
 
         SortByLastSeen();
+        EvictFinishedIfFull();
         while (_producers.Count > Limits.ProducersPerPartitionMax)
         {
             Forget(FindEvictable() ?? _byLastSeen.First!);
@@ -169,13 +155,9 @@ internal sealed partial class ProducerTable
         }
     }
 
-    private IEnumerable<ProducerRecord> Idle(TimeSpan now) => _byLastSeen.Select(id => _producers[id])
-        .TakeWhile(record => now - record.Seen >= Limits.ProducerIdleMin)
-        .Where(static record => !record.IsUnderWay && record.Transactions?.OpenFrom is null);
-
     private ProducerRecord Touch(ProducerId id, ProducerEpoch epoch, TimeSpan now)
     {
-        if (!_producers.TryGetValue(id, out ProducerRecord? record))
+        if (Activate(id) is not { } record)
         {
             record = Add(id, new ProducerRecord(epoch, now));
             MakeRoom(now, record);
@@ -221,6 +203,7 @@ internal sealed partial class ProducerTable
     /// <summary>Evicts a few expired producers, or the least recently used producer if the table is full.</summary>
     private void MakeRoom(TimeSpan now, ProducerRecord newest)
     {
+        EvictFinishedIfFull();
         for (int gone = 0; gone < EvictionsPerInsertMax && _producers.Count > Limits.ProducersKeptSilentMax; gone++)
         {
             LinkedListNode<ProducerId>? oldest = FindEvictable();
@@ -230,7 +213,7 @@ internal sealed partial class ProducerTable
             }
 
             bool isSilent = now - _producers[oldest.Value].Seen >= Limits.ProducerIdleMin;
-            bool isNeeded = !isSilent || (IsPartial && _producers[oldest.Value].Transactions is not null);
+            bool isNeeded = !isSilent || _producers[oldest.Value].Transactions is not null;
             if (isNeeded && _producers.Count <= Limits.ProducersPerPartitionMax)
             {
                 return;

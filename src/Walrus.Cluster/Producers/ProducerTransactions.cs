@@ -13,7 +13,13 @@ internal sealed class ProducerTransactions
     /// </summary>
     private const int RetainedMarkers = 4;
 
+    private const int FixedBytes = 128;
+    private const int EndedBytes = 32;
+
     private readonly List<Ended> _ended = new(1);
+
+    /// <summary>The estimated heap use.</summary>
+    public int Bytes => FixedBytes + (EndedBytes * _ended.Capacity);
 
     /// <summary>The first offset of the open transaction, or null.</summary>
     public Offset? OpenFrom { get; private set; }

@@ -174,19 +174,24 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
 
     /// <summary>
     /// Indexes the producer sequence numbers of the idempotent batches, for duplicate detection. Returns the record count of all the
-    /// batches.
+    /// batches. The caller holds <see cref="Gate"/>, or passes the sealed end as <paramref name="committed"/>.
     /// </summary>
-    public int Note(ReadOnlySpan<byte> batches)
+    public int Note(ReadOnlySpan<byte> batches, Offset? committed = null)
     {
         int entries = 0;
         while (RecordBatches.TryTake(ref batches, out BatchSummary batch))
         {
             if (ProducerBatch.Of(batch) is { } sequenced)
             {
-                MakeProducers().Add(sequenced, batch.First);
+                MakeProducers().Add(sequenced, batch.First, batch.Time);
             }
 
             entries += batch.Count;
+        }
+
+        if (Producers is { NeedsCompaction: true } producers)
+        {
+            _ = producers.RemoveIdle(committed ?? SealedEnd ?? Follower?.Committed ?? start);
         }
 
         return entries;

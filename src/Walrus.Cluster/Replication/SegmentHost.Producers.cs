@@ -62,34 +62,34 @@ public sealed partial class SegmentHost
             static led => led.Value.DescribeProducers(onlyOpen: true) ?? [], static (led, producer) => (led.Key, producer));
 
     /// <summary>
-    /// Removes idle producers from the leaders' tables, and counts the rest. Returns the partitions that need a rollover, because only
-    /// that frees the idle producers in the indexes of their replicas.
+    /// Removes idle producers, and measures the rest. Returns the partitions that need a rollover, because only that frees the other idle
+    /// producers in the indexes of their replicas.
     /// </summary>
     internal HashSet<PartitionId> RemoveIdleProducers(ProducerBudget budget)
     {
         const int WorthARollover = 32;
         HashSet<PartitionId> toRoll = [];
-        long entries = 0;
+        long bytes = 0;
         foreach (LocalReplica copy in _catalog.All.Where(static copy => copy.Producers is not null))
         {
             PartitionId partition = copy.Id.Partition;
-            if (copy.Leader is { } leader)
-            {
-                entries += leader.RemoveIdleProducers();
-                if (copy.Producers?.HasMoreIdleThan(budget.IdleProducersKept + WorthARollover) == true)
-                {
-                    toRoll.Add(partition);
-                }
-            }
-            else if (_catalog.Metadata.FindPartition(partition)?.Witness?.Number.Value > copy.Id.Number.Value)
+            if (copy.Leader is null && _catalog.Metadata.FindPartition(partition)?.Witness?.Number.Value > copy.Id.Number.Value)
             {
                 copy.ForgetProducers(); // The later snapshots went to other nodes.
             }
 
-            entries += copy.Producers?.Count ?? 0;
+            bytes += copy.Producers?.RemoveIdle(copy.Committed, budget.Retention) ?? 0;
+            if (copy.Leader is { } leader)
+            {
+                bytes += leader.RemoveIdleProducers();
+                if (copy.Producers?.HasMoreExpiredThan(WorthARollover) == true)
+                {
+                    toRoll.Add(partition);
+                }
+            }
         }
 
-        budget.SetCount(entries);
+        budget.SetBytes(bytes);
         return toRoll;
     }
 
@@ -117,7 +117,7 @@ public sealed partial class SegmentHost
                 return; // The log was truncated concurrently.
             }
 
-            _ = copy.Note(read.Batches.Span);
+            _ = copy.Note(read.Batches.Span, committed: end);
             at = read.Next;
         }
 

@@ -2,7 +2,7 @@ namespace Walrus.Kafka.Coordination;
 
 /// <summary>
 /// Decides whether a coordinator's state may grow by <paramref name="bytes"/>. <paramref name="ownerBytes"/> is the current size of the
-/// group or transactional ID that grows, or 0 for a new one. <paramref name="isTransient"/> is true for group members and
+/// group, transactional ID or family of IDs that grows, or 0 for a new group. <paramref name="isTransient"/> is true for group members and
 /// the participants of open transactions.
 /// </summary>
 public delegate bool GrowthCheck(long bytes, long ownerBytes, bool isTransient = false);

@@ -35,7 +35,7 @@ public sealed partial class TransactionTable
         }
 
         TransactionState? state = Find(id);
-        if (state is null && !MayGrow(BytesOf(id), ownerBytes: 0))
+        if (state is null && !TryMakeRoomFor(id, call))
         {
             return new TransactionResult(KafkaError.PolicyViolation);
         }
@@ -68,14 +68,15 @@ public sealed partial class TransactionTable
             Store(state, call.Now, call.Effects);
         }
 
-        (_entries[id].EndFence, _entries[id].OffsetsFence) = (new(call.Connection), new(default, TrustsNext: true));
+        _entries[id].OffsetsFence = new(default, TrustsNext: true);
+        _entries[id].Compact();
         return Success(state!);
     }
 
     /// <summary>Adds partitions or groups to the producer's transaction, and starts it if necessary.</summary>
     public TransactionResult Add(string id, ProducerIdentity producer, IReadOnlyList<Participant> participants, in TransactionCall call)
     {
-        if ((Check(id, producer, out Entry entry) ?? (entry.State.IsEnding ? Concurrent : null)) is { } error)
+        if ((Check(id, producer, out TransactionEntry entry) ?? (entry.State.IsEnding ? Concurrent : null)) is { } error)
         {
             return error;
         }
@@ -88,7 +89,7 @@ public sealed partial class TransactionTable
             return new TransactionResult(KafkaError.InvalidRequest);
         }
 
-        if (added.Length > 0 && !MayGrow(BytesOf(added), IdBytes + entry.ParticipantBytes, isTransient: true))
+        if (added.Length > 0 && !MayGrow(BytesOf(added), entry.Bytes + entry.ParticipantBytes, isTransient: true))
         {
             return new TransactionResult(KafkaError.CoordinatorLoading); // Clients retry, and other transactions end meanwhile.
         }
@@ -122,7 +123,7 @@ public sealed partial class TransactionTable
     /// </summary>
     public TransactionResult Verify(string id, ProducerIdentity producer, Participant participant, in TransactionCall call)
     {
-        if (Check(id, producer, out Entry entry) is { } error)
+        if (Check(id, producer, out TransactionEntry entry) is { } error)
         {
             return error;
         }
@@ -151,7 +152,7 @@ public sealed partial class TransactionTable
             return RepeatEnd(ended, request, call);
         }
 
-        if (Check(request.TransactionalId, request.Producer, out Entry entry) is { } error)
+        if (Check(request.TransactionalId, request.Producer, out TransactionEntry entry) is { } error)
         {
             return error;
         }
@@ -214,7 +215,7 @@ public sealed partial class TransactionTable
     /// <summary>
     /// Returns an error if the producer does not own the transactional ID. Otherwise returns null and sets <paramref name="entry"/>.
     /// </summary>
-    private TransactionResult? Check(string id, ProducerIdentity producer, out Entry entry) =>
+    private TransactionResult? Check(string id, ProducerIdentity producer, out TransactionEntry entry) =>
         !_entries.TryGetValue(id, out entry!) || (producer.Id != entry.State.Producer.Id && producer.Id != entry.State.Marker.Id)
             ? new TransactionResult(KafkaError.InvalidProducerIdMapping)
         : producer != entry.State.Producer || producer.Epoch == ExhaustedEpoch ? Fenced

@@ -11,7 +11,12 @@ namespace Walrus.Kafka.Transactions;
 /// </param>
 public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinatorTable
 {
-    private const int IdBytes = 448;
+    /// <summary>The heap use of an idle ID, without its text.</summary>
+    private const int IdBytes = 216;
+
+    /// <summary>What an ID needs in addition while it is not compact, including its timer.</summary>
+    private const int ActivityBytes = 264;
+
     private const int BytesPerParticipant = 80;
 
     /// <summary>
@@ -20,16 +25,12 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
     /// </summary>
     private static readonly TimeSpan CompletionDelay = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Entry> _unfinished = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TransactionEntry> _entries = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TransactionEntry> _unfinished = new(StringComparer.Ordinal);
+    private readonly TransactionFamilies _families = new();
 
-    /// <summary>The IDs without an unfinished transaction, longest idle first.</summary>
-    private readonly LinkedList<Entry> _idle = [];
-
-    private readonly SortedSet<Entry> _timers =
-        new(Comparer<Entry>.Create(static (left, right) => (left.Due, left.Serial).CompareTo((right.Due, right.Serial))));
-
-    private long _serial;
+    private readonly SortedSet<TransactionEntry> _timers = new(Comparer<TransactionEntry>.Create(static (left, right) =>
+        left.Due != right.Due ? left.Due.CompareTo(right.Due) : string.CompareOrdinal(left.State.Id, right.State.Id)));
 
     /// <summary>Limits the memory of the transactional IDs. Replay does not use it.</summary>
     public GrowthCheck MayGrow { get; init; } = static (_, _, _) => true;
@@ -50,7 +51,7 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
     public IEnumerable<TransactionState> Unfinished => _unfinished.Values.Select(static entry => entry.State);
 
     /// <inheritdoc/>
-    public TimeSpan? NextDeadline => ((TimeSpan?[])[_timers.Min?.Due, _idle.Count > 0 ? _checkAt : null]).Min();
+    public TimeSpan? NextDeadline => ((TimeSpan?[])[_timers.Min?.Due, _families.IdleCount > 0 ? _checkAt : null]).Min();
 
     /// <summary>Returns the state of a transactional ID, or null if it is unknown.</summary>
     public TransactionState? Find(string id) => _entries.GetValueOrDefault(id)?.State;
@@ -90,7 +91,7 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
             Store(state.Phase == TransactionPhase.Ongoing ? Fence(state, state.Producer) : state, now, effects);
         }
 
-        if (_checkAt <= now && _idle.Count > 0)
+        if (_checkAt <= now && _families.IdleCount > 0)
         {
             CheckExpiry(now, effects);
         }
@@ -131,7 +132,7 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
             return;
         }
 
-        Entry? entry = _entries.GetValueOrDefault(record.Id);
+        TransactionEntry? entry = _entries.GetValueOrDefault(record.Id);
         if (record is ParticipantsAdded added)
         {
             if (entry is not null)
@@ -145,89 +146,66 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
 
         if (entry is not null)
         {
-            Bytes -= BytesOf(record.Id);
+            Bytes -= entry.Bytes;
             CountParticipants(entry, -entry.ParticipantBytes);
             _ = _timers.Remove(entry);
-            if (!_unfinished.Remove(record.Id))
-            {
-                _idle.Remove(entry.Place);
-            }
+            _ = _unfinished.Remove(record.Id);
+            _families.Remove(entry);
         }
 
-        if (record is not TransactionState state)
+        if (record is TransactionState state)
+        {
+            _entries[record.Id] = entry ??= new TransactionEntry(state) { Family = TransactionFamilies.NumberOf(record.Id) };
+            SetState(entry, state, now);
+        }
+        else
         {
             _ = _entries.Remove(record.Id);
-            return;
         }
+    }
 
-        _entries[record.Id] = entry ??= new Entry(state, ++_serial);
-        (entry.State, entry.ChangedAt) = (state, _clock.Read(now));
-        Bytes += BytesOf(record.Id);
+    private void SetState(TransactionEntry entry, TransactionState state, TimeSpan now)
+    {
+        // The state shares the ID's text with the dictionary key.
+        (entry.State, entry.ChangedAt) = (state with { Id = entry.State.Id }, _clock.Read(now));
         CountParticipants(entry, BytesOf(state.Participants));
-        if (!state.IsUnfinished)
+        if (state.IsUnfinished)
         {
-            _idle.AddLast(entry.Place);
-            return;
+            _unfinished[entry.State.Id] = entry;
+        }
+        else
+        {
+            entry.Compact();
         }
 
-        _unfinished[record.Id] = entry;
         if (state.Phase == TransactionPhase.Ongoing)
         {
             // The previous coordinator's clock may differ, so the remaining time is limited to one full timeout.
             double elapsedMs = Math.Clamp((double)wallClock() - state.StartTime, 0, Math.Max(state.Timeout.TotalMilliseconds, 0));
             SetTimer(entry, now + state.Timeout - TimeSpan.FromMilliseconds(elapsedMs));
         }
+
+        entry.Bytes = BytesOf(state.Id) + (entry.IsCompact ? 0 : ActivityBytes);
+        Bytes += entry.Bytes;
+        _families.Add(entry);
     }
 
-    private void SetTimer(Entry entry, TimeSpan due)
+    private void SetTimer(TransactionEntry entry, TimeSpan due)
     {
         _ = _timers.Remove(entry);
         entry.Due = due;
         _ = _timers.Add(entry);
     }
 
-    /// <summary>The dictionary key and the state each have their own copy of the ID.</summary>
-    private static long BytesOf(string id) => IdBytes + (2 * StateSizes.Of(id));
+    private static int BytesOf(string id) => IdBytes + (int)StateSizes.Of(id);
 
     private static long BytesOf(IEnumerable<Participant> participants) =>
         participants.Sum(static participant => BytesPerParticipant + StateSizes.Of(participant.Group));
 
-    private void CountParticipants(Entry entry, long bytes)
+    private void CountParticipants(TransactionEntry entry, long bytes)
     {
         Bytes += bytes;
         TransientBytes += bytes;
         entry.ParticipantBytes += bytes;
-    }
-
-    private sealed class Entry
-    {
-        public Entry(TransactionState state, long serial) => (State, Serial, Place) = (state, serial, new LinkedListNode<Entry>(this));
-
-        public TransactionState State { get; set; }
-
-        public long Serial { get; }
-
-        public LinkedListNode<Entry> Place { get; }
-
-        public long ParticipantBytes { get; set; }
-
-        /// <summary>A reading of the <see cref="IdleClock"/>.</summary>
-        public TimeSpan ChangedAt { get; set; }
-
-        /// <summary>The deadline, while the entry has a timer.</summary>
-        public TimeSpan Due { get; set; }
-
-        /// <summary>
-        /// Rejects delayed EndTxn requests. The fence is not persisted, so a new coordinator rejects the first EndTxn and accepts its
-        /// retry.
-        /// </summary>
-        public ConnectionFence EndFence { get; set; }
-
-        /// <summary>
-        /// Rejects delayed TxnOffsetCommit requests. They need their own fence, because they use the connection to the group coordinator.
-        /// </summary>
-        public ConnectionFence OffsetsFence { get; set; }
-
-        public bool? AwaitsOffsets { get; set; }
     }
 }

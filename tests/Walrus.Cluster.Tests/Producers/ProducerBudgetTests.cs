@@ -22,8 +22,7 @@ public sealed class ProducerBudgetTests : IDisposable
         Append(leader, 1).ShouldBe(SequenceVerdict.Duplicate);
 
         _time.Advance(Limits.ProducerIdleMin);
-        leader.RemoveIdle(new Offset(100));
-        leader.Budget.SetCount(leader.Count);
+        leader.Budget.SetBytes(leader.RemoveIdle(new Offset(100)));
         Append(leader, 11).ShouldBe(SequenceVerdict.Append);
     }
 

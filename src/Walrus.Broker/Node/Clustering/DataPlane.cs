@@ -44,7 +44,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         });
         _producers = new ProducerHost(context.Engine, Segments, hooks.ForProducers(view), proposer, _calls, time, context.Logging)
         {
-            Budget = new ProducerBudget(Budgets.Producers),
+            Budget = new ProducerBudget(Budgets.Producers) { TransactionTimeoutMax = context.Options.TransactionTimeoutMax },
         };
         Router = new PartitionRouter(
             view,

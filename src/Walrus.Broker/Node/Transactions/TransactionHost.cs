@@ -74,6 +74,7 @@ internal sealed class TransactionHost(CoordinatorDependencies context, Leadershi
     protected override TransactionTable CreateTable() => new(() => Time.GetUtcNow().ToUnixTimeMilliseconds())
     {
         MayGrow = MayGrow,
+        IsShortOfMemory = () => Budget.IsHalfFull(Bytes),
         StoresIdleTimes = StoresIdleTimes,
         TimeoutMax = TimeoutMax,
     };

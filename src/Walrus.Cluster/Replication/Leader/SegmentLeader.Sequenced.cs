@@ -86,13 +86,8 @@ internal sealed partial class SegmentLeader
         return sequences?.Describe(onlyOpen);
     }
 
-    /// <summary>Removes idle producers, and returns how many producers remain.</summary>
-    public int RemoveIdleProducers()
-    {
-        LeaderSequences? sequences = Volatile.Read(ref _sequences);
-        sequences?.RemoveIdle(Committed);
-        return sequences?.Count ?? 0;
-    }
+    /// <summary>Removes idle producers, and returns the estimated heap use of the rest.</summary>
+    public long RemoveIdleProducers() => Volatile.Read(ref _sequences)?.RemoveIdle(Committed) ?? 0;
 
     private static NewEntry[] Cut(in SequencedEntries entries)
     {
