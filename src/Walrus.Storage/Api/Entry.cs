@@ -12,6 +12,9 @@ public sealed record Entry(Offset Offset, EntryTimestamp Timestamp, ReadOnlyMemo
     /// <summary>True if the value is null. <see cref="Value"/> is then empty.</summary>
     public bool IsTombstone { get; init; }
 
+    /// <summary>True if the broker set <see cref="Timestamp"/>, as Kafka's <c>LogAppendTime</c>.</summary>
+    public bool IsLogAppendTime { get; init; }
+
     /// <summary>The headers in order; empty when the entry has none.</summary>
     public IReadOnlyList<EntryHeader> Headers { get; init; } = [];
 }

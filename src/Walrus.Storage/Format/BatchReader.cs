@@ -82,6 +82,7 @@ internal ref struct BatchReader
         _current = new EntryView(Header.BaseOffset + offsetDelta, timestamp, hasKey, key, value, (int)headerCount, rest)
         {
             IsTombstone = !hasValue,
+            IsLogAppendTime = Header.IsLogAppendTime,
         };
         return true;
     }

@@ -49,6 +49,9 @@ public readonly ref struct EntryView
     /// <summary>True if the value is null, which is different from an empty one.</summary>
     public bool IsTombstone { get; internal init; }
 
+    /// <inheritdoc cref="Entry.IsLogAppendTime"/>
+    internal bool IsLogAppendTime { get; init; }
+
     /// <summary>The number of headers. Call <see cref="ToEntry()"/> to read them.</summary>
     public int HeaderCount { get; }
 
@@ -69,6 +72,7 @@ public readonly ref struct EntryView
     {
         Key = EntryFields.ToOptional(HasKey, Key),
         IsTombstone = IsTombstone,
+        IsLogAppendTime = IsLogAppendTime,
         Headers = EntryFields.ToHeaders(_headers, HeaderCount),
     };
 }

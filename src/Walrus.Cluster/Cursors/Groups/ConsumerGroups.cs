@@ -26,7 +26,7 @@ internal sealed class ConsumerGroups : IAsyncDisposable
         _gates = new RetryQueues<GroupGate>(view, calls, ClusterChannels.Groups.Lane, time, new RoutingLog(logger, view.Own.Node));
         _route = new CoordinatorRoute(view, host, calls, time, new CursorLog(logger, view.Own.Node), _gates.Stopping);
         _waits = new GroupLongPolls(_route);
-        Service = new GroupService(host, _route.Log);
+        Service = new GroupService(view, host, _route.Log);
     }
 
     public IPeerRequestHandler Service { get; }

@@ -9,15 +9,19 @@ internal static class GroupResponseCodec
 {
     private const byte Version = 1;
     private const byte WholeVersion = 2;
+    private const byte TombstoneFlag = 1;
 
-    public static ReadOnlyMemory<byte> Encode(GroupRpcResponse response, bool isWhole = false)
+    /// <summary>Requires format level 4.</summary>
+    private const byte AppendTimeFlag = 2;
+
+    public static ReadOnlyMemory<byte> Encode(GroupRpcResponse response, bool isWhole = false, FormatLevel level = default)
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
         writer.Byte(isWhole ? WholeVersion : Version);
         writer.Byte((byte)response.Status);
         writer.Blob(ClusterFields.ReasonBytes(response.Reason));
-        writer.List(response.Deliveries, isWhole ? WriteWhole : WriteDelivery);
+        writer.List(response.Deliveries, isWhole ? (to, delivery) => WriteWhole(to, delivery, level) : WriteDelivery);
         writer.List(response.Late, static (to, late) => to.Number(late));
         writer.List(response.Places, isWhole ? WriteRetries : WritePlace);
         writer.List(response.Names, static (to, name) => to.Name(name.Value));
@@ -73,12 +77,13 @@ internal static class GroupResponseCodec
     private static GroupPartitionProgress ReadRetries(ref MetadataReader reader) =>
         ReadPlace(ref reader) with { Retrying = reader.Number(int.MaxValue), Archiving = reader.Number(int.MaxValue) };
 
-    private static MetadataWriter WriteWhole(MetadataWriter writer, GroupDelivery delivery)
+    private static MetadataWriter WriteWhole(MetadataWriter writer, GroupDelivery delivery, FormatLevel level)
     {
         // A producer can choose any 64-bit timestamp, which one number cannot hold.
         (Entry entry, long time) = (delivery.Entry, delivery.Entry.Timestamp.UnixMilliseconds);
         GroupRequestCodec.WriteReceipt(writer, delivery.Receipt).Number(delivery.Count).Number(time >>> 32).Number(time & uint.MaxValue);
-        return WriteOptional(writer.Blob(entry.Value.Span).Flag(entry.IsTombstone), entry.Key)
+        int flags = (entry.IsTombstone ? TombstoneFlag : 0) | (entry.IsLogAppendTime && level >= FormatLevel.Four ? AppendTimeFlag : 0);
+        return WriteOptional(writer.Blob(entry.Value.Span).Byte((byte)flags), entry.Key)
             .List(entry.Headers, static (to, header) => WriteOptional(to.Blob(Encoding.UTF8.GetBytes(header.Name)), header.Value));
     }
 
@@ -86,9 +91,11 @@ internal static class GroupResponseCodec
     {
         (DeliveryReceipt receipt, int count) = (GroupRequestCodec.ReadReceipt(ref reader), reader.Number(int.MaxValue));
         EntryTimestamp time = new((reader.Number() << 32) | reader.Number());
-        return new GroupDelivery(receipt, count, new Entry(receipt.Offset, time, reader.Blob(int.MaxValue).ToArray())
+        (byte[] value, byte flags) = (reader.Blob(int.MaxValue).ToArray(), reader.Byte(TombstoneFlag | AppendTimeFlag));
+        return new GroupDelivery(receipt, count, new Entry(receipt.Offset, time, value)
         {
-            IsTombstone = reader.Flag(),
+            IsTombstone = (flags & TombstoneFlag) != 0,
+            IsLogAppendTime = (flags & AppendTimeFlag) != 0,
             Key = ReadOptional(ref reader),
             Headers = reader.List(Limits.EntryHeadersMax, static (ref from) =>
                 new EntryHeader(Encoding.UTF8.GetString(from.Blob(int.MaxValue)), ReadOptional(ref from))),

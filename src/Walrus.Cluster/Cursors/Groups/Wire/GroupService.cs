@@ -3,7 +3,7 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Serves group requests forwarded by other nodes. Never forwards them again.</summary>
-internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerRequestHandler
+internal sealed class GroupService(IClusterView view, CursorHost host, CursorLog log) : IPeerRequestHandler
 {
     public static MessageKind Kind { get; } = new(1);
 
@@ -29,6 +29,6 @@ internal sealed class GroupService(CursorHost host, CursorLog log) : IPeerReques
         }
 
         using GroupRpcResponse response = await host.Take(new QueuedGroupRequest(question, request.From.Node, cancellationToken)).End;
-        return PeerReply.Answer(new PeerPayload(GroupResponseCodec.Encode(response, question.IsWhole)));
+        return PeerReply.Answer(new PeerPayload(GroupResponseCodec.Encode(response, question.IsWhole, view.State.Level)));
     }
 }
