@@ -28,7 +28,9 @@ internal static class CursorSnapshot
         }
 
         foreach (ImmutableArray<GroupItem> items in Pieces(
-            groups, static item => BytesOf(item.Key.Name, (item.Part?.Ranges.Length ?? 0) + item.Failures.Length), pieceBytes))
+            groups,
+            static item => BytesOf(item.Key.Name, (item.Part?.Ranges.Length ?? 0) + item.Failures.Length + item.Archived.Length),
+            pieceBytes))
         {
             yield return new GroupsPiece(segment, snapshot, items);
         }

@@ -89,6 +89,49 @@ public sealed class RetryTests
     }
 
     [Fact]
+    public void Record_ThatWasArchived_StaysGivenUpOnTheNextCoordinator()
+    {
+        (CursorTable table, CursorTable loaded) = (new(isWhole: true), new(isWhole: false));
+        table.Apply(Segment, new GroupCreated(Segment, Key, Stamp));
+        table.Apply(Segment, new GroupFailed(Segment, Key, default, Segment, [new(new(1), 2), new(new(2), 5, FailureKind.Exhausted)]));
+        table.Apply(Segment, new GroupAcknowledged(Segment, Key, [new(default, new Offset(4), [])]));
+
+        table.Snapshot(Segment, 1).ShouldAllBe(record => loaded.TryApply(Segment, record));
+
+        Deliveries next = new(loaded.Groups.Find(Key)!.Of(default));
+        Enumerable.Range(0, 5).Where(at => next.IsGivenUp(new Offset(at))).ShouldBe([2]);
+        next.Returned.ShouldBe(0);
+    }
+
+    [Fact]
+    public void Record_BelowAllRememberedArchivedOffsets_CountsAsGivenUpOnceItIsAcknowledged()
+    {
+        const int End = ArchivedOffsets.CountMax + 3;
+        for (int at = 1; at < End - 1; at++)
+        {
+            First.Reject(new Offset(at));
+        }
+
+        First.Acknowledge(new OffsetRange(new Offset(1), new Offset(End)));
+
+        Enumerable.Range(0, End).Where(at => !First.IsGivenUp(new Offset(at))).ShouldBe([0, End - 1]);
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(4, true)]
+    public void Delivery_FromLevelFour_KeepsItsTimestampType(int level, bool isKept)
+    {
+        Entry entry = new(default, default, default) { IsTombstone = true, IsLogAppendTime = true };
+        GroupRpcResponse response = GroupRpcResponse.Done with { Deliveries = [new(new(default, default, Stamp), 1, entry)] };
+
+        Entry decoded = GroupResponseCodec.Decode(GroupResponseCodec.Encode(response, true, new(level)).Span)!.Value
+            .Deliveries[0].Entry;
+
+        (decoded.IsTombstone, decoded.IsLogAppendTime).ShouldBe((true, isKept));
+    }
+
+    [Fact]
     public void Records_OfLevelThree_HaveTheDocumentedBytes()
     {
         GroupFailed failed = new(Segment, Key, default, Segment, [new(new(9), 3, FailureKind.Rejected)]);

@@ -55,14 +55,14 @@ internal sealed partial class ActiveGroup
         for (int i = 0; i < turn.Question.Receipts.Length; i++)
         {
             DeliveryReceipt receipt = turn.Question.Receipts[i];
-            switch (missing.Contains((receipt.Partition, receipt.Offset)) ? ReceiptVerdict.Late : Judge(receipt))
+            ReceiptVerdict verdict = missing.Contains((receipt.Partition, receipt.Offset)) ? ReceiptVerdict.Late : Judge(receipt);
+            if (verdict == ReceiptVerdict.Late || _deliveries.Of(receipt.Partition).IsGivenUp(receipt.Offset))
             {
-                case ReceiptVerdict.Good when !_deliveries.Of(receipt.Partition).IsDead(receipt.Offset):
-                    good.Add(receipt.Partition, receipt.Offset);
-                    break;
-                case not ReceiptVerdict.Done:
-                    late.Add(i);
-                    break;
+                late.Add(i);
+            }
+            else if (verdict == ReceiptVerdict.Good)
+            {
+                good.Add(receipt.Partition, receipt.Offset);
             }
         }
 

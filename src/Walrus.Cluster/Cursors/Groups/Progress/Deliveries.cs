@@ -30,10 +30,12 @@ internal sealed class Deliveries
     private readonly Dictionary<Offset, FailedDelivery> _unstored = [];
     private Dictionary<Offset, int> _repeats = [];
     private Offset _inheritedEnd;
+    private ArchivedOffsets _archived;
 
     public Deliveries(GroupProgress progress)
     {
         (Acked, Era, Next, Newest) = (progress.Acked.Copy(), progress.Era, progress.Acked.Position, progress.Newest);
+        _archived = progress.Archived;
         foreach (FailedDelivery failure in progress.Failures.Values)
         {
             Track(failure);
@@ -231,6 +233,9 @@ internal sealed class Deliveries
     /// <summary>True if the record awaits its dead letter.</summary>
     public bool IsDead(Offset at) => Failed.Find(at) is { Kind: not FailureKind.Retry };
 
+    /// <summary>True if the record awaits its dead letter or may already have one, so that it can no longer be accepted.</summary>
+    public bool IsGivenUp(Offset at) => IsDead(at) || (Acked.Contains(at) && _archived.MayContain(at));
+
     /// <summary>Checks whether the delivery with this offset and stamp can still be acknowledged.</summary>
     public ReceiptVerdict Judge(Offset at, DeliveryStamp stamp)
     {
@@ -250,6 +255,11 @@ internal sealed class Deliveries
     /// <summary>Acknowledges a range, regardless of which consumers hold its records.</summary>
     public void Acknowledge(OffsetRange range)
     {
+        if (Failed.Dead.Count > 0)
+        {
+            _archived = _archived.With(Failed.Dead.SkipWhile(at => at < range.From).TakeWhile(at => at < range.To));
+        }
+
         for (Offset at = range.From; at < range.To && InFlight + Returned > 0; at = at.Next)
         {
             Forget(at);
@@ -322,6 +332,7 @@ internal sealed class Deliveries
         Failed.SetDeliveryLimit(Policy?.DeliveryLimit ?? int.MaxValue);
         _unstored.Clear();
         _repeats.Clear();
+        _archived = ArchivedOffsets.None;
         Era = era;
         Next = position;
         _inheritedEnd = Offset.Zero;

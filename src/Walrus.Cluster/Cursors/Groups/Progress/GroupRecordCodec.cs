@@ -72,9 +72,11 @@ internal static class GroupRecordCodec
     public static MetadataWriter Write(this MetadataWriter writer, GroupItem item)
     {
         writer.Write(item.Key).Write(item.Stamp);
+        ImmutableArray<FailedDelivery> failures =
+            [.. item.Failures, .. item.Archived.Select(static at => new FailedDelivery(at, Count: 0, FailureKind.Rejected))];
         return item.Part is not { } part ? writer.Flag(false)
-            : item.Failures.IsEmpty ? writer.Flag(true).Write(part)
-            : writer.Byte(WithFailures).Write(part).Write(item.Failures);
+            : failures.IsEmpty ? writer.Flag(true).Write(part)
+            : writer.Byte(WithFailures).Write(part).Write(failures);
     }
 
     public static GroupItem ReadItem(ref MetadataReader reader, bool hasNewest)

@@ -37,9 +37,22 @@ internal sealed record GroupProgress(DeliveryStamp Era, AckedOffsets Acked)
     public ImmutableSortedDictionary<Offset, FailedDelivery> Failures { get; private set; } =
         ImmutableSortedDictionary<Offset, FailedDelivery>.Empty;
 
-    public void Add(IEnumerable<FailedDelivery> failures) => Failures = Failures.SetItems(
-        failures.Where(failure => !Acked.Contains(failure.Offset)).Select(static failure => KeyValuePair.Create(failure.Offset, failure)));
+    public ArchivedOffsets Archived { get; private set; } = ArchivedOffsets.None;
 
-    public void RemoveAcknowledgedFailures() =>
-        Failures = Failures.IsEmpty ? Failures : Failures.RemoveRange(Failures.Keys.Where(Acked.Contains));
+    public void Add(IEnumerable<FailedDelivery> failures)
+    {
+        Failures = Failures.SetItems(failures.Select(static failure => KeyValuePair.Create(failure.Offset, failure)));
+        RemoveAcknowledgedFailures();
+    }
+
+    /// <summary>Only the coordinator acknowledges a record that awaits its dead letter, so such a record is archived.</summary>
+    public void RemoveAcknowledgedFailures()
+    {
+        if (!Failures.IsEmpty)
+        {
+            FailedDelivery[] ended = [.. Failures.Values.Where(failure => Acked.Contains(failure.Offset))];
+            Archived = Archived.With(ended.Where(static one => one.Kind != FailureKind.Retry).Select(static one => one.Offset));
+            Failures = Failures.RemoveRange(ended.Select(static one => one.Offset));
+        }
+    }
 }

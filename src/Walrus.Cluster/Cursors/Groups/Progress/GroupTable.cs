@@ -32,6 +32,7 @@ internal sealed class GroupTable
             group.Key, part.Value.Era, new AckedPart(part.Key, part.Value.Acked.Position, [.. part.Value.Acked.Above], part.Value.Newest))
         {
             Failures = [.. part.Value.Failures.Values],
+            Archived = part.Value.Archived.Highest,
         }),
     ]);
 
@@ -123,6 +124,9 @@ internal sealed class GroupTable
 internal readonly record struct GroupItem(GroupKey Key, DeliveryStamp Stamp, AckedPart? Part)
 {
     public ImmutableArray<FailedDelivery> Failures { get; init; } = [];
+
+    /// <summary>Encoded as the failures of acknowledged records, which older releases ignore. Empty after decoding.</summary>
+    public ImmutableArray<Offset> Archived { get; init; } = [];
 }
 
 /// <summary>Creates a group unless it exists.</summary>
