@@ -19,6 +19,25 @@ public sealed class QueueAccessTests
     };
 
     [Fact]
+    public async Task ShareSession_OfAnotherUser_CannotBeUsedOrReplaced()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);
+        await using WalrusClient admin = LogIn(broker, "admin");
+        using ShareLine owner = await ShareLine.OpenAsync(await WireCluster.LogInAsync(broker.Address, "shop", Password));
+        using ShareLine other = await ShareLine.OpenAsync(await WireCluster.LogInAsync(broker.Address, "admin", Password));
+        await owner.FetchAsync();
+        await admin.AddAsync("job");
+        await owner.FetchAsync();
+
+        other.Epoch = owner.Epoch;
+        (await other.AcknowledgeAsync(0, 0, "1")).Error().ShouldBe(KafkaError.ShareSessionNotFound);
+        other.Epoch = 0;
+        (await other.FetchAsync()).Error().ShouldBe(KafkaError.None);
+
+        (await owner.AcknowledgeAsync(0, 0, "1")).Error().ShouldBe(KafkaError.None);
+    }
+
+    [Fact]
     public async Task ShareApis_AfterTheTopicsGrantIsRevoked_AreDenied()
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);

@@ -98,14 +98,15 @@ public sealed class ShareApiTests
     [Fact]
     public async Task LastAttempt_OfAMemberWithTwoTopics_IsNeverHeldWithAnotherRecord()
     {
-        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
-        await using WalrusClient client = Connect(broker.Address);
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(new() { Topics = Topics }, nodes: 2);
+        await using WalrusClient client = Connect(cluster.AddressOf(1));
         await client.SetAsync("share.delivery.count.limit=2", "share.auto.offset.reset=earliest", "share.record.lock.duration.ms=3600000");
         await Task.WhenAll(client.AddAsync("job"), client.PutBatchAsync("logs", ["a"u8.ToArray(), "b"u8.ToArray()]));
         Guid member = Guid.NewGuid();
-        using ShareLine jobs = await ShareLine.OpenAsync(broker.Address, Topic, member);
-        using ShareLine logs = await ShareLine.OpenAsync(broker.Address, "logs", member);
-        await Task.WhenAll(jobs.FetchAsync(), logs.FetchAsync(records: 1));
+        using ShareLine jobs = await ShareLine.OpenAsync(cluster.AddressOf(1), Topic, member);
+        using ShareLine logs = await ShareLine.OpenAsync(cluster.AddressOf(2), "logs", member);
+        await Wait.UntilAsync(async () => Acquired(await jobs.FetchAsync()).Any());
+        await Wait.UntilAsync(async () => Acquired(await logs.FetchAsync(records: 1)).Any());
         await jobs.AcknowledgeAsync(0, 0, "2");
 
         Acquired(await jobs.FetchAsync()).ShouldBeEmpty();

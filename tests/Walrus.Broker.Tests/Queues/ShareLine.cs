@@ -27,8 +27,10 @@ internal sealed class ShareLine(KafkaLine line, string topicId, Guid member) : I
     public Task<JsonNode> HeartbeatAsync(int epoch) =>
         CallAsync("ShareGroupHeartbeat", 1, $"{_member},'memberEpoch':{epoch},'topics':['{Jobs.Topic}']");
 
-    public Task<JsonNode> FetchAsync(int records = 10) => CallAsync(
-        "ShareFetch", 2, $"{(Epoch == 0 ? Partition("") : "")}{_member},'sessionEpoch':{Epoch++},'maxBytes':9999,'maxRecords':{records}");
+    public Task<JsonNode> FetchAsync(int records = 10, int waitMs = 0) => CallAsync(
+        "ShareFetch",
+        2,
+        $"{(Epoch == 0 ? Partition("") : "")}{_member},'sessionEpoch':{Epoch++},'maxBytes':9999,'maxRecords':{records},'maxWait':{waitMs}");
 
     public Task<JsonNode> AcknowledgeAsync(long first, long last, string types) => CallAsync(
         "ShareAcknowledge", 2, $"{Partition($"{{'first':{first},'last':{last},'types':[{types}]}}")}{_member},'sessionEpoch':{Epoch++}");

@@ -43,8 +43,8 @@ internal readonly record struct KafkaCall(
     /// <summary>The connection's fetch session. Null for a request without a connection.</summary>
     public FetchSessionHolder? FetchSession { get; init; }
 
-    /// <summary>The connection's share session. Null for a request without a connection.</summary>
-    public ShareSessionHolder? ShareSession { get; init; }
+    /// <summary>The share sessions that end with the connection. Null for a request without a connection.</summary>
+    public OpenedShareSessions? ShareSessions { get; init; }
 
     /// <summary>Authorizes the topics of the share APIs, whose requests need not name them. The authorizer sets it for a user.</summary>
     public Func<Operation, string, bool> AllowsTopic { get; init; } = static (_, _) => true;

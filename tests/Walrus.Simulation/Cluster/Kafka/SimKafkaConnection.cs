@@ -19,7 +19,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
         new(null, null) { Connection = mistake?.FencesConnections == false ? Guid.Empty : Guid.NewGuid() };
     private readonly InFlightBatches _batches = new();
     private readonly FetchSessionHolder _fetchSession = new();
-    private readonly ShareSessionHolder _shareSession = new();
+    private readonly OpenedShareSessions _shareSessions = new();
 
     public SimNode Node => node;
 
@@ -63,7 +63,7 @@ internal sealed class SimKafkaConnection(SimNode node, KafkaMistake? mistake)
             Session = _session,
             InFlightBatches = _batches,
             FetchSession = _fetchSession,
-            ShareSession = _shareSession,
+            ShareSessions = _shareSessions,
         };
     }
 }

@@ -6,10 +6,12 @@ using Walrus.Testing;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A native or a share consumer. It accepts, releases, rejects and renews records, and abandons some.</summary>
+/// <summary>A native or a share consumer. It accepts, releases, rejects and renews records, some too late, and abandons some.</summary>
 internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IReadOnlyList<TopicMetadata> topics, string name)
 {
     public static readonly CursorName Group = new("workers");
+
+    private const int SlowPerMille = 30;
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
 
@@ -18,6 +20,9 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
 
     private readonly DelayingConnection _coordinator = new(world, name, delayedPerMille: 0);
     private SimKafkaConnection? _connection;
+
+    /// <summary>Half of the sessions acknowledge on a second connection.</summary>
+    private SimKafkaConnection? _forAcknowledgements;
     private int _sessionEpoch;
     private long _memberEpoch;
 
@@ -37,7 +42,7 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
             oracle.Deliver(RecordOf(delivery.Receipt), delivery.Count, asked);
         }
 
-        await _coordinator.PauseAsync(150);
+        await ProcessAsync();
         foreach (IGrouping<GroupVerb, DeliveryReceipt> same in received.Deliveries.GroupBy(_ => Choose(), static one => one.Receipt))
         {
             DeliveryReceipt[] receipts = [.. same];
@@ -58,6 +63,7 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
         if (_connection is null || _connection.IsClosed || world.Loop.Random.Chance(50))
         {
             (_connection, _sessionEpoch) = (world.Any() is { HasEntered: true } node ? new(node, null) : null, 0);
+            _forAcknowledgements = _connection is not null && world.Loop.Random.Chance(500) ? new(_connection.Node, null) : _connection;
         }
 
         QueueOracle.Moment asked = oracle.Now;
@@ -79,7 +85,7 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
                select (new QueueRecord(id, offset), (int)range.Number("deliveries")),
         ];
         Array.ForEach(acquired, one => oracle.Deliver(one.Record, one.Count, asked));
-        await _coordinator.PauseAsync(150);
+        await ProcessAsync();
         foreach (IGrouping<PartitionId, QueueRecord> records in acquired.GroupBy(static one => one.Record.Partition, one => one.Record))
         {
             await AcknowledgeAsync(records.Key, [.. records.Select(record => (record, Choose()))]);
@@ -90,6 +96,8 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
 
     private static JsonObject TopicOf(TopicMetadata topic, IEnumerable<JsonNode> partitions) =>
         new() { ["id"] = IdOf(topic), ["partitions"] = new JsonArray([.. partitions]) };
+
+    private Task ProcessAsync() => _coordinator.PauseAsync(world.Loop.Random.Chance(SlowPerMille) ? 4 * QueueOracle.LockMs : 150);
 
     /// <summary>A renewed record is then abandoned.</summary>
     private GroupVerb Choose() => world.Loop.Random.PickWeighted([(Verbs[0], 5), (Verbs[1], 3), (Verbs[2], 1), (Verbs[3], 1)]);
@@ -125,10 +133,15 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
     private async Task<JsonObject?> SendAsync(ApiKey api, JsonObject fields)
     {
         (fields["group"], fields["member"], fields["sessionEpoch"]) = (Group.Value, name, _sessionEpoch++);
-        JsonObject? response = _connection is not { } connection ? null : (await connection.Node.AskAsync(
+        SimKafkaConnection? connection = _connection is not null && api == ApiKey.ShareAcknowledge ? _forAcknowledgements : _connection;
+        JsonObject? response = connection is null ? null : (await connection.Node.AskAsync(
             async _ => ImmutableArray.Create(await connection.HandleAsync(new(api, 2, fields))), world.Clock, RequestTimeout))?[0];
         world.Trace?.Note(name, $"{api} {fields.ToJsonString()}: {response?.ToJsonString()}");
         AllowedKafkaErrors.Check($"{api}", response ?? []);
+        QueueOracle.Demand(
+            response?.Number("error") != (long)KafkaError.ShareSessionNotFound || connection!.IsClosed || _connection!.IsClosed,
+            QueueOracle.SessionOutlivesRequests,
+            $"{name} lost its share session at {api}.");
         _connection = response?.Number("error") == 0 ? _connection : null;
         return response;
     }

@@ -14,6 +14,8 @@ internal sealed class QueueOracle(ClusterWorld world)
     public const string CountsNeverDecrease = nameof(CountsNeverDecrease);
     public const string AcceptedOrArchived = nameof(AcceptedOrArchived);
     public const string OnlyCommittedDelivered = nameof(OnlyCommittedDelivered);
+    public const string AcceptIsFinal = nameof(AcceptIsFinal);
+    public const string SessionOutlivesRequests = nameof(SessionOutlivesRequests);
     public const string RolloverKeepsLocks = nameof(RolloverKeepsLocks);
 
     private readonly Dictionary<QueueRecord, History> _records = [];
@@ -36,6 +38,8 @@ internal sealed class QueueOracle(ClusterWorld world)
     }
 
     public bool MayBeAccepted(QueueRecord record) => _records.GetValueOrDefault(record) is { MayBeAccepted: true };
+
+    public bool IsAccepted(QueueRecord record) => _records.GetValueOrDefault(record) is { IsAccepted: true };
 
     public void Deliver(QueueRecord record, int count, Moment asked)
     {
@@ -62,8 +66,11 @@ internal sealed class QueueOracle(ClusterWorld world)
         _records[record].LockedSince = verb == GroupVerb.Release ? null : _records[record].LockedSince;
     }
 
-    public void Confirmed(QueueRecord record, GroupVerb verb) =>
+    public void Confirmed(QueueRecord record, GroupVerb verb)
+    {
         _records[record].FinishedAt ??= verb is GroupVerb.Acknowledge or GroupVerb.Reject ? Now.Time : null;
+        _records[record].IsAccepted |= verb == GroupVerb.Acknowledge;
+    }
 
     internal sealed record Moment(TimeSpan Time, SegmentMetadata Coordinator, bool IsCalm);
 
@@ -76,5 +83,7 @@ internal sealed class QueueOracle(ClusterWorld world)
         public TimeSpan? FinishedAt { get; set; }
 
         public bool MayBeAccepted { get; set; }
+
+        public bool IsAccepted { get; set; }
     }
 }

@@ -141,6 +141,12 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
 
             ILookup<(int, Offset)?, Entry> copies =
                 letters.Values.ToLookup(letter => ((int, Offset)?)DeadLetterFormat.SourceOf(letter, topic.Name, QueueConsumer.Group.Value));
+            foreach (QueueRecord record in log.Keys.Where(_oracle.IsAccepted))
+            {
+                bool hasLetter = copies.Contains((record.Partition.Number.Value, new Offset(record.Offset)));
+                QueueOracle.Demand(!hasLetter, QueueOracle.AcceptIsFinal, $"{record} of {topic.Name} is accepted and has a dead letter.");
+            }
+
             foreach ((QueueRecord record, Entry entry) in log.Where(one => !_oracle.MayBeAccepted(one.Key)))
             {
                 if (!copies[(record.Partition.Number.Value, entry.Offset)].Any(copy => copy.Value.Span.SequenceEqual(entry.Value.Span)))

@@ -29,7 +29,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private readonly InFlightBatches _inFlightBatches = new();
     private readonly EpochRequestGuard _epochGuard = new();
     private readonly FetchSessionHolder _fetchSession = new();
-    private readonly ShareSessionHolder _shareSession = new();
+    private readonly OpenedShareSessions _shareSessions = new();
     private readonly KafkaRequestReader _requests;
     private readonly Stream _output;
     private readonly KafkaConnectionServices _services;
@@ -104,7 +104,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             _fetchSession.Close();
             _services.ControlledShutdown.Closed(_session);
             _requests.Release();
-            await _shareSession.CloseAsync().WaitAsync(Limits.EndWaitMax, _services.Time, CancellationToken.None).Quietly();
+            await _shareSessions.CloseAsync().WaitAsync(Limits.EndWaitMax, _services.Time, CancellationToken.None).Quietly();
         }
     }
 
@@ -184,7 +184,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             InFlightBatches = _inFlightBatches,
             EpochRequestGuard = _epochGuard,
             FetchSession = _fetchSession,
-            ShareSession = _shareSession,
+            ShareSessions = _shareSessions,
         };
         Task<KafkaReply> reply = HandleAsync(call, lease);
         Pending pending = new(header, reply, startedAt, isBare);

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Collections.Immutable;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
@@ -15,10 +14,9 @@ internal sealed class AcquiredBatches : IDisposable
     private readonly IMemoryOwner<byte> _buffer;
     private readonly MemoryLease? _lease;
 
-    public AcquiredBatches(TopicMetadata topic, ImmutableArray<GroupDelivery> deliveries, ByteBudget? budget)
+    public AcquiredBatches(IEnumerable<GroupDelivery> deliveries, ByteBudget? budget)
     {
-        bool hasAppendTime = topic.Configuration.Extra.Find(BatchValidator.TimestampType) == BatchValidator.LogAppendTime;
-        List<Run> runs = Split(deliveries, hasAppendTime);
+        List<Run> runs = Split(deliveries);
         _buffer = MemoryPool<byte>.Shared.Rent(runs.Sum(static run => RecordBatchWriter.Measure(run.Records, keepsOffsets: false)));
         _lease = budget?.Charge(_buffer.Memory.Length);
         int end = 0;
@@ -31,7 +29,7 @@ internal sealed class AcquiredBatches : IDisposable
                 BinaryPrimitives.WriteInt64BigEndian(batch, run.Range.First);
                 BinaryPrimitives.WriteInt32BigEndian(batch[RecordBatchWriter.UncountedBytes..], -1); // No leader epoch.
                 end += RecordBatchWriter.WriteInto(
-                    batch, run.Records, producer: null, keepsOffsets: false, hasAppendTime ? RecordBatchWriter.AppendTimeBit : default);
+                    batch, run.Records, producer: null, keepsOffsets: false, run.HasAppendTime ? RecordBatchWriter.AppendTimeBit : default);
             }
 
             Partitions.Add(new(partition.Key) { Records = _buffer.Memory[start..end], Acquired = [.. partition.Select(run => run.Range)] });
@@ -47,16 +45,18 @@ internal sealed class AcquiredBatches : IDisposable
     }
 
     /// <summary>A batch with the log append time has one timestamp for all its records.</summary>
-    private static List<Run> Split(ImmutableArray<GroupDelivery> deliveries, bool hasAppendTime)
+    private static List<Run> Split(IEnumerable<GroupDelivery> deliveries)
     {
         List<Run> runs = [];
         foreach (GroupDelivery delivery in deliveries)
         {
             (int partition, BatchRecord record) = (delivery.Receipt.Partition.Value, delivery.Entry.ToRecord());
-            if (runs is not [.., { Records: [.., var previous] } run] || (run.Partition, run.Count) != (partition, delivery.Count)
+            bool hasAppendTime = delivery.Entry.IsLogAppendTime;
+            if (runs is not [.., { Records: [.., var previous] } run]
+                || (run.Partition, run.Count, run.HasAppendTime) != (partition, delivery.Count, hasAppendTime)
                 || previous.Offset.Next != record.Offset || (hasAppendTime && previous.Timestamp != record.Timestamp))
             {
-                runs.Add(run = new Run(partition, delivery.Count, []));
+                runs.Add(run = new Run(partition, delivery.Count, hasAppendTime, []));
             }
 
             run.Records.Add(record);
@@ -65,8 +65,8 @@ internal sealed class AcquiredBatches : IDisposable
         return runs;
     }
 
-    /// <summary>Consecutive records with the same delivery count.</summary>
-    private sealed record Run(int Partition, int Count, List<BatchRecord> Records)
+    /// <summary>Consecutive records with the same delivery count and timestamp type.</summary>
+    private sealed record Run(int Partition, int Count, bool HasAppendTime, List<BatchRecord> Records)
     {
         public AcquiredRecords Range => new(Records[0].Offset.Value, Records[^1].Offset.Value, short.CreateSaturating(Count));
     }

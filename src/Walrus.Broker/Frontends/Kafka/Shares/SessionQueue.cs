@@ -1,17 +1,21 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
 namespace Walrus.Broker.Frontends.Kafka.Shares;
 
-/// <summary>One topic of a share session. It translates Kafka's offsets to the queue's receipts. Not thread-safe.</summary>
+/// <summary>
+/// One topic of a share session. It translates Kafka's offsets to the queue's receipts. Only acknowledgements may run concurrently with
+/// other calls.
+/// </summary>
 internal sealed class SessionQueue(GroupKey key, long member, ConsumerGroups groups)
 {
     private const int QueueBytes = 2_048;
     private const int PartitionBytes = 64;
 
     private readonly SortedSet<int> _partitions = [];
-    private readonly Dictionary<(int Partition, long Offset), (DeliveryStamp Stamp, TimeSpan Until)> _held = [];
+    private readonly ConcurrentDictionary<(int Partition, long Offset), (DeliveryStamp Stamp, TimeSpan Until)> _held = new(1, 0);
     private TimeSpan _pruneAt;
     private uint _turn;
 
@@ -51,9 +55,9 @@ internal sealed class SessionQueue(GroupKey key, long member, ConsumerGroups gro
         if (now >= _pruneAt)
         {
             _pruneAt = now + lockDuration;
-            foreach ((int, long) expired in _held.Where(one => one.Value.Until < now).Select(static one => one.Key))
+            foreach (KeyValuePair<(int, long), (DeliveryStamp, TimeSpan Until)> expired in _held.Where(one => one.Value.Until < now))
             {
-                _held.Remove(expired);
+                _ = _held.TryRemove(expired);
             }
         }
 
@@ -73,7 +77,7 @@ internal sealed class SessionQueue(GroupKey key, long member, ConsumerGroups gro
         {
             AcknowledgementBatch[] batches = [.. partition.SelectMany(static one => one.Acknowledgements)];
             errors[partition.Key] = !AreValid(batches, isRenewal) ? KafkaError.InvalidRequest
-                : TryResolve(partition.Key, batches, settings.IsOn(QueueConfig.AllowsRenewal), all) ? KafkaError.None
+                : TryResolve(partition.Key, batches, settings.IsOn(QueueConfig.AllowsRenewal), now, all) ? KafkaError.None
                 : KafkaError.InvalidRecordState;
         }
 
@@ -92,9 +96,9 @@ internal sealed class SessionQueue(GroupKey key, long member, ConsumerGroups gro
                 {
                     errors[receipt.Partition.Value] = ErrorOf(result.Status);
                 }
-                else if (_held.Remove(KeyOf(receipt)) && request.Verb == GroupVerb.Extend)
+                else if (TryRemove(receipt) && request.Verb == GroupVerb.Extend && !result.Late.Contains(receipt))
                 {
-                    _held[KeyOf(receipt)] = (receipt.Stamp, now + lockDuration);
+                    _ = _held.TryAdd(KeyOf(receipt), (receipt.Stamp, now + lockDuration));
                 }
             }
 
@@ -116,8 +120,11 @@ internal sealed class SessionQueue(GroupKey key, long member, ConsumerGroups gro
 
     public Task ReleaseAsync(Predicate<int> ofPartition)
     {
-        DeliveryReceipt[] receipts = [.. _held.Keys.Where(at => ofPartition(at.Partition)).Select(at => ReceiptOf(at, _held[at].Stamp))];
-        Array.ForEach(receipts, receipt => _held.Remove(KeyOf(receipt)));
+        DeliveryReceipt[] receipts =
+        [
+            .. _held.Where(one => ofPartition(one.Key.Partition)).OrderBy(static one => one.Key)
+                .Select(static one => ReceiptOf(one.Key, one.Value.Stamp)).Where(TryRemove),
+        ];
         return Task.WhenAll(receipts.Chunk(Limits.GroupReceiptsMax)
             .Select(some => SendAsync(new(GroupVerb.Release, key) { Receipts = [.. some], Member = member })));
     }
@@ -152,8 +159,13 @@ internal sealed class SessionQueue(GroupKey key, long member, ConsumerGroups gro
         return true;
     }
 
-    /// <summary>Adds the receipts of all offsets, or none if the session does not hold one of them.</summary>
-    private bool TryResolve(int partition, AcknowledgementBatch[] batches, bool mayRenew, List<(GroupVerb, DeliveryReceipt)> into)
+    /// <summary>Does not remove a newer delivery, which a concurrent fetch can acquire as soon as the record is released.</summary>
+    private bool TryRemove(DeliveryReceipt receipt) => _held.TryGetValue(KeyOf(receipt), out (DeliveryStamp Stamp, TimeSpan) held)
+        && held.Stamp == receipt.Stamp && _held.TryRemove(KeyValuePair.Create(KeyOf(receipt), held));
+
+    /// <summary>Adds the receipts of all offsets, or none if the session does not hold one of them or its lock has expired.</summary>
+    private bool TryResolve(
+        int partition, AcknowledgementBatch[] batches, bool mayRenew, TimeSpan now, List<(GroupVerb, DeliveryReceipt)> into)
     {
         int before = into.Count;
         foreach ((long first, long last, ReadOnlyMemory<byte> types) in batches)
@@ -168,7 +180,7 @@ internal sealed class SessionQueue(GroupKey key, long member, ConsumerGroups gro
                     _ => GroupVerb.Acknowledge,
                 };
                 if ((verb == GroupVerb.Extend && !mayRenew)
-                    || !_held.TryGetValue((partition, offset), out (DeliveryStamp Stamp, TimeSpan) held))
+                    || !_held.TryGetValue((partition, offset), out (DeliveryStamp Stamp, TimeSpan Until) held) || held.Until <= now)
                 {
                     into.RemoveRange(before, into.Count - before);
                     return false;

@@ -6,46 +6,92 @@ namespace Walrus.Broker.Frontends.Kafka.Shares;
 /// <summary>Handles ShareFetch and ShareAcknowledge. Any node serves any partition, because the queue has its own coordinator.</summary>
 internal sealed class ShareFetchHandler(KafkaContext context, QueueServices queues) : IKafkaHandler
 {
+    private readonly ShareSessions _sessions = new();
+
     /// <inheritdoc/>
     public IEnumerable<ApiKey> Keys => [ApiKey.ShareFetch, ApiKey.ShareAcknowledge];
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
-        (ShareFetchRequest request, ShareSessionHolder holder) = ((ShareFetchRequest)call.Fields, call.ShareSession!);
+        ShareFetchRequest request = (ShareFetchRequest)call.Fields;
         ShareOutcome check = ShareErrors.CheckGroup(request.Group ?? "", context.View.State);
-        check = check == default ? CheckSession(request, holder.Current) : check;
+        check = check == default ? Validate(request) : check;
         if (check != default)
         {
             return new KafkaReply(request.Respond(check.Error, check.Reason));
         }
 
+        (ShareSession? session, KafkaError error) = await FindSessionAsync(call, request);
+        if (session is null)
+        {
+            return new KafkaReply(request.Respond(error));
+        }
+
         if (!request.Topics.All(IsKnown) && !await context.Topics.TryCatchUpAsync())
         {
-            // The client must name these partitions again, which it does on a new connection.
+            // The client must name these partitions again, which it does in a new session.
+            await _sessions.CloseAsync(session);
             return new KafkaReply(request.Respond(KafkaError.ShareSessionNotFound)) { EndsConnection = true };
         }
 
-        if (request.Epoch == ShareFetchRequest.OpenEpoch)
+        bool closes = request.Epoch == ShareFetchRequest.CloseEpoch;
+        KafkaReply reply = request.IsFetch && !closes
+            ? await session.FetchAsync(() => FetchAsync(call, session))
+            : await AcknowledgeAsync(call, session);
+        if (closes || reply.Answer is ShareFetchResponse { Error: KafkaError.ShareSessionLimitReached })
         {
-            await holder.CloseAsync();
-            holder.Current = new ShareSession(new(request.Group!), request.MemberId!, queues.Groups, context.Data.Budgets.FetchSessions);
+            await _sessions.CloseAsync(session);
         }
 
-        ShareSession session = holder.Current!;
-        session.Advance(request);
+        return reply;
+    }
+
+    private static ShareOutcome Validate(ShareFetchRequest request) => request switch
+    {
+        { MemberId: null or "" } => new(KafkaError.InvalidRequest, "the member ID is empty"),
+        { Epoch: ShareFetchRequest.OpenEpoch, IsFetch: false } => new(KafkaError.InvalidShareSessionEpoch),
+        { Epoch: ShareFetchRequest.OpenEpoch }
+            when request.Topics.SelectMany(static topic => topic.Partitions).Any(static one => one.Acknowledgements.Count > 0) =>
+            new(KafkaError.InvalidRequest, "the first request of a share session cannot acknowledge records"),
+        _ => default,
+    };
+
+    private async Task<(ShareSession? Session, KafkaError Error)> FindSessionAsync(KafkaCall call, ShareFetchRequest request)
+    {
+        ShareSessionKey key = new(call.Session.User, request.Group!, request.MemberId!);
+        if (request.Epoch != ShareFetchRequest.OpenEpoch)
+        {
+            return _sessions.Continue(key, request.Epoch);
+        }
+
+        ShareSession session = new(key, queues.Groups, context.Data.Budgets.FetchSessions);
+        await _sessions.OpenAsync(session, call.ShareSessions!);
+        return (session, KafkaError.None);
+    }
+
+    private async Task<KafkaReply> AcknowledgeAsync(KafkaCall call, ShareSession session)
+    {
         ShareFetchRun run = new(context, queues.Shares, session, call);
-        await run.UpdateSessionAsync();
-        if (request.Epoch == ShareFetchRequest.CloseEpoch)
+        await run.AcknowledgeAsync();
+        return new KafkaReply(run.ToResponse());
+    }
+
+    private async Task<KafkaReply> FetchAsync(KafkaCall call, ShareSession session)
+    {
+        ShareFetchRequest request = (ShareFetchRequest)call.Fields;
+        if (session.Closing.IsCancellationRequested)
         {
-            await holder.CloseAsync();
-            return new KafkaReply(run.ToResponse());
+            return new KafkaReply(request.Respond(KafkaError.ShareSessionNotFound));
         }
 
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(call.StopWaiting, session.Closing);
+        ShareFetchRun run = new(context, queues.Shares, session, call with { StopWaiting = stop.Token });
+        await run.AcknowledgeAsync();
+        await run.UpdatePartitionsAsync();
         int records = request is { IsRenewal: false, BytesMax: > 0 } ? Math.Clamp(request.RecordsMax, 0, Limits.GroupEntriesMax) : 0;
         if (!session.TryReserve(records))
         {
-            await holder.CloseAsync();
             return new KafkaReply(
                 request.Respond(KafkaError.ShareSessionLimitReached, "the node's memory for sessions is full: raise --state-memory-bytes"));
         }
@@ -53,20 +99,6 @@ internal sealed class ShareFetchHandler(KafkaContext context, QueueServices queu
         AcquiredBatches? batches = records > 0 ? await run.AcquireAsync(records) : null;
         return new KafkaReply(run.ToResponse(), batches);
     }
-
-    private static ShareOutcome CheckSession(ShareFetchRequest request, ShareSession? session) => request switch
-    {
-        { MemberId: null or "" } => new(KafkaError.InvalidRequest, "the member ID is empty"),
-        { Epoch: ShareFetchRequest.OpenEpoch, IsFetch: false } => new(KafkaError.InvalidShareSessionEpoch),
-        { Epoch: ShareFetchRequest.OpenEpoch } =>
-            request.Topics.SelectMany(static topic => topic.Partitions).Any(static partition => partition.Acknowledgements.Count > 0)
-                ? new(KafkaError.InvalidRequest, "the first request of a share session cannot acknowledge records")
-                : default,
-        _ when session is null || (session.Group.Value, session.MemberId) != (request.Group, request.MemberId) =>
-            new(KafkaError.ShareSessionNotFound),
-        { Epoch: not ShareFetchRequest.CloseEpoch } when request.Epoch != session.NextEpoch => new(KafkaError.InvalidShareSessionEpoch),
-        _ => default,
-    };
 
     private bool IsKnown(ShareTopic<SharePartitionRequest> named) =>
         context.FindById(named.Id) is { } topic && named.Partitions.All(at => at.Partition < topic.Partitions.Length);

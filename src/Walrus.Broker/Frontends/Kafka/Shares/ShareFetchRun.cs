@@ -18,12 +18,28 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
 
     private TimeSpan LockDuration => _settings.Duration(QueueConfig.LockDuration);
 
-    /// <summary>Applies the acknowledgements, and adds and removes partitions.</summary>
-    public async Task UpdateSessionAsync()
+    /// <summary>Applies the request's acknowledgements. Can run beside a fetch of the session.</summary>
+    public async Task AcknowledgeAsync()
     {
         foreach (ShareTopic<SharePartitionRequest> named in _request.Topics)
         {
-            await UpdateAsync(named);
+            await AcknowledgeAsync(named);
+        }
+
+        await session.UpdateLastAttemptAsync(Now);
+    }
+
+    /// <summary>Adds the request's partitions to the session, and removes those that it forgets.</summary>
+    public async Task UpdatePartitionsAsync()
+    {
+        foreach (ShareTopic<SharePartitionRequest> named in _request.Topics)
+        {
+            // The client names a partition only once, so it joins the session even if a grant is still missing.
+            TopicMetadata? topic = context.FindById(named.Id);
+            foreach (SharePartitionRequest added in named.Partitions.Where(one => (uint)one.Partition < topic?.Partitions.Length))
+            {
+                session.QueueOf(topic!).Add(added.Partition);
+            }
         }
 
         foreach (IGrouping<Guid, ShareTopic<int>> topic in _request.Forgotten.GroupBy(static topic => topic.Id))
@@ -32,10 +48,9 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
             {
                 await queue.ForgetAsync(topic.SelectMany(static same => same.Partitions).ToHashSet().Contains);
                 await (queue.Partitions.Count == 0 ? session.RemoveAsync(topic.Key) : Task.CompletedTask);
+                await session.UpdateLastAttemptAsync(Now);
             }
         }
-
-        await session.UpdateLastAttemptAsync(Now);
     }
 
     /// <summary>Acquires records of one topic. Returns null if there are none in time.</summary>
@@ -99,22 +114,16 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
         : call.AllowsTopic(Operation.Read, topic.Name.Value) ? KafkaError.None
         : KafkaError.TopicAuthorizationFailed;
 
-    private async Task UpdateAsync(ShareTopic<SharePartitionRequest> named)
+    private async Task AcknowledgeAsync(ShareTopic<SharePartitionRequest> named)
     {
         TopicMetadata? topic = context.FindById(named.Id);
         KafkaError error = Check(topic);
         Dictionary<int, KafkaError>? acknowledged = error == KafkaError.None
-            ? await session.QueueOf(topic!).AcknowledgeAsync(named.Partitions, _request.IsRenewal, _settings, Now)
+            ? await session.FindQueue(topic!).AcknowledgeAsync(named.Partitions, _request.IsRenewal, _settings, Now)
             : null;
         foreach ((int partition, IReadOnlyList<AcknowledgementBatch> batches) in named.Partitions)
         {
-            // The client names a partition only once, so it joins the session even if a grant is still missing.
             bool exists = (uint)partition < topic?.Partitions.Length;
-            if (exists && _request.IsFetch)
-            {
-                session.QueueOf(topic!).Add(partition);
-            }
-
             _results[(named.Id, partition)] = new(partition)
             {
                 Error = error != KafkaError.None || exists ? error : KafkaError.UnknownTopicOrPartition,
@@ -195,10 +204,17 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
             return null;
         }
 
-        AcquiredBatches batches = new(topic, response.Deliveries, call.Responses);
+        AcquiredBatches batches = new(WithTimestampTypes(topic, response.Deliveries), call.Responses);
         batches.Partitions.ForEach(partition => SetFetched(topic.Uuid.Value, partition));
         return batches;
     }
+
+    /// <summary>Below format level 4, a remote coordinator does not send the timestamp types, so the topic's setting applies.</summary>
+    private IEnumerable<GroupDelivery> WithTimestampTypes(TopicMetadata topic, IEnumerable<GroupDelivery> deliveries) =>
+        context.View.State is { Nodes.Count: > 1 } state && state.Level < FormatLevel.Four
+        && topic.Configuration.Extra.Find(BatchValidator.TimestampType) == BatchValidator.LogAppendTime
+            ? deliveries.Select(static one => one with { Entry = one.Entry with { IsLogAppendTime = true } })
+            : deliveries;
 
     /// <summary>Reports an error for each of a queue's partitions. Returns true if there is none.</summary>
     private bool Report(Guid topic, SessionQueue queue, KafkaError error, string? reason)
