@@ -14,6 +14,7 @@ internal sealed class BrokerServices
         (IClusterView view, DataPlane data) = (node.View, node.Data);
         TopicLookup lookup = new(view, node.CatchUpAsync, time);
         Log = new LogServices(view, lookup, node.Proposer, data, time, options.Faults?.Errors, data.Tiering);
+        Log.Topics.Log = node.Logging.CreateLogger<TopicService>();
         InternalKafkaClient kafka = new(view, data.KafkaRelay, time);
         KafkaGroupClient kafkaGroups = new(view, kafka);
         Transactions = new TransactionAdminService(view, lookup, kafka, time);
@@ -39,7 +40,8 @@ internal sealed class BrokerServices
         BackupCuts = new BackupCutService(view, Log, data.Transactions.SendAsync, data.CompactionPause, time);
         Restore = new RestoreService(
             view, lookup, Log.Topics, data, kafkaGroups, Queues.Configs, new AdoptionService(view, Log, data.Tiering?.Ownership));
-        data.Tiering?.Manifests.Describe = new TierManifestSource(view, lookup, Backup, time).DescribeAsync;
+        data.Tiering?.Manifests.Describe =
+            new TierManifestSource(view, lookup, Backup, new(view, data.Reader, data.Ends), time).DescribeAsync;
         Mirrors = new MirrorService(view, Log, data, kafkaGroups);
         MessageSizes = new MessageSizeLimits(() => view.State, options.FrameBytesMax);
 

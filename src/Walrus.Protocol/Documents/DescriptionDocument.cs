@@ -31,6 +31,10 @@ public sealed record DescriptionDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MirrorOf { get; init; }
 
+    /// <summary>The number of groups that write their dead letters to this topic.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int DeadLetterGroups { get; init; }
+
     /// <summary>The topic's partitions, in ascending order.</summary>
     public required IReadOnlyList<DescribedPartitionDocument> Partitions { get; init; }
 }

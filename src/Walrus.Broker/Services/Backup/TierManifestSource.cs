@@ -5,7 +5,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Services;
 
 /// <summary>Collects the metadata from which a lost cluster is rebuilt.</summary>
-internal sealed class TierManifestSource(IClusterView view, TopicLookup topics, BackupService backup, TimeProvider time)
+internal sealed class TierManifestSource(
+    IClusterView view, TopicLookup topics, BackupService backup, LocalDeadLetters deadLetters, TimeProvider time)
 {
     /// <summary>
     /// Returns the manifest for tiered storage, or a failure. The manifest is a backup manifest that lists no files.
@@ -22,13 +23,20 @@ internal sealed class TierManifestSource(IClusterView view, TopicLookup topics, 
             shares.AddRange(error is null ? [share.Value] : []);
         }
 
+        Result<(PositionsDocument Positions, string[] Warnings)> saved =
+            error ?? await deadLetters.AddToAsync(PositionsDocument.Concat(shares));
+        if (saved.Error is { } failure)
+        {
+            return ([], WorkResult.Failure(failure.Message));
+        }
+
         ClusterMetadata state = view.State;
         SavedClusterDocument cluster = backup.Describe(state);
         BackupManifest manifest = new(
             BackupManifest.CurrentVersion,
             began,
             cluster with { Topics = [] },
-            PositionsDocument.Concat(shares),
+            saved.Value.Positions,
             [
                 .. cluster.Topics.Select(topic => new BackupTopic(
                     topic,
@@ -36,8 +44,9 @@ internal sealed class TierManifestSource(IClusterView view, TopicLookup topics, 
             ])
         {
             Registry = SchemaAdmin.CopyOf(state.Schemas),
+            Warnings = saved.Value.Warnings,
         };
-        return error is null ? (ManifestFile.Encode(manifest), WorkResult.Success) : ([], WorkResult.Failure(error.Message));
+        return (ManifestFile.Encode(manifest), WorkResult.Success);
     }
 
     private static BackupPartition PartitionOf(PartitionMetadata partition, int number) =>

@@ -6,6 +6,9 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
+/// <summary>The queue and the failed record of a dead letter.</summary>
+internal readonly record struct DeadLetterOrigin(string Topic, string Group, int Partition, FailedDelivery Failure);
+
 /// <summary>Converts between records and their dead letters, which have the headers of KIP-1191 (docs/queues.md).</summary>
 internal static class DeadLetterFormat
 {
@@ -14,6 +17,7 @@ internal static class DeadLetterFormat
     private const string Checksum = "walrus.checksum";
     private const string Copied = "walrus.copied";
     private const string OnlyGroupHeader = "walrus-only-group";
+    private const string ExhaustedMessage = "the delivery limit was reached";
     private const int HeadersAdded = 9;
     private const int BytesAddedMax = 4_096;
 
@@ -39,7 +43,7 @@ internal static class DeadLetterFormat
                 Header("offset", Text(failure.Offset.Value)),
                 Header("group", group.Value),
                 Header("delivery.count", Text(failure.Count)),
-                Header("message", failure.Kind == FailureKind.Rejected ? "rejected by a consumer" : "the delivery limit was reached"),
+                Header("message", failure.Kind == FailureKind.Rejected ? "rejected by a consumer" : ExhaustedMessage),
                 Header(Timestamp, record is null ? "" : Text(record.Timestamp.UnixMilliseconds)),
                 Header(Checksum, record is null ? "" : ChecksumOf(record)),
                 Header(Copied, copy is null ? "false" : "true"),
@@ -55,6 +59,21 @@ internal static class DeadLetterFormat
         && offset < Limits.MetadataNumberMax
             ? (partition, new Offset(offset))
             : null;
+
+    /// <summary>Returns null if the record is not a dead letter.</summary>
+    public static DeadLetterOrigin? OriginOf(Entry letter)
+    {
+        if (!TopicName.TryParse(Find(letter, "topic"), out TopicName topic)
+            || !CursorName.TryParse(Find(letter, "group"), out CursorName group)
+            || SourceOf(letter, topic, group.Value) is not var (partition, offset))
+        {
+            return null;
+        }
+
+        _ = short.TryParse(Find(letter, "delivery.count"), NumberStyles.None, CultureInfo.InvariantCulture, out short count);
+        FailureKind kind = Find(letter, "message") == ExhaustedMessage ? FailureKind.Exhausted : FailureKind.Rejected;
+        return new DeadLetterOrigin(topic.Value, group.Value, partition, new FailedDelivery(offset, Math.Max((int)count, 1), kind));
+    }
 
     public static bool HasCopy(Entry letter) => Find(letter, Copied) == "true";
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Kafka;
@@ -9,7 +11,8 @@ using Walrus.Storage;
 namespace Walrus.Broker.Services;
 
 /// <summary>Creates, describes, configures, trims and deletes topics.</summary>
-internal sealed class TopicService(IClusterView view, TopicLookup topics, MetadataUpdater metadata, CommittedEnds ends, TimeProvider time)
+internal sealed partial class TopicService(
+    IClusterView view, TopicLookup topics, MetadataUpdater metadata, CommittedEnds ends, TimeProvider time)
 {
     private static readonly BrokerError TooFewNodes =
         BrokerError.Unavailable("too few nodes are reachable to place the partitions; retry later");
@@ -20,6 +23,8 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
     public TierController? Tiering { get; init; }
 
     public StateBudget Budget { get; init; } = StateBudget.Unlimited;
+
+    public ILogger Log { get; set; } = NullLogger.Instance;
 
     /// <summary>Returns why a client may not change a topic's settings in this way, or null. Restores skip this check.</summary>
     public string? FindConfigProblem(TopicConfiguration before, TopicConfiguration after) =>
@@ -177,6 +182,11 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
         BrokerError? error = view.State.Level < FormatLevel.Three && topic.Configuration.Extra.IsProtected
             ? BrokerError.Rejected(MetadataResult.Reject(MetadataError.TopicProtected))
             : await CommitDeletionAsync(new DeleteTopic(topic.Id));
+        if (error is null && view.State.Queues.WithDeadLettersIn(topic.Name).ToArray() is [var group, ..] groups)
+        {
+            LogDeadLettersDeleted(Log, topic.Name, group, groups.Length - 1);
+        }
+
         return error?.Rejection == MetadataError.TopicProtected
             ? error with { Message = $"invalid request: topic {topic.Name} is protected; set deletion.protection=false to delete it" }
             : error;
@@ -269,4 +279,11 @@ internal sealed class TopicService(IClusterView view, TopicLookup topics, Metada
             ? BrokerError.Invalid(ErrorTexts.TrimBeyondEnd)
             : await DeleteRecordsAsync([new PartitionStart(partition, segment.Base + index)]);
     }
+
+    [LoggerMessage(
+        2312,
+        LogLevel.Warning,
+        "Topic {Topic} was deleted with the dead letters of group {Group} and {Others} other groups. Their queues stop once records fail. "
+            + "Create the topic again, or change their errors.deadletterqueue.topic.name")]
+    private static partial void LogDeadLettersDeleted(ILogger logger, TopicName topic, string group, int others);
 }

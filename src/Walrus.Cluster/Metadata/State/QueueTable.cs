@@ -23,6 +23,10 @@ internal sealed class QueueTable(long version, ImmutableSortedDictionary<string,
 
     public bool HasShareGroup(TopicId topic) => _shareTopics.Contains(topic);
 
+    /// <summary>Lists the groups whose configs name this dead-letter topic.</summary>
+    public IEnumerable<string> WithDeadLettersIn(TopicName topic) =>
+        Groups.Where(group => group.Value.Text(QueueConfig.DeadLetterTopic) == topic.Value).Select(static group => group.Key);
+
     public QueueTable With(string group, QueueSettings settings) => new(version + 1, Set(Groups, group, settings));
 
     public QueueTable Without(TopicId deleted) => !HasShareGroup(deleted) ? this : new(version + 1, Groups.Aggregate(

@@ -15,7 +15,8 @@ internal sealed class NodeKafka
         Backup = new BackupService(node.View, topics, data.Reader, node.Clock);
         BackupCuts = new BackupCutService(
             node.View, services, mistake?.CommitHolds ?? data.Transactions.SendAsync, data.CompactionPause, node.Clock);
-        data.Tiering?.Manifests.Describe = new TierManifestSource(node.View, topics, Backup, node.Clock).DescribeAsync;
+        data.Tiering?.Manifests.Describe =
+            new TierManifestSource(node.View, topics, Backup, new(node.View, data.Reader, data.Ends), node.Clock).DescribeAsync;
         Produce = services.Produce;
         Mirrors = new MirrorService(node.View, services, data, new(node.View, new(node.View, data.KafkaRelay, node.Clock)));
         Queues = new QueueServices(node.View, services, data, node.Clock, node.Logs);

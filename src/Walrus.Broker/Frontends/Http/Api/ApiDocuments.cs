@@ -41,6 +41,9 @@ internal sealed record ApiTopic
     /// <summary>The topic ID, which is never reused.</summary>
     public required long Id { get; init; }
 
+    /// <summary>The number of groups that write their dead letters to this topic. Null in a topic list.</summary>
+    public int? DeadLetterGroups { get; init; }
+
     /// <summary>The total partition count. In a topic list, <see cref="Partitions"/> may be truncated.</summary>
     public required int PartitionCount { get; init; }
 

@@ -41,6 +41,7 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
     {
         Settings = SettingsMapper.Of(state.SettingsOf(topic)),
         OwnSettings = SettingsMapper.Of(topic.Configuration),
+        DeadLetterGroups = state.Queues.WithDeadLettersIn(topic.Name).Count(),
         Configs =
         [
             .. new TopicConfigs(state.Configuration.TopicDefaults, messageBytesMax).Describe(topic.Configuration)

@@ -103,6 +103,7 @@ export interface Topic {
     under_replicated: number;
     rate: number | null;
     groups: number;
+    dead_letter_groups: number | null;
     partitions: Partition[];
     settings: Settings | null;
     own_settings: Settings | null;

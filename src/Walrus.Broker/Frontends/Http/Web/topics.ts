@@ -229,6 +229,13 @@ export class TopicPage implements Page {
             `Delete ${topic.name}?`,
             [
                 h("p", null, `${count(topic.entries, "record")} will be deleted permanently from all nodes.`),
+                (topic.dead_letter_groups ?? 0) > 0 &&
+                    h(
+                        "p",
+                        null,
+                        `This is the dead-letter topic of ${count(topic.dead_letter_groups ?? 0, "group")}. `,
+                        "The letters can no longer be retried, and a queue without its dead-letter topic stops once records fail.",
+                    ),
                 field(
                     "Type the topic name to confirm",
                     h("input", { name: "name", required: true, autocomplete: "off", spellcheck: "false" }),

@@ -110,6 +110,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             InheritedRetention = SettingsMapper.InheritedRetentionOf(topic.Configuration),
             Configs = SettingsMapper.ConfigsOf(topic.Configuration),
             MirrorOf = topic.IsMirror ? topic.Configuration.Extra.Mirror!.Source : null,
+            DeadLetterGroups = view.State.Queues.WithDeadLettersIn(topic.Name).Count(),
             Partitions = [.. topic.Partitions.Select((partition, number) =>
                 new DescribedPartitionDocument(
                     number, [.. partition.Segments.Select(segment => Describe(segment, endOffsets[number]?.HighWatermark) with

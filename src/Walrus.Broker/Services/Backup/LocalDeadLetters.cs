@@ -1,0 +1,114 @@
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+using Walrus.Protocol;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>
+/// Finds the dead letters that are not uploaded yet, and would be lost with the cluster. A manifest lists their records as awaiting their
+/// dead letters, so that a rebuilt cluster writes those again. Each letter is read once. Not thread-safe.
+/// </summary>
+internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reader, CommittedEnds ends)
+{
+    /// <summary>How many letters of all topics are remembered. One topic has at most as many as a queue can hold.</summary>
+    private const int LettersMax = 100_000;
+
+    private Dictionary<PartitionId, Tail> _tails = [];
+
+    /// <summary>Adds the letters to offsets that were collected before this call. Also returns a warning for each incomplete topic.</summary>
+    public async Task<Result<(PositionsDocument Positions, string[] Warnings)>> AddToAsync(PositionsDocument positions)
+    {
+        ClusterMetadata state = view.State;
+        TopicMetadata[] topics =
+        [
+            .. state.Queues.Groups.Values.Select(static settings => settings.DeadLetterTopic).OfType<TopicName>().Distinct()
+                .Select(state.FindTopic).OfType<TopicMetadata>(),
+        ];
+        _tails = (from topic in topics from number in Enumerable.Range(0, topic.Partitions.Length) select topic.PartitionId(number))
+            .ToDictionary(static id => id, id => _tails.GetValueOrDefault(id) ?? new Tail());
+        List<string> warnings = [];
+        foreach (TopicMetadata topic in topics)
+        {
+            int lettersMax = Math.Min(Limits.GroupInFlightMax, LettersMax / topics.Length) / topic.Partitions.Length;
+            foreach ((int number, PartitionMetadata partition) in topic.Partitions.Index())
+            {
+                Offset local = Offset.Max(partition.Start, ManifestPolicy.UploadedEndOf(partition));
+                Result<Offset> first = await UpdateAsync(topic.PartitionId(number), local, lettersMax);
+                if (first.Error is { } error)
+                {
+                    return error;
+                }
+
+                if (first.Value > local)
+                {
+                    warnings.Add($"the dead letters at offsets {local} to {first.Value + -1} of {topic.Name}/{number} were not uploaded, "
+                        + $"and are too many to write again: reset their group to process their records again");
+                }
+            }
+        }
+
+        ILookup<(string, string, int), FailedDelivery> letters = _tails.Values.SelectMany(static tail => tail.Letters)
+            .ToLookup(static one => (one.Origin.Topic, one.Origin.Group, one.Origin.Partition), static one => one.Origin.Failure);
+        SavedGroupDocument[] groups = [.. positions.Groups.Select(one => Reopen(one, letters[(one.Topic, one.Group, one.Partition)]))];
+        return (positions with { Groups = groups }, [.. warnings]);
+    }
+
+    /// <summary>A record that the group has not finished needs no entry, because it is delivered or archived again anyway.</summary>
+    private static SavedGroupDocument Reopen(SavedGroupDocument group, IEnumerable<FailedDelivery> letters)
+    {
+        long[] added =
+        [
+            .. letters.DistinctBy(static one => one.Offset).Where(one => IsFinished(one.Offset.Value))
+                .SelectMany(static one => new[] { one.Offset.Value, one.Count, (long)one.Kind }),
+        ];
+        return added is [] ? group : group with { Failures = [.. group.Failures ?? [], .. added] };
+
+        bool IsFinished(long offset) => offset < group.Position || group.Done.TakeWhile(bound => bound <= offset).Count() % 2 == 1;
+    }
+
+    /// <summary>Reads a partition's new letters. Returns the first offset from which all letters are remembered.</summary>
+    private async Task<Result<Offset>> UpdateAsync(PartitionId partition, Offset local, int lettersMax)
+    {
+        BrokerError unreadable = BrokerError.Unavailable($"the dead letters in {view.State.NameOf(partition)} cannot be read");
+        if (await ends.FindAsync(partition, CancellationToken.None) is not { } end)
+        {
+            return unreadable;
+        }
+
+        (Tail tail, Offset first) = (_tails[partition], new Offset(Math.Max(local.Value, end.Value - lettersMax)));
+        _ = tail.Letters.RemoveAll(letter => letter.At < first);
+        for (tail.Next = Offset.Max(tail.Next, first); tail.Next < end;)
+        {
+            PartitionRead read = await reader.ReadAsync(partition, tail.Next, RecordMover.ReadBytes, CancellationToken.None);
+            if (read.Status is not (PartitionReadStatus.Entries or PartitionReadStatus.AtEnd))
+            {
+                return unreadable;
+            }
+
+            if (read.Entries is not [.., var last])
+            {
+                break;
+            }
+
+            foreach (Entry letter in read.Entries)
+            {
+                if (DeadLetterFormat.OriginOf(letter) is { } origin)
+                {
+                    tail.Letters.Add((letter.Offset, origin));
+                }
+            }
+
+            tail.Next = last.Offset.Next;
+        }
+
+        return first;
+    }
+
+    private sealed class Tail
+    {
+        public Offset Next { get; set; }
+
+        public List<(Offset At, DeadLetterOrigin Origin)> Letters { get; } = [];
+    }
+}

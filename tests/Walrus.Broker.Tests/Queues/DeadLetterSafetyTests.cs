@@ -1,0 +1,70 @@
+using Walrus.Broker.Tests.Tiering;
+using Walrus.Client;
+using Walrus.Testing;
+using static Walrus.Broker.Tests.Queues.Jobs;
+
+namespace Walrus.Broker.Tests.Queues;
+
+public sealed class DeadLetterSafetyTests
+{
+    [Fact]
+    public async Task Accept_OfARecordInTheDeadLetters_IsLateAlsoAfterARestart()
+    {
+        using TempDirectory data = new();
+        string[] receipts;
+        await using (WalrusBroker first = await WalrusBroker.StartAsync(new() { Topics = Topics, DataDirectory = data.Path }))
+        {
+            await using WalrusClient before = Connect(first.Address);
+            IReadOnlyList<Delivery> batch = await AcceptOneAndRejectOneAsync(before);
+            (await batch[0].AckAsync(), await batch[1].AckAsync(), await batch[1].RejectAsync()).ShouldBe((true, false, true));
+            receipts = [.. batch.Select(static delivery => delivery.Entry.Receipt!)];
+        }
+
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { DataDirectory = data.Path });
+        await using WalrusClient client = Connect(broker.Address);
+
+        (await client.AckAsync(Topic, Group, receipts)).Late.ShouldBe([receipts[1]]);
+    }
+
+    [Fact]
+    public async Task Rebuild_WithoutTheUploadOfADeadLetter_WritesItAgain()
+    {
+        using TestStore store = new();
+        await using (WalrusBroker lost = await WalrusBroker.StartAsync(new() { Topics = Topics, ObjectStore = store }))
+        {
+            await using WalrusClient before = Connect(lost.Address);
+            await AcceptOneAndRejectOneAsync(before);
+            await before.ConfigureAsync(Topic, Tiered.Patch("remote.storage.enable=true", "segment.ms=1"));
+            await Wait.UntilAsync(async () => (await before.DescribeAsync(Topic)).Partitions[0].Segments[0].Object is not null);
+        }
+
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { ObjectStore = store });
+        await using WalrusClient client = Connect(broker.Address);
+        await WalrusCli.RunAsync("restore", store.Location, "--adopt", "--addr", broker.Address);
+
+        await client.UntilAsync(at => at.Archiving == 0);
+        (await client.ReadAllAsync(Dead)).ShouldHaveSingleItem().Text.ShouldBe("rejected");
+        (await client.NextAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Deletion_OfAGroupsDeadLetterTopic_Warns()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await client.SetAsync(DeadLetters);
+
+        (await WalrusCli.NotesAsync("topics", "delete", Topic, "--addr", broker.Address)).ShouldBeEmpty();
+        (await WalrusCli.NotesAsync("topics", "delete", Dead, "--addr", broker.Address)).ShouldContain("dead-letter topic of 1 group");
+    }
+
+    private static async Task<IReadOnlyList<Delivery>> AcceptOneAndRejectOneAsync(WalrusClient client)
+    {
+        await client.SetAsync(DeadLetters, "errors.deadletterqueue.copy.record.enable=true");
+        await client.AddAsync("accepted", "rejected");
+        IReadOnlyList<Delivery> batch = await client.NextAsync();
+        await Task.WhenAll(batch[0].AckAsync(), batch[1].RejectAsync());
+        await client.UntilAsync(at => at.Position == 2);
+        return batch;
+    }
+}
