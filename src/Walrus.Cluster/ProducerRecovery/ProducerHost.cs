@@ -286,7 +286,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
 
         table.Merge(given.Table);
-        table.Compact(end); // Hundreds of partitions can wait for responses at once.
+        table.Compact(end); // Two responses can have the same finished producers.
         return given.Knowledge;
     }
 

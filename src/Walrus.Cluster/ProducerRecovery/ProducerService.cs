@@ -75,7 +75,6 @@ internal sealed class ProducerService(ProducerStore store, SegmentHost segments,
         (ProducerStateCoverage known, ProducerTable table) = kept is { } same && same.Segment == ask.Segment.Number
             ? (ProducerStateCoverage.Base, same.Table)
             : (ProducerStateCoverage.None, new ProducerTable());
-        table.Compact(ask.End); // The table stays in memory during a scan of the replica.
         bool hasBatches = await segments.AddProducersAsync(ask.Segment, ask.End, table, cancellationToken);
         return new ProducerStateResponse(hasBatches ? known | ProducerStateCoverage.Batches : known, table);
     }

@@ -31,13 +31,18 @@ internal sealed class FinishedProducers
     public void Remove(ProducerId id) => (_removed ??= []).Add(id);
 
     /// <summary>Adds producers that <see cref="Find"/> does not know.</summary>
-    public void AddRange(IReadOnlyCollection<FinishedProducer> producers)
+    public void AddRange(List<FinishedProducer> producers)
     {
         Resize(Count + producers.Count);
-        if (producers.Count > 0)
+        producers.Sort(static (left, right) => left.Id.CompareTo(right.Id));
+
+        // Merge from the end, where most new IDs belong.
+        int own = _sorted.Count - 1;
+        _sorted.AddRange(producers);
+        for (int added = producers.Count - 1; added >= 0;)
         {
-            _sorted.AddRange(producers);
-            _sorted.Sort(static (left, right) => left.Id.CompareTo(right.Id));
+            int place = own + added + 1;
+            _sorted[place] = own >= 0 && _sorted[own].Id.Value > producers[added].Id.Value ? _sorted[own--] : producers[added--];
         }
     }
 

@@ -207,6 +207,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         }
     }
 
+    /// <summary>Inserts in offset order. The list keeps the latest entries, and never has a larger capacity than it can use.</summary>
     private static void Insert(List<SequenceRun> latest, SequenceRun run)
     {
         int place = latest.Count;
@@ -215,11 +216,21 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
             place--;
         }
 
-        latest.Insert(place, run);
-        if (latest.Count > Limits.ProducerRunsKept)
+        if (latest.Count == Limits.ProducerRunsKept)
         {
+            if (place-- == 0)
+            {
+                return;
+            }
+
             latest.RemoveAt(0);
         }
+        else if (latest.Count == latest.Capacity)
+        {
+            latest.Capacity = Math.Clamp(2 * latest.Count, 1, Limits.ProducerRunsKept);
+        }
+
+        latest.Insert(place, run);
     }
 
     /// <summary>

@@ -18,8 +18,9 @@ internal sealed partial class ProducerTable
     }
 
     /// <summary>Takes ownership of at most <see cref="Limits.ProducersPerPartitionMax"/> distinct producers.</summary>
-    public ProducerTable(IReadOnlyCollection<KeyValuePair<ProducerId, ProducerRecord>> producers)
+    public ProducerTable(IReadOnlyCollection<KeyValuePair<ProducerId, ProducerRecord>> producers, List<FinishedProducer>? finished = null)
     {
+        _finished.AddRange(finished ?? []);
         _producers.EnsureCapacity(producers.Count);
         foreach ((ProducerId id, ProducerRecord record) in producers)
         {
@@ -37,9 +38,10 @@ internal sealed partial class ProducerTable
     /// </summary>
     public int Displaced { get; private set; }
 
-    /// <summary>All producers, for reading.</summary>
+    /// <summary>All producers in the order of their IDs, for reading.</summary>
     public IEnumerable<KeyValuePair<ProducerId, ProducerRecord>> All =>
-        _producers.Concat(_finished.All.Select(static finished => KeyValuePair.Create(finished.Id, finished.Expand())));
+        from id in _producers.Keys.Concat(_finished.All.Select(static finished => finished.Id)).Order()
+        select KeyValuePair.Create(id, Find(id)!);
 
     public bool Contains(ProducerId id) => _producers.ContainsKey(id) || _finished.Find(id) is not null;
 
@@ -138,7 +140,11 @@ internal sealed partial class ProducerTable
     /// <summary>Merges another table of the same log. No batch may be in flight.</summary>
     public void Merge(ProducerTable other)
     {
-        foreach ((ProducerId id, ProducerRecord theirs) in other.All)
+        // Finished producers stay compact unless both tables have them, because hundreds of partitions can recover at once.
+        List<FinishedProducer> added = [.. other._finished.All.Where(finished => !Contains(finished.Id))];
+        IEnumerable<KeyValuePair<ProducerId, ProducerRecord>> shared =
+            from finished in other._finished.All where Contains(finished.Id) select KeyValuePair.Create(finished.Id, finished.Expand());
+        foreach ((ProducerId id, ProducerRecord theirs) in other._producers.Concat(shared))
         {
             ProducerRecord own =
                 Activate(id) ?? Add(id, new ProducerRecord(theirs.Epoch, theirs.Seen, theirs.Runs.Count) { Next = theirs.Next });
@@ -146,6 +152,7 @@ internal sealed partial class ProducerTable
             TrackIfOpen(own);
         }
 
+        _finished.AddRange(added);
         SortByLastSeen();
         EvictFinishedIfFull();
         while (_producers.Count > Limits.ProducersPerPartitionMax)

@@ -34,7 +34,7 @@ internal static class ProducerTableCodec
         writer.Byte(version);
         writer.Number(table.Count);
         long before = 0;
-        foreach ((ProducerId id, ProducerRecord record) in table.All.OrderBy(static pair => pair.Key))
+        foreach ((ProducerId id, ProducerRecord record) in table.All)
         {
             writer.Number(id.Value - before);
             before = id.Value;
@@ -81,9 +81,10 @@ internal static class ProducerTableCodec
 
         MetadataReader reader = new(bytes[1..]);
         int count = reader.Count(Limits.ProducersPerPartitionMax);
-        List<KeyValuePair<ProducerId, ProducerRecord>> producers = new(count);
+        List<KeyValuePair<ProducerId, ProducerRecord>> producers = [];
+        List<FinishedProducer> finished = [];
         long id = 0;
-        while (producers.Count < count && !reader.IsBroken)
+        while (producers.Count + finished.Count < count && !reader.IsBroken)
         {
             long further = reader.Number();
             id += further;
@@ -99,10 +100,17 @@ internal static class ProducerTableCodec
                 ReadBatches(ref reader, record);
             }
 
-            producers.Add(new KeyValuePair<ProducerId, ProducerRecord>(new ProducerId(id), record));
+            if (record.IsFinished)
+            {
+                finished.Add(new FinishedProducer(new ProducerId(id), record)); // An encoded table has only committed markers.
+            }
+            else
+            {
+                producers.Add(new KeyValuePair<ProducerId, ProducerRecord>(new ProducerId(id), record));
+            }
         }
 
-        return reader.IsAtEnd ? new ProducerTable(producers) : null;
+        return reader.IsAtEnd ? new ProducerTable(producers, finished) : null;
     }
 
     /// <summary>An encoded table is never truncated, so it needs only the batches that can be retried.</summary>

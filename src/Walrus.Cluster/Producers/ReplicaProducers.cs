@@ -4,7 +4,7 @@ namespace Walrus.Cluster.Producers;
 internal sealed class ReplicaProducers(TimeProvider time)
 {
     /// <summary>After this many markers, the index is compacted without waiting for the periodic check.</summary>
-    private const int MarkersPerCompaction = 1_024;
+    private const int MarkersPerCompaction = 512;
 
     private readonly Lock _gate = new();
     private readonly ProducerTable _table = new() { IsPartial = true };

@@ -186,12 +186,12 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
                 MakeProducers().Add(sequenced, batch.First, batch.Time);
             }
 
-            entries += batch.Count;
-        }
+            if (Producers is { NeedsCompaction: true } producers)
+            {
+                _ = producers.RemoveIdle(committed ?? SealedEnd ?? Follower?.Committed ?? start);
+            }
 
-        if (Producers is { NeedsCompaction: true } producers)
-        {
-            _ = producers.RemoveIdle(committed ?? SealedEnd ?? Follower?.Committed ?? start);
+            entries += batch.Count;
         }
 
         return entries;

@@ -138,6 +138,23 @@ public sealed class FinishedProducerTests : IDisposable
     }
 
     [Fact]
+    public void FinishedProducers_InAnyOrderOfTheirIds_StayCompactThroughDecodingAndMerging()
+    {
+        int[] producers = [.. Enumerable.Range(1, 500)];
+        new System.Random(1).Shuffle(producers);
+        ProducerTable merged = new();
+        foreach (int[] some in producers.Chunk(70))
+        {
+            ProducerTable part = new();
+            Array.ForEach(some, id => part.Stored(ProducerBatch.Of(new TransactionMarker(new(id), default, 1, true)), new(id), default));
+            merged.Merge(ProducerTableCodec.Decode(ProducerTableCodec.Encode(part, FormatLevel.Three, default), default)!);
+        }
+
+        merged.FinishedCount.ShouldBe(500);
+        merged.All.Select(static pair => pair.Value.Transactions!.LastMarker!.Value.Value).ShouldBe(Enumerable.Sequence(1L, 500L, 1L));
+    }
+
+    [Fact]
     public void Marker_ThatIsNotCommitted_IsNeitherCompactedNorExpired()
     {
         ProducerTable table = new();

@@ -53,7 +53,6 @@ internal sealed class TestPartition
     {
         ProducerClock now = ProducerClock.Now(_time);
         ProducerTable table = ProducerTableCodec.Decode(Snapshot, SnapshotAt).ShouldNotBeNull();
-        table.Compact(End);
         Index.AddTo(table, End);
         table.RemoveIdle(End, now.Elapsed, _budget.Retention);
         (Snapshot, SnapshotAt, Index) = (ProducerTableCodec.Encode(table, FormatLevel.Newest, now), now.Elapsed, new(_time));
