@@ -6,10 +6,13 @@ internal sealed class ReplicaProducers(TimeProvider time)
     /// <summary>After this many markers, the index is compacted without waiting for the periodic check.</summary>
     private const int MarkersPerCompaction = 512;
 
+    private const int RemovedWorthARollover = 10_000;
+
     private readonly Lock _gate = new();
     private readonly ProducerTable _table = new() { IsPartial = true };
     private ProducerRetention _retention = ProducerRetention.Default;
     private int _markers;
+    private int _removed;
     private bool _isScanned;
 
     /// <summary>True once the batches stored before startup have been indexed.</summary>
@@ -19,6 +22,9 @@ internal sealed class ReplicaProducers(TimeProvider time)
 
     /// <summary>True if a scan or a copy has added many finished producers since the last <see cref="RemoveIdle"/>.</summary>
     public bool NeedsCompaction => Volatile.Read(ref _markers) >= MarkersPerCompaction;
+
+    /// <summary>True if so many producers have expired that the segment should roll over, because a restart would scan them all.</summary>
+    public bool HasManyRemoved => Volatile.Read(ref _removed) >= RemovedWorthARollover;
 
     /// <summary>Indexes a batch that is stored or being stored. <paramref name="written"/> is its timestamp, if it may be old.</summary>
     public void Add(in ProducerBatch batch, Offset offset, EntryTimestamp? written = null)
@@ -49,7 +55,9 @@ internal sealed class ReplicaProducers(TimeProvider time)
         lock (_gate)
         {
             (_retention, _markers) = (retention ?? _retention, 0);
+            int before = _table.Count;
             _table.RemoveIdle(committed, ProducerClock.ElapsedOf(time), _retention);
+            _removed += before - _table.Count;
             return _table.Bytes;
         }
     }

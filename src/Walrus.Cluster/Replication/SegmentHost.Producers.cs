@@ -62,8 +62,8 @@ public sealed partial class SegmentHost
             static led => led.Value.DescribeProducers(onlyOpen: true) ?? [], static (led, producer) => (led.Key, producer));
 
     /// <summary>
-    /// Removes idle producers, and measures the rest. Returns the partitions that need a rollover, because only that frees the other idle
-    /// producers in the indexes of their replicas.
+    /// Removes idle producers, and measures the rest. Returns the partitions that need a rollover, which frees the other idle producers in
+    /// the indexes of their replicas, and shortens the scan after a restart.
     /// </summary>
     internal HashSet<PartitionId> RemoveIdleProducers(ProducerBudget budget)
     {
@@ -82,7 +82,7 @@ public sealed partial class SegmentHost
             if (copy.Leader is { } leader)
             {
                 bytes += leader.RemoveIdleProducers();
-                if (copy.Producers?.HasMoreExpiredThan(WorthARollover) == true)
+                if (copy.Producers is { } index && (index.HasManyRemoved || index.HasMoreExpiredThan(WorthARollover)))
                 {
                     toRoll.Add(partition);
                 }

@@ -32,10 +32,11 @@ public sealed class FinishedProducerTests : IDisposable
         {
             RunMinute(partition, subtasks: 16).ShouldBe(0, $"minute {minute}");
             _budget.Bytes.ShouldBeLessThan(limit.Limit * 6 / 10, "the alert's threshold");
-            partition.Index.HasMoreExpiredThan(32).ShouldBeFalse("no rollover is needed");
+            partition.Index.HasMoreExpiredThan(32).ShouldBeFalse("memory needs no rollover");
             partition.Leader.Count.ShouldBeGreaterThanOrEqualTo(16 * CheckpointsPerMinute * Math.Min(minute, 60));
             if (minute == 200)
             {
+                partition.Index.HasManyRemoved.ShouldBe(rolloverMinutes == 0);
                 partition.Restart();
             }
             else if (rolloverMinutes > 0 && minute % rolloverMinutes == 0)
