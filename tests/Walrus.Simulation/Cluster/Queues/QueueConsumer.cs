@@ -19,6 +19,7 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
     private static readonly GroupVerb[] Verbs = [GroupVerb.Acknowledge, GroupVerb.Release, GroupVerb.Reject, GroupVerb.Extend];
 
     private readonly DelayingConnection _coordinator = new(world, name, delayedPerMille: 0);
+    private readonly List<(QueueRecord Record, QueueOracle.Moment Asked)> _acquired = [];
     private SimKafkaConnection? _connection;
 
     /// <summary>Half of the sessions acknowledge on a second connection.</summary>
@@ -64,6 +65,10 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
         {
             (_connection, _sessionEpoch) = (world.Any() is { HasEntered: true } node ? new(node, null) : null, 0);
             _forAcknowledgements = _connection is not null && world.Loop.Random.Chance(500) ? new(_connection.Node, null) : _connection;
+
+            // A new session releases the records of the member's previous session on that node.
+            _acquired.ForEach(one => oracle.Abandon(one.Record, one.Asked));
+            _acquired.Clear();
         }
 
         QueueOracle.Moment asked = oracle.Now;
@@ -85,6 +90,7 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
                select (new QueueRecord(id, offset), (int)range.Number("deliveries")),
         ];
         Array.ForEach(acquired, one => oracle.Deliver(one.Record, one.Count, asked));
+        _acquired.AddRange(acquired.Select(one => (one.Record, asked)));
         await ProcessAsync();
         foreach (IGrouping<PartitionId, QueueRecord> records in acquired.GroupBy(static one => one.Record.Partition, one => one.Record))
         {

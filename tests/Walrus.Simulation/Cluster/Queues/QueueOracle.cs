@@ -66,6 +66,10 @@ internal sealed class QueueOracle(ClusterWorld world)
         _records[record].LockedSince = verb == GroupVerb.Release ? null : _records[record].LockedSince;
     }
 
+    /// <summary>Allows a redelivery, unless another consumer has locked the record since <paramref name="asked"/>.</summary>
+    public void Abandon(QueueRecord record, Moment asked) =>
+        _records[record].LockedSince = ReferenceEquals(_records[record].LockedSince, asked) ? null : _records[record].LockedSince;
+
     public void Confirmed(QueueRecord record, GroupVerb verb)
     {
         _records[record].FinishedAt ??= verb is GroupVerb.Acknowledge or GroupVerb.Reject ? Now.Time : null;
