@@ -62,21 +62,20 @@ internal sealed class OvertakingBatches(IPartitionAppender leader, IClusterView 
 
     private async ValueTask<AppendOutcome> WaitAndAppendAsync(PartitionId partition, BatchAppend append, Waiters waiters)
     {
-        ValueTask<AppendOutcome> outcome;
+        Task<AppendOutcome>? outcome = null;
         try
         {
-            long began = time.GetTimestamp();
-            for (Task appended = waiters.Appended.Next(); !TryAppendInSequence(partition, append, out outcome);)
+            for (long began = time.GetTimestamp(); outcome is null;)
             {
+                Task appended = waiters.Appended.Next();
                 TimeSpan left = WaitMax - time.GetElapsedTime(began);
-                if (left <= TimeSpan.Zero)
+                outcome = left <= TimeSpan.Zero ? AppendAndSignal(partition, append).AsTask()
+                    : TryAppendInSequence(partition, append, out ValueTask<AppendOutcome> inSequence) ? inSequence.AsTask()
+                    : null;
+                if (outcome is null)
                 {
-                    outcome = AppendAndSignal(partition, append);
-                    break;
+                    await appended.WaitAsync(left, time, CancellationToken.None).Quietly();
                 }
-
-                await appended.WaitAsync(left, time, CancellationToken.None).Quietly();
-                appended = waiters.Appended.Next();
             }
         }
         finally
