@@ -30,4 +30,11 @@ public sealed record DeadLetterRetryDocument(long Republished, long Missing, IRe
 /// <param name="Retrying">The number of records that await a redelivery.</param>
 /// <param name="Archiving">The number of records whose dead letter is not stored yet.</param>
 /// <param name="HasDeadLetterTopic">False if rejected and exhausted records are dropped.</param>
-public sealed record QueueDocument(int InFlight, int Retrying, int Archiving, bool HasDeadLetterTopic);
+public sealed record QueueDocument(int InFlight, int Retrying, int Archiving, bool HasDeadLetterTopic)
+{
+    /// <summary>The attempts per record, or 0 if they are unlimited. Null if the broker is too old to report it.</summary>
+    public int? DeliveryLimit { get; init; }
+
+    /// <summary>The delay after a record's first failed attempt. Null if the broker is too old to report it.</summary>
+    public int? BackoffMs { get; init; }
+}

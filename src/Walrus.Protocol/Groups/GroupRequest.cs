@@ -1,3 +1,6 @@
+using System.Text;
+using System.Text.Unicode;
+
 namespace Walrus.Protocol;
 
 /// <summary>The target of a SEEK.</summary>
@@ -17,6 +20,9 @@ public enum SeekPlace
 public sealed record GroupRequest
 {
     internal const string WholeWord = "whole";
+    internal const string KeepWord = "keep";
+    internal const string ReasonPrefix = "reason=";
+    internal const int ReasonBytesMax = 512;
 
     /// <summary>The group's name; empty for GROUPS.</summary>
     public CursorName Group { get; init; }
@@ -51,4 +57,21 @@ public sealed record GroupRequest
 
     /// <summary>TAKE, RECEIVE: whether each payload is a record batch with the key, headers and timestamp. Needs format level 3.</summary>
     public bool IsWhole { get; init; }
+
+    /// <summary>
+    /// RECEIVE with <see cref="IsWhole"/>: whether a record is redelivered beyond the delivery limit if the group has no dead-letter topic.
+    /// The consumer then writes the dead letters. Needs format level 4.
+    /// </summary>
+    public bool KeepsExhausted { get; init; }
+
+    /// <summary>REJECT: the message of the dead letters, which is truncated to 512 bytes. Ignored below format level 4.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>Truncates a reason between two characters.</summary>
+    internal static string Truncate(string reason)
+    {
+        Span<byte> bytes = stackalloc byte[ReasonBytesMax];
+        _ = Utf8.FromUtf16(reason, bytes, out _, out int length);
+        return Encoding.UTF8.GetString(bytes[..length]);
+    }
 }

@@ -6,8 +6,9 @@ namespace Walrus.Protocol;
 
 public static partial class RequestParser
 {
-    // The maximum size of a group command's arguments: the topic, the group, the numbers and the longest list of receipt tokens.
-    private const int GroupBytesMax = 1_024 + (Limits.GroupReceiptsMax * (Limits.ReceiptCharsMax + 1));
+    // The maximum size of a group command's arguments: the topic, the group, the numbers, the receipt tokens and an escaped reason.
+    private const int GroupBytesMax =
+        1_024 + (Limits.GroupReceiptsMax * (Limits.ReceiptCharsMax + 1)) + (3 * GroupRequest.ReasonBytesMax);
 
     /// <summary>Parses the space-separated arguments of a group command.</summary>
     private static Request ParseGroup(RequestKind kind, in ReadOnlySequence<byte> arguments, TopicNameCache? names)
@@ -70,6 +71,14 @@ public static partial class RequestParser
             words = words[1..];
         }
 
+        if (kind == RequestKind.Reject
+            && words is [_, .., var last] && last.StartsWith(GroupRequest.ReasonPrefix, StringComparison.Ordinal))
+        {
+            string reason = Uri.UnescapeDataString(last[GroupRequest.ReasonPrefix.Length..]);
+            request = request with { Reason = reason.Length == 0 ? null : GroupRequest.Truncate(reason) };
+            words = words[..^1];
+        }
+
         return kind switch
         {
             RequestKind.Take or RequestKind.Receive => ReadBounds(kind, request, words),
@@ -84,6 +93,10 @@ public static partial class RequestParser
         if (words is [_, _, GroupRequest.WholeWord])
         {
             request = request with { IsWhole = true };
+        }
+        else if (kind == RequestKind.Receive && words is [_, _, GroupRequest.WholeWord, GroupRequest.KeepWord])
+        {
+            request = request with { IsWhole = true, KeepsExhausted = true };
         }
         else if (words.Length > 2)
         {

@@ -201,6 +201,11 @@ internal sealed class ConsumerGroupService(
             group.Partitions.Sum(static at => at.Retrying),
             group.Partitions.Sum(static at => at.Archiving),
             HasDeadLetterTopic: settings.DeadLetterTopic is not null)
+        {
+            DeliveryLimit = view.State.FindTopic(new TopicName(group.Topic)) is { } topic
+                && settings.PolicyFor(topic.Id) is { DeliveryLimit: < int.MaxValue and var limit } ? limit : 0,
+            BackoffMs = settings.Number(QueueConfig.Backoff),
+        }
         : null;
 
     /// <summary>Returns the Kafka group without lag, or nothing if it does not exist. A share group appears as native groups.</summary>

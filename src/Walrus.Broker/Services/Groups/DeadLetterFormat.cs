@@ -13,6 +13,7 @@ internal readonly record struct DeadLetterOrigin(string Topic, string Group, int
 internal static class DeadLetterFormat
 {
     private const string Prefix = "__dlq.errors.";
+    private const string HostedPrefix = "walrus-dead-";
     private const string Timestamp = "walrus.timestamp";
     private const string Checksum = "walrus.checksum";
     private const string Copied = "walrus.copied";
@@ -20,6 +21,9 @@ internal static class DeadLetterFormat
     private const string ExhaustedMessage = "the delivery limit was reached";
     private const int HeadersAdded = 9;
     private const int BytesAddedMax = 4_096;
+
+    // By default, Kafka accepts no record whose timestamp is more than an hour ahead (message.timestamp.after.max.ms).
+    private const long KafkaClockSkewMs = 3_600_000;
 
     public static BatchRecord ToRecord(this Entry entry) => new(entry.IsTombstone ? default(ReadOnlyMemory<byte>?) : entry.Value)
     {
@@ -33,17 +37,18 @@ internal static class DeadLetterFormat
     public static Entry LetterOf(TopicName topic, int partition, CursorName group, FailedDelivery failure, Entry? record, bool copies)
     {
         Entry? copy = copies && record is not null && HasRoomForHeaders(record) ? record : null;
+        string cause = failure.Kind == FailureKind.Rejected ? "rejected by a consumer" : ExhaustedMessage;
         return (copy ?? new Entry(default, default, default) { IsTombstone = true }) with
         {
             Headers =
             [
-                .. WithoutOurs(copy?.Headers ?? []),
+                .. Unrestricted(copy?.Headers ?? []),
                 Header("topic", topic.Value),
                 Header("partition", Text(partition)),
                 Header("offset", Text(failure.Offset.Value)),
                 Header("group", group.Value),
                 Header("delivery.count", Text(failure.Count)),
-                Header("message", failure.Kind == FailureKind.Rejected ? "rejected by a consumer" : ExhaustedMessage),
+                Header("message", failure.Reason ?? cause),
                 Header(Timestamp, record is null ? "" : Text(record.Timestamp.UnixMilliseconds)),
                 Header(Checksum, record is null ? "" : ChecksumOf(record)),
                 Header(Copied, copy is null ? "false" : "true"),
@@ -51,14 +56,56 @@ internal static class DeadLetterFormat
         };
     }
 
+    /// <summary>Returns null for a record that is not a letter of this queue.</summary>
+    /// <remarks>
+    /// A queue can read a dead-letter topic, so a record can have several sets of headers. The last set counts. A letter that such a queue
+    /// has republished is a duplicate.
+    /// </remarks>
+    public static ParsedLetter? Parse(Entry record, TopicName topic, string group)
+    {
+        int start = record.Headers.ToList()
+            .FindLastIndex(static header => header.Name is Prefix + "topic" or HostedPrefix + "topic" or OnlyGroupHeader);
+        if (start < 0 || record.Headers[start].Name == OnlyGroupHeader)
+        {
+            return null;
+        }
+
+        string prefix = record.Headers[start].Name == Prefix + "topic" ? Prefix : HostedPrefix;
+        if (Field("topic") != topic.Value || Field("group") != group)
+        {
+            return null;
+        }
+
+        LetterAuthor author = prefix == HostedPrefix ? LetterAuthor.HostedConsumer
+            : Field(Copied) is null ? LetterAuthor.Kafka
+            : LetterAuthor.Broker;
+        bool hasCopy = author switch
+        {
+            LetterAuthor.Broker => Field(Copied) == "true",
+            LetterAuthor.Kafka => !record.IsTombstone || record.Key is not null,
+            _ => true,
+        };
+        bool hasPartition = int.TryParse(Field("partition"), NumberStyles.None, CultureInfo.InvariantCulture, out int partition);
+        bool hasOffset = long.TryParse(Field("offset"), NumberStyles.None, CultureInfo.InvariantCulture, out long offset);
+        IEnumerable<EntryHeader> original =
+            record.Headers.Where((header, index) => index < start || !header.Name.StartsWith(prefix, StringComparison.Ordinal));
+        return new ParsedLetter(author, partition, hasPartition && hasOffset && offset < Limits.MetadataNumberMax ? new(offset) : null)
+        {
+            Copy = hasCopy ? record with { Headers = [.. original] } : null,
+            IsOriginal = other => author == LetterAuthor.Broker
+                ? Field(Timestamp) == Text(other.Timestamp.UnixMilliseconds) && Field(Checksum) == ChecksumOf(other)
+                : hasCopy ? other.IsTombstone == record.IsTombstone && ChecksumOf(other) == ChecksumOf(record)
+                : other.Timestamp.UnixMilliseconds <= record.Timestamp.UnixMilliseconds + KafkaClockSkewMs,
+        };
+
+        string? Field(string name) => record.Headers.Skip(start).LastOrDefault(header => header.Name == prefix + name).Value is { } text
+            ? Encoding.UTF8.GetString(text.Span)
+            : null;
+    }
+
     /// <summary>Returns where a letter's record came from, or null if the letter belongs to another queue.</summary>
     public static (int Partition, Offset Offset)? SourceOf(Entry letter, TopicName topic, string group) =>
-        Find(letter, "topic") == topic.Value && Find(letter, "group") == group
-        && int.TryParse(Find(letter, "partition"), NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
-        && long.TryParse(Find(letter, "offset"), NumberStyles.None, CultureInfo.InvariantCulture, out long offset)
-        && offset < Limits.MetadataNumberMax
-            ? (partition, new Offset(offset))
-            : null;
+        Parse(letter, topic, group) is { Offset: { } offset } parsed ? (parsed.Partition, offset) : null;
 
     /// <summary>Returns null if the record is not a dead letter.</summary>
     public static DeadLetterOrigin? OriginOf(Entry letter)
@@ -75,16 +122,11 @@ internal static class DeadLetterFormat
         return new DeadLetterOrigin(topic.Value, group.Value, partition, new FailedDelivery(offset, Math.Max((int)count, 1), kind));
     }
 
-    public static bool HasCopy(Entry letter) => Find(letter, Copied) == "true";
-
-    /// <summary>A recreated topic has another record at the same offset.</summary>
-    public static bool RefersTo(Entry letter, Entry record) =>
-        Find(letter, Timestamp) == Text(record.Timestamp.UnixMilliseconds) && Find(letter, Checksum) == ChecksumOf(record);
-
     /// <summary>Prepares a record or its copy for republishing.</summary>
     public static Entry Revive(Entry record, string group) => record with
     {
-        Headers = [.. WithoutOurs(record.Headers).Append(new(OnlyGroupHeader, Encoding.UTF8.GetBytes(group))).Take(Limits.EntryHeadersMax)],
+        Headers =
+            [.. Unrestricted(record.Headers).Append(new(OnlyGroupHeader, Encoding.UTF8.GetBytes(group))).Take(Limits.EntryHeadersMax)],
     };
 
     private static bool HasRoomForHeaders(Entry record) => record.Headers.Count <= Limits.EntryHeadersMax - HeadersAdded
@@ -93,8 +135,8 @@ internal static class DeadLetterFormat
     private static string ChecksumOf(Entry record) =>
         $"{Crc32C.Compute(record.Key.GetValueOrDefault().Span):x8}{Crc32C.Compute(record.Value.Span):x8}";
 
-    private static IEnumerable<EntryHeader> WithoutOurs(IEnumerable<EntryHeader> headers) =>
-        headers.Where(static header => header.Name != OnlyGroupHeader && !header.Name.StartsWith(Prefix, StringComparison.Ordinal));
+    private static IEnumerable<EntryHeader> Unrestricted(IEnumerable<EntryHeader> headers) =>
+        headers.Where(static header => header.Name != OnlyGroupHeader);
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 

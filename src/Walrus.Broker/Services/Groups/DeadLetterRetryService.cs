@@ -8,11 +8,17 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Republishes a queue's dead letters. A cursor in the dead-letter topic stores how far that has come.</summary>
+/// <summary>Republishes a queue's dead letters. Cursors in the dead-letter topic store how far that has come.</summary>
 internal sealed class DeadLetterRetryService(
-    QueueConfigService configs, OffsetResolver offsets, SharedCursors cursors, Func<RecordMover> newMover, TimeProvider time)
+    QueueConfigService configs,
+    OffsetResolver offsets,
+    SharedCursors cursors,
+    ConsumerGroups groups,
+    Func<RecordMover> newMover,
+    TimeProvider time)
 {
     private static readonly TimeSpan StepTime = TimeSpan.FromSeconds(2);
+    private static readonly CursorName ReturningGroup = new("return");
 
     /// <summary><paramref name="authorizeRead"/> is called with the dead-letter topic.</summary>
     public async ValueTask<Result<DeadLetterRetryDocument>> RetryAsync(
@@ -84,8 +90,14 @@ internal sealed class DeadLetterRetryService(
     private async Task<BrokerError?> RetryAsync(Step step, TopicMetadata letters, int number, long end)
     {
         PartitionId partition = letters.PartitionId(number);
-        CursorRpcResponse cursor = await cursors.PositionAsync(partition, step.Cursor, CancellationToken.None);
-        for (Offset at = cursor.Position ?? Offset.Zero; cursor.Status == CursorStatus.Done && at.Value < end && !step.IsOver;)
+        Result<Progress> found = await FindProgressAsync(step, letters, partition);
+        if (found.Error is not null)
+        {
+            return found.Error;
+        }
+
+        Progress done = found.Value;
+        for (Offset at = Offset.Min(done.Broker, done.Others); at.Value < end && !step.IsOver;)
         {
             PartitionRead read = await step.Mover.ReadAsync(partition, at);
             Offset next = read.Entries is [.., var last] ? last.Offset.Next : Offset.Max(read.Start, read.Next);
@@ -94,18 +106,51 @@ internal sealed class DeadLetterRetryService(
                 return BrokerError.Unavailable(read.Reason ?? $"offset {at} of {letters.Name}/{number} is not readable yet");
             }
 
-            (Offset failed, BrokerError? error) = await step.RepublishAsync(read.Entries.Where(letter => letter.Offset.Value < end));
+            (Offset failed, BrokerError? error) = await step.RepublishAsync(read.Entries.Where(letter => letter.Offset.Value < end), done);
             at = error is null ? Offset.Min(next, new Offset(end)) : failed;
-            cursor = await cursors.CommitAsync(partition, step.Cursor, at, CancellationToken.None);
-            if (error is not null)
+            BrokerError? unsaved = await CommitAsync(step.Cursor, done.Broker, at) ?? await CommitAsync(step.OthersCursor, done.Others, at);
+            if ((error ?? unsaved) is { } failure)
             {
-                return error;
+                return failure;
             }
 
             step.IsOver = time.GetElapsedTime(step.Began) >= StepTime;
         }
 
-        return cursor.Status == CursorStatus.Done ? null : GroupAdminService.ErrorOf(cursor.Status, letters.Name, cursor.Reason);
+        return null;
+
+        async Task<BrokerError?> CommitAsync(CursorName cursor, Offset before, Offset at) =>
+            at <= before ? null : ErrorOf(await cursors.CommitAsync(partition, cursor, at, CancellationToken.None), letters);
+    }
+
+    private async Task<Result<Progress>> FindProgressAsync(Step step, TopicMetadata letters, PartitionId partition)
+    {
+        CursorRpcResponse broker = await cursors.PositionAsync(partition, step.Cursor, CancellationToken.None);
+        CursorRpcResponse others = await cursors.PositionAsync(partition, step.OthersCursor, CancellationToken.None);
+        GroupRpcResponse returned = await groups.DescribeAsync(letters.Id, ReturningGroup, CancellationToken.None);
+        BrokerError? error = ErrorOf(broker, letters) ?? ErrorOf(others, letters)
+            ?? (returned.Status == CursorStatus.Empty ? null : GroupAdminService.ErrorOf(returned, letters.Name));
+        return error is not null ? error : new Progress(
+            broker.Position ?? Offset.Zero,
+            others.Position ?? Offset.Zero,
+            returned.Places.FirstOrDefault(place => place.Partition == partition.Number).Position);
+    }
+
+    private static BrokerError? ErrorOf(CursorRpcResponse cursor, TopicMetadata letters) =>
+        cursor.Status == CursorStatus.Done ? null : GroupAdminService.ErrorOf(cursor.Status, letters.Name, cursor.Reason);
+
+    /// <summary>The offsets below which the letters of one partition have been retried.</summary>
+    /// <param name="Broker">For the letters of Walrus brokers.</param>
+    /// <param name="Others">For all other letters. Older releases advance the first cursor past those without republishing them.</param>
+    /// <param name="Returned">For the letters that the client's <c>DeadLetter.ReturnAsync</c> has republished.</param>
+    private sealed record Progress(Offset Broker, Offset Others, Offset Returned)
+    {
+        public Offset Of(LetterAuthor author) => author switch
+        {
+            LetterAuthor.Broker => Broker,
+            LetterAuthor.Kafka => Others,
+            _ => Offset.Max(Others, Returned),
+        };
     }
 
     /// <summary>The work of one request.</summary>
@@ -115,6 +160,8 @@ internal sealed class DeadLetterRetryService(
         public CursorName Cursor =>
             new($"retry-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Topic.Name}\n{Group}")), 0, 16)}");
 
+        public CursorName OthersCursor => new($"{Cursor.Value}-others");
+
         public long Republished { get; private set; }
 
         public long Missing { get; private set; }
@@ -122,18 +169,18 @@ internal sealed class DeadLetterRetryService(
         public bool IsOver { get; set; }
 
         /// <summary>Returns the first letter that failed, or a null error.</summary>
-        public async Task<(Offset Letter, BrokerError? Error)> RepublishAsync(IEnumerable<Entry> letters)
+        public async Task<(Offset Letter, BrokerError? Error)> RepublishAsync(IEnumerable<Entry> letters, Progress done)
         {
             List<(Offset Letter, Task<BrokerError?> Outcome)> appends = [];
             foreach (Entry letter in letters)
             {
-                if (DeadLetterFormat.SourceOf(letter, Topic.Name, Group) is not var (partition, offset))
+                if (DeadLetterFormat.Parse(letter, Topic.Name, Group) is not { } parsed || letter.Offset < done.Of(parsed.Author))
                 {
                     continue;
                 }
 
                 await Mover.WaitForCapacityAsync();
-                Result<Entry?> found = DeadLetterFormat.HasCopy(letter) ? letter : await FindOriginalAsync(letter, partition, offset);
+                Result<Entry?> found = await FindRecordAsync(parsed, letter.Offset);
                 if (found.Error is not null)
                 {
                     appends.Add((letter.Offset, Task.FromResult<BrokerError?>(found.Error)));
@@ -143,7 +190,7 @@ internal sealed class DeadLetterRetryService(
                 Missing += found.Value is null ? 1 : 0;
                 if (found.Value is { } record)
                 {
-                    appends.Add((letter.Offset, Mover.AppendAsync(Topic, partition, DeadLetterFormat.Revive(record, Group))));
+                    appends.Add((letter.Offset, Mover.AppendAsync(Topic, parsed.Partition, DeadLetterFormat.Revive(record, Group))));
                 }
             }
 
@@ -152,9 +199,27 @@ internal sealed class DeadLetterRetryService(
             return appends.Select(static append => append.Letter).Zip(errors).FirstOrDefault(static one => one.Second is not null);
         }
 
-        private async ValueTask<Result<Entry?>> FindOriginalAsync(Entry letter, int partition, Offset offset) =>
-            partition >= Ends.Length || offset.Value >= Ends[partition].End ? (Entry?)null
-            : (await Mover.FindAsync(Topic.PartitionId(partition), offset))
-                .Map(record => record is not null && DeadLetterFormat.RefersTo(letter, record) ? record : null);
+        /// <summary>The value is null if the record no longer exists.</summary>
+        private async ValueTask<Result<Entry?>> FindRecordAsync(ParsedLetter letter, Offset stored)
+        {
+            // The original of Kafka's copy is preferred, because it has the headers.
+            if (letter.Offset is not { } offset || letter is { Copy: not null, Author: not LetterAuthor.Kafka })
+            {
+                return letter.Copy;
+            }
+
+            if (letter.Partition < Ends.Length && offset.Value < Ends[letter.Partition].End)
+            {
+                return (await Mover.FindAsync(Topic.PartitionId(letter.Partition), offset))
+                    .Map(record => record is not null && letter.IsOriginal(record) ? record : letter.Copy);
+            }
+
+            // A mirror can copy a letter before its record.
+            return letter is { Author: LetterAuthor.Kafka, Copy: null }
+                ? BrokerError.Invalid(
+                    $"invalid request: the dead letter at offset {stored} has no copy, and {Topic.Name}/{letter.Partition} has no offset "
+                        + $"{offset} yet; finish mirroring the topic, or if it was recreated, skip the letter with `topics delete-records`")
+                : letter.Copy;
+        }
     }
 }

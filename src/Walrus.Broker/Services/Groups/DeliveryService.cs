@@ -44,6 +44,11 @@ internal sealed class DeliveryService(
             return error;
         }
 
+        if (group.KeepsExhausted && !groups.SupportsLevelFour)
+        {
+            return BrokerError.Invalid(GroupErrors.KeepNeedsLevel);
+        }
+
         try
         {
             TopicId id = topic.Value.Id;
@@ -79,8 +84,13 @@ internal sealed class DeliveryService(
         {
             RequestKind.Ack => await groups.AcknowledgeAsync(topic.Id, group.Group, receipts, CancellationToken.None),
             RequestKind.Release => await groups.ReleaseAsync(topic.Id, group.Group, receipts, CancellationToken.None),
-            RequestKind.Reject =>
-                await groups.SettleAsync(new(GroupVerb.Reject, new(topic.Id, group.Group)) { Receipts = receipts }, CancellationToken.None),
+            RequestKind.Reject => await groups.SettleAsync(
+                new(GroupVerb.Reject, new(topic.Id, group.Group))
+                {
+                    Receipts = receipts,
+                    Reason = groups.SupportsLevelFour ? group.Reason : null,
+                },
+                CancellationToken.None),
             _ => await groups.ExtendAsync(topic.Id, group.Group, receipts, group.Visibility, CancellationToken.None),
         };
         if (settled.Status != CursorStatus.Done)
@@ -129,6 +139,7 @@ internal sealed class DeliveryService(
             Visibility = group.Visibility,
             Wait = group.Wait,
             IsWhole = group.IsWhole,
+            KeepsExhausted = group.KeepsExhausted,
         },
         cancellationToken);
 

@@ -34,6 +34,9 @@ internal sealed class ConsumerGroups : IAsyncDisposable
     /// <summary>Whether a request that <see cref="GroupRpcRequest.NeedsLevelThree"/> may be sent.</summary>
     public bool SupportsQueues => _route.View.State.Level >= FormatLevel.Three;
 
+    /// <summary>Whether a request that <see cref="GroupRpcRequest.NeedsLevelFour"/> may be sent.</summary>
+    public bool SupportsLevelFour => _route.View.State.Level >= FormatLevel.Four;
+
     /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) =>
         services.OnRequest(ClusterChannels.Groups, GroupService.Kind, Service)

@@ -15,7 +15,13 @@ internal enum FailureKind : byte
 }
 
 /// <summary>An unacknowledged record that was delivered <paramref name="Count"/> times.</summary>
-internal readonly record struct FailedDelivery(Offset Offset, int Count, FailureKind Kind = FailureKind.Retry);
+internal readonly record struct FailedDelivery(Offset Offset, int Count, FailureKind Kind = FailureKind.Retry)
+{
+    public const int ReasonBytesMax = 512;
+
+    /// <summary>Why a consumer rejected the record, or null. Needs format level 4.</summary>
+    public string? Reason { get; init; }
+}
 
 /// <summary>Archives failed records of one partition, and returns the offsets of those that the group may now acknowledge.</summary>
 internal delegate Task<IReadOnlyList<Offset>> DeadLetterSink(

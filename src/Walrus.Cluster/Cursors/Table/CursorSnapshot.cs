@@ -27,16 +27,17 @@ internal static class CursorSnapshot
             yield return new CursorsPiece(segment, snapshot, some);
         }
 
-        foreach (ImmutableArray<GroupItem> items in Pieces(
-            groups,
-            static item => BytesOf(item.Key.Name, (item.Part?.Ranges.Length ?? 0) + item.Failures.Length + item.Archived.Length),
-            pieceBytes))
+        foreach (ImmutableArray<GroupItem> items in Pieces(groups, BytesOf, pieceBytes))
         {
             yield return new GroupsPiece(segment, snapshot, items);
         }
 
         yield return new CursorsEnd(segment, snapshot, count);
     }
+
+    private static int BytesOf(GroupItem item) =>
+        BytesOf(item.Key.Name, (item.Part?.Ranges.Length ?? 0) + item.Failures.Length + item.Archived.Length)
+        + item.Failures.Sum(static failure => Encoding.UTF8.GetByteCount(failure.Reason ?? ""));
 
     private static int BytesOf(CursorName name, int ranges) =>
         PositionBytes + Encoding.UTF8.GetByteCount(name.Value) + (ranges * RangeBytes);

@@ -107,7 +107,7 @@ internal sealed partial class ActiveGroup
             if (verdict == ReceiptVerdict.Good && (_deliveries.Of(receipt.Partition).IsTracked(receipt.Offset) || room-- > 0))
             {
                 // The record may be in a newer segment than the stored one. Noting that afterwards would look like a log truncation.
-                Renew(_owner.Context.View.State, receipt.Partition, out _).Reject(receipt.Offset);
+                Renew(_owner.Context.View.State, receipt.Partition, out _).Reject(receipt.Offset, turn.Question.Reason);
             }
             else if (verdict != ReceiptVerdict.Done)
             {

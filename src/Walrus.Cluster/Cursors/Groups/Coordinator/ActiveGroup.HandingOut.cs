@@ -367,8 +367,11 @@ internal sealed partial class ActiveGroup
         {
             (TimeSpan until, long member) = (Now + turn.Question.Visibility, turn.Question.Member);
             _waiting.ForEach(poll => poll.IsPrefetch |= member != 0 && poll.Question.Member == member);
+            bool canExhaust =
+                !turn.Question.KeepsExhausted || _owner.Context.View.State.Queues.Of(_key.Name.Value).DeadLetterTopic is not null;
             _moves.Answer(
-                turn, Answer(search, stamp, item => _deliveries.Of(item.Partition).HandOut(item.Entry.Offset, stamp, until, member)));
+                turn,
+                Answer(search, stamp, item => _deliveries.Of(item.Partition).HandOut(item.Entry.Offset, stamp, until, member, canExhaust)));
         }
         else
         {

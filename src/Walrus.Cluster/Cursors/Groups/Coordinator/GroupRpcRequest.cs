@@ -102,7 +102,15 @@ internal sealed record GroupRpcRequest(GroupVerb Verb, GroupKey Key) : INativeCo
     /// <summary>The delivery counts that a seek restores.</summary>
     public ImmutableArray<FailedDelivery> Failures { get; init; } = [];
 
-    public bool NeedsLevelThree => IsWhole || Member != 0 || Verb > GroupVerb.List || !Failures.IsEmpty;
+    /// <summary>For Receive: true to redeliver a record that the delivery limit would drop for lack of a dead-letter topic.</summary>
+    public bool KeepsExhausted { get; init; }
+
+    /// <summary>For Reject: the message of the dead letters, or null.</summary>
+    public string? Reason { get; init; }
+
+    public bool NeedsLevelFour => KeepsExhausted || Reason is not null;
+
+    public bool NeedsLevelThree => NeedsLevelFour || IsWhole || Member != 0 || Verb > GroupVerb.List || !Failures.IsEmpty;
 
     public bool IsForEntries => Verb is GroupVerb.Take or GroupVerb.Receive or GroupVerb.Probe;
 

@@ -149,7 +149,7 @@ internal sealed class Deliveries
     /// Leases an available record until <paramref name="until"/> and returns its delivery count. First deliveries must be made in offset
     /// order.
     /// </summary>
-    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until, long member = 0)
+    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until, long member = 0, bool canExhaust = true)
     {
         int count = (Failed.Find(at)?.Count ?? 0) + 1;
         if (count == 1)
@@ -158,7 +158,7 @@ internal sealed class Deliveries
         }
 
         Failed.Remove(at);
-        Locks.Set(at, new RecordLock(stamp, until, count, member, IsLastAttempt: count >= Policy?.DeliveryLimit));
+        Locks.Set(at, new RecordLock(stamp, until, count, member, IsLastAttempt: canExhaust && count >= Policy?.DeliveryLimit));
         return count;
     }
 
@@ -307,9 +307,9 @@ internal sealed class Deliveries
     }
 
     /// <summary>Ends the deliveries of a record whose receipt is valid.</summary>
-    public void Reject(Offset at)
+    public void Reject(Offset at, string? reason = null)
     {
-        Record(new FailedDelivery(at, Locks.Find(at)?.Count ?? Failed.Find(at)?.Count ?? 1, FailureKind.Rejected));
+        Record(new FailedDelivery(at, Locks.Find(at)?.Count ?? Failed.Find(at)?.Count ?? 1, FailureKind.Rejected) { Reason = reason });
         Locks.Remove(at);
     }
 

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Text;
+using System.Text.Unicode;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -9,6 +11,7 @@ namespace Walrus.Cluster;
 internal static class GroupRecordCodec
 {
     private const byte WithFailures = 2;
+    private const byte RejectedWithReason = 3;
 
     public static MetadataWriter Write(this MetadataWriter writer, GroupKey key) => writer.Number(key.Topic.Value).Name(key.Name.Value);
 
@@ -64,10 +67,18 @@ internal static class GroupRecordCodec
     public static PartitionNumber ReadPartition(ref MetadataReader reader) => new(reader.Number(Limits.TopicPartitionsMax - 1));
 
     public static MetadataWriter Write(this MetadataWriter writer, ImmutableArray<FailedDelivery> failures) =>
-        writer.List(failures, static (to, failure) => to.Number(failure.Offset.Value).Number(failure.Count).Byte((byte)failure.Kind));
+        writer.List(failures, WriteFailure);
 
-    public static ImmutableArray<FailedDelivery> ReadFailures(ref MetadataReader reader) => reader.List(int.MaxValue, static (ref from) =>
-        new FailedDelivery(new Offset(from.Number()), from.Number(int.MaxValue), (FailureKind)from.Byte((byte)FailureKind.Rejected)));
+    public static ImmutableArray<FailedDelivery> ReadFailures(ref MetadataReader reader) => reader.List(int.MaxValue, ReadFailure);
+
+    public static MetadataWriter Reason(this MetadataWriter writer, string? reason) => writer.Blob(Encoding.UTF8.GetBytes(reason ?? ""));
+
+    public static string? ReadReason(ref MetadataReader reader)
+    {
+        ReadOnlySpan<byte> text = reader.Blob(FailedDelivery.ReasonBytesMax);
+        reader.Require(Utf8.IsValid(text));
+        return text.IsEmpty ? null : Encoding.UTF8.GetString(text);
+    }
 
     public static MetadataWriter Write(this MetadataWriter writer, GroupItem item)
     {
@@ -88,5 +99,24 @@ internal static class GroupRecordCodec
         };
         reader.Require(form != WithFailures || !item.Failures.IsEmpty);
         return item;
+    }
+
+    private static MetadataWriter WriteFailure(MetadataWriter writer, FailedDelivery failure)
+    {
+        writer.Number(failure.Offset.Value).Number(failure.Count);
+        return failure.Reason is null ? writer.Byte((byte)failure.Kind) : writer.Byte(RejectedWithReason).Reason(failure.Reason);
+    }
+
+    private static FailedDelivery ReadFailure(ref MetadataReader reader)
+    {
+        (Offset at, int count, byte result) = (new Offset(reader.Number()), reader.Number(int.MaxValue), reader.Byte(RejectedWithReason));
+        if (result != RejectedWithReason)
+        {
+            return new FailedDelivery(at, count, (FailureKind)result);
+        }
+
+        string? reason = ReadReason(ref reader);
+        reader.Require(reason is not null);
+        return new FailedDelivery(at, count, FailureKind.Rejected) { Reason = reason };
     }
 }

@@ -7,13 +7,14 @@ internal static class GroupRequestCodec
 {
     private const byte Version = 1;
     private const byte QueueVersion = 2;
+    private const byte ReasonVersion = 3;
     private const byte RestoreVerb = 10;
 
     public static byte[] Encode(GroupRpcRequest request)
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
-        writer.Byte(request.NeedsLevelThree ? QueueVersion : Version);
+        writer.Byte(VersionOf(request));
         writer.Byte(request.IsRestore ? RestoreVerb : (byte)request.Verb);
         if (request.Verb == GroupVerb.List)
         {
@@ -52,6 +53,11 @@ internal static class GroupRequestCodec
                 .Write(request.Failures);
         }
 
+        if (request.NeedsLevelFour)
+        {
+            writer.Flag(request.KeepsExhausted).Reason(request.Reason);
+        }
+
         return into.WrittenSpan.ToArray();
     }
 
@@ -62,7 +68,7 @@ internal static class GroupRequestCodec
         byte version = reader.Byte();
         byte code = reader.Byte();
         GroupVerb verb = code == RestoreVerb ? GroupVerb.Place : (GroupVerb)code;
-        if (version is not (Version or QueueVersion) || verb is < GroupVerb.Take or > GroupVerb.Defer)
+        if (version is not (Version or QueueVersion or ReasonVersion) || verb is < GroupVerb.Take or > GroupVerb.Defer)
         {
             return null;
         }
@@ -71,7 +77,7 @@ internal static class GroupRequestCodec
             ? new GroupRpcRequest(
                 verb, new GroupKey(new TopicId(reader.Number()), default)) { Share = GroupRecordCodec.ReadPartition(ref reader) }
             : ReadFields(ref reader, new GroupRpcRequest(verb, GroupRecordCodec.ReadKey(ref reader)) { IsRestore = code == RestoreVerb });
-        if (version == QueueVersion && verb != GroupVerb.List)
+        if (version >= QueueVersion && verb != GroupVerb.List)
         {
             request = request with
             {
@@ -85,7 +91,12 @@ internal static class GroupRequestCodec
             };
         }
 
-        return reader.IsAtEnd && request.NeedsLevelThree == (version == QueueVersion) ? request : null;
+        if (version == ReasonVersion && verb != GroupVerb.List)
+        {
+            request = request with { KeepsExhausted = reader.Flag(), Reason = GroupRecordCodec.ReadReason(ref reader) };
+        }
+
+        return reader.IsAtEnd && VersionOf(request) == version ? request : null;
     }
 
     public static MetadataWriter WriteReceipt(MetadataWriter writer, DeliveryReceipt receipt) =>
@@ -93,6 +104,9 @@ internal static class GroupRequestCodec
 
     public static DeliveryReceipt ReadReceipt(ref MetadataReader reader) =>
         new(GroupRecordCodec.ReadPartition(ref reader), new Offset(reader.Number()), GroupRecordCodec.ReadStamp(ref reader));
+
+    private static byte VersionOf(GroupRpcRequest request) =>
+        request.NeedsLevelFour ? ReasonVersion : request.NeedsLevelThree ? QueueVersion : Version;
 
     private static GroupRpcRequest ReadFields(ref MetadataReader reader, GroupRpcRequest request)
     {
