@@ -4,6 +4,11 @@ namespace Walrus.Client;
 
 public sealed partial class WalrusClient
 {
+    /// <summary>The state that <see cref="WalrusHealthCheck"/> keeps for this client.</summary>
+    internal ClientHealth Health { get; } = new();
+
+    internal TimeProvider Time => _time;
+
     /// <summary>Sends entries to the group's dead-letter topic, or drops them if there is none. Needs format level 3.</summary>
     /// <inheritdoc cref="AckAsync"/>
     public Task<SettledReceipts> RejectAsync(
@@ -39,6 +44,21 @@ public sealed partial class WalrusClient
         }
         while (total.Until is not null);
         return total;
+    }
+
+    async Task<SettledReceipts> IGroupRequests.RejectAsync(
+        string topic, string group, IReadOnlyList<string> receipts, string? reason, CancellationToken cancellationToken)
+    {
+        GroupRequest request = new() { Group = GroupOf(group), Receipts = Checked(receipts), Reason = reason };
+        try
+        {
+            return await SettleAsync(RequestKind.Reject, topic, request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ServerErrorException older) when (reason is not null && older.Code == ServerErrorCode.InvalidRequest)
+        {
+            // An older broker takes the reason for a malformed receipt.
+            return await RejectAsync(topic, group, receipts, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private async Task<IReadOnlyDictionary<string, string>> ConfigsAsync(AdminRequest request, CancellationToken cancellationToken) =>

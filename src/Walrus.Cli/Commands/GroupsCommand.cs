@@ -139,15 +139,6 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Republishes the records of the dead-letter topic <paramref name="letters"/> to their source topics.</summary>
-    public static async Task<ExitCode> RetryAsync(CommandSession session, string letters, CancellationToken cancellationToken)
-    {
-        var returned = await DeadLetter.ReturnAsync(session.Client, letters, cancellationToken);
-        session.Note($"{Quantity.Count(returned)} {(returned == 1 ? "entry" : "entries")} of '{letters}' republished");
-        session.Results.Done(letters);
-        return ExitCode.Done;
-    }
-
     /// <summary>Runs the shell's TAKE or RECEIVE.</summary>
     public static async Task<ExitCode> ReadAsync(
         CommandSession session, string topic, string group, TimeSpan? visibility, int count, CancellationToken cancellationToken)
@@ -311,8 +302,8 @@ internal static class GroupsCommand
             "retry",
             "Republish a group's dead letters to the topic. Other groups' hosted consumers skip them") { topic, group, letters };
         runner.BindConnected(retry, (session, result, cancellationToken) => result.GetValue(letters) is { } from
-            ? QueueCommands.RetryFromAsync(session, from, cancellationToken)
-            : QueueCommands.RetryAsync(session, result.GetRequiredValue(topic), result.GetRequiredValue(group), cancellationToken));
+            ? RetryCommand.RunFromAsync(session, from, cancellationToken)
+            : RetryCommand.RunAsync(session, result.GetRequiredValue(topic), result.GetRequiredValue(group), cancellationToken));
         return retry;
     }
 

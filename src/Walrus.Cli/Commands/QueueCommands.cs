@@ -1,10 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
 using Walrus.Cli.Common;
-using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
-using Walrus.Client;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
@@ -24,55 +22,6 @@ internal static class QueueCommands
         runner.BindConnected(config, (session, result, token) =>
             ConfigAsync(session, result.GetRequiredValue(group), result.GetValue(changes) ?? [], token));
         return config;
-    }
-
-    /// <summary>Republishes the broker's dead letters if the group has a dead-letter topic, and otherwise a hosted consumer's.</summary>
-    public static async Task<ExitCode> RetryAsync(CommandSession session, string topic, string group, CancellationToken cancellationToken)
-    {
-        if (!await new GroupOperations(session).HasDeadLetterTopicAsync(topic, group, cancellationToken))
-        {
-            return await RetryHostedAsync(session, topic, group, cancellationToken);
-        }
-
-        var (republished, missing, _) = await session.Client.RetryDeadLettersAsync(topic, group, cancellationToken);
-        session.Note($"{Quantity.Count(republished)} dead {(republished == 1 ? "letter" : "letters")} republished to '{topic}'");
-        if (missing > 0)
-        {
-            throw new CliException(
-                ExitCode.Refused,
-                $"'{topic}' no longer has the records of {Quantity.Count(missing)} dead letters, which were skipped: a letter has a copy "
-                    + "only with errors.deadletterqueue.copy.record.enable=true, and only if its record still existed when it failed");
-        }
-
-        session.Results.Done(topic);
-        return ExitCode.Done;
-    }
-
-    /// <summary>Republishes a hosted consumer's dead letters. Fails for the broker's, which have other headers.</summary>
-    public static async Task<ExitCode> RetryFromAsync(CommandSession session, string letters, CancellationToken cancellationToken)
-    {
-        var topic = await session.Client.DescribeAsync(letters, cancellationToken).OrUnknownAsync();
-        return topic?.Configs?.GetValueOrDefault("errors.deadletterqueue.group.enable") == "true"
-            ? throw new CliException(
-                ExitCode.Refused,
-                $"the broker writes the dead letters of '{letters}': omit --from, and set the group's errors.deadletterqueue.topic.name")
-            : await GroupsCommand.RetryAsync(session, letters, cancellationToken);
-    }
-
-    private static async Task<ExitCode> RetryHostedAsync(CommandSession session, string topic, string group, CancellationToken token)
-    {
-        var letters = $"{topic}.{group}.dead";
-        try
-        {
-            return await RetryFromAsync(session, letters, token);
-        }
-        catch (UnknownTopicException unknown) when (unknown.Topic == letters)
-        {
-            throw new CliException(
-                ExitCode.Refused,
-                $"found no dead-letter topic for group '{group}' of '{topic}', neither in its configs nor as '{letters}': "
-                    + $"check the name with `groups list {topic}`, and the configs with `groups config {group}`");
-        }
     }
 
     private static async Task<ExitCode> ConfigAsync(CommandSession session, string group, string[] words, CancellationToken token)

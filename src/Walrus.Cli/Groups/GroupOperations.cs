@@ -152,23 +152,6 @@ internal sealed class GroupOperations(CommandSession session)
         }
     }
 
-    /// <summary>Whether the broker writes the group's dead letters. False for a user who could not retry those.</summary>
-    public async Task<bool> HasDeadLetterTopicAsync(string topic, string group, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var groups = await session.Client.DescribeGroupAsync(group, topic, cancellationToken);
-
-            // Configs and dead letters outlive a deleted group.
-            return groups.Any(static found => found.Queue is { HasDeadLetterTopic: true })
-                || (await session.Client.GetGroupConfigsAsync(group, cancellationToken)).ContainsKey("errors.deadletterqueue.topic.name");
-        }
-        catch (ServerErrorException failure) when (failure.Code is ServerErrorCode.UnknownCommand or ServerErrorCode.AccessDenied)
-        {
-            return false;
-        }
-    }
-
     /// <summary>Warns a native consumer whose group has the name of a Kafka group.</summary>
     public async Task WarnIfKafkaGroupAsync(string topic, string group, CancellationToken cancellationToken)
     {

@@ -11,9 +11,13 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UpgradeCheckInterval = TimeSpan.FromMinutes(1);
 
     private readonly PollDelay _pause = new(settings.TimeProvider, PauseMin, PauseMax);
     private bool _brokerSendsWhole = options.IsWhole;
+    private bool _brokerKeeps = options.KeepsExhausted;
+    private long _downgradedAt;
+    private bool _hasPolled;
 
     public async IAsyncEnumerable<Delivery> ConsumeAsync(
         string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -49,7 +53,10 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                         // Skip an entry that was deleted before its key and headers could be loaded, instead of delivering it incomplete.
                         if (whole is null || whole[index] is not null)
                         {
-                            yield return new Delivery(client, topic, request.Group.Value, batch[index], whole?[index]);
+                            yield return new Delivery(client, topic, request.Group.Value, batch[index], whole?[index])
+                            {
+                                IsKept = _brokerKeeps,
+                            };
                         }
                     }
                 }
@@ -86,18 +93,27 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         IGroupRequests receiving, string topic, GroupRequest request, CancellationToken asking, CancellationToken cancellationToken)
     {
         IReadOnlyList<DeliveredEntry> batch;
+        if (options.KeepsExhausted && !_brokerKeeps && settings.TimeProvider.GetElapsedTime(_downgradedAt) >= UpgradeCheckInterval)
+        {
+            (_brokerKeeps, _brokerSendsWhole) = (true, true);
+        }
+
         try
         {
-            request = request with { IsWhole = _brokerSendsWhole };
+            // An observer learns the outcome of the first poll at once.
+            TimeSpan wait = options.Polled is null || _hasPolled ? request.Wait : TimeSpan.Zero;
+            request = request with { IsWhole = _brokerSendsWhole, KeepsExhausted = _brokerKeeps, Wait = wait };
             batch = await PersistAsync(receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (ServerErrorException older) when (request.IsWhole && older.Code == ServerErrorCode.InvalidRequest)
         {
-            _brokerSendsWhole = false;
+            (_brokerKeeps, _brokerSendsWhole, _downgradedAt) = (false, request.KeepsExhausted, settings.TimeProvider.GetTimestamp());
             return await ReadAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
         }
 
+        _hasPolled = true;
+        options.Polled?.Invoke(null);
         if (request.IsWhole)
         {
             EntryData[] records = [.. batch.Select(static entry => RecordBatchReader.TryRead(entry.Payload) is [var record]
@@ -128,6 +144,8 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             }
             catch (WalrusException failure) when (MayPass(failure, kind) && settings.TimeProvider.GetElapsedTime(began) < options.RetryFor)
             {
+                options.Polled?.Invoke(failure);
+
                 // This node may be cut off from the cluster. After an error response, the connection has already switched.
                 if (failure is not (ServerErrorException or { InnerException: ServerErrorException }))
                 {

@@ -35,6 +35,12 @@ public sealed record GroupOptions
     /// </summary>
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromMinutes(2);
 
+    /// <summary>Requests <see cref="Protocol.GroupRequest.KeepsExhausted"/> from brokers that support it.</summary>
+    internal bool KeepsExhausted { get; init; }
+
+    /// <summary>Called after each poll, with its error or null.</summary>
+    internal Action<WalrusException?>? Polled { get; init; }
+
     internal void Check()
     {
         if (Visibility < Limits.GroupVisibilityMin || Visibility > Limits.GroupVisibilityMax)

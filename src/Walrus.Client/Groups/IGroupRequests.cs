@@ -20,7 +20,7 @@ internal interface IGroupRequests : IReadRequests, IAsyncDisposable
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default);
 
     Task<SettledReceipts> RejectAsync(
-        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default);
+        string topic, string group, IReadOnlyList<string> receipts, string? reason, CancellationToken cancellationToken);
 
     Task<SettledReceipts> ExtendAsync(
         string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken = default);

@@ -4,8 +4,8 @@ using System.Text;
 namespace Walrus.Client;
 
 /// <summary>
-/// Dead-letter support for hosted consumers. An entry that fails too often is copied to a dead-letter topic, with added headers that
-/// describe the failure.
+/// Dead-letter support for hosted consumers. If the group has no dead-letter topic, the consumer copies a failed entry to its own, with
+/// added headers that describe the failure.
 /// </summary>
 public static class DeadLetter
 {
@@ -24,17 +24,19 @@ public static class DeadLetter
     /// <summary>The header with the number of attempts.</summary>
     public const string TriesHeader = "walrus-dead-tries";
 
-    /// <summary>The header with the last exception's type.</summary>
+    /// <summary>The header with the last exception's type. Empty if the handler did not throw.</summary>
     public const string ErrorHeader = "walrus-dead-error";
 
-    /// <summary>The header with the last exception's message, truncated to 1,000 characters.</summary>
+    /// <summary>The header with the last exception's message or the reason of a reject, truncated to 1,000 characters.</summary>
     public const string MessageHeader = "walrus-dead-message";
 
     /// <summary>The header that restricts a republished entry to one group. Hosted consumers of other groups skip the entry.</summary>
     public const string OnlyGroupHeader = "walrus-only-group";
 
+    /// <summary>The group that stores which letters have been republished.</summary>
+    internal const string ReturningGroup = "return";
+
     private const string Start = "walrus-dead-";
-    private const string ReturningGroup = "return";
     private const int MessageCharsMax = 1_000;
 
     /// <summary>
@@ -48,13 +50,24 @@ public static class DeadLetter
     public static async Task<int> ReturnAsync(WalrusClient client, string deadLetterTopic, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        int returned = 0;
+        return (await ReturnAllAsync(client, deadLetterTopic, cancellationToken).ConfigureAwait(false)).Returned;
+    }
+
+    /// <summary>Also counts the skipped entries, which are not letters of a hosted consumer.</summary>
+    internal static async Task<(int Returned, int Skipped)> ReturnAllAsync(
+        WalrusClient client, string deadLetterTopic, CancellationToken cancellationToken)
+    {
+        (int returned, int skipped) = (0, 0);
         await foreach (Delivery letter in client.ReceiveAsync(
             deadLetterTopic, ReturningGroup, new GroupOptions { IsWhole = true }, cancellationToken).ConfigureAwait(false))
         {
-            if (letter.Data.FindHeader(TopicHeader) is { } topic)
+            if (letter.Data.FindHeader(TopicHeader) is not { } topic)
             {
-                _ = await client.PutAsync(topic, Revive(letter.Data), cancellationToken: CancellationToken.None).ConfigureAwait(false);
+                skipped++;
+            }
+            else if (letter.Data.FindHeader(OnlyGroupHeader) is null) // Otherwise it duplicates a letter, for a group of this topic.
+            {
+                await RepublishAsync(client, topic, letter).ConfigureAwait(false);
                 returned++;
             }
 
@@ -62,11 +75,11 @@ public static class DeadLetter
             _ = await letter.AckAsync(CancellationToken.None).ConfigureAwait(false);
         }
 
-        return returned;
+        return (returned, skipped);
     }
 
     /// <summary>Copies the entry and adds the failure headers.</summary>
-    internal static EntryData Of(Delivery delivery, string topic, string group, Exception failure) => new()
+    internal static EntryData Of(Delivery delivery, string error, string message) => new()
     {
         Value = delivery.Data.Value,
         Key = delivery.Data.Key,
@@ -74,15 +87,29 @@ public static class DeadLetter
         Headers =
         [
             .. delivery.Data.Headers.Where(static header => !IsOurs(header.Key)),
-            Header(TopicHeader, topic),
+            Header(TopicHeader, delivery.Topic),
             Header(PartitionHeader, delivery.Partition.ToString(CultureInfo.InvariantCulture)),
             Header(OffsetHeader, delivery.Offset.ToString(CultureInfo.InvariantCulture)),
-            Header(GroupHeader, group),
+            Header(GroupHeader, delivery.Group),
             Header(TriesHeader, delivery.Count.ToString(CultureInfo.InvariantCulture)),
-            Header(ErrorHeader, failure.GetType().FullName!),
-            Header(MessageHeader, failure.Message.Length > MessageCharsMax ? failure.Message[..MessageCharsMax] : failure.Message),
+            Header(ErrorHeader, error),
+            Header(MessageHeader, message.Length > MessageCharsMax ? message[..MessageCharsMax] : message),
         ],
     };
+
+    private static async Task RepublishAsync(WalrusClient client, string topic, Delivery letter)
+    {
+        try
+        {
+            _ = await client.PutAsync(topic, Revive(letter.Data)).ConfigureAwait(false);
+        }
+        catch (ServerErrorException)
+        {
+            // The next call would not see a locked letter.
+            _ = await letter.ReleaseAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
 
     private static EntryData Revive(EntryData letter) => new()
     {

@@ -19,12 +19,37 @@ internal sealed partial class HostedConsumer<THandler>(
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
+    private readonly FailedDeliveries _failed = new(client, options, time, log);
+    private readonly ConsumerHealth _health = new(topic, group);
+
+    /// <inheritdoc/>
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        client.Health.Consumers[_health] = true;
+        return base.StartAsync(cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override Task StopAsync(CancellationToken cancellationToken)
+    {
+        client.Health.Consumers.TryRemove(_health, out _);
+        return base.StopAsync(cancellationToken);
+    }
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // Fetch one entry at a time, because the visibility timeout of a buffered entry would not be renewed.
-        GroupOptions receiving =
-            new() { Follow = true, BatchEntries = 1, IsWhole = true, Visibility = options.Visibility, RetryFor = TimeSpan.MaxValue };
+        GroupOptions receiving = new()
+        {
+            Follow = true,
+            BatchEntries = 1,
+            IsWhole = true,
+            KeepsExhausted = true,
+            Visibility = options.Visibility,
+            RetryFor = TimeSpan.MaxValue,
+            Polled = _health.Report,
+        };
         ParallelOptions parallel = new() { MaxDegreeOfParallelism = options.Concurrency, CancellationToken = stoppingToken };
         PollDelay pause = new(time, PauseMin, PauseMax);
         while (!stoppingToken.IsCancellationRequested)
@@ -42,6 +67,7 @@ internal sealed partial class HostedConsumer<THandler>(
             }
             catch (WalrusException failure)
             {
+                _health.Report(failure);
                 LogInterrupted(topic, group, failure.Message);
                 await pause.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -58,7 +84,26 @@ internal sealed partial class HostedConsumer<THandler>(
 
         using CancellationTokenSource done = new();
         Task keeping = KeepAsync(delivery, done.Token);
-        Func<Task> end = () => delivery.AckAsync(CancellationToken.None);
+        HandlerResult result = await DecideAsync(delivery, cancellationToken).ConfigureAwait(false);
+        Func<Task> end = result.Outcome == DeliveryOutcome.Accept
+            ? () => delivery.AckAsync(CancellationToken.None)
+            : await _failed.PrepareAsync(delivery, result, cancellationToken).ConfigureAwait(false);
+        await done.CancelAsync().ConfigureAwait(false);
+        await keeping.ConfigureAwait(false);
+        await SayAsync(end).ConfigureAwait(false);
+    }
+
+    /// <summary>Runs the handler. Its own acknowledgement, release or reject takes precedence over how it returns.</summary>
+    private async Task<HandlerResult> DecideAsync(Delivery delivery, CancellationToken cancellationToken)
+    {
+        bool isExhausted = false;
+        await SayAsync(async () => isExhausted = await _failed.IsExhaustedAsync(delivery).ConfigureAwait(false)).ConfigureAwait(false);
+        if (isExhausted)
+        {
+            return new HandlerResult(DeliveryOutcome.Release);
+        }
+
+        HandlerDecision decision = new();
         try
         {
             await ClientTelemetry.ProcessAsync(
@@ -66,21 +111,20 @@ internal sealed partial class HostedConsumer<THandler>(
                 group,
                 delivery.Data.FindHeader,
                 time,
-                () => RunAsync(delivery, cancellationToken)).ConfigureAwait(false);
+                () => RunAsync(delivery.Deferring(decision), cancellationToken)).ConfigureAwait(false);
+            decision.TryMake(DeliveryOutcome.Accept);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            end = () => delivery.ReleaseAsync(CancellationToken.None);
+            decision.TryMake(DeliveryOutcome.Release);
         }
         catch (Exception failure)
         {
             LogFailed(topic, group, delivery.Partition, delivery.Offset, delivery.Count, failure);
-            end = () => RetryOrDeadLetterAsync(delivery, failure);
+            decision.TryMake(DeliveryOutcome.Fail, failure.Message, failure.GetType().FullName);
         }
 
-        await done.CancelAsync().ConfigureAwait(false);
-        await keeping.ConfigureAwait(false);
-        await SayAsync(end).ConfigureAwait(false);
+        return decision.Made!;
     }
 
     private async Task RunAsync(Delivery delivery, CancellationToken cancellationToken)
@@ -90,31 +134,6 @@ internal sealed partial class HostedConsumer<THandler>(
         {
             await scope.ServiceProvider.GetRequiredService<THandler>().HandleAsync(delivery, cancellationToken).ConfigureAwait(false);
         }
-    }
-
-    /// <summary>Schedules a retry by setting the visibility timeout, or dead-letters the entry after its last attempt.</summary>
-    private async Task RetryOrDeadLetterAsync(Delivery delivery, Exception failure)
-    {
-        if (delivery.Count < options.TriesMax)
-        {
-            _ = await delivery.ExtendAsync(options.RetryAfter).ConfigureAwait(false);
-            return;
-        }
-
-        string dead = options.DeadLetterTopic ?? $"{topic}.{group}.dead";
-        _ = await client.FindOrRegisterAsync(dead, CancellationToken.None).ConfigureAwait(false);
-        try
-        {
-            _ = await client.PutAsync(dead, DeadLetter.Of(delivery, topic, group, failure)).ConfigureAwait(false);
-        }
-        catch (BrokerTooOldException)
-        {
-            // This broker supports only text values, so store the value without the failure headers. The failure is still logged.
-            await client.PutAsync(dead, delivery.Payload).ConfigureAwait(false);
-        }
-
-        _ = await delivery.AckAsync().ConfigureAwait(false);
-        LogDead(topic, group, delivery.Partition, delivery.Offset, dead);
     }
 
     /// <summary>Renews the visibility timeout while the handler runs.</summary>
@@ -158,11 +177,4 @@ internal sealed partial class HostedConsumer<THandler>(
         LogLevel.Warning,
         "The message handler for topic {Topic}, group {Group} failed at partition {Partition}, offset {Offset}, attempt {Count}")]
     private partial void LogFailed(string topic, string group, int partition, long offset, int count, Exception failure);
-
-    [LoggerMessage(
-        22,
-        LogLevel.Error,
-        "The message at partition {Partition}, offset {Offset} of topic {Topic} failed too often in group {Group} and was moved to the "
-            + "dead-letter topic {DeadLetters}")]
-    private partial void LogDead(string topic, string group, int partition, long offset, string deadLetters);
 }

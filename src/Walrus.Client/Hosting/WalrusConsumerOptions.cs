@@ -3,6 +3,8 @@ namespace Walrus.Client;
 /// <summary>Options for a hosted consumer.</summary>
 public sealed class WalrusConsumerOptions
 {
+    private int? _triesMax;
+
     /// <summary>
     /// The number of entries processed concurrently. Default: 1, which preserves partition order in a single application instance, except
     /// for redeliveries.
@@ -15,15 +17,24 @@ public sealed class WalrusConsumerOptions
     public TimeSpan Visibility { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The number of attempts before an entry is dead-lettered. The count restarts when the group's coordinator changes. Default: 5.
+    /// The number of attempts before an entry is dead-lettered, up to the group's delivery limit. Default: that limit, or 5 without one.
     /// </summary>
-    public int TriesMax { get; set; } = 5;
+    public int TriesMax
+    {
+        get => TriesWith(deliveryLimit: null);
+        set => _triesMax = value;
+    }
 
-    /// <summary>The delay before a failed entry is redelivered. Default: 5 seconds.</summary>
+    /// <summary>The delay before a failed entry is redelivered, unless the group has a backoff. Default: 5 seconds.</summary>
     public TimeSpan RetryAfter { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The dead-letter topic, created on first use. Default: <c>TOPIC.GROUP.dead</c>.</summary>
+    /// <summary>
+    /// The dead-letter topic of a group without <c>errors.deadletterqueue.topic.name</c>, created on first use. Default:
+    /// <c>TOPIC.GROUP.dead</c>.
+    /// </summary>
     public string? DeadLetterTopic { get; set; }
+
+    internal int TriesWith(int? deliveryLimit) => _triesMax ?? deliveryLimit ?? 5;
 
     internal void Check()
     {

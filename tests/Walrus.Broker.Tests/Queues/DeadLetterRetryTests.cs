@@ -1,3 +1,4 @@
+using System.Text;
 using Confluent.Kafka;
 using Walrus.Broker.Tests.Tiering;
 using Walrus.Client;
@@ -119,6 +120,76 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
 
         (await ValuesAsync()).ShouldBe(["tiered", "copied", "copied", "tiered"]);
     }
+
+    [Theory]
+    [InlineData("job", true, "web")]
+    [InlineData(null, true, "web")]
+    [InlineData("job", false, null)]
+    public async Task Retry_OfKafkasLetter_RepublishesItOnce(string? copy, bool hasOriginal, string? header)
+    {
+        await Client.PutAsync(Topic, new EntryData(hasOriginal ? "job" : "another") { Headers = [new("source", "web"u8.ToArray())] });
+        await Client.PutAsync(Dead, KafkaLetter(copy));
+
+        (await Client.RetryDeadLettersAsync(Topic, Group)).ShouldBe(new(Republished: 1, Missing: 0));
+        (await Client.RetryDeadLettersAsync(Topic, Group)).ShouldBe(new(Republished: 0, Missing: 0));
+
+        EntryData record = (await Client.ReadAllAsync(Topic))[1];
+        (record.Text, record.FindHeader("source"), record.FindHeader("__dlq.errors.topic")).ShouldBe(("job", header, null));
+    }
+
+    [Fact]
+    public async Task Retry_OfKafkasLetterBeforeItsRecordIsMirrored_KeepsTheLetter()
+    {
+        await Client.PutAsync(Dead, KafkaLetter(copy: null));
+        (await WalrusCli.FailAsync(Retry)).ShouldMention("has no offset 0 yet");
+        await Client.AddAsync("job");
+
+        (await Client.RetryDeadLettersAsync(Topic, Group)).ShouldBe(new(Republished: 1, Missing: 0));
+    }
+
+    [Fact]
+    public async Task Retry_FromATopicWithKafkasLetters_Fails()
+    {
+        await Client.CreateTopicAsync("mirrored");
+        await Client.PutAsync("mirrored", KafkaLetter("job"));
+
+        (await WalrusCli.FailAsync([.. Retry, "--from", "mirrored"])).ShouldMention("were skipped", "omit --from");
+    }
+
+    [Theory]
+    [InlineData("true")]
+    [InlineData("false")]
+    public async Task Retry_OfAQueueThatReadsDeadLetters_KeepsTheirHeaders(string copies)
+    {
+        await RejectAsync("a");
+        await Client.CreateTopicAsync("deader");
+        await Client.ConfigureAsync("deader", new SettingsPatch().WithConfig(Accepts, "true"));
+        await Client.ConfigureGroupAsync("fixers", new Dictionary<string, string?>
+        {
+            ["errors.deadletterqueue.topic.name"] = "deader",
+            ["errors.deadletterqueue.copy.record.enable"] = copies,
+        });
+        await (await Client.ReceiveBatchAsync(Dead, "fixers", 1)).ShouldHaveSingleItem().RejectAsync();
+        await Wait.UntilAsync(async () => (await Client.GroupAsync(Dead, "fixers")).Partitions[0].Lag == 0);
+
+        (await Client.RetryDeadLettersAsync(Dead, "fixers")).Republished.ShouldBe(1);
+
+        List<EntryData> letters = await Client.ReadAllAsync(Dead);
+        HeadersOf(letters[1]).ShouldBe([.. HeadersOf(letters[0]), "walrus-only-group=fixers"]);
+        (await Client.RetryDeadLettersAsync(Topic, Group)).Republished.ShouldBe(1);
+
+        static IEnumerable<string> HeadersOf(EntryData letter) =>
+            letter.Headers.Select(static header => $"{header.Key}={Encoding.UTF8.GetString(header.Value!.Value.Span)}");
+    }
+
+    private static EntryData KafkaLetter(string? copy) => new()
+    {
+        Value = copy is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(copy),
+        Headers = [Header("topic", Topic), Header("partition", "0"), Header("offset", "0"), Header("group", Group)],
+    };
+
+    private static KeyValuePair<string, ReadOnlyMemory<byte>?> Header(string name, string value) =>
+        new($"__dlq.errors.{name}", Encoding.UTF8.GetBytes(value));
 
     private async Task PutAsync(string value) =>
         await Client.PutAsync(Topic, new EntryData(value) { Key = "k"u8.ToArray(), Time = DateTimeOffset.UnixEpoch.AddYears(50) });

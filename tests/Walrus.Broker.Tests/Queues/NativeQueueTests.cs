@@ -47,6 +47,27 @@ public sealed class NativeQueueTests
         (await WalrusCli.FailAsync("groups", "retry", Topic, Group, "--from", Dead, "--addr", broker.Address)).ShouldContain("omit --from");
     }
 
+    [Fact]
+    public async Task RejectReason_AfterARestart_IsInTheLetterAndTruncated()
+    {
+        using TempDirectory data = new();
+        await using (WalrusBroker first = await WalrusBroker.StartAsync(new() { Topics = Topics, DataDirectory = data.Path }))
+        {
+            await using WalrusClient before = Connect(first.Address);
+            await before.SetAsync(DeadLetters);
+            await before.ConfigureAsync(Dead, new SettingsPatch().WithConfig(Accepts, "false"));
+            await before.AddAsync("a");
+            (await (await before.NextAsync())[0].RejectAsync($"100% of\n{new string('€', 1_000)}", default)).ShouldBeTrue();
+        }
+
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { DataDirectory = data.Path });
+        await using WalrusClient client = Connect(broker.Address);
+        await client.ConfigureAsync(Dead, new SettingsPatch().WithConfig(Accepts, "true"));
+        await client.UntilAsync(at => at.Lag == 0);
+
+        (await client.ReadAllAsync(Dead))[0].FindHeader("__dlq.errors.message").ShouldBe($"100% of\n{new string('€', 168)}");
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,0 +1,34 @@
+using System.Collections.Concurrent;
+
+namespace Walrus.Client;
+
+/// <summary>What a health check knows about a client and its hosted consumers. Thread-safe.</summary>
+internal sealed class ClientHealth
+{
+    /// <summary>The running hosted consumers.</summary>
+    public ConcurrentDictionary<ConsumerHealth, bool> Consumers { get; } = [];
+
+    /// <summary>True once METRICS was denied. It is not sent again, because the broker audits every denial.</summary>
+    public bool IsMetricsDenied { get; set; }
+}
+
+/// <summary>The outcome of a hosted consumer's latest poll. Thread-safe.</summary>
+internal sealed class ConsumerHealth(string topic, string group)
+{
+    private readonly TaskCompletionSource _polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile WalrusException? _failure;
+
+    /// <summary>Completes when the first poll has succeeded or failed.</summary>
+    public Task Polled => _polled.Task;
+
+    /// <summary>Why the consumer receives nothing, or null.</summary>
+    public string? Problem => (Polled.IsCompleted ? _failure?.Message : "its first request has no response yet") is { } reason
+        ? $"The consumer of topic {topic} in group {group} cannot receive: {reason}"
+        : null;
+
+    public void Report(WalrusException? failure)
+    {
+        _failure = failure;
+        _polled.TrySetResult();
+    }
+}

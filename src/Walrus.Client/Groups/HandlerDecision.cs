@@ -1,0 +1,25 @@
+namespace Walrus.Client;
+
+internal enum DeliveryOutcome
+{
+    Accept,
+    Release,
+    Reject,
+
+    /// <summary>The handler has thrown an exception.</summary>
+    Fail,
+}
+
+/// <summary>How a handler ended a delivery. <paramref name="Error"/> is the type of its exception.</summary>
+internal sealed record HandlerResult(DeliveryOutcome Outcome, string? Message = null, string? Error = null);
+
+/// <summary>Holds the first result of one delivery. Later results are ignored. Thread-safe.</summary>
+internal sealed class HandlerDecision
+{
+    private HandlerResult? _made;
+
+    public HandlerResult? Made => Volatile.Read(ref _made);
+
+    public bool TryMake(DeliveryOutcome outcome, string? message = null, string? error = null) =>
+        Interlocked.CompareExchange(ref _made, new HandlerResult(outcome, message, error), null) is null;
+}
