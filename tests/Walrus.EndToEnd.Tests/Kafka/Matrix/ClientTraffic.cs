@@ -71,6 +71,9 @@ internal sealed class ClientTraffic(MatrixClient client, ClientDriver driver, st
         IEnumerable<int> partitions = Enumerable.Range(0, Partitions);
         bool isMoving = _faults.Count == 0
             && await ExpectAsync(step, "all sends have results", () => Task.FromResult(partitions.All(each => InFlight(each) == 0)));
+
+        // A client that has stalled can still get results, which the log below would not have yet.
+        SendResult[] settled = [.. driver.Results];
         ClientRecord[][] stored =
             await Task.Factory.StartNew(ReadLog, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         if (isMoving)
@@ -81,7 +84,7 @@ internal sealed class ClientTraffic(MatrixClient client, ClientDriver driver, st
 
         foreach (int partition in partitions)
         {
-            SendResult[] results = [.. driver.Results.Where(result => result.Partition == partition)];
+            SendResult[] results = [.. settled.Where(result => result.Partition == partition)];
             foreach (TrafficFinding finding in TrafficAudit.Check(stored[partition], results, [.. Delivered(partition)]))
             {
                 bool isAllowed = finding.Anomaly is { } anomaly && allowed.HasFlag(anomaly);

@@ -61,9 +61,17 @@ internal sealed class ConfluentDriver : ClientDriver
             start(consumer);
             while (!_stop.IsCancellationRequested)
             {
-                if (consumer.Consume(TimeSpan.FromMilliseconds(200)) is { } read)
+                try
                 {
-                    DeliveredBy(id).Enqueue(ClientRecord.Of(read.TopicPartitionOffset, read.Message));
+                    if (consumer.Consume(TimeSpan.FromMilliseconds(200)) is { } read)
+                    {
+                        DeliveredBy(id).Enqueue(ClientRecord.Of(read.TopicPartitionOffset, read.Message));
+                    }
+                }
+                catch (ConsumeException error)
+                {
+                    // Kafka too can fail an OffsetFetch when its coordinator moves. A consumer that stops shows in its records.
+                    _log.Enqueue($"{id}: {error.Message}");
                 }
             }
         }

@@ -21,7 +21,8 @@ internal sealed class TrafficRun
     public static async Task<IReadOnlyList<ClientTraffic>> RunAsync(IMatrixCluster cluster)
     {
         using TempDirectory folder = new();
-        TrafficRun run = new(cluster);
+        await using IMatrixCluster owned = cluster;
+        TrafficRun run = new(owned);
         try
         {
             await cluster.StartAsync();
@@ -41,7 +42,6 @@ internal sealed class TrafficRun
         finally
         {
             await Task.WhenAll(run._clients.Select(static client => client.Driver.DisposeAsync().AsTask()));
-            await cluster.DisposeAsync();
         }
     }
 

@@ -27,7 +27,7 @@ echo "version $(kcat -V | sed -nE 's/^Version ([0-9.]+).*(librdkafka [0-9.]+).*/
 producers=()
 while read -r command first second third fourth; do
     case $command in
-        read) consume "$first" -C -b "$second" -t "$third" -p 0 -o "$fourth" </dev/null & ;;
+        read) consume "$first" -C -e -b "$second" -t "$third" -p 0 -o "$fourth" </dev/null & ;;
         follow) consume "$first" -b "$second" -X auto.offset.reset=earliest -X session.timeout.ms=10000 -G "$first" "$third" </dev/null & ;;
         open) servers=$first topic=$second ;;
         send)
