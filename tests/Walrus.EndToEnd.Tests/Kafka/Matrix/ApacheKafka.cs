@@ -104,6 +104,9 @@ internal sealed class ApacheKafka(int nodes) : IMatrixCluster
         transaction.state.log.replication.factor={nodes}
         transaction.state.log.num.partitions={InternalPartitions}
         transaction.state.log.min.isr=1
+        share.coordinator.state.topic.replication.factor={nodes}
+        share.coordinator.state.topic.num.partitions={InternalPartitions}
+        share.coordinator.state.topic.min.isr=1
         initial.broker.registration.timeout.ms={Wait.LongTimeout.TotalMilliseconds}
         group.initial.rebalance.delay.ms=0
         log.cleaner.backoff.ms=500

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Walrus.EndToEnd.Tests.Kafka.Traffic;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
@@ -38,7 +39,17 @@ internal static class DriverPrograms
     public static Task<ClientDriver> StartJavaAsync(string client, string folder) =>
         StartAsync("java", [.. ApacheKafka.JavaOptions, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", Source("Driver.java"), client]);
 
-    public static async Task<ClientDriver> StartGoAsync(string client, string folder)
+    /// <summary>Starts the share consumer of the librdkafka that Confluent.Kafka brings.</summary>
+    public static ProcessDriver StartLibrdkafka() => new(
+        Runtime("python"),
+        Source("librdkafka.py"),
+        Path.Combine(AppContext.BaseDirectory, "runtimes", RuntimeInformation.RuntimeIdentifier, "native", "librdkafka.so"));
+
+    public static async Task<ClientDriver> StartGoAsync(string client, string folder) =>
+        new ProcessDriver(await BuildGoAsync(folder), client);
+
+    /// <summary>Returns the path of the Go driver.</summary>
+    public static async Task<string> BuildGoAsync(string folder)
     {
         string driver = Path.Combine(folder, "driver");
         if (!File.Exists(driver))
@@ -55,7 +66,7 @@ internal static class DriverPrograms
             (await build.WaitForExitAsync(Wait.LongTimeout)).ShouldBe(0, build.Errors.Text);
         }
 
-        return new ProcessDriver(driver, client);
+        return driver;
     }
 
     private static Task<ClientDriver> StartAsync(string program, params string[] arguments) =>

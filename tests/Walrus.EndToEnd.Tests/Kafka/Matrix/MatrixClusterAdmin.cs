@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using Confluent.Kafka.Admin;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 
@@ -21,6 +22,16 @@ internal static class MatrixClusterAdmin
                 Configs = configs.ToDictionary(StringComparer.Ordinal),
             },
         ]);
+    }
+
+    public static async Task ConfigureGroupAsync(this IMatrixCluster cluster, string group, params (string Name, string Value)[] configs)
+    {
+        using IAdminClient admin = Connect(cluster);
+        await admin.IncrementalAlterConfigsAsync(new()
+        {
+            [new() { Type = ResourceType.Group, Name = group }] =
+                [.. configs.Select(static config => new ConfigEntry { Name = config.Name, Value = config.Value })],
+        });
     }
 
     /// <summary>Returns the first metadata of all topics that meets a condition.</summary>

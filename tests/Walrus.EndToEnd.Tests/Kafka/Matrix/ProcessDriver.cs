@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using Walrus.EndToEnd.Tests.Kafka.Traffic;
@@ -23,6 +24,11 @@ internal sealed class ProcessDriver : ClientDriver
     }
 
     public override string Log => _log.Text;
+
+    /// <summary>The deliveries that the share consumer has acknowledged so far, in order.</summary>
+    public ConcurrentQueue<JobDelivery> Jobs { get; } = new();
+
+    public void Work(string id, string servers, string topic) => Command($"work {id} {servers} {topic}");
 
     public override void Read(string id, string servers, string topic, long offset) => Command($"read {id} {servers} {topic} {offset}");
 
@@ -73,9 +79,15 @@ internal sealed class ProcessDriver : ClientDriver
                 case ["failed", var partition, var number, .. var message]:
                     Results.Enqueue(new(Parse<int>(partition), Parse<int>(number), Offset: -1, string.Join(' ', message)));
                     break;
+                case ["job", var job, var count, var result]:
+                    Jobs.Enqueue(new(job, Parse<int>(count), IsConfirmed: result == "confirmed"));
+                    break;
                 default:
                     throw new InvalidDataException($"The driver printed an unknown event: {line}");
             }
         }
     }
 }
+
+/// <summary>The delivery number <paramref name="Count"/> of a job, and whether the broker confirmed its acknowledgement.</summary>
+internal sealed record JobDelivery(string Job, int Count, bool IsConfirmed);

@@ -47,6 +47,8 @@ func main() {
 			go library.read(fields[1], strings.Split(fields[2], ","), fields[3], must(strconv.ParseInt(fields[4], 10, 64)))
 		case "follow":
 			go library.follow(fields[1], strings.Split(fields[2], ","), fields[3])
+		case "work":
+			go franzWork(fields[1], strings.Split(fields[2], ","), fields[3])
 		case "open":
 			send = library.open(strings.Split(fields[1], ","), fields[2])
 		case "send":
