@@ -64,7 +64,9 @@ public sealed partial class TransactionTable
                 return TransactionResult.NeedsProducerId;
             }
 
-            state = new TransactionState(id, next, timeout) { Previous = claimed, Number = state?.Number ?? 0 };
+            // A claim to an unknown ID cannot identify a retry: every @platformatic/kafka producer claims producer 0.
+            ProducerIdentity previous = state is null ? ProducerIdentity.None : claimed;
+            state = new TransactionState(id, next, timeout) { Previous = previous, Number = state?.Number ?? 0 };
             Store(state, call.Now, call.Effects);
         }
 

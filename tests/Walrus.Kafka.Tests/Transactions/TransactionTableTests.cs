@@ -91,6 +91,16 @@ public sealed class TransactionTableTests
         _table.Initialize(Id, Timeout, bumped, Call()).Error.ShouldBe(KafkaError.ProducerFenced);
     }
 
+    [Fact]
+    public void Initialize_TwoProducersWithTheSameClaimToAnUnknownId_FencesTheSecond()
+    {
+        ProducerIdentity claim = new(Id: 0, Epoch: 0);
+
+        _table.Initialize(Id, Timeout, claim, Call()).Error.ShouldBe(KafkaError.None);
+
+        _table.Initialize(Id, Timeout, claim, Call()).Error.ShouldBe(KafkaError.ProducerFenced);
+    }
+
     [Theory]
     [InlineData(3_600_000, KafkaError.None)]
     [InlineData(3_600_001, KafkaError.InvalidTransactionTimeout)]
