@@ -14,7 +14,7 @@ public sealed class UnstableOffsetsTests
     public async Task Response_ForLibrdkafka_RequestsTheStoredOffsetOfUnstablePartitionsOnly(short version, bool isRelayed)
     {
         CommittedPosition[] positions = [CoordinatorErrors.Unstable(0), new(1, 42, 3, "note"), new(2, -1, -1, "")];
-        IKafkaResponse response = new OffsetFetchResponse([new("billing", KafkaError.None, [new("orders", positions)])]);
+        OffsetFetchResponse response = new([new("billing", KafkaError.None, [new("orders", positions)])]);
         ArrayBufferWriter<byte> bytes = new();
         response.Write(new KafkaWriter(bytes, version, isFlexible: true));
         KafkaReply reply = new(isRelayed ? new RelayedResponse(bytes.WrittenSpan.ToArray()) : response);

@@ -149,6 +149,8 @@ public sealed class RetryTests
         (byte[] Bytes, Func<byte[], byte[]?> Recode)[] cases =
         [
             (GroupRequestCodec.Encode(request), bytes => GroupRequestCodec.Decode(bytes) is { } one ? GroupRequestCodec.Encode(one) : null),
+            (GroupRequestCodec.Encode(request with { KeepsExhausted = true, Reason = "größer" }),
+                bytes => GroupRequestCodec.Decode(bytes) is { } one ? GroupRequestCodec.Encode(one) : null),
             (Whole(GroupRpcResponse.Done with { Deliveries = [new(new(default, default, Stamp), 2, entry)] }),
                 bytes => GroupResponseCodec.Decode(bytes) is { } one ? Whole(one) : null),
             (Encode(QueueTable.Empty.With("g", settings with { ShareTopics = [Key.Topic] })), RecodeQueues),
