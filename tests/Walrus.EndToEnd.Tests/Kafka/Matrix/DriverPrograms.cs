@@ -39,11 +39,11 @@ internal static class DriverPrograms
     public static Task<ClientDriver> StartJavaAsync(string client, string folder) =>
         StartAsync("java", [.. ApacheKafka.JavaOptions, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", Source("Driver.java"), client]);
 
-    /// <summary>Starts the share consumer of the librdkafka that Confluent.Kafka brings.</summary>
+    /// <summary>Starts the share consumer of the librdkafka that Confluent.Kafka brings, in the build that needs no libsasl2.</summary>
     public static ProcessDriver StartLibrdkafka() => new(
         Runtime("python"),
         Source("librdkafka.py"),
-        Path.Combine(AppContext.BaseDirectory, "runtimes", RuntimeInformation.RuntimeIdentifier, "native", "librdkafka.so"));
+        Path.Combine(AppContext.BaseDirectory, "runtimes", RuntimeInformation.RuntimeIdentifier, "native", "centos8-librdkafka.so"));
 
     public static async Task<ClientDriver> StartGoAsync(string client, string folder) =>
         new ProcessDriver(await BuildGoAsync(folder), client);
