@@ -35,7 +35,8 @@ public sealed class StableLeaderTests
             cluster.CallAsync((leaders["forwarded"] % 3) + 1, "Produce", 9, $"'acks':-1,{Partition(Idempotent, "forwarded")}"));
         responses.ShouldAllBe(response => response.Error() == KafkaError.None);
 
-        await Task.WhenAll(topics.SelectMany(topic => Enumerable.Range(0, SegmentRecords).Select(_ => client.PutAsync(topic, "x").AsTask())));
+        await Task.WhenAll(
+            topics.SelectMany(topic => Enumerable.Range(0, SegmentRecords).Select(_ => client.PutAsync(topic, "x").AsTask())));
 
         foreach (string topic in topics)
         {

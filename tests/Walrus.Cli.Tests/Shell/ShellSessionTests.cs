@@ -50,8 +50,8 @@ public sealed class ShellSessionTests
         result.Out.ShouldBe(string.Concat(Enumerable.Repeat("OK\n", 7)));
         requests.ShouldBe(
         [
-            "DESCRIBE logs", """CONFIGURE logs {"acks":"none"}""", "DEFAULTS", """DEFAULTS {"acks":"leader"}""", "DELETE logs",
-            "CLUSTER", "DRAIN 3", "CLUSTER", "UNDRAIN 3", "CLUSTER", "REMOVE 3", "CLUSTER", "REMOVE 3 force", "CLUSTER",
+            "DESCRIBE logs", """CONFIGURE logs {"acks":"none"}""", "DEFAULTS", """DEFAULTS {"acks":"leader"}""", "DESCRIBE logs",
+            "DELETE logs", "CLUSTER", "DRAIN 3", "CLUSTER", "UNDRAIN 3", "CLUSTER", "REMOVE 3", "CLUSTER", "REMOVE 3 force", "CLUSTER",
         ]);
     }
 
