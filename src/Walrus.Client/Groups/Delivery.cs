@@ -64,7 +64,10 @@ public sealed class Delivery
         (Decision is null || Decision.TryMake(DeliveryOutcome.Accept) || Decision.Made?.Outcome == DeliveryOutcome.Accept)
         && (await _client.AckAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
-    /// <summary>Releases the entry for redelivery after the group's backoff. Returns false if this consumer no longer holds it.</summary>
+    /// <summary>
+    /// Releases the entry for redelivery after the group's backoff. Returns false if this consumer no longer holds it. A hosted consumer
+    /// counts this as a failed attempt when its handler returns.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
     /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default) => Decision?.TryMake(DeliveryOutcome.Release)

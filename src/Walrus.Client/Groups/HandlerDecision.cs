@@ -8,6 +8,9 @@ internal enum DeliveryOutcome
 
     /// <summary>The handler has thrown an exception.</summary>
     Fail,
+
+    /// <summary>The application is stopping.</summary>
+    Cancel,
 }
 
 /// <summary>How a handler ended a delivery. <paramref name="Error"/> is the type of its exception.</summary>

@@ -50,10 +50,10 @@ internal sealed partial class FailedDeliveries(WalrusClient client, WalrusConsum
     {
         bool isLast = result.Outcome == DeliveryOutcome.Reject
             || delivery.Count >= policy.DeliveryLimit
-            || (result.Outcome == DeliveryOutcome.Fail && delivery.Count >= options.TriesWith(policy.DeliveryLimit));
+            || (result.Outcome != DeliveryOutcome.Cancel && delivery.Count >= options.TriesWith(policy.DeliveryLimit));
         if (!isLast)
         {
-            return result.Outcome == DeliveryOutcome.Release || policy.HasBackoff
+            return result.Outcome == DeliveryOutcome.Cancel || policy.HasBackoff
                 ? () => delivery.ReleaseAsync()
                 : () => delivery.ExtendAsync(options.RetryAfter);
         }

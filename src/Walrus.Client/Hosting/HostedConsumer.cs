@@ -116,7 +116,7 @@ internal sealed partial class HostedConsumer<THandler>(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            decision.TryMake(DeliveryOutcome.Release);
+            decision.TryMake(DeliveryOutcome.Cancel);
         }
         catch (Exception failure)
         {
