@@ -40,7 +40,7 @@ public sealed partial class WalrusClient
             DeadLetterRetryDocument step = ParseDocument(
                 await AdminAsync(new RetryDeadLettersRequest(topic, group, total.Until), cancellationToken).ConfigureAwait(false),
                 ProtocolJson.Default.DeadLetterRetryDocument);
-            total = new(total.Republished + step.Republished, total.Missing + step.Missing, step.Until);
+            total = step with { Republished = total.Republished + step.Republished, Missing = total.Missing + step.Missing };
         }
         while (total.Until is not null);
         return total;

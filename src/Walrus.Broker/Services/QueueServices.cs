@@ -14,7 +14,7 @@ internal sealed class QueueServices
         Configs = new QueueConfigService(view, log.Lookup, log.Metadata);
         Shares = new ShareGroupService(view, Groups, Configs, offsets, new(view, new(view, data.KafkaRelay, time)), time);
         Admin = new GroupAdminService(log.Lookup, Groups, data.Ends, data.Committed) { Configs = Configs, Shares = Shares };
-        Retries = new DeadLetterRetryService(Configs, offsets, data.Cursors, Groups, NewMover, time);
+        Retries = new DeadLetterRetryService(view, Configs, offsets, data.Cursors, Groups, NewMover, time);
         DeadLetterWriter writer = new(view, log.Lookup, NewMover, data.DeadLetters, time, logging.CreateLogger<DeadLetterWriter>());
         data.ServeQueues(() => log.Lookup.TryCatchUpAsync().AsTask(), writer.WriteAsync);
 

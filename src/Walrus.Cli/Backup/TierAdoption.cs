@@ -91,6 +91,11 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
             note("without --verify, only the objects' trailers were checked: a read of a corrupt record will fail");
         }
 
+        foreach (var warning in adopted.Warnings ?? [])
+        {
+            note($"warning: {warning}");
+        }
+
         string[] empty = [.. adopted.Topics.Where(static topic => topic.Entries == 0).Select(static topic => topic.Saved.Name)];
         if (empty.Length > 0)
         {

@@ -301,9 +301,8 @@ internal static class GroupsCommand
         var retry = new Command(
             "retry",
             "Republish a group's dead letters to the topic. Other groups' hosted consumers skip them") { topic, group, letters };
-        runner.BindConnected(retry, (session, result, cancellationToken) => result.GetValue(letters) is { } from
-            ? RetryCommand.RunFromAsync(session, from, cancellationToken)
-            : RetryCommand.RunAsync(session, result.GetRequiredValue(topic), result.GetRequiredValue(group), cancellationToken));
+        runner.BindConnected(retry, (session, result, cancellationToken) => RetryCommand.RunAsync(
+            session, result.GetRequiredValue(topic), result.GetRequiredValue(group), result.GetValue(letters), cancellationToken));
         return retry;
     }
 

@@ -11,8 +11,12 @@ internal static class RetryCommand
 {
     private const string TopicConfig = "errors.deadletterqueue.topic.name";
 
+    /// <summary><paramref name="from"/> is a hosted consumer's dead-letter topic, or null.</summary>
+    public static Task<ExitCode> RunAsync(CommandSession session, string topic, string group, string? from, CancellationToken token) =>
+        from is null ? RunAllAsync(session, topic, group, token) : RunFromAsync(session, (topic, group), from, token);
+
     /// <summary>Republishes the letters in the group's dead-letter topic, and those that hosted consumers wrote without one.</summary>
-    public static async Task<ExitCode> RunAsync(CommandSession session, string topic, string group, CancellationToken token)
+    private static async Task<ExitCode> RunAllAsync(CommandSession session, string topic, string group, CancellationToken token)
     {
         var hosted = $"{topic}.{group}.dead";
         DeadLetterRetryDocument retried;
@@ -34,7 +38,7 @@ internal static class RetryCommand
             }
 
             session.Warn($"only '{hosted}' is retried, because the group's own dead-letter topic is unknown: {denied.Message}");
-            return await RunFromAsync(session, hosted, token);
+            return await RunFromAsync(session, (topic, group), hosted, token);
         }
 
         var (republished, missing, _) = retried;
@@ -47,9 +51,11 @@ internal static class RetryCommand
                     + "only with errors.deadletterqueue.copy.record.enable=true, and only if its record still existed when it failed");
         }
 
-        if (await FindAsync(session, hosted, token) is { } earlier && !await IsConfiguredAsync(session, group, hosted, earlier, token))
+        // An older broker does not report the hosted topic.
+        if (retried.HostedTopic is not null
+            || (await FindAsync(session, hosted, token) is { } earlier && !await IsConfiguredAsync(session, group, hosted, earlier, token)))
         {
-            await ReturnAsync(session, hosted, token);
+            await ReturnAsync(session, (topic, group), hosted, token);
         }
 
         session.Results.Done(topic);
@@ -57,7 +63,8 @@ internal static class RetryCommand
     }
 
     /// <summary>Republishes a hosted consumer's dead letters. Fails for the broker's, which have other headers.</summary>
-    public static async Task<ExitCode> RunFromAsync(CommandSession session, string letters, CancellationToken token)
+    private static async Task<ExitCode> RunFromAsync(
+        CommandSession session, (string Topic, string Group) queue, string letters, CancellationToken token)
     {
         if (await session.Client.DescribeAsync(letters, token).OrUnknownAsync() is { } topic && AcceptsDeadLetters(topic))
         {
@@ -65,7 +72,7 @@ internal static class RetryCommand
                 ExitCode.Refused, $"the broker writes the dead letters of '{letters}': omit --from, and set the group's {TopicConfig}");
         }
 
-        await ReturnAsync(session, letters, token);
+        await ReturnAsync(session, queue, letters, token);
         session.Results.Done(letters);
         return ExitCode.Done;
     }
@@ -75,7 +82,7 @@ internal static class RetryCommand
         var letters = $"{topic}.{group}.dead";
         try
         {
-            return await RunFromAsync(session, letters, token);
+            return await RunFromAsync(session, (topic, group), letters, token);
         }
         catch (UnknownTopicException unknown) when (unknown.Topic == letters)
         {
@@ -86,9 +93,12 @@ internal static class RetryCommand
         }
     }
 
-    private static async Task ReturnAsync(CommandSession session, string letters, CancellationToken token)
+    /// <summary>A hosted consumer's topic has one retry position, so this republishes the letters of all queues in it.</summary>
+    private static async Task ReturnAsync(
+        CommandSession session, (string Topic, string Group) queue, string letters, CancellationToken token)
     {
-        var (returned, skipped) = await DeadLetter.ReturnAllAsync(session.Client, letters, token);
+        HashSet<(string, string?)> seen = [];
+        var (returned, skipped) = await DeadLetter.ReturnAllAsync(session.Client, letters, CheckAsync, token);
         session.Note($"{Quantity.Count(returned)} {(returned == 1 ? "entry" : "entries")} of '{letters}' republished");
         if (skipped > 0)
         {
@@ -104,6 +114,27 @@ internal static class RetryCommand
             throw new CliException(
                 ExitCode.Refused,
                 $"{Quantity.Count(locked)} letters of '{letters}' are locked by a running or interrupted retry: repeat it in 30 seconds");
+        }
+
+        async Task CheckAsync(string topic, string? group)
+        {
+            if (!seen.Add((topic, group)))
+            {
+                return;
+            }
+
+            if (await session.Client.DescribeAsync(topic, token).OrUnknownAsync() is { Partitions: [{ Compaction: not null }, ..] })
+            {
+                throw new CliException(
+                    ExitCode.Refused,
+                    $"topic '{topic}' is compacted, so republished records would replace newer values of their keys: "
+                        + $"process the letters in '{letters}' with a consumer");
+            }
+
+            if (topic != queue.Topic || group != queue.Group)
+            {
+                session.Warn($"'{letters}' also has letters of group '{group}' of '{topic}', which are republished too");
+            }
         }
     }
 

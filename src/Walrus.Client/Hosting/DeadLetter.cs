@@ -50,12 +50,15 @@ public static class DeadLetter
     public static async Task<int> ReturnAsync(WalrusClient client, string deadLetterTopic, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return (await ReturnAllAsync(client, deadLetterTopic, cancellationToken).ConfigureAwait(false)).Returned;
+        return (await ReturnAllAsync(client, deadLetterTopic, check: null, cancellationToken).ConfigureAwait(false)).Returned;
     }
 
-    /// <summary>Also counts the skipped entries, which are not letters of a hosted consumer.</summary>
+    /// <summary>
+    /// Also counts the skipped entries, which are not letters of a hosted consumer. <paramref name="check"/> gets each letter's topic and
+    /// group, and can throw to stop before that letter.
+    /// </summary>
     internal static async Task<(int Returned, int Skipped)> ReturnAllAsync(
-        WalrusClient client, string deadLetterTopic, CancellationToken cancellationToken)
+        WalrusClient client, string deadLetterTopic, Func<string, string?, Task>? check, CancellationToken cancellationToken)
     {
         (int returned, int skipped) = (0, 0);
         await foreach (Delivery letter in client.ReceiveAsync(
@@ -67,7 +70,7 @@ public static class DeadLetter
             }
             else if (letter.Data.FindHeader(OnlyGroupHeader) is null) // Otherwise it duplicates a letter, for a group of this topic.
             {
-                await RepublishAsync(client, topic, letter).ConfigureAwait(false);
+                await RepublishAsync(client, topic, letter, check).ConfigureAwait(false);
                 returned++;
             }
 
@@ -78,7 +81,7 @@ public static class DeadLetter
         return (returned, skipped);
     }
 
-    /// <summary>Copies the entry and adds the failure headers.</summary>
+    /// <summary>Copies the entry and adds the failure headers. An entry that is itself a letter keeps its own, before these.</summary>
     internal static EntryData Of(Delivery delivery, string error, string message) => new()
     {
         Value = delivery.Data.Value,
@@ -86,7 +89,7 @@ public static class DeadLetter
         Time = delivery.Data.Time,
         Headers =
         [
-            .. delivery.Data.Headers.Where(static header => !IsOurs(header.Key)),
+            .. delivery.Data.Headers.Where(static header => header.Key != OnlyGroupHeader),
             Header(TopicHeader, delivery.Topic),
             Header(PartitionHeader, delivery.Partition.ToString(CultureInfo.InvariantCulture)),
             Header(OffsetHeader, delivery.Offset.ToString(CultureInfo.InvariantCulture)),
@@ -97,13 +100,14 @@ public static class DeadLetter
         ],
     };
 
-    private static async Task RepublishAsync(WalrusClient client, string topic, Delivery letter)
+    private static async Task RepublishAsync(WalrusClient client, string topic, Delivery letter, Func<string, string?, Task>? check)
     {
         try
         {
+            await (check?.Invoke(topic, letter.Data.FindHeader(GroupHeader)) ?? Task.CompletedTask).ConfigureAwait(false);
             _ = await client.PutAsync(topic, Revive(letter.Data)).ConfigureAwait(false);
         }
-        catch (ServerErrorException)
+        catch (Exception failure) when (failure is ServerErrorException or not WalrusException)
         {
             // The next call would not see a locked letter.
             _ = await letter.ReleaseAsync().ConfigureAwait(false);
@@ -111,19 +115,22 @@ public static class DeadLetter
         }
     }
 
-    private static EntryData Revive(EntryData letter) => new()
+    /// <summary>Removes the last set of failure headers.</summary>
+    private static EntryData Revive(EntryData letter)
     {
-        Value = letter.Value,
-        Key = letter.Key,
-        Time = letter.Time,
-        Headers =
-        [
-            .. letter.Headers.Where(static header => !IsOurs(header.Key)),
-            Header(OnlyGroupHeader, letter.FindHeader(GroupHeader) ?? ""),
-        ],
-    };
-
-    private static bool IsOurs(string name) => name.StartsWith(Start, StringComparison.Ordinal) || name == OnlyGroupHeader;
+        int last = letter.Headers.ToList().FindLastIndex(static header => header.Key == TopicHeader);
+        return new()
+        {
+            Value = letter.Value,
+            Key = letter.Key,
+            Time = letter.Time,
+            Headers =
+            [
+                .. letter.Headers.Where((header, index) => index < last || !header.Key.StartsWith(Start, StringComparison.Ordinal)),
+                Header(OnlyGroupHeader, letter.FindHeader(GroupHeader) ?? ""),
+            ],
+        };
+    }
 
     private static KeyValuePair<string, ReadOnlyMemory<byte>?> Header(string name, string value) =>
         new(name, Encoding.UTF8.GetBytes(value));

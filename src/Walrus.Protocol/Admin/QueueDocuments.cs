@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Walrus.Protocol;
 
 /// <summary><c>GROUP-CONFIGS</c>: returns a group's queue configs.</summary>
@@ -23,7 +25,12 @@ public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOn
 /// <param name="Republished">The number of records that were appended to the topic.</param>
 /// <param name="Missing">The number of dead letters that have no copy of their record, which the topic no longer has either.</param>
 /// <param name="Until">Null when finished. Otherwise the dead-letter offsets up to which the next request continues.</param>
-public sealed record DeadLetterRetryDocument(long Republished, long Missing, IReadOnlyList<long>? Until = null);
+public sealed record DeadLetterRetryDocument(long Republished, long Missing, IReadOnlyList<long>? Until = null)
+{
+    /// <summary>The topic of the group's hosted consumers, if it has further letters. <c>DeadLetter.ReturnAsync</c> retries them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? HostedTopic { get; init; }
+}
 
 /// <summary>A work queue in the response to DESCRIBE-GROUP.</summary>
 /// <param name="InFlight">The number of records that consumers hold.</param>

@@ -1,3 +1,4 @@
+using System.Text;
 using Walrus.Broker.Tests.Tiering;
 using Walrus.Client;
 using Walrus.Testing;
@@ -45,6 +46,43 @@ public sealed class DeadLetterSafetyTests
         await client.UntilAsync(at => at.Archiving == 0);
         (await client.ReadAllAsync(Dead)).ShouldHaveSingleItem().Text.ShouldBe("rejected");
         (await client.NextAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Rebuild_WithoutTheUploadOfAHostedConsumersLetter_Warns()
+    {
+        using TestStore store = new();
+        await using (WalrusBroker lost = await WalrusBroker.StartAsync(new() { Topics = Topics, ObjectStore = store }))
+        {
+            await using WalrusClient before = Connect(lost.Address);
+            await before.AddAsync("failed");
+            await before.RegisterAsync("jobs.workers.dead");
+            await before.PutAsync("jobs.workers.dead", "failed");
+            await (await before.NextAsync())[0].AckAsync();
+            await before.ConfigureAsync(Topic, Tiered.Patch("remote.storage.enable=true", "segment.ms=1"));
+            await Wait.UntilAsync(async () => (await before.DescribeAsync(Topic)).Partitions[0].Segments[0].Object is not null);
+        }
+
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { ObjectStore = store });
+
+        string notes = await WalrusCli.NotesAsync("restore", store.Location, "--adopt", "--addr", broker.Address);
+
+        notes.ShouldContain("offset 0 of jobs.workers.dead/0 were not uploaded: reset group workers of jobs");
+    }
+
+    [Fact]
+    public async Task Deletion_OverHttp_Warns()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics, HttpPort = 0 });
+        await using WalrusClient client = Connect(broker.Address);
+        using HttpClient http = new() { BaseAddress = broker.HttpAddress };
+        using HttpRequestMessage request = new(HttpMethod.Delete, $"api/v1/topics/{Dead}");
+        request.Content = new StringContent("{}", Encoding.UTF8, "application/json");
+        await client.SetAsync(DeadLetters);
+
+        using HttpResponseMessage response = await http.SendAsync(request);
+
+        (await response.Content.ReadAsStringAsync()).ShouldContain("was a dead-letter topic");
     }
 
     [Fact]

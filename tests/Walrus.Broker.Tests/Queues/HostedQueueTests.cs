@@ -24,6 +24,8 @@ public sealed class HostedQueueTests
     [InlineData("throw", $"{Limit}=3", 1, 1, "declined")]
     [InlineData("throw", "walrus.share.backoff.ms=1", null, 5, "declined")]
     [InlineData("release", $"{Limit}=2", null, 2, LimitReached)]
+    [InlineData("release", null, null, 5, LimitReached)]
+    [InlineData("release", $"{Limit}=7", 3, 3, LimitReached)]
     public async Task FailedRecord_WithoutADeadLetterTopic_EndsInTheConsumersTopic(
         string action, string? config, int? triesMax, int attempts, string message)
     {
@@ -106,6 +108,63 @@ public sealed class HostedQueueTests
         List<EntryData> records = await client.ReadAllAsync(Topic);
         records.Select(static record => record.Text).ShouldBe(["reject", "reject", "reject"]);
         records[^1].FindHeader(DeadLetter.TopicHeader).ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task BrokerRetry_WhileTheConsumersTopicHasLetters_NamesThatTopic()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await ConsumeAsync(client, broker.Address, "reject");
+        (await Should.ThrowAsync<ServerErrorException>(() => client.RetryDeadLettersAsync(Topic, Group))).Message.ShouldContain(Own);
+        await client.SetAsync(DeadLetters);
+
+        (await client.RetryDeadLettersAsync(Topic, Group)).HostedTopic.ShouldBe(Own);
+
+        (await DeadLetter.ReturnAsync(client, Own)).ShouldBe(1);
+        (await client.RetryDeadLettersAsync(Topic, Group)).HostedTopic.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task Retry_ToACompactedTopic_IsRejectedAndKeepsTheLetter()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await ConsumeAsync(client, broker.Address, "reject");
+        await client.ConfigureAsync(Topic, new SettingsPatch().WithConfig("cleanup.policy", "compact"));
+
+        (await WalrusCli.FailAsync("groups", "retry", Topic, Group, "--addr", broker.Address)).ShouldContain("is compacted");
+
+        await client.ConfigureAsync(Topic, new SettingsPatch().WithConfig("cleanup.policy", "delete"));
+        (await DeadLetter.ReturnAsync(client, Own)).ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task Retry_FromATopicWithAnotherQueuesLetters_Warns()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await ConsumeAsync(client, broker.Address, "reject");
+
+        string notes = await WalrusCli.NotesAsync("groups", "retry", Topic, "other", "--from", Own, "--addr", broker.Address);
+
+        notes.ShouldContain($"also has letters of group '{Group}' of '{Topic}'");
+    }
+
+    [Fact]
+    public async Task Retry_OfARecordThatIsALetter_KeepsItsHeaders()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await client.PutAsync(
+            Topic, new EntryData { Value = "reject"u8.ToArray(), Headers = [new(DeadLetter.TopicHeader, "orders"u8.ToArray())] });
+        await ConsumeAsync(client, broker.Address, action: null);
+
+        (await DeadLetter.ReturnAsync(client, Own)).ShouldBe(1);
+
+        EntryData retried = (await client.ReadAllAsync(Topic))[1];
+        retried.Headers.Select(static header => header.Key).ShouldBe([DeadLetter.TopicHeader, DeadLetter.OnlyGroupHeader]);
+        retried.FindHeader(DeadLetter.TopicHeader).ShouldBe("orders");
     }
 
     [Theory]

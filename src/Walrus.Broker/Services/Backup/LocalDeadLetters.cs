@@ -16,7 +16,7 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
 
     private Dictionary<PartitionId, Tail> _tails = [];
 
-    /// <summary>Adds the letters to offsets that were collected before this call. Also returns a warning for each incomplete topic.</summary>
+    /// <summary>Adds the letters to offsets that were collected before this call. Also returns the warnings for a rebuild.</summary>
     public async Task<Result<(PositionsDocument Positions, string[] Warnings)>> AddToAsync(PositionsDocument positions)
     {
         ClusterMetadata state = view.State;
@@ -40,6 +40,12 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
                     return error;
                 }
 
+                if (_tails[topic.PartitionId(number)].Letters is [var oldest, ..])
+                {
+                    warnings.Add($"the dead letters from offset {oldest.At} of {topic.Name}/{number} were not uploaded: "
+                        + "they are written again, even if they were retried before");
+                }
+
                 if (first.Value > local)
                 {
                     warnings.Add($"the dead letters at offsets {local} to {first.Value + -1} of {topic.Name}/{number} were not uploaded, "
@@ -48,6 +54,7 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
             }
         }
 
+        warnings.AddRange(await FindHostedLettersAsync(state, positions));
         ILookup<(string, string, int), FailedDelivery> letters = _tails.Values.SelectMany(static tail => tail.Letters)
             .ToLookup(static one => (one.Origin.Topic, one.Origin.Group, one.Origin.Partition), static one => one.Origin.Failure);
         SavedGroupDocument[] groups = [.. positions.Groups.Select(one => Reopen(one, letters[(one.Topic, one.Group, one.Partition)]))];
@@ -65,6 +72,34 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
         return added is [] ? group : group with { Failures = [.. group.Failures ?? [], .. added] };
 
         bool IsFinished(long offset) => offset < group.Position || group.Done.TakeWhile(bound => bound <= offset).Count() % 2 == 1;
+    }
+
+    /// <summary>The broker cannot write a hosted consumer's letters again, so a rebuild only reports those that await a retry.</summary>
+    private async Task<List<string>> FindHostedLettersAsync(ClusterMetadata state, PositionsDocument positions)
+    {
+        ILookup<(string, int), long> retried = positions.Groups.Where(static one => one.Group == HostedLetters.RetryGroup.Value)
+            .ToLookup(static one => (one.Topic, one.Partition), static one => one.Position);
+        List<string> warnings = [];
+        foreach ((string source, string group) in positions.Groups.Select(static one => (one.Topic, one.Group)).Distinct())
+        {
+            if (HostedLetters.FindTopic(state, source, group) is not { } topic)
+            {
+                continue;
+            }
+
+            foreach ((int number, PartitionMetadata partition) in topic.Partitions.Index())
+            {
+                long local = Offset.Max(partition.Start, ManifestPolicy.UploadedEndOf(partition)).Value;
+                long first = Math.Max(local, retried[(topic.Name.Value, number)].FirstOrDefault());
+                if (await ends.FindAsync(topic.PartitionId(number), CancellationToken.None) is not { } end || end.Value > first)
+                {
+                    warnings.Add($"the dead letters from offset {first} of {topic.Name}/{number} were not uploaded: "
+                        + $"reset group {group} of {source} to process their records again");
+                }
+            }
+        }
+
+        return warnings;
     }
 
     /// <summary>Reads a partition's new letters. Returns the first offset from which all letters are remembered.</summary>

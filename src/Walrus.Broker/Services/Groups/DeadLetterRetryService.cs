@@ -10,6 +10,7 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Republishes a queue's dead letters. Cursors in the dead-letter topic store how far that has come.</summary>
 internal sealed class DeadLetterRetryService(
+    IClusterView view,
     QueueConfigService configs,
     OffsetResolver offsets,
     SharedCursors cursors,
@@ -18,7 +19,6 @@ internal sealed class DeadLetterRetryService(
     TimeProvider time)
 {
     private static readonly TimeSpan StepTime = TimeSpan.FromSeconds(2);
-    private static readonly CursorName ReturningGroup = new("return");
 
     /// <summary><paramref name="authorizeRead"/> is called with the dead-letter topic.</summary>
     public async ValueTask<Result<DeadLetterRetryDocument>> RetryAsync(
@@ -27,8 +27,10 @@ internal sealed class DeadLetterRetryService(
         Result<QueueSettings> settings = await configs.FindAsync(request.Group);
         if (settings is not { Error: null, Value.DeadLetterTopic: { } name })
         {
-            return settings.Error ?? BrokerError.Invalid(
-                $"invalid request: group {request.Group} has no dead-letter topic; set {QueueConfig.DeadLetterTopic.Name}");
+            string fix = await FindHostedTopicAsync(topic, request.Group, configured: null) is { } hosted
+                ? $"its hosted consumers' letters are in {hosted}, which `walrus-cli groups retry` republishes"
+                : $"set {QueueConfig.DeadLetterTopic.Name}";
+            return settings.Error ?? BrokerError.Invalid($"invalid request: group {request.Group} has no dead-letter topic; {fix}");
         }
 
         Result<(TopicMetadata Topic, PartitionOffsetDocument[] Ends)> letters = authorizeRead(name) ?? await FindEndsAsync(name);
@@ -62,7 +64,8 @@ internal sealed class DeadLetterRetryService(
         }
 
         AuditScope.Current?.Record($"republished {step.Republished} dead letters of group {request.Group} to {topic}", failure is null);
-        return failure is null ? new DeadLetterRetryDocument(step.Republished, step.Missing, step.IsOver ? until : null)
+        DeadLetterRetryDocument result = new(step.Republished, step.Missing, step.IsOver ? until : null);
+        return failure is null ? result with { HostedTopic = step.IsOver ? null : await FindHostedTopicAsync(topic, request.Group, name) }
             : step.Missing > 0 ? BrokerError.OutcomeUnknown($"{failure.Message}; {step.Missing} letters without a record were skipped")
             : failure.Code == BrokerErrorCode.Unavailable && step.Republished > 0 ? BrokerError.OutcomeUnknown(failure.Message)
             : failure;
@@ -70,6 +73,23 @@ internal sealed class DeadLetterRetryService(
 
     private ValueTask<Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)>> FindEndsAsync(TopicName topic) =>
         offsets.ResolveAsync(topic, new LogPosition(LogPositionKind.End), partitions: null);
+
+    /// <summary>Returns the default topic of the group's hosted consumers, unless it is known to have no letters to retry.</summary>
+    private async Task<string?> FindHostedTopicAsync(TopicName topic, string group, TopicName? configured)
+    {
+        if (HostedLetters.FindTopic(view.State, topic.Value, group) is not { } hosted || hosted.Name == configured)
+        {
+            return null;
+        }
+
+        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Starts)> letters =
+            await offsets.ResolveAsync(hosted.Name, new LogPosition(LogPositionKind.Start), partitions: null);
+        GroupRpcResponse returned = await groups.DescribeAsync(hosted.Id, HostedLetters.RetryGroup, CancellationToken.None);
+        return letters.Error is null && letters.Value.Starts.All(IsRetried) ? null : hosted.Name.Value;
+
+        bool IsRetried(PartitionOffsetDocument at) => at.End <= Math.Max(
+            at.Offset, returned.Places.FirstOrDefault(place => place.Partition.Value == at.Partition).Position.Value);
+    }
 
     /// <summary>Letters behind an open transaction are not readable, and the retry would appear complete without them.</summary>
     private async Task<BrokerError?> FindOpenTransactionAsync(TopicMetadata letters, PartitionOffsetDocument[] ends)
@@ -127,7 +147,7 @@ internal sealed class DeadLetterRetryService(
     {
         CursorRpcResponse broker = await cursors.PositionAsync(partition, step.Cursor, CancellationToken.None);
         CursorRpcResponse others = await cursors.PositionAsync(partition, step.OthersCursor, CancellationToken.None);
-        GroupRpcResponse returned = await groups.DescribeAsync(letters.Id, ReturningGroup, CancellationToken.None);
+        GroupRpcResponse returned = await groups.DescribeAsync(letters.Id, HostedLetters.RetryGroup, CancellationToken.None);
         BrokerError? error = ErrorOf(broker, letters) ?? ErrorOf(others, letters)
             ?? (returned.Status == CursorStatus.Empty ? null : GroupAdminService.ErrorOf(returned, letters.Name));
         return error is not null ? error : new Progress(

@@ -109,8 +109,18 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem))
         : authorizer.Authorize(call.Session, RequestKind.Configure, topic) ?? await services.Log.Topics.ConfigureAsync(topic, patch);
 
-    private async ValueTask<BrokerError?> DeleteTopicAsync(ApiCall call, TopicName topic) =>
-        authorizer.Authorize(call.Session, RequestKind.Delete, topic) ?? await services.Log.Topics.DeleteAsync(topic);
+    private async ValueTask<BrokerError?> DeleteTopicAsync(ApiCall call, TopicName topic)
+    {
+        BrokerError? error =
+            authorizer.Authorize(call.Session, RequestKind.Delete, topic) ?? await services.Log.Topics.DeleteAsync(topic);
+        if (error is null && view.State.Queues.WithDeadLettersIn(topic).Any())
+        {
+            call.Warnings.Add(
+                $"'{topic}' was a dead-letter topic: create it again, or change its groups' errors.deadletterqueue.topic.name");
+        }
+
+        return error;
+    }
 
     private async ValueTask<BrokerError?> SeekAsync(ApiCall call, TopicName topic, CursorName group)
     {

@@ -6,6 +6,7 @@ import { form, type Frame } from "./page.js";
 interface RetryStep {
     republished: number;
     missing: number;
+    hosted_topic?: string;
     until?: number[] | null;
 }
 
@@ -33,6 +34,10 @@ export const retryForm = (frame: Frame, { topic, group }: Group): Piece =>
             const done = `Republished ${count(total.republished, "record")}`;
             if (total.missing > 0) {
                 throw new Error(`${done}. Skipped ${count(total.missing, "record")} that ${topic} no longer has.`);
+            }
+
+            if (total.hosted_topic) {
+                throw new Error(`${done}. More letters are in ${total.hosted_topic}: run walrus-cli groups retry.`);
             }
 
             frame.tell(done);
