@@ -74,15 +74,12 @@ internal static class TopicsCommand
 
     public static async Task<ExitCode> DeleteAsync(CommandSession session, string topic, CancellationToken cancellationToken)
     {
-        var groups = await CountDeadLetterGroupsAsync(session, topic, cancellationToken);
+        var warning = await DeadLetterWarning.FindAsync(session.Client, topic, cancellationToken);
         await session.Client.DeleteAsync(topic, cancellationToken);
         session.Results.Done(topic);
-        if (groups > 0)
+        if (warning is not null)
         {
-            session.Note(
-                $"walrus-cli: warning: '{topic}' was the dead-letter topic of {groups} {(groups == 1 ? "group" : "groups")}, and its "
-                    + $"letters are gone. A queue without its dead-letter topic stops once records fail: create the topic again, or change "
-                    + $"errors.deadletterqueue.topic.name with 'groups config'");
+            session.Warn(warning);
         }
 
         return ExitCode.Done;
@@ -103,19 +100,6 @@ internal static class TopicsCommand
         }
 
         return ExitCode.Done;
-    }
-
-    /// <summary>Returns 0 if the topic cannot be described. The deletion then reports its own result.</summary>
-    private static async Task<int> CountDeadLetterGroupsAsync(CommandSession session, string topic, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await session.Client.DescribeAsync(topic, cancellationToken)).DeadLetterGroups;
-        }
-        catch (WalrusException)
-        {
-            return 0;
-        }
     }
 
     private static Command CreateCreate(CommandRunner runner)

@@ -71,6 +71,16 @@ public sealed class DeadLetterSafetyTests
     }
 
     [Fact]
+    public async Task Deletion_OfAHostedConsumersLetters_Warns()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = [new("jobs.workers.dead")] });
+        await using WalrusClient client = Connect(broker.Address);
+        await client.PutAsync("jobs.workers.dead", "failed");
+
+        (await WalrusCli.NotesAsync("topics", "delete", "jobs.workers.dead", "--addr", broker.Address)).ShouldContain("not retried");
+    }
+
+    [Fact]
     public async Task Deletion_OverHttp_Warns()
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics, HttpPort = 0 });

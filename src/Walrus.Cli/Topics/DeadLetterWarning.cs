@@ -1,0 +1,30 @@
+using Walrus.Cli.Infrastructure;
+using Walrus.Client;
+
+namespace Walrus.Cli.Topics;
+
+/// <summary>The warning for the deletion of a topic that holds dead letters.</summary>
+internal static class DeadLetterWarning
+{
+    /// <summary>Returns null for any other topic, or if the topic cannot be described. The deletion then reports its own result.</summary>
+    public static async Task<string?> FindAsync(WalrusClient client, string topic, CancellationToken token)
+    {
+        var described = await client.DescribeAsync(topic, token).OrUnknownAsync();
+        if (described?.DeadLetterGroups is > 0 and var groups)
+        {
+            return $"'{topic}' was the dead-letter topic of {groups} {(groups == 1 ? "group" : "groups")}, and its letters are gone. "
+                + "A queue without its dead-letter topic stops once records fail: create the topic again, or change "
+                + "errors.deadletterqueue.topic.name with 'groups config'";
+        }
+
+        if (!topic.EndsWith(".dead", StringComparison.Ordinal) || described?.Partitions.Any(static at => at.End > at.Start) != true)
+        {
+            return null;
+        }
+
+        var retried = await client.GroupAsync(topic, DeadLetter.ReturningGroup, token).OrUnknownAsync();
+        return retried?.Partitions.All(static at => at.Lag == 0) == true
+            ? null
+            : $"'{topic}' has the name of a hosted consumer's dead-letter topic, and had records that were not retried";
+    }
+}
