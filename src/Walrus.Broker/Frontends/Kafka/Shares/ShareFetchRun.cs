@@ -161,17 +161,18 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
         return Report(topic.Uuid.Value, queue, SessionQueue.ErrorOf(status), reason) && status == CursorStatus.Done;
     }
 
+    /// <summary>A probe outlives its request. It must end with the session, or it would create a deleted queue again.</summary>
     private Task<GroupRpcResponse> ProbeAsync(TopicMetadata topic, SessionQueue queue) =>
-        SendAsync(topic, queue.RequestOf(GroupVerb.Probe, ProbeWait));
+        SendAsync(topic, queue.RequestOf(GroupVerb.Probe, ProbeWait), session.Closing);
 
     /// <summary>Delays a long poll that ends at once without records, because the client would repeat it in a busy loop.</summary>
-    private async Task<GroupRpcResponse> SendAsync(TopicMetadata topic, GroupRpcRequest request)
+    private async Task<GroupRpcResponse> SendAsync(TopicMetadata topic, GroupRpcRequest request, CancellationToken stop)
     {
         TimeSpan earliest = Now + (request.Wait < Limits.GroupWatchPause ? request.Wait : Limits.GroupWatchPause);
-        GroupRpcResponse response = await shares.AcquireAsync(topic, request, call.StopWaiting);
+        GroupRpcResponse response = await shares.AcquireAsync(topic, request, stop);
         if (response.Status != CursorStatus.Done && earliest - Now is { Ticks: > 0 } pause)
         {
-            await Task.Delay(pause, context.Time, call.StopWaiting).Quietly();
+            await Task.Delay(pause, context.Time, stop).Quietly();
         }
 
         return response;
@@ -179,12 +180,13 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
 
     private async Task<AcquiredBatches?> ReceiveAsync(TopicMetadata topic, SessionQueue queue, int records, TimeSpan wait)
     {
-        using GroupRpcResponse response = await SendAsync(topic, queue.RequestOf(GroupVerb.Receive, wait) with
+        GroupRpcRequest receive = queue.RequestOf(GroupVerb.Receive, wait) with
         {
             EntriesMax = records,
             BytesMax = Math.Min(_request.BytesMax, Limits.GroupAnswerBytes),
             Visibility = LockDuration,
-        });
+        };
+        using GroupRpcResponse response = await SendAsync(topic, receive, call.StopWaiting);
         if (!Report(topic.Uuid.Value, queue, SessionQueue.ErrorOf(response.Status), response.Reason) || response.Deliveries.IsEmpty)
         {
             return null;
