@@ -1,7 +1,7 @@
 using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
-namespace Walrus.Cli.Topics;
+namespace Walrus.Cli.Commands;
 
 /// <summary>The warning for the deletion of a topic that holds dead letters.</summary>
 internal static class DeadLetterWarning
