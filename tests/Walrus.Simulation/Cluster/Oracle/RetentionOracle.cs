@@ -18,6 +18,9 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
     private readonly Dictionary<PartitionId, Offset> _starts = [];
     private readonly Dictionary<TopicName, RetentionBounds> _overrides = [];
 
+    /// <summary>Returns the end offsets of a segment's running replicas.</summary>
+    public Func<SegmentId, IEnumerable<Offset>> ReplicaEnds { get; set; } = static _ => [];
+
     /// <summary>Replaces a topic's planned retention.</summary>
     public void Override(TopicName topic, RetentionBounds bounds) => _overrides[topic] = bounds;
 
@@ -64,6 +67,9 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
 
         // Those of the open segment count, too.
         long kept = Math.Max(left.Segments.Sum(segment => segment.SealedLength) + gone.SealedLength, entries.CountFrom(id, gone.Base));
+
+        // As in Kafka, a partition's size includes stored records that no client has seen yet.
+        kept = ReplicaEnds(new SegmentId(id, left.Last.Number)).Select(end => end - gone.Base).Append(kept).Max();
         bool isTooLarge = bounds.BytesMax is { } bytes && kept * EntryBytesMax > bytes;
         bool isTooOld = bounds.AgeMax is { } age
             && (_clocksWrong > (gone.IsRemote ? Math.Min(plan.NodeCount, Limits.ReplicationFactorDefault) : gone.Replicas.Count) / 2

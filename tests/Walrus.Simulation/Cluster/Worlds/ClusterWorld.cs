@@ -36,6 +36,8 @@ internal sealed class ClusterWorld : IDisposable
         Clock = new SimClock(Loop, _scheduler);
         Network = new SimNetwork(Loop, NewScheduler()) { HearsLastWords = plan.HasMemberChanges };
         Oracle = new ClusterOracle(plan, Loop, Trace);
+        Oracle.Retention.ReplicaEnds = segment =>
+            Up.Values.Where(static node => node.HasEntered).Select(node => node.Data.Segments.Find(segment)?.End).OfType<Offset>();
         Nodes = [.. plan.Founders];
         Members = new MemberPerformer(this);
         _replacement = new StoreReplacement(this);
