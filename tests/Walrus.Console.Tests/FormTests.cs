@@ -156,6 +156,19 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         (await Client.ReceiveBatchAsync("catches", "scales", 2)).ShouldHaveSingleItem().Data.Text.ShouldBe("rejected");
     }
 
+    [SkippableFact]
+    public async Task OrderedQueue_WithAHeldKey_ShowsWhatWaitsBehindIt()
+    {
+        await Client.ConfigureGroupAsync("scales", new Dictionary<string, string?> { ["walrus.share.order"] = "key" });
+        await _broker.TestKit.SeedAsync("catches", Enumerable.Repeat(new WalrusRecord("boat", "herring"), 3));
+        await Client.ReceiveBatchAsync("catches", "scales", 3, TimeSpan.FromHours(1));
+        await using Visitor visitor = await VisitAsync("/groups");
+
+        await visitor.ClickAsync("button", "scales");
+
+        await ReviewAsync(visitor, "ordered", "2 behind offset 0 (delivery count 1)");
+    }
+
     /// <summary>Waits for a text, and checks the page's accessibility.</summary>
     private static async Task ReviewAsync(Visitor visitor, string name, string text)
     {

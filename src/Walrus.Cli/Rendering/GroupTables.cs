@@ -26,7 +26,8 @@ internal static class GroupTables
         var title = $"[bold]group[/] [cyan]{group.Group.EscapeMarkup()}[/] of topic [cyan]{group.Topic.EscapeMarkup()}[/], "
             + $"{Quantity.Count(group.Partitions.Sum(partition => partition.Lag))} behind"
             + DescribeRetries(group.Partitions.Sum(static at => at.Retrying), group.Partitions.Sum(static at => at.Archiving));
-        return $"{render.Markup(title)}\n{render.Render(table)}";
+        return $"{render.Markup(title)}\n{render.Render(table)}"
+            + DescribeWaiting([.. group.Partitions.Select(static at => at.Waiting).OfType<WaitingRecordsDocument>()], render);
     }
 
     public static string Of(IEnumerable<(GroupSummaryDocument Group, long? Lag)> groups, SpectreText render)
@@ -63,13 +64,15 @@ internal static class GroupTables
         string?[] facts =
         [
             NameOf(group.Kind), group.State, group.Assignor is null ? null : $"assignor {group.Assignor}",
+            group.Queue is { OrdersByKey: true } ? "ordered by key" : null,
             DescribeLag(group),
             group.Queue is { } queue
                 ? $"{Quantity.Count(queue.InFlight)} in flight{DescribeRetries(queue.Retrying, queue.Archiving)}"
                 : null,
         ];
         var title = $"[bold]group[/] [cyan]{Text(group.Group)}[/]: {Text(string.Join(", ", facts.OfType<string>()))}";
-        return $"{render.Markup(title)}\n{(group.Members.Count > 0 ? render.Render(members) + "\n" : "")}{render.Render(offsets)}";
+        return $"{render.Markup(title)}\n{(group.Members.Count > 0 ? render.Render(members) + "\n" : "")}{render.Render(offsets)}"
+            + DescribeWaiting(group.Queue?.Waiting ?? [], render);
     }
 
     /// <summary>Formats the result of a reset.</summary>
@@ -127,6 +130,28 @@ internal static class GroupTables
     private static string DescribeRetries(int retrying, int archiving) =>
         (retrying > 0 ? $", {Quantity.Count(retrying)} awaiting a retry" : "")
         + (archiving > 0 ? $", {Quantity.Count(archiving)} awaiting their dead letter" : "");
+
+    private static string DescribeWaiting(IReadOnlyList<WaitingRecordsDocument> partitions, SpectreText render)
+    {
+        const int RowsMax = 20;
+        if (partitions.Count == 0)
+        {
+            return "";
+        }
+
+        var table = render.Table("partition", "behind offset", "its delivery count", "waiting");
+        var keys = partitions.SelectMany(static at => at.Keys, static (at, key) => (at.Partition, Key: key));
+        foreach (var (partition, key) in keys.OrderByDescending(static row => row.Key.Waiting).Take(RowsMax))
+        {
+            table.AddRow(Cell(partition), Cell(key.Offset), Cell(key.DeliveryCount), Cell(key.Waiting));
+        }
+
+        var full = string.Join(", ", partitions.Where(static at => at.IsAtLimit).Select(static at => at.Partition));
+        var warning = $"[yellow]Partition {full} is at the lock limit, so the later records of all keys wait too. Finish the records "
+            + "above, or raise share.partition.max.record.locks.[/]";
+        return $"\n{Quantity.Count(partitions.Sum(static at => at.Records))} waiting for an earlier record with the same key:\n"
+            + $"{render.Render(table)}{(full.Length > 0 ? "\n" + render.Markup(warning) : "")}";
+    }
 
     private static string DescribeLag(GroupDetailDocument group)
     {

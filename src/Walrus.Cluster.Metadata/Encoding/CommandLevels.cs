@@ -7,6 +7,7 @@ public static class CommandLevels
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
         ReassignPartitions => FormatLevel.Four,
+        ConfigureQueue queue when queue.Settings.FindAbove(FormatLevel.Three) is { } config => config.Level,
         SetRack or ConfigureQueue or RotateSecret or ConfirmSecret { Generation: > 0 } => FormatLevel.Three,
         CreateSecret or ConfirmSecret or SetListeners or ChangeSchemas => FormatLevel.Two,
         BeginCompaction or AbortCompaction or CompleteCompaction or StartTombstoneRetention or RequestCompaction => FormatLevel.Two,

@@ -39,14 +39,19 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
 
     public static QueueConfig BackoffMax { get; } = Number("walrus.share.backoff.max.ms", "900000", 0, DurationMsMax);
 
+    public static QueueConfig Order { get; } = Choice("walrus.share.order", "none", "key") with { Level = FormatLevel.Four };
+
     public static ImmutableArray<QueueConfig> All { get; } =
     [
         CopiesRecords, DeadLetterTopic, OffsetReset, DeliveryLimit, HeartbeatInterval,
         Choice("share.isolation.level", "read_committed", "read_uncommitted"),
-        LocksMax, LockDuration, AllowsRenewal, SessionTimeout, BackoffMax, Backoff,
+        LocksMax, LockDuration, AllowsRenewal, SessionTimeout, BackoffMax, Backoff, Order,
     ];
 
     public bool IsNumber { get; private init; }
+
+    /// <summary>The lowest format level at which every node applies the config.</summary>
+    public FormatLevel Level { get; private init; } = FormatLevel.Three;
 
     public static QueueConfig? Find(string name) => All.FirstOrDefault(config => config.Name == name);
 

@@ -6,6 +6,9 @@ namespace Walrus.Cluster;
 /// <summary>How one group retries the records of one topic.</summary>
 internal sealed record RetryPolicy(int DeliveryLimit, int LocksMax, TimeSpan Backoff, TimeSpan BackoffMax)
 {
+    /// <summary>True if a record waits until every earlier record with its key is finished.</summary>
+    public bool OrdersByKey { get; init; }
+
     /// <summary>Returns the delay after a record's <paramref name="count"/>th failed delivery.</summary>
     public TimeSpan DelayAfter(int count) => TimeSpan.FromTicks((long)Math.Min(Math.ScaleB(Backoff.Ticks, count - 1), BackoffMax.Ticks));
 }
@@ -18,6 +21,12 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
     public bool IsEmpty => Configs.IsEmpty && ShareTopics.IsEmpty;
 
     public TopicName? DeadLetterTopic => Text(QueueConfig.DeadLetterTopic) is { } name ? new TopicName(name) : null;
+
+    public bool OrdersByKey => string.Equals(Text(QueueConfig.Order), "key", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns a config that is set and that <paramref name="level"/> lacks, or null.</summary>
+    public QueueConfig? FindAbove(FormatLevel level) =>
+        QueueConfig.All.FirstOrDefault(config => config.Level > level && Configs.ContainsKey(config.Name));
 
     public string? Text(QueueConfig config) => Configs.GetValueOrDefault(config.Name) ?? config.Default;
 
@@ -37,7 +46,7 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
             isLimited ? Number(QueueConfig.DeliveryLimit) : int.MaxValue,
             Number(QueueConfig.LocksMax),
             Duration(QueueConfig.Backoff),
-            Duration(QueueConfig.BackoffMax));
+            Duration(QueueConfig.BackoffMax)) { OrdersByKey = OrdersByKey };
     }
 
     /// <summary>Applies changes without validating their values. An empty value restores the default.</summary>

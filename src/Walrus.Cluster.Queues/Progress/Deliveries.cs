@@ -22,6 +22,7 @@ internal enum ReceiptVerdict
 /// <remarks>
 /// All offsets below the position of <see cref="Acked"/> are acknowledged. From there to <see cref="Next"/>, each record is in flight,
 /// awaiting redelivery or individually acknowledged. Deliveries taken over from the previous coordinator may be beyond <see cref="Next"/>.
+/// In a queue with an <see cref="Order"/>, a record below <see cref="Next"/> may also await its first delivery.
 /// </remarks>
 internal sealed class Deliveries
 {
@@ -56,8 +57,19 @@ internal sealed class Deliveries
         {
             field = value;
             Failed.SetDeliveryLimit(value?.DeliveryLimit ?? int.MaxValue);
+            if (value is { OrdersByKey: true } != Order is not null)
+            {
+                // The partition is read again, either for the keys or for the records that were waiting.
+                (Order, _inheritedEnd, Next) = (Order is null ? new KeyOrder() : null, Offset.Max(_inheritedEnd, Next), Acked.Position);
+            }
         }
     }
+
+    /// <summary>Has every unfinished record below <see cref="Next"/>. Null unless the policy orders by key.</summary>
+    public KeyOrder? Order { get; private set; }
+
+    /// <summary>True if the key of a locked or failed record may be unknown. Such a record is not delivered again yet.</summary>
+    public bool HasUnscanned => Order is not null && FreshFrom(Next) < _inheritedEnd;
 
     /// <summary>The logical timestamp of the group's creation or last seek. Receipts for earlier deliveries are stale.</summary>
     public DeliveryStamp Era { get; set; }
@@ -82,8 +94,11 @@ internal sealed class Deliveries
     /// <summary>The number of records that await a redelivery or their dead letter.</summary>
     public int Returned => Failed.Count;
 
+    /// <summary>The number of records that count against the lock limits.</summary>
+    public int Tracked => InFlight + Returned + (Order?.Undelivered ?? 0);
+
     /// <summary>How many more first deliveries the partition's lock limit allows.</summary>
-    public int Room => Policy is null ? Limits.GroupInFlightMax : Policy.LocksMax - InFlight - Returned;
+    public int Room => Policy is null ? Limits.GroupInFlightMax : Policy.LocksMax - Tracked;
 
     /// <summary>The earliest end of a lock or a backoff.</summary>
     public TimeSpan? NextEnd => Locks.Next?.Until is { } until && !(Failed.NextDue < until) ? until : Failed.NextDue;
@@ -103,7 +118,7 @@ internal sealed class Deliveries
 
     /// <summary>Returns the lowest <paramref name="max"/> offsets awaiting redelivery.</summary>
     public IReadOnlyList<Offset> PeekReturned(int max, bool areLastAttempts = false) =>
-        Failed.Count == 0 ? [] : [.. (areLastAttempts ? Failed.LastAttempts : Failed.Ready).Take(max)];
+        Failed.Count == 0 ? [] : [.. (areLastAttempts ? Failed.LastAttempts : Failed.Ready).Where(IsInOrder).Take(max)];
 
     /// <summary>Returns the failures that must be written to the log, once.</summary>
     public ImmutableArray<FailedDelivery> TakeUnstored()
@@ -113,11 +128,14 @@ internal sealed class Deliveries
         return failures;
     }
 
-    /// <summary>Returns the first offset at or after <paramref name="at"/> that is not in flight, released or acknowledged.</summary>
+    /// <summary>
+    /// Returns the first offset at or after <paramref name="at"/> that is not in flight, released or acknowledged. An ordered queue does
+    /// not skip inherited deliveries, because it needs their keys.
+    /// </summary>
     public Offset FreshFrom(Offset at)
     {
         at = Acked.SkipFrom(Offset.Max(at, Next));
-        while (at < _inheritedEnd && IsTracked(at))
+        while (Order is null && at < _inheritedEnd && IsTracked(at))
         {
             at = Acked.SkipFrom(at.Next);
         }
@@ -126,7 +144,7 @@ internal sealed class Deliveries
     }
 
     /// <summary>True if the record can be delivered now.</summary>
-    public bool IsAvailable(Offset at) => !Acked.Contains(at) && Locks.Find(at) is null && !Failed.IsWithheld(at);
+    public bool IsAvailable(Offset at) => !Acked.Contains(at) && Locks.Find(at) is null && !Failed.IsWithheld(at) && IsInOrder(at);
 
     /// <summary>
     /// Handles a read that started at <paramref name="from"/> and found its first record at <paramref name="at"/>. The offsets in between
@@ -135,7 +153,11 @@ internal sealed class Deliveries
     /// </summary>
     public bool Reach(Offset from, Offset at)
     {
-        if (from < at)
+        if (from < at && Order is not null)
+        {
+            SkipRemoved(from, at);
+        }
+        else if (from < at)
         {
             Forget(from);
             Acked.Add(new OffsetRange(from, at));
@@ -143,6 +165,29 @@ internal sealed class Deliveries
         }
 
         return IsAvailable(at) && (from == at || Failed.Find(at) is null);
+    }
+
+    /// <summary>
+    /// Adds the record that a read at <paramref name="from"/> found to <see cref="Order"/>, if it is the next one. Returns true if the
+    /// scan has passed <paramref name="from"/>.
+    /// </summary>
+    public bool Scan(Offset from, Entry record, bool mayCache)
+    {
+        Offset at = record.Offset;
+        _ = Reach(from, at);
+        if (Order is null || at != FreshFrom(Next))
+        {
+            return Order is not null && FreshFrom(Next) > from;
+        }
+
+        Next = at.Next;
+        Order.Add(at, KeyOrder.HashOf(record), mayCache ? record with { Value = record.Value.ToArray() } : null);
+        if (IsTracked(at))
+        {
+            Order.MarkDelivered(at);
+        }
+
+        return true;
     }
 
     /// <summary>
@@ -158,6 +203,7 @@ internal sealed class Deliveries
         }
 
         Failed.Remove(at);
+        Order?.MarkDelivered(at);
         Locks.Set(at, new RecordLock(stamp, until, count, member, IsLastAttempt: canExhaust && count >= Policy?.DeliveryLimit));
         return count;
     }
@@ -260,7 +306,7 @@ internal sealed class Deliveries
             _archived = _archived.With(Failed.Dead.SkipWhile(at => at < range.From).TakeWhile(at => at < range.To));
         }
 
-        for (Offset at = range.From; at < range.To && InFlight + Returned > 0; at = at.Next)
+        for (Offset at = range.From; at < range.To && Tracked > 0; at = at.Next)
         {
             Forget(at);
         }
@@ -330,6 +376,7 @@ internal sealed class Deliveries
     {
         (Locks, Failed, Acked) = (new RecordLocks(), new FailedRecords(), new AckedOffsets(position));
         Failed.SetDeliveryLimit(Policy?.DeliveryLimit ?? int.MaxValue);
+        Order = Order is null ? null : new KeyOrder();
         _unstored.Clear();
         _repeats.Clear();
         _archived = ArchivedOffsets.None;
@@ -347,11 +394,35 @@ internal sealed class Deliveries
             Forget(gone);
         }
 
+        Order?.RemoveBelow(start);
         Acked.RaiseTo(start);
         Next = Offset.Max(Next, Acked.Position);
     }
 
     public bool IsTracked(Offset at) => Locks.Find(at) is not null || Failed.Find(at) is not null;
+
+    private bool IsInOrder(Offset at) => Order?.IsFirst(at) != false;
+
+    /// <summary>
+    /// Finishes offsets that have no records, but none that is locked. Compaction removes a record because its key has a newer one, and
+    /// that one must not overtake a running handler.
+    /// </summary>
+    private void SkipRemoved(Offset from, Offset to)
+    {
+        to = from < Next ? from.Next : to;
+        if (from < Offset.Max(Next, _inheritedEnd))
+        {
+            to = Locks.All.Keys.Where(at => at >= from).Append(to).Min();
+            IEnumerable<Offset> known = Failed.All.Select(static item => item.Failure.Offset).Append(from);
+            Array.ForEach([.. known.Where(at => at >= from && at < to && !IsDead(at))], Forget);
+        }
+
+        if (from < to)
+        {
+            Acked.Add(new OffsetRange(from, to));
+            Next = Offset.Max(Next, Acked.Position);
+        }
+    }
 
     private void Resume(Offset at, RecordLock held)
     {
@@ -370,6 +441,7 @@ internal sealed class Deliveries
             _inheritedEnd = Offset.Max(_inheritedEnd, failure.Offset.Next);
         }
 
+        Order?.MarkDelivered(failure.Offset);
         Failed.Set(failure, due);
     }
 
@@ -389,6 +461,7 @@ internal sealed class Deliveries
     {
         Locks.Remove(at);
         Failed.Remove(at);
+        Order?.Remove(at);
         _repeats.Remove(at);
     }
 }

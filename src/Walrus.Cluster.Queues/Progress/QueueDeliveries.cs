@@ -39,8 +39,15 @@ internal sealed class QueueDeliveries(QueueState? logged)
     public Dictionary<PartitionNumber, int> InFlightByPartition =>
         _parts.ToDictionary(static part => part.Key, static part => part.Value.InFlight);
 
-    /// <summary>The number of records in flight or awaiting redelivery.</summary>
-    public int Tracked => _parts.Values.Sum(part => part.InFlight + part.Returned);
+    /// <inheritdoc cref="Deliveries.Tracked"/>
+    public int Tracked => _parts.Values.Sum(part => part.Tracked);
+
+    public bool HasUnfinishedDeliveries => _parts.Values.Any(static part => part.InFlight + part.Returned > 0);
+
+    public bool OrdersByKey => Policy is { OrdersByKey: true };
+
+    /// <inheritdoc cref="KeyOrder.CachedBytes"/>
+    public long CachedBytes => OrdersByKey ? _parts.Values.Sum(static part => part.Order!.CachedBytes) : 0;
 
     /// <summary>The earliest visibility deadline, or null if nothing is in flight.</summary>
     public TimeSpan? NextEnd => _parts.Values.Min(part => part.NextEnd);
@@ -60,6 +67,16 @@ internal sealed class QueueDeliveries(QueueState? logged)
         }
 
         return part;
+    }
+
+    /// <summary>
+    /// Returns how many more records of a partition an ordered queue may scan. Half of the queue's limit is reserved in equal shares, so
+    /// that the blocked keys of some partitions cannot stop the others.
+    /// </summary>
+    public int ScanCapacity(Deliveries part, int partitions)
+    {
+        (int free, int share) = (Limits.GroupInFlightMax - Tracked, Limits.GroupInFlightMax / 2 / partitions);
+        return Math.Min(Math.Min(part.Room, free), Math.Max(free - (share * (partitions - 1)), share - part.Tracked));
     }
 
     public void Configure(RetryPolicy? policy)

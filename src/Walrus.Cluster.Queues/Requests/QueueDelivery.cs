@@ -28,6 +28,9 @@ public readonly record struct GroupPartitionProgress(PartitionNumber Partition, 
 
     /// <summary>The number of records that await their dead letter.</summary>
     internal int Archiving { get; init; }
+
+    /// <summary>Null unless records wait for their key.</summary>
+    internal WaitingRecords? Waiting { get; init; }
 }
 
 /// <summary>

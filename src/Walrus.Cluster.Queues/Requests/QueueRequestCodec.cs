@@ -55,7 +55,7 @@ internal static class QueueRequestCodec
 
         if (request.NeedsLevelFour)
         {
-            writer.Flag(request.KeepsExhausted).Reason(request.Reason);
+            writer.Flag(request.KeepsExhausted).Reason(request.Reason).Number(request.ConfigVersion);
         }
 
         return into.WrittenSpan.ToArray();
@@ -93,7 +93,12 @@ internal static class QueueRequestCodec
 
         if (version == ReasonVersion && verb != QueueVerb.List)
         {
-            request = request with { KeepsExhausted = reader.Flag(), Reason = QueueRecordCodec.ReadReason(ref reader) };
+            request = request with
+            {
+                KeepsExhausted = reader.Flag(),
+                Reason = QueueRecordCodec.ReadReason(ref reader),
+                ConfigVersion = reader.Number(),
+            };
         }
 
         return reader.IsAtEnd && VersionOf(request) == version ? request : null;

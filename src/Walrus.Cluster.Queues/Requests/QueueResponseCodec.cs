@@ -9,6 +9,7 @@ internal static class QueueResponseCodec
 {
     private const byte Version = 1;
     private const byte WholeVersion = 2;
+    private const byte WaitingVersion = 3;
     private const byte TombstoneFlag = 1;
 
     /// <summary>Requires format level 4.</summary>
@@ -18,12 +19,13 @@ internal static class QueueResponseCodec
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
-        writer.Byte(isWhole ? WholeVersion : Version);
+        bool hasWaiting = isWhole && response.Places.Any(static place => place.Waiting is not null);
+        writer.Byte(hasWaiting ? WaitingVersion : isWhole ? WholeVersion : Version);
         writer.Byte((byte)response.Status);
         writer.Blob(ClusterFields.ReasonBytes(response.Reason));
         writer.List(response.Deliveries, isWhole ? (to, delivery) => WriteWhole(to, delivery, level) : WriteDelivery);
         writer.List(response.Late, static (to, late) => to.Number(late));
-        writer.List(response.Places, isWhole ? WriteRetries : WritePlace);
+        writer.List(response.Places, hasWaiting ? WriteWaiting : isWhole ? WriteRetries : WritePlace);
         writer.List(response.Names, static (to, name) => to.Name(name.Value));
         return into.WrittenMemory;
     }
@@ -33,7 +35,7 @@ internal static class QueueResponseCodec
     {
         MetadataReader reader = new(bytes);
         byte version = reader.Byte();
-        (bool isKnown, bool isWhole) = (version is Version or WholeVersion, version == WholeVersion);
+        (bool isKnown, bool isWhole) = (version is >= Version and <= WaitingVersion, version >= WholeVersion);
         CursorStatus status = (CursorStatus)reader.Byte();
         if (!isKnown || status > CursorStatus.TopicGone || ClusterFields.ReasonOf(reader.Blob(int.MaxValue)) is not { } reason)
         {
@@ -44,9 +46,11 @@ internal static class QueueResponseCodec
         {
             Deliveries = reader.List<QueueDelivery>(Limits.GroupEntriesMax, isWhole ? ReadWhole : ReadDelivery),
             Late = reader.List(Limits.GroupReceiptsMax, static (ref from) => from.Number(Limits.GroupReceiptsMax - 1)),
-            Places = reader.List<GroupPartitionProgress>(Limits.TopicPartitionsMax, isWhole ? ReadRetries : ReadPlace),
+            Places = reader.List<GroupPartitionProgress>(
+                Limits.TopicPartitionsMax, version == WaitingVersion ? ReadWaiting : isWhole ? ReadRetries : ReadPlace),
             Names = reader.List(int.MaxValue, CursorRecordCodec.ReadName),
         };
+        reader.Require(version != WaitingVersion || response.Places.Any(static place => place.Waiting is not null));
         return reader.IsAtEnd ? response : null;
     }
 
@@ -76,6 +80,21 @@ internal static class QueueResponseCodec
 
     private static GroupPartitionProgress ReadRetries(ref MetadataReader reader) =>
         ReadPlace(ref reader) with { Retrying = reader.Number(int.MaxValue), Archiving = reader.Number(int.MaxValue) };
+
+    private static MetadataWriter WriteWaiting(MetadataWriter writer, GroupPartitionProgress place)
+    {
+        WriteRetries(writer, place).Flag(place.Waiting is not null);
+        return place.Waiting is not { } waiting ? writer : writer.Number(waiting.Count).Flag(waiting.IsAtLimit)
+            .List(waiting.Keys, static (to, key) => to.Number(key.Offset.Value).Number(key.DeliveryCount).Number(key.Waiting));
+    }
+
+    private static GroupPartitionProgress ReadWaiting(ref MetadataReader reader) => ReadRetries(ref reader) with
+    {
+        Waiting = reader.Flag() ? new(reader.Number(int.MaxValue), reader.Flag(), reader.List(WaitingRecords.KeysMax, ReadKey)) : null,
+    };
+
+    private static BlockedKey ReadKey(ref MetadataReader reader) =>
+        new(new Offset(reader.Number()), reader.Number(int.MaxValue), reader.Number(int.MaxValue));
 
     private static MetadataWriter WriteWhole(MetadataWriter writer, QueueDelivery delivery, FormatLevel level)
     {

@@ -108,7 +108,12 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>For Reject: the message of the dead letters, or null.</summary>
     public string? Reason { get; init; }
 
-    public bool NeedsLevelFour => KeepsExhausted || Reason is not null;
+    /// <summary>
+    /// For an ordered queue: the sender's <see cref="QueueTable.Version"/>. A coordinator with older configs might ignore the order.
+    /// </summary>
+    public long ConfigVersion { get; init; }
+
+    public bool NeedsLevelFour => KeepsExhausted || Reason is not null || ConfigVersion > 0;
 
     public bool NeedsLevelThree => NeedsLevelFour || IsWhole || Member != 0 || Verb > QueueVerb.List || !Failures.IsEmpty;
 

@@ -185,6 +185,13 @@ internal sealed class QueueRouter : IAsyncDisposable
             response.Reason);
     }
 
-    public ValueTask<QueueRpcResponse> CallAsync(QueueRpcRequest request, CancellationToken cancellationToken) =>
-        new QueueCall(_route, _waits, request, cancellationToken).RunAsync(_gates, new QueueGate(request.Key, request.IsForEntries));
+    public ValueTask<QueueRpcResponse> CallAsync(QueueRpcRequest request, CancellationToken cancellationToken)
+    {
+        if (request.IsForEntries && _route.View.State.Queues is var queues && queues.Of(request.Key.Name.Value).OrdersByKey)
+        {
+            request = request with { ConfigVersion = queues.Version };
+        }
+
+        return new QueueCall(_route, _waits, request, cancellationToken).RunAsync(_gates, new QueueGate(request.Key, request.IsForEntries));
+    }
 }

@@ -44,4 +44,12 @@ public sealed record QueueDocument(int InFlight, int Retrying, int Archiving, bo
 
     /// <summary>The delay after a record's first failed attempt. Null if the broker is too old to report it.</summary>
     public int? BackoffMs { get; init; }
+
+    /// <summary>True if each key has one record in flight.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OrdersByKey { get; init; }
+
+    /// <summary>The partitions in which records wait for their key. Null unless the queue orders by key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<WaitingRecordsDocument>? Waiting { get; init; }
 }

@@ -29,4 +29,8 @@ public sealed record GroupPartitionDocument(int Partition, long Position, long E
     /// <summary>The number of records whose dead letter is not stored yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Archiving { get; init; }
+
+    /// <summary>The records that wait for their key in an ordered queue, or null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public WaitingRecordsDocument? Waiting { get; init; }
 }

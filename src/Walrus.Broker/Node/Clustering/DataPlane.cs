@@ -81,7 +81,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             Deliveries = { Total = Budgets.NativeDeliveries },
         };
         Cursors = new SharedCursors(view, _cursorHost, hooks.ForCursors(_calls), time, context.Logging);
-        Groups = new QueueRouter(view, _cursorHost, _calls, time, context.Logging);
+        Groups = new QueueRouter(view, _cursorHost, hooks.ForQueues(_calls), time, context.Logging);
         KafkaRelay = new CoordinatorRelay(view, _calls);
         CoordinatorDependencies coordinators = new(view, Segments, Reader, proposer, time, context.Logging.CreateLogger<GroupHost>());
         LeadershipCheck isLed = hooks.ForCoordinators(Ends.IsLedAsync);

@@ -50,6 +50,8 @@ internal class DataPlaneHooks
 
     public virtual INodeRpcClient ForCursors(INodeRpcClient calls) => calls;
 
+    public virtual INodeRpcClient ForQueues(INodeRpcClient calls) => calls;
+
     public virtual LeadershipCheck ForCoordinators(LeadershipCheck isLed) => isLed;
 
     public virtual INodeRpcClient ForGroups(INodeRpcClient calls) => calls;

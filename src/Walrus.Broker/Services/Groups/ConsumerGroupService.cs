@@ -205,6 +205,8 @@ internal sealed class ConsumerGroupService(
             DeliveryLimit = view.State.FindTopic(new TopicName(group.Topic)) is { } topic
                 && settings.PolicyFor(topic.Id) is { DeliveryLimit: < int.MaxValue and var limit } ? limit : 0,
             BackoffMs = settings.Number(QueueConfig.Backoff),
+            OrdersByKey = settings.OrdersByKey,
+            Waiting = settings.OrdersByKey ? [.. group.Partitions.Select(static at => at.Waiting).OfType<WaitingRecordsDocument>()] : null,
         }
         : null;
 

@@ -84,10 +84,16 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
             long behind = end - await reader.SkipHiddenAsync(topic.PartitionId(number), position, end);
             partitions.Add(new GroupPartitionDocument(
                 number, position.Value, end.Value, Math.Max(0, Math.Min(behind, end - position - known.DoneAbove)), known.InFlight,
-                known.DoneAbove) { Retrying = known.Retrying, Archiving = known.Archiving });
+                known.DoneAbove) { Retrying = known.Retrying, Archiving = known.Archiving, Waiting = WaitingIn(known) });
         }
 
         return new GroupDocument(name.Value, group.Value, partitions);
+
+        static WaitingRecordsDocument? WaitingIn(GroupPartitionProgress place) => place.Waiting is not { } waiting ? null : new(
+            place.Partition.Value,
+            waiting.Count,
+            waiting.IsAtLimit,
+            [.. waiting.Keys.Select(static key => new BlockedKeyDocument(key.Offset.Value, key.DeliveryCount, key.Waiting))]);
     }
 
     public async ValueTask<BrokerError?> DeleteAsync(TopicName name, CursorName group)

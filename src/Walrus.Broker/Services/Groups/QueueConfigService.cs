@@ -34,6 +34,8 @@ internal sealed class QueueConfigService(IClusterView view, TopicLookup topics, 
         {
             after = before.With(changes);
             string? problem = after.FindProblem()
+                ?? (after.FindAbove(state.Level) is { Level.Value: var level } config
+                    ? $"{config.Name} needs format level {level}: run `walrus-cli cluster level {level}`" : null)
                 ?? (!isRestore && after.DeadLetterTopic is { } name && name != before.DeadLetterTopic
                     ? FindDeadLetterProblem(state, name) : null);
             return problem is not null

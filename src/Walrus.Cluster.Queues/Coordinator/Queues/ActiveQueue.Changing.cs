@@ -268,6 +268,7 @@ internal sealed partial class ActiveQueue
         {
             Retrying = part.Returned - part.Failed.Dead.Count,
             Archiving = part.Failed.Dead.Count,
+            Waiting = DescribeWaiting(part),
         };
     }
 

@@ -14,7 +14,7 @@ internal sealed partial class ActiveQueue
     private bool _isArchiving;
 
     /// <summary>True if the group has work to do, or memory to account for, even without consumers.</summary>
-    private bool HasStoredState => _deliveries.Policy is null ? _deliveries.HasDead : _deliveries.Tracked > 0;
+    private bool HasStoredState => _deliveries.Policy is null ? _deliveries.HasDead : _deliveries.HasUnfinishedDeliveries;
 
     private void Configure()
     {
@@ -22,6 +22,8 @@ internal sealed partial class ActiveQueue
         {
             _configuredBy = queues;
             _deliveries.Configure(queues.Of(_key.Name.Value).PolicyFor(_key.Topic));
+            Account();
+            Wake();
         }
     }
 
@@ -43,13 +45,20 @@ internal sealed partial class ActiveQueue
     {
         foreach ((PartitionNumber partition, Deliveries part) in _deliveries.Partitions)
         {
-            if (part.Failed.NextDue is not null
-                && _owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Start is { } start
-                && start > part.Acked.Position)
+            if (part.Failed.NextDue is not null)
             {
-                part.TrimTo(start);
-                Account();
+                ForgetDeleted(partition, part);
             }
+        }
+    }
+
+    private void ForgetDeleted(PartitionNumber partition, Deliveries part)
+    {
+        if (_owner.Context.View.State.FindPartition(new PartitionId(_key.Topic, partition))?.Start is { } start
+            && start > part.Acked.Position)
+        {
+            part.TrimTo(start);
+            Account();
         }
     }
 

@@ -14,6 +14,18 @@ internal sealed partial class ActiveQueue
     /// </summary>
     private bool _isIncomplete;
 
+    private enum ReadPurpose
+    {
+        /// <summary>Delivers the first record at or after the offset.</summary>
+        Deliver,
+
+        /// <summary>Delivers the record at exactly the offset, which the queue has read before.</summary>
+        Reread,
+
+        /// <summary>Only notes the key of the first record at or after the offset.</summary>
+        Scan,
+    }
+
     /// <summary>
     /// Tries to deliver records to the waiting consume request <paramref name="head"/>. If there are none, completes the long polls that
     /// have timed out. Returns false if nothing changed, so that the caller should wait before it tries again.
@@ -26,13 +38,7 @@ internal sealed partial class ActiveQueue
         int freshRoom;
         lock (_gate)
         {
-            if (head.Question.Member != 0 && !_deliveries.IsCreated)
-            {
-                Dismiss(head, QueueRpcResponse.NotCreated);
-                return true;
-            }
-
-            if (TryEndPrefetch(head))
+            if (TryReject(head) || TryEndPrefetch(head))
             {
                 return true;
             }
@@ -89,6 +95,27 @@ internal sealed partial class ActiveQueue
         }
     }
 
+    /// <summary>Ends a consume request that the queue cannot serve in its current state.</summary>
+    private bool TryReject(PendingQueueRequest turn)
+    {
+        QueueRpcResponse? rejection = turn.Question switch
+        {
+            { Member: not 0 } when !_deliveries.IsCreated => QueueRpcResponse.NotCreated,
+            var request when request.ConfigVersion > _configuredBy!.Version =>
+                QueueRpcResponse.Unmoved("the group's configs have not reached its coordinator yet"),
+            { Verb: QueueVerb.Take } when _deliveries.OrdersByKey => QueueRpcResponse.Rejected(
+                $"group {_key.Name} has {QueueConfig.Order.Name}=key, and TAKE finishes a record before it is processed; use RECEIVE, or "
+                    + "consume --ack"),
+            _ => null,
+        };
+        if (rejection is { } response)
+        {
+            Dismiss(turn, response);
+        }
+
+        return rejection is not null;
+    }
+
     /// <summary>Returns how many records a request may get, and how many of them for the first time.</summary>
     private (int Room, int FreshRoom) RoomFor(QueueRpcRequest request)
     {
@@ -100,6 +127,11 @@ internal sealed partial class ActiveQueue
         bool mustWait = _deliveries.MustWait(request.Member)
             || (request.Member != 0 && Now < _lastAttemptsFirstUntil && _deliveries.HasLastAttempts && !HasLastAttemptFor(request));
         int room = mustWait ? 0 : Math.Min(request.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
+        if (_deliveries.OrdersByKey)
+        {
+            return (room, room); // A record counts against the limits from its scan.
+        }
+
         return (room, _owner.Context.Groups.Fit(Math.Min(room, Limits.GroupInFlightMax - _deliveries.Tracked), _deliveries.Tracked));
     }
 
@@ -124,6 +156,11 @@ internal sealed partial class ActiveQueue
         ImmutableArray<PartitionNumber> chosen = search.Request.Partitions;
         int partitions = chosen.IsEmpty ? topic.Partitions.Length : chosen.Length;
         int first = chosen.IsEmpty ? (int)((uint)_turn++ % (uint)partitions) : 0;
+        for (int i = 0; i < partitions && _deliveries.OrdersByKey; i++)
+        {
+            await ScanInheritedAsync(search, PartitionAt(i));
+        }
+
         for (int i = 0; i < partitions && mayBeLast && _deliveries.Policy is not null && search.Wants(search.Room); i++)
         {
             await FindReturnedAsync(search, PartitionAt(i), isLastAttempt: true);
@@ -172,7 +209,7 @@ internal sealed partial class ActiveQueue
 
         foreach (Offset at in returned)
         {
-            if (!search.Wants(room) || await LookAsync(search, partition, at, isRedelivery: true) is null || search.IsGone)
+            if (!search.Wants(room) || await LookAsync(search, partition, at, ReadPurpose.Reread) is null || search.IsGone)
             {
                 return;
             }
@@ -181,7 +218,10 @@ internal sealed partial class ActiveQueue
         }
     }
 
-    private async Task FindFreshAsync(QueueSearch search, PartitionNumber partition)
+    private Task FindFreshAsync(QueueSearch search, PartitionNumber partition) =>
+        _deliveries.OrdersByKey ? FindReadyAsync(search, partition) : FindNextAsync(search, partition);
+
+    private async Task FindNextAsync(QueueSearch search, PartitionNumber partition)
     {
         Offset from = Offset.Zero;
         int before = search.Found.Count;
@@ -191,7 +231,7 @@ internal sealed partial class ActiveQueue
             room = search.Request.Verb == QueueVerb.Take ? room : Math.Min(room, before + _deliveries.Of(partition).Room);
         }
 
-        while (search.Wants(room) && !search.IsGone)
+        while (search.Wants(room) && !search.IsGone && !_deliveries.OrdersByKey)
         {
             Offset at = TakeKnown(search, partition, from, room);
             if (_idle.EndsAt(partition, at))
@@ -202,7 +242,7 @@ internal sealed partial class ActiveQueue
 
             // Do not start another read of this partition once it has contributed records to the response.
             if (!search.Wants(room) || search.Found.Count > before
-                || await LookAsync(search, partition, at, isRedelivery: false) is not { } next)
+                || await LookAsync(search, partition, at, ReadPurpose.Deliver) is not { } next)
             {
                 return;
             }
@@ -240,9 +280,11 @@ internal sealed partial class ActiveQueue
     /// Reads one record, skipping trimmed and compacted offsets. Returns the offset at which to continue, or null if the partition has
     /// nothing more to deliver now.
     /// </summary>
-    private async Task<Offset?> LookAsync(QueueSearch search, PartitionNumber partition, Offset at, bool isRedelivery)
+    private async Task<Offset?> LookAsync(QueueSearch search, PartitionNumber partition, Offset at, ReadPurpose purpose)
     {
-        FoundEntry found = await _entries.FindAsync(partition, at, search.Holds, _owner.Over);
+        bool isRedelivery = purpose == ReadPurpose.Reread;
+        QueueEntries cache = isRedelivery && _deliveries.OrdersByKey ? _rereads : _entries;
+        FoundEntry found = await cache.FindAsync(partition, at, search.Holds, _owner.Over);
         if (RewindIfTruncated(partition))
         {
             Wake(); // The partition must be read again from the new position.
@@ -253,6 +295,10 @@ internal sealed partial class ActiveQueue
         {
             switch (found.Status)
             {
+                case PartitionReadStatus.Entries when purpose == ReadPurpose.Scan:
+                    bool hasAdvanced = _deliveries.Of(partition).Scan(at, found.Entry!, MayCache(found.Entry!));
+                    Account();
+                    return hasAdvanced ? found.Entry!.Offset.Next : null;
                 case PartitionReadStatus.Entries:
                     // A redelivery must be the record at exactly this offset. If compaction removed it, the read returns a later record,
                     // which is not delivered here but by the search for new records.
@@ -296,6 +342,7 @@ internal sealed partial class ActiveQueue
             // Seek back, then restore the acknowledgements below the truncation point.
             _owner.Context.Log.WasCut(new PartitionId(_key.Topic, partition), deliveries.Reached, end);
             _entries.Forget(partition);
+            _rereads.Forget(partition);
             AckedPart done = deliveries.Acked.Below(partition, end) with { Newest = newest };
             Place(partition, done.Position, newest, turn: null);
             _moves.Write(new QueueAcknowledged(_owner.Segment, _key, [done]), null, QueueRpcResponse.Done);

@@ -14,11 +14,13 @@ internal sealed partial class ActiveQueue
     private readonly QueueKey _key;
     private readonly QueueDeliveries _deliveries;
     private readonly QueueEntries _entries;
+    private readonly QueueEntries _rereads; // An ordered queue delivers behind its scan, and must not evict the scan's read.
     private readonly IdlePartitions _idle;
     private readonly QueueWriter _moves;
     private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _touchedAt;
     private int _counted;
+    private long _cachedBytes;
     private bool _isServed;
     private bool _isClosed;
 
@@ -28,11 +30,11 @@ internal sealed partial class ActiveQueue
         _key = key;
         _deliveries = deliveries;
         _entries = new QueueEntries(owner, key.Topic);
+        _rereads = new QueueEntries(owner, key.Topic, Limits.GroupAnswerBytes / 8);
         _idle = new IdlePartitions(owner.Context, key.Topic);
         _moves = new QueueWriter(owner, key);
         _touchedAt = Now;
         Configure();
-        Account();
     }
 
     private TimeSpan Now => _owner.Context.Now;
@@ -298,17 +300,30 @@ internal sealed partial class ActiveQueue
     private void ClearCaches()
     {
         _entries.Clear();
+        _rereads.Clear();
         _idle.Clear();
+        foreach (Deliveries part in _deliveries.Partitions.Values)
+        {
+            part.Order?.ClearCache();
+        }
+
+        Account();
     }
 
     private void Wake() => _woken.TrySetResult();
 
-    /// <summary>Reports this group's number of unacknowledged deliveries to the counter that enforces the node-wide limit.</summary>
+    /// <summary>Reports this group's unfinished and cached records to the counters that enforce the node-wide limits.</summary>
     private void Account()
     {
         int tracked = _isClosed ? 0 : _deliveries.Tracked;
         _owner.Context.Groups.Add(tracked - _counted);
         _counted = tracked;
+        long cached = _isClosed ? 0 : _deliveries.CachedBytes;
+        if (cached != _cachedBytes)
+        {
+            _owner.ReadAhead.Add(cached - _cachedBytes);
+            _cachedBytes = cached;
+        }
     }
 
     private void Close()

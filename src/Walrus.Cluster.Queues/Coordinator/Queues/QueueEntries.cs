@@ -14,7 +14,7 @@ internal readonly record struct FoundEntry(PartitionReadStatus Status, Entry? En
 /// A group's read cache. Keeps the result of one read per partition until its last record has been looked up. Record values stay in pooled
 /// buffers, which callers retain through <see cref="ValueHolds"/>. Not thread-safe.
 /// </summary>
-internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic)
+internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int readBytes = Limits.GroupAnswerBytes)
 {
     private const int EntryBytes = 96; // Estimated heap overhead per record.
 
@@ -32,7 +32,7 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic)
             return new FoundEntry(PartitionReadStatus.Entries, known, default, null);
         }
 
-        PartitionRead read = await _reads.ReadAsync(partition, at, Limits.GroupAnswerBytes, cancellationToken);
+        PartitionRead read = await _reads.ReadAsync(partition, at, readBytes, cancellationToken);
 
         // Drop the previously cached read, even if the new read is empty. Its remaining records are all acknowledged or in flight, so the
         // lookup of its last record, which normally evicts it, will never happen.

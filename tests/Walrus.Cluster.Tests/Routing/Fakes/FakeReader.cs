@@ -12,6 +12,9 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
     /// <summary>True for an offset that has no entry; never for the last of a segment.</summary>
     public Func<Offset, bool> IsHole { get; set; } = _ => false;
 
+    /// <summary>True gives each record its value as its key.</summary>
+    public bool HasKeys { get; set; }
+
     /// <summary>Entries that one read brings at most.</summary>
     public int EntriesMax { get; set; } = 7;
 
@@ -125,6 +128,7 @@ internal sealed class FakeReader(FakeCluster cluster, FakeView view) : IPartitio
         int count = bytesMax == 1 ? 1 : EntriesMax;
         Entry[] entries = [.. cluster.Committed(segment).Skip((int)(from - metadata.Base))
             .Select((value, i) => new Entry(from + i, new EntryTimestamp(1_700_000_000_000), value))
+            .Select(entry => HasKeys ? entry with { Key = entry.Value } : entry)
             .Where(entry => !IsHole(entry.Offset))
             .Take(count)];
         return new PartitionRead(entries.Length == 0 ? PartitionReadStatus.AtEnd : PartitionReadStatus.Entries, entries, default);

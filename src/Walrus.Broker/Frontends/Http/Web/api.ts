@@ -186,6 +186,14 @@ export interface Queue {
     retrying: number;
     archiving: number;
     has_dead_letter_topic: boolean;
+    orders_by_key?: boolean;
+    waiting?: WaitingRecords[];
+}
+export interface WaitingRecords {
+    partition: number;
+    records: number;
+    is_at_limit: boolean;
+    keys: { offset: number; delivery_count: number; waiting: number }[];
 }
 export interface GroupDetails {
     groups: GroupDetail[];

@@ -4,7 +4,7 @@ import { h, type Child, type Piece } from "./dom.js";
 import { count, duration, number } from "./format.js";
 import { deleteForm, resetForm } from "./offsets.js";
 import { incomplete, link, messagesLink, topicLink, type Frame, type Page } from "./page.js";
-import { queueFacts, retryForm } from "./queues.js";
+import { queueFacts, retryForm, waitingFacts } from "./queues.js";
 import { table } from "./table.js";
 import { transactionLink } from "./transactions.js";
 
@@ -212,6 +212,7 @@ export class GroupsPage implements Page {
         return [
             group.kafka && h("p", { class: "facts" }, detail.state, detail.assignor && `, ${detail.assignor} assignor`),
             detail.queue !== undefined && queueFacts(detail.queue),
+            (detail.queue?.waiting ?? []).map(waitingFacts),
             detail.offsets.map(
                 ({ partition, blocked_by: id }) =>
                     id !== undefined &&

@@ -1,4 +1,4 @@
-import { admin, type Group, type Queue } from "./api.js";
+import { admin, type Group, type Queue, type WaitingRecords } from "./api.js";
 import { h, type Piece } from "./dom.js";
 import { count, number } from "./format.js";
 import { form, type Frame } from "./page.js";
@@ -16,6 +16,17 @@ export const queueFacts = (queue: Queue): Piece =>
         { class: queue.archiving > 0 ? "fair" : "facts" },
         `${number(queue.in_flight)} in flight, ${number(queue.retrying)} awaiting a retry`,
         queue.archiving > 0 && `, ${number(queue.archiving)} awaiting their dead letter`,
+        queue.orders_by_key === true && ", ordered by key",
+    );
+
+export const waitingFacts = (waiting: WaitingRecords): Piece =>
+    h(
+        "p",
+        { class: waiting.is_at_limit ? "fair" : "facts" },
+        `Partition ${waiting.partition} has ${count(waiting.records, "record")} waiting for an earlier one with the same key: `,
+        waiting.keys.map(key => `${number(key.waiting)} behind offset ${key.offset} (delivery count ${key.delivery_count})`).join(", "),
+        ".",
+        waiting.is_at_limit && " It is at the lock limit, so the later records of all keys wait too.",
     );
 
 /** The dialog that sends a queue's dead letters back to its topic. */

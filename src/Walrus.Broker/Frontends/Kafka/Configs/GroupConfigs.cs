@@ -21,7 +21,7 @@ internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queu
             : (KafkaError.None, null,
             [
                 .. own.Settings.Describe(context.Options.ConsumerHeartbeatInterval),
-                .. HasQueues ? QueueConfig.All.Select(config => Describe(config, queue.Value)) : [],
+                .. QueueConfig.All.Where(config => config.Level <= context.View.State.Level).Select(one => Describe(one, queue.Value)),
             ]);
     }
 
