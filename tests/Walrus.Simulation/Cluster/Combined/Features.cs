@@ -49,6 +49,8 @@ internal sealed record Features
 
     public bool Queues { get; private init; }
 
+    public bool KeyOrder { get; private init; }
+
     public ZonePlan? Zones { get; private init; }
 
     public FsyncMode Fsync { get; private init; }
@@ -71,6 +73,7 @@ internal sealed record Features
         (nameof(Weeks), Weeks),
         (nameof(Mirror), Mirror),
         (nameof(Queues), Queues),
+        (nameof(KeyOrder), KeyOrder),
         (nameof(Reassignments), Reassignments),
         (nameof(Zones), Zones is not null),
         .. Enum.GetValues<FsyncMode>().Select(mode => ($"Fsync={mode}", Fsync == mode)),
@@ -95,7 +98,8 @@ internal sealed record Features
             Nodes = random.PickWeighted([(1, 1), (3, 3), (5, 1)]),
             ReplicationFactor = random.PickWeighted([(1, 1), (2, 1), (3, 3)]),
             Mirror = seed % 5 == 4,
-            Queues = seed % 8 == 0,
+            Queues = seed % 16 is 0 or 2 or 8 or 14,
+            KeyOrder = seed % 16 is 2 or 14,
             Reassignments = seed % 7 == 3,
         };
         return ZonePlan.Draw(seed, features) is { } zones ? features with { Zones = zones, Nodes = zones.Racks.Length } : features;

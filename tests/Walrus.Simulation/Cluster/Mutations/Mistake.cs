@@ -52,6 +52,8 @@ internal class Mistake
     /// <summary>How calls to shared cursors do.</summary>
     public virtual INodeRpcClient CursorCalls(INodeRpcClient right) => right;
 
+    public virtual INodeRpcClient QueueCalls(INodeRpcClient right) => right;
+
     public virtual IPartitionAppender Appender(IPartitionAppender right, NodeSetting node) => right;
 
     public virtual IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => right;

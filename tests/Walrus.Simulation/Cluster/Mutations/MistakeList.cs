@@ -78,6 +78,10 @@ internal static class MistakeList
         new LosesDeadLetters(),
         new DeliversAbortedRecords(),
         new DropsLocksAtRollover(),
+        new SkipsKeysAfterFailover(),
+        new IgnoresKeys(),
+        new CountsWaitingAsAnAttempt(),
+        new BlocksAllKeys(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>
@@ -99,6 +103,7 @@ internal static class MistakeList
         [nameof(RestartsSessionsAtRollover)] = KafkaPlan.FirstSeed + 1,
         [nameof(ServesStaleCompactedReplicas)] = CompactionPlan.FirstSeed + 64,
         [nameof(TrustsUploads)] = TierPlan.FirstSeed + 5,
+        [nameof(SkipsKeysAfterFailover)] = CombinedPlan.FirstSeed + 146,
     };
 
     /// <summary>The seeds to try, the best first.</summary>

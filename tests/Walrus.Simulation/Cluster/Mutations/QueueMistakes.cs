@@ -8,7 +8,7 @@ internal abstract class QueueMistake(string rule) : Mistake
 {
     public override int FirstSeed => CombinedPlan.FirstSeed;
 
-    public override bool CanShowIn(ClusterPlan plan) => plan is { Features.Queues: true, HasGroups: false };
+    public override bool CanShowIn(ClusterPlan plan) => plan is { Features: { Queues: true, KeyOrder: false }, HasGroups: false };
 
     public override bool IsFoundBy(Exception? failure) => failure is ClusterViolationException violation && violation.Rule == rule;
 }

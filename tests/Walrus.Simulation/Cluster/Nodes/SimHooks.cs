@@ -51,6 +51,8 @@ internal sealed class SimHooks(NodeSetting node, SimClock clock) : DataPlaneHook
 
     public override INodeRpcClient ForCursors(INodeRpcClient calls) => _bug.CursorCalls(calls);
 
+    public override INodeRpcClient ForQueues(INodeRpcClient calls) => _bug.QueueCalls(calls);
+
     public override LeadershipCheck ForCoordinators(LeadershipCheck isLed) => _kafkaBug?.Leadership ?? isLed;
 
     public override INodeRpcClient ForGroups(INodeRpcClient calls) => _kafkaBug?.SessionCalls ?? calls;

@@ -37,18 +37,20 @@ internal sealed class QueueOracle(ClusterWorld world)
         }
     }
 
-    public bool MayBeAccepted(QueueRecord record) => _records.GetValueOrDefault(record) is { MayBeAccepted: true };
+    public History HistoryOf(QueueRecord record) => _records.GetValueOrDefault(record) ?? new History();
+
+    public bool MayBeAccepted(QueueRecord record) => HistoryOf(record).AcceptSentAt is not null;
 
     public bool IsAccepted(QueueRecord record) => _records.GetValueOrDefault(record) is { IsAccepted: true };
 
     public void Deliver(QueueRecord record, int count, Moment asked)
     {
-        (History history, Moment now) = (_records[record] = _records.GetValueOrDefault(record) ?? new History(), Now);
+        (History history, Moment now) = (_records[record] = HistoryOf(record), Now);
         Demand(!(history.FinishedAt < asked.Time), FinishedStaysFinished, $"{record} returned after a confirmed accept or reject.");
         Demand(
-            count <= DeliveryLimit && !history.Counts.Exists(seen => seen.At < asked.Time && seen.Count > count),
+            count <= DeliveryLimit && !history.Deliveries.Exists(seen => seen.At < asked.Time && seen.Count > count),
             CountsNeverDecrease,
-            $"{record} has delivery count {count} after {string.Join(' ', history.Counts)}.");
+            $"{record} has delivery count {count} after {string.Join(' ', history.Deliveries.Select(seen => (seen.At, seen.Count)))}.");
         if (history.LockedSince is { IsCalm: true } since && (now.Time - since.Time).TotalMilliseconds < LockMs * 0.9
             && (since.Coordinator.Leader, since.Coordinator.Replicas) == (now.Coordinator.Leader, now.Coordinator.Replicas))
         {
@@ -56,13 +58,13 @@ internal sealed class QueueOracle(ClusterWorld world)
             Demand(holds: false, hasRolled ? RolloverKeepsLocks : OneHolder, $"{record} is still locked by another consumer.");
         }
 
-        history.Counts.Add((now.Time, count));
+        history.Deliveries.Add((now.Time, count, asked));
         history.LockedSince = asked;
     }
 
     public void Sending(QueueRecord record, QueueVerb verb)
     {
-        _records[record].MayBeAccepted |= verb == QueueVerb.Acknowledge;
+        _records[record].AcceptSentAt ??= verb == QueueVerb.Acknowledge ? Now.Time : null;
         _records[record].LockedSince = verb == QueueVerb.Release ? null : _records[record].LockedSince;
     }
 
@@ -78,15 +80,15 @@ internal sealed class QueueOracle(ClusterWorld world)
 
     internal sealed record Moment(TimeSpan Time, SegmentMetadata Coordinator, bool IsCalm);
 
-    private sealed class History
+    internal sealed class History
     {
-        public List<(TimeSpan At, int Count)> Counts { get; } = [];
+        public List<(TimeSpan At, int Count, Moment Asked)> Deliveries { get; } = [];
 
         public Moment? LockedSince { get; set; }
 
         public TimeSpan? FinishedAt { get; set; }
 
-        public bool MayBeAccepted { get; set; }
+        public TimeSpan? AcceptSentAt { get; set; }
 
         public bool IsAccepted { get; set; }
     }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Protocol;
 using Walrus.Storage;
 using PartitionId = Walrus.Cluster.PartitionId;
 
@@ -26,6 +27,8 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
         TopicConfiguration.Default with { Extra = ExtraTopicSettings.None.With(QueueConfig.AcceptsDeadLetters, "true")! };
 
     private ClusterMetadata Newest => world.Oracle.Metadata.Newest;
+
+    private bool OrdersByKey => world.Plan.Features!.KeyOrder;
 
     public void Start()
     {
@@ -66,6 +69,10 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
 
         _isStopped = true;
         await _consuming;
+        if (OrdersByKey && await ReadAsync(_topics[0]) is { } log)
+        {
+            await new HeldKeyCheck(world, _topics[0], log).RunAsync();
+        }
 
         async ValueTask<bool> RollAsync(SimNode node)
         {
@@ -93,9 +100,20 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
         for (int number = 0; number < records; number++)
         {
             ReadOnlySequence<byte> value = new([(byte)number]);
-            _ = await AskAsync(node => node.Data.Router.AppendAsync(_topics[0].PartitionId(value.FirstSpan[0] % 2), value));
+            _ = await AskAsync(node => OrdersByKey
+                ? AppendWithKeyAsync(node, value.First)
+                : node.Data.Router.AppendAsync(_topics[0].PartitionId(value.FirstSpan[0] % 2), value));
             await PauseAsync(150);
         }
+    }
+
+    /// <summary>A record has one of three keys, or none.</summary>
+    private ValueTask<RoutedAppend> AppendWithKeyAsync(SimNode node, ReadOnlyMemory<byte> value)
+    {
+        Entry record = new(default, EntryTimestamp.From(node.Clock.GetUtcNow()), value);
+        record = world.Loop.Random.Below(4) is > 0 and var key ? record with { Key = new[] { (byte)key } } : record;
+        byte[] batch = RecordBatchWriter.Write([record.ToRecord()]);
+        return node.Kafka.Produce.AppendBatchAsync(node.Kafka.Produce.PrepareCopy(_topics[0], value.Span[0] % 2, batch).Value);
     }
 
     private async Task ConfigureAndConsumeAsync()
@@ -109,6 +127,7 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
             [QueueConfig.Backoff.Name] = world.Loop.Random.Pick(["0", "50"]),
             [QueueConfig.DeadLetterTopic.Name] = Dead.Value,
             [QueueConfig.CopiesRecords.Name] = "true",
+            [QueueConfig.Order.Name] = OrdersByKey ? "key" : null,
         };
         while (await AskAsync(node => node.Kafka.Queues.Configs.ChangeAsync(QueueConsumer.Group.Value, configs)) is not { Error: null }
             || world.Up.Values.Any(static node => node.HasEntered && node.View.State.Queues.Version == 0))
@@ -143,8 +162,8 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
                 letters.Values.ToLookup(letter => ((int, Offset)?)DeadLetterFormat.SourceOf(letter, topic.Name, QueueConsumer.Group.Value));
             foreach (QueueRecord record in log.Keys.Where(_oracle.IsAccepted))
             {
-                bool hasLetter = copies.Contains((record.Partition.Number.Value, new Offset(record.Offset)));
-                QueueOracle.Demand(!hasLetter, QueueOracle.AcceptIsFinal, $"{record} of {topic.Name} is accepted and has a dead letter.");
+                QueueOracle.Demand(
+                    !HasLetter(record), QueueOracle.AcceptIsFinal, $"{record} of {topic.Name} is accepted and has a dead letter.");
             }
 
             foreach ((QueueRecord record, Entry entry) in log.Where(one => !_oracle.MayBeAccepted(one.Key)))
@@ -154,6 +173,13 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
                     return $"{record} of {topic.Name} is neither accepted nor in the dead-letter topic.";
                 }
             }
+
+            if (OrdersByKey)
+            {
+                KeyOrderOracle.Check(_oracle, log, HasLetter);
+            }
+
+            bool HasLetter(QueueRecord record) => copies.Contains((record.Partition.Number.Value, new Offset(record.Offset)));
         }
 
         return "";
