@@ -19,8 +19,8 @@ public sealed class WalrusResource(string name, string workingDirectory)
         ReferenceExpression.Create(
             $"{ClientEndpoint.Property(EndpointProperty.IPV4Host)}:{ClientEndpoint.Property(EndpointProperty.Port)}");
 
-    /// <summary>The connection string <c>walrus://host:port</c>, for <c>WalrusClientOptions.Address</c>.</summary>
-    public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"walrus://{BootstrapServers}");
+    /// <summary>The connection string <c>host:port</c>, which Kafka clients and <c>Walrus.Client</c> both accept.</summary>
+    public ReferenceExpression ConnectionStringExpression => BootstrapServers;
 
     /// <summary>The URL of the schema registry, for <c>SchemaRegistryConfig.Url</c>.</summary>
     public ReferenceExpression SchemaRegistryUrl =>
@@ -28,6 +28,10 @@ public sealed class WalrusResource(string name, string workingDirectory)
 
     /// <inheritdoc/>
     public IEnumerable<KeyValuePair<string, ReferenceExpression>> GetConnectionProperties() =>
-        [KeyValuePair.Create(nameof(BootstrapServers), BootstrapServers),
-            KeyValuePair.Create(nameof(SchemaRegistryUrl), SchemaRegistryUrl)];
+    [
+        new("Host", ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.IPV4Host)}")),
+        new("Port", ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.Port)}")),
+        new(nameof(BootstrapServers), BootstrapServers),
+        new(nameof(SchemaRegistryUrl), SchemaRegistryUrl),
+    ];
 }

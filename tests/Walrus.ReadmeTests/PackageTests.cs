@@ -95,8 +95,8 @@ public sealed class PackageTests : IDisposable
     }
 
     /// <summary>
-    /// An app host and a worker as the package's readme shows them. The second run finds the data of the first. Aspire's SDK and
-    /// orchestrator come from nuget.org.
+    /// An app host and a worker as the package's readme shows them. The second run finds the data of the first, and changes a topic. The
+    /// broker rejects a topic of the third. Aspire's SDK and orchestrator come from nuget.org.
     /// </summary>
     [Fact]
     [Trait("Run", "long")]
@@ -104,45 +104,26 @@ public sealed class PackageTests : IDisposable
     {
         string packages = Path.Combine(_sandbox.Folder, "out", "packages");
         (await _sandbox.RunAsync(RepositoryFile.PathOf("eng/pack"), packages, "--no-build")).ExitCode.ShouldBe(0);
-        string readme = RepositoryFile.Read("src/Walrus.Aspire/README.md");
-        string aspire = XDocument.Parse(RepositoryFile.Read("Directory.Packages.props")).Descendants("PackageVersion")
-            .Single(package => (string?)package.Attribute("Include") == "Aspire.Hosting").Attribute("Version")!.Value;
-        await WriteProjectAsync("worker", "Microsoft.NET.Sdk.Web", "Walrus.Client", $$"""
-            using Walrus.Client;
-
-            var builder = Host.CreateApplicationBuilder(args);
-            {{string.Join('\n', MarkedText.Block(readme, "worker"))}}
-            var walrus = builder.Build().Services.GetRequiredService<WalrusClient>();
-            await walrus.RegisterAsync("orders");
-            var stored = await walrus.PutAsync("orders", new EntryData("two herrings"));
-            bool isSame = "walrus://" + builder.Configuration["LOG_BOOTSTRAPSERVERS"] == builder.Configuration.GetConnectionString("log");
-            string subjects = await new HttpClient().GetStringAsync(builder.Configuration["LOG_SCHEMAREGISTRYURL"] + "/subjects");
-            File.AppendAllText("../said", $"offset {stored?.Offset} {isSame} {subjects}\n");
-            """);
-        await WriteProjectAsync("host", $"Aspire.AppHost.Sdk/{aspire}", "Walrus.Aspire", $$"""
-            var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { Args = args, DisableDashboard = true });
-            {{string.Join('\n', MarkedText.Block(readme, "app host"))}}
-            await using var app = builder.Build();
-            await app.StartAsync();
-            await app.ResourceNotifications.WaitForResourceAsync("worker", KnownResourceStates.Running);
-            app.ResourceNotifications.TryGetCurrentState("log", out var broker);
-            await app.ResourceNotifications.WaitForResourceAsync("worker", KnownResourceStates.TerminalStates);
-            File.AppendAllText("../said", $"{string.Join(' ', broker!.Snapshot.HealthReports.Select(report => $"{report.Name} {report.Status}"))}\n");
-            await app.StopAsync();
-            """);
+        await WriteAspireProjectsAsync(RepositoryFile.Read("src/Walrus.Aspire/README.md"));
 
         Finished run = await RunAsync(
         [
             $"dotnet new nugetconfig && dotnet nuget add source \"{packages}\" --name walrus && dotnet nuget add source --name public "
                 + $"--configfile nuget.config https://api.nuget.org/v3/index.json",
-            "dotnet build worker --verbosity quiet && cd host && dotnet run && dotnet run --no-build",
+            $"dotnet add worker package Confluent.Kafka --version {VersionOf("Confluent.Kafka")} --no-restore",
+            "dotnet build worker --verbosity quiet && cd host",
+            "dotnet run -- 1 delete && dotnet run --no-build -- 2 compact && dotnet run --no-build -- 2 shred",
         ]);
 
         run.ExitCode.ShouldBe(0, run.Output + run.Errors);
-        (await File.ReadAllLinesAsync(Path.Combine(_sandbox.Folder, "said")))
-            .ShouldBe(
-                ["offset 0 True []", "log_http_/readyz_200_check Healthy", "offset 1 True []", "log_http_/readyz_200_check Healthy"],
-                run.Output);
+        (await File.ReadAllLinesAsync(Path.Combine(_sandbox.Folder, "said"))).ShouldBe(
+            [
+                "offsets 0 1; logs 1, orders 3, prices 1 delete; True []", "Finished Healthy Walrus console",
+                "offsets 2 3; logs 1, orders 3, prices 2 compact; True []", "Finished Healthy Walrus console",
+                "FailedToStart Healthy Walrus console",
+            ],
+            run.Output);
+        run.Output.ShouldContain("WithTopic(\"prices\") failed");
     }
 
     /// <summary>
@@ -188,6 +169,47 @@ public sealed class PackageTests : IDisposable
                 """);
 
         run.ShouldBe(new Finished(0, "OK\nOK\ntwo herrings\n", ""));
+    }
+
+    private static string VersionOf(string package) =>
+        XDocument.Parse(RepositoryFile.Read("Directory.Packages.props")).Descendants("PackageVersion")
+            .Single(item => (string?)item.Attribute("Include") == package).Attribute("Version")!.Value;
+
+    private async Task WriteAspireProjectsAsync(string readme)
+    {
+        await WriteProjectAsync("worker", "Microsoft.NET.Sdk.Web", "Walrus.Client", $$"""
+            using Walrus.Client;
+            using K = Confluent.Kafka;
+
+            var builder = Host.CreateApplicationBuilder(args);
+            {{string.Join('\n', MarkedText.Block(readme, "worker"))}}
+            var settings = builder.Configuration;
+            var kafka = new K.ClientConfig { BootstrapServers = settings.GetConnectionString("log") };
+            using var admin = new K.AdminClientBuilder(kafka).Build();
+            var topics = admin.GetMetadata(TimeSpan.FromMinutes(1)).Topics.Select(one => $"{one.Topic} {one.Partitions.Count}").Order();
+            var prices = await admin.DescribeConfigsAsync([new() { Type = K.Admin.ResourceType.Topic, Name = "prices" }]);
+            using var producer = new K.ProducerBuilder<K.Null, string>(kafka).Build();
+            var first = await producer.ProduceAsync(new K.TopicPartition("orders", 2), new() { Value = "one herring" });
+            var walrus = builder.Build().Services.GetRequiredService<WalrusClient>();
+            var second = await walrus.PutAsync("orders", new EntryData("two herrings"), partition: 2);
+            bool isSame = kafka.BootstrapServers == settings["LOG_BOOTSTRAPSERVERS"]
+                && kafka.BootstrapServers == $"{settings["LOG_HOST"]}:{settings["LOG_PORT"]}";
+            string subjects = await new HttpClient().GetStringAsync(settings["LOG_SCHEMAREGISTRYURL"] + "/subjects");
+            string described = $"{string.Join(", ", topics)} {prices[0].Entries["cleanup.policy"].Value}";
+            File.AppendAllText("../said", $"offsets {first.Offset} {second?.Offset}; {described}; {isSame} {subjects}\n");
+            """);
+        await WriteProjectAsync("host", $"Aspire.AppHost.Sdk/{VersionOf("Aspire.Hosting")}", "Walrus.Aspire", $$"""
+            var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
+            {{string.Join('\n', MarkedText.Block(readme, "app host"))}}
+            log.WithTopic("prices", int.Parse(args[0]), new Dictionary<string, string> { ["cleanup.policy"] = args[1] });
+            await using var app = builder.Build();
+            await app.StartAsync();
+            string worker = await app.ResourceNotifications.WaitForResourceAsync("worker", KnownResourceStates.TerminalStates);
+            app.ResourceNotifications.TryGetCurrentState("log", out var broker);
+            string link = broker!.Snapshot.Urls.Single(url => url.Name == "http").DisplayProperties.DisplayName;
+            File.AppendAllText("../said", $"{worker} {broker.Snapshot.HealthReports.Single().Status} {link}\n");
+            await app.StopAsync();
+            """);
     }
 
     private async Task WriteProjectAsync(string name, string sdk, string package, string program)
