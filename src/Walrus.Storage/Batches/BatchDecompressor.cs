@@ -31,7 +31,7 @@ internal sealed class BatchDecompressor(Codecs codecs)
     /// less than the compressed size.
     /// </summary>
     public int ClaimedBytes(ReadOnlySpan<byte> batch, in BatchHeader header) => codecs.Find(header.Compression) is { } codec
-        ? Math.Max(batch.Length, BatchHeader.Bytes + EntriesRoom(batch[BatchHeader.Bytes..], codec))
+        ? Math.Max(batch.Length, BatchHeader.Bytes + EntriesRoom(batch[BatchHeader.Bytes..], codec, GuessBytesMin))
         : batch.Length;
 
     /// <summary>True if the batch's codec is supported.</summary>
@@ -72,9 +72,10 @@ internal sealed class BatchDecompressor(Codecs codecs)
 
     /// <summary>
     /// Decompresses a batch into the free space of <paramref name="room"/>, without committing it to that buffer. Does not validate the
-    /// entries or compute a CRC.
+    /// entries or compute a CRC. If the batch declares no size, the first attempt has at least <paramref name="guessBytes"/> of space.
     /// </summary>
-    public DecompressFault TryDecompressUnchecked(ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer room, out Span<byte> plain)
+    public DecompressFault TryDecompressUnchecked(
+        ReadOnlySpan<byte> batch, in BatchHeader header, RecordBuffer room, out Span<byte> plain, int guessBytes = GuessBytesMin)
     {
         plain = default;
         if (codecs.Find(header.Compression) is not { } codec)
@@ -88,7 +89,7 @@ internal sealed class BatchDecompressor(Codecs codecs)
             return DecompressFault.TooLarge;
         }
 
-        int bytes = EntriesRoom(compressed, codec);
+        int bytes = EntriesRoom(compressed, codec, guessBytes);
         while (true)
         {
             Span<byte> into = room.Reserve(BatchHeader.Bytes + bytes);
@@ -110,6 +111,6 @@ internal sealed class BatchDecompressor(Codecs codecs)
         }
     }
 
-    private static int EntriesRoom(ReadOnlySpan<byte> compressed, ICodec codec) => (int)Math.Min(
-        codec.ClaimedBytes(compressed) ?? Math.Max((long)compressed.Length * GuessFactor, GuessBytesMin), EntriesBytesMax);
+    private static int EntriesRoom(ReadOnlySpan<byte> compressed, ICodec codec, int guessBytes) => (int)Math.Min(
+        codec.ClaimedBytes(compressed) ?? Math.Max((long)compressed.Length * GuessFactor, guessBytes), EntriesBytesMax);
 }

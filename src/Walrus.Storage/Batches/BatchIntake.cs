@@ -111,8 +111,10 @@ public sealed class BatchIntake : IDisposable
             return Take(bytes, header, span, rules);
         }
 
+        // A producer need not declare the size, and a guess that is too small doubles the work. This is librdkafka's default batch.size.
+        const int GuessBytes = 1_000_000;
         using RecordBuffer room = new();
-        return _decompressor.TryDecompressUnchecked(span, header, room, out Span<byte> plain) switch
+        return _decompressor.TryDecompressUnchecked(span, header, room, out Span<byte> plain, GuessBytes) switch
         {
             DecompressFault.None => Take(bytes, header, plain, rules),
             DecompressFault.TooLarge => new IntakeResult(IntakeFault.TooLarge, default, []),
