@@ -13,10 +13,11 @@ namespace Walrus.Benchmarks;
 /// <summary>The command line of <c>make bench</c>. See bench/README.md.</summary>
 internal static class BenchCommand
 {
-    private const string Usage = "PART of sustained-PART: one, four, idle, durable, reads\nPART of cluster-PART: metadata, quarter, "
+    private const string Usage = "PART of sustained-PART: one, four, each, idle, durable, reads\n"
+        + "PART of cluster-PART: metadata, quarter, "
         + "forwarding, replication, topics, outages, ready, idle\nPART of broker-PART: put, get, cluster, latency, idle, scale, steady, "
         + "grants, older, older-topics, older-produce, older-engine\nPART of kafka-PART: rollovers, kills, restarts\nusage: bench "
-        + "[append|sustained|sustained-PART|flush|read|stores|backends|raft|peers|cluster|cluster-PART|"
+        + "[append|sustained|sustained-PART|flush|read|codecs|stores|backends|raft|peers|cluster|cluster-PART|"
         + "broker|broker-PART|kafka|kafka-PART|all] [--seconds N] [--dir DIR] [--bytes N] [--store-gb N] [--kills N] "
         + "[--outage-max-ms N] [--segments N] [--runs N] [--minutes N] [--rdkafka PATH] [--older PATH]\n"
         + ComparisonOptions.Usage;
@@ -64,7 +65,8 @@ internal static class BenchCommand
             await AppendPath.MeasureAsync(options, floors, table);
         }
 
-        if (options.Wants(SustainedPath.Name) || options.What is SustainedPath.OneWriter or SustainedPath.FourWriters or SustainedPath.Idle)
+        if (options.Wants(SustainedPath.Name)
+            || options.What is SustainedPath.FlushEach or SustainedPath.OneWriter or SustainedPath.FourWriters or SustainedPath.Idle)
         {
             await SustainedPath.MeasureAsync(options);
         }
@@ -87,6 +89,11 @@ internal static class BenchCommand
         if (options.Wants("read"))
         {
             await ReadPath.MeasureAsync(options, floors, table);
+        }
+
+        if (options.Wants(CodecPath.Name))
+        {
+            CodecPath.Measure(options);
         }
 
         if (options.Wants("stores"))
@@ -137,7 +144,7 @@ internal static class BenchCommand
                     or "cluster" or "kafka" or "all" or ClusterBench.Metadata or ClusterBench.Quarter or ClusterBench.Forwarding
                     or ClusterBench.Replication or ClusterBench.Topics
                     or ClusterBench.Outages or ClusterBench.Ready or ClusterBench.Idle or ChangingLeaders.Rollovers
-                    or ChangingLeaders.Kills or ChangingLeaders.Restarts:
+                    or ChangingLeaders.Kills or ChangingLeaders.Restarts or CodecPath.Name or SustainedPath.FlushEach:
                     options = options with { What = args[i] };
                     break;
                 case "--seconds" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double seconds)

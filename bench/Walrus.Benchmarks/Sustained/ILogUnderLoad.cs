@@ -6,7 +6,7 @@ internal interface ILogUnderLoad : IDisposable
     /// <summary>What the figure is called.</summary>
     string Name { get; }
 
-    /// <summary>Appends one entry; any thread, and none waits for the disk but by back pressure.</summary>
+    /// <summary>Appends one record. Thread-safe.</summary>
     void Append(int writer, ReadOnlySpan<byte> entry);
 
     /// <summary>On return everything is on the disk.</summary>

@@ -8,9 +8,10 @@ internal sealed class OurLog : ILogUnderLoad
     private readonly LogEngine _engine;
     private readonly PartitionLog[] _logs;
 
-    public OurLog(string directory, int topics)
+    public OurLog(string directory, int topics, bool flushesEach = false)
     {
-        _engine = LogEngine.Open(new LogOptions { Directory = directory, Fsync = FsyncSchedule.NoFsync });
+        FsyncSchedule fsync = flushesEach ? FsyncSchedule.SyncEach : FsyncSchedule.NoFsync;
+        _engine = LogEngine.Open(new LogOptions { Directory = directory, Fsync = fsync });
         _logs = [.. Enumerable.Range(0, topics).Select(i => _engine.CreateTopic(new TopicName($"t{i}")).Partitions[0])];
     }
 

@@ -23,7 +23,8 @@ internal static class SustainedPath
     /// </summary>
     public const string Idle = "sustained-idle";
 
-    private const string Mode = "[no fsync until the end]";
+    /// <summary>This engine and RocksDB, with a flush before each append returns.</summary>
+    public const string FlushEach = "sustained-each";
 
     public static async Task MeasureAsync(BenchOptions options)
     {
@@ -41,13 +42,15 @@ internal static class SustainedPath
             return;
         }
 
+        bool flushesEach = options.What == FlushEach;
+        string mode = flushesEach ? "[fsync each]" : "[no fsync until the end]";
         Console.WriteLine(
-            $"# entries of {SustainedRun.EntryBytesMin} to {SustainedRun.EntryBytesMax} bytes {Mode}, "
+            $"# entries of {SustainedRun.EntryBytesMin} to {SustainedRun.EntryBytesMax} bytes {mode}, "
                 + $"medians of {options.Runs} runs that took turns");
         bool isWhole = options.Wants(Name);
-        foreach (int writers in isWhole ? [1, 4] : (int[])[options.What == OneWriter ? 1 : 4])
+        foreach (int writers in isWhole || flushesEach ? [1, 4] : (int[])[options.What == OneWriter ? 1 : 4])
         {
-            Contender[] contenders =
+            Contender[] contenders = flushesEach ? [Contender.OneTopicFlushed, Contender.RocksDbFlushed] :
                 [
                     Contender.Floor,
                     Contender.OneTopic,
@@ -64,7 +67,7 @@ internal static class SustainedPath
                     await CalmDisk.AwaitAsync(options.Directory);
 
                     // The floor has one writer.
-                    results[i].Add(await RunAsync(options, contenders[i], i == 0 ? 1 : writers));
+                    results[i].Add(await RunAsync(options, contenders[i], contenders[i] == Contender.Floor ? 1 : writers));
                 }
             }
 

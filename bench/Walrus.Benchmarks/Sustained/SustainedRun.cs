@@ -73,7 +73,9 @@ internal sealed record SustainedRun(Contender Contender, int Writers, TimeSpan T
         Contender.OwnTopics => new OurLog(Directory, Writers),
         Contender.Batches => new OurBatches(Directory),
         Contender.FasterLog => new FasterPeer(Directory),
-        Contender.RocksDb => new RocksPeer(Directory, Writers),
+        Contender.RocksDb => new RocksPeer(Directory, Writers, flushesEach: false),
+        Contender.OneTopicFlushed => new OurLog(Directory, topics: 1, flushesEach: true),
+        Contender.RocksDbFlushed => new RocksPeer(Directory, Writers, flushesEach: true),
         _ => throw new UnreachableException(),
     };
 
@@ -118,6 +120,8 @@ internal enum Contender
     Batches,
     FasterLog,
     RocksDb,
+    OneTopicFlushed,
+    RocksDbFlushed,
 }
 
 /// <summary>What a <see cref="SustainedRun"/> has measured.</summary>

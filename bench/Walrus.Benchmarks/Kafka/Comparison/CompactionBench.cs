@@ -19,9 +19,9 @@ internal sealed class CompactionBench(
 
     public static async Task MeasureAsync(string broker, ComparisonOptions options, ResultTable results, CancellationToken token)
     {
-        foreach (int keys in options.KeyCounts)
+        foreach (int keys in options.KeyCounts.Select(count => Math.Min(count, options.Records)).Distinct())
         {
-            await using BrokerCluster cluster = await BrokerCluster.StartAsync(broker, 3, options, token);
+            await using BrokerCluster cluster = await BrokerCluster.StartAsync(broker, options.Nodes, options, token);
             await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.Servers.Split(',')[0] });
             ProducerConfig config =
                 new() { BootstrapServers = cluster.Servers, EnableIdempotence = true, SocketNagleDisable = true, LingerMs = 1 };
@@ -49,8 +49,8 @@ internal sealed class CompactionBench(
         (TimeSpan time, long memory, int passes) = await compaction;
         report(new Figure("passes", passes));
         report(new Figure("seconds until compacted", time.TotalSeconds));
-        report(
-            new Figure("MB of keys and values compacted per second", (double)Records * (KeyBytes + ValueBytes) / 1e6 / time.TotalSeconds));
+        double megabytes = options.Records / 1e6 * (KeyBytes + ValueBytes);
+        report(new Figure("MB of keys and values compacted per second", megabytes / time.TotalSeconds));
         report(new Figure("largest anonymous memory of a node meanwhile, MiB", memory / Mebibyte));
 
         // Space is reclaimed in the background.
@@ -66,7 +66,7 @@ internal sealed class CompactionBench(
     {
         Random random = new(1);
         Message<byte[], byte[]> message = new() { Key = new byte[KeyBytes], Value = new byte[ValueBytes] };
-        for (int record = 0; record < Records; record++)
+        for (int record = 0; record < options.Records; record++)
         {
             BitConverter.TryWriteBytes(message.Key, record % keys * 0x9E3779B97F4A7C1);
             random.NextBytes(message.Value); // Incompressible, so that sizes on disk compare with the live data.
@@ -78,9 +78,9 @@ internal sealed class CompactionBench(
         }
 
         producer.Flush(token);
-        if ((await client.DescribeAsync("table", token)).Partitions[0].End is var end && end != Records)
+        if ((await client.DescribeAsync("table", token)).Partitions[0].End is var end && end != options.Records)
         {
-            throw new InvalidOperationException($"Only {end} of {Records} records were stored.");
+            throw new InvalidOperationException($"Only {end} of {options.Records} records were stored.");
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed class CompactionBench(
         (long start, long memory) = (Stopwatch.GetTimestamp(), 0);
         HashSet<int> outputs = [];
         await client.CompactTopicAsync("table", token);
-        for (long cleanEnd = 0; cleanEnd < Records; await Task.Delay(100, token))
+        for (long cleanEnd = 0; cleanEnd < options.Records; await Task.Delay(100, token))
         {
             CompactionDocument progress = (await client.DescribeAsync("table", token)).Partitions[0].Compaction!;
             (cleanEnd, memory) = (progress.CleanEnd, Math.Max(memory, cluster.LargestAnonymousBytes));

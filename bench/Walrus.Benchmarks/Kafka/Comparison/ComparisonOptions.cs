@@ -9,7 +9,7 @@ internal sealed record ComparisonOptions
     public const string Usage = """
         usage: bench kafka-workloads [--workloads NAME,...] [--clients librdkafka,java] [--tls on|off] [--ramp-up SECONDS] [OPTIONS]
                bench kafka-partitions [--partitions N] [OPTIONS]
-               bench kafka-compaction [--keys N] [OPTIONS]
+               bench kafka-compaction [--keys N] [--records N] [--nodes N] [OPTIONS]
                bench kafka-mirror [--gib N] [OPTIONS]
                bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
                                   [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
@@ -70,6 +70,12 @@ internal sealed record ComparisonOptions
     /// <summary>The numbers of distinct keys that <c>kafka-compaction</c> measures.</summary>
     public IReadOnlyList<int> KeyCounts { get; init; } = [100_000, CompactionBench.Records];
 
+    /// <summary>The number of records that <c>kafka-compaction</c> writes.</summary>
+    public int Records { get; init; } = CompactionBench.Records;
+
+    /// <summary>The size of the cluster in <c>kafka-compaction</c>.</summary>
+    public int Nodes { get; init; } = 3;
+
     /// <summary>The size of the backlog in <c>kafka-mirror</c>.</summary>
     public int Gibibytes { get; init; } = 10;
 
@@ -121,6 +127,8 @@ internal sealed record ComparisonOptions
         "--runs" => this with { Runs = Number(name, value, 1, 1_000) },
         "--partitions" => this with { Partitions = Number(name, value, 1, 100_000) },
         "--keys" => this with { KeyCounts = [Number(name, value, 1, CompactionBench.Records)] },
+        "--records" => this with { Records = Number(name, value, 1, CompactionBench.Records) },
+        "--nodes" => this with { Nodes = Number(name, value, 1, 3) },
         "--gib" => this with { Gibibytes = Number(name, value, 1, 1_000) },
         "--seconds" => this with { Time = Seconds(name, value, 1) },
         "--warm-up" => this with { WarmUp = Seconds(name, value, 0) },
