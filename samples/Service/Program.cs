@@ -3,18 +3,26 @@
 using Walrus.Client;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.Services.AddWalrusClient(options => options.Address = builder.Configuration["Walrus"] ?? "127.0.0.1:8080");
-builder.Services.AddWalrusConsumer<Billing>("orders", group: "billing");
+builder.Services.AddWalrus(builder.Configuration.GetConnectionString("walrus") ?? "127.0.0.1:8080")
+    .AddQueueHandler<Order, Billing>("orders", group: "billing", queue =>
+    {
+        queue.Concurrency = 16;
+        queue.OrderByKey = true;
+    });
+builder.Services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus");
 
 WebApplication app = builder.Build();
-app.MapPost("/orders/{what}", async (string what, WalrusClient walrus) => await walrus.PutAsync("orders", new EntryData(what)));
+app.MapHealthChecks("/health");
+app.MapPost("/orders", (Order order, IRecordProducer producer) => producer.ProduceAsync("orders", order.Customer, order));
 await app.RunAsync();
 
-internal sealed class Billing(ILogger<Billing> log) : IWalrusHandler
+internal sealed record Order(string Customer, string Item);
+
+internal sealed class Billing(ILogger<Billing> log) : IRecordHandler<Order>
 {
-    public Task HandleAsync(Delivery entry, CancellationToken cancellationToken)
+    public Task HandleAsync(QueueRecord<Order> record, CancellationToken cancellationToken)
     {
-        log.LogInformation("charged for {Order}", entry.Data.Text);   // Return to acknowledge, or throw to retry.
+        log.LogInformation("charged for {Item}", record.Value.Item);   // Return to accept, or throw to retry.
         return Task.CompletedTask;
     }
 }

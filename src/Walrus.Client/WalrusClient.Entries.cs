@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
@@ -21,6 +22,7 @@ public sealed partial class WalrusClient
     /// <param name="cancellationToken">Stops the wait; the entry may still be stored.</param>
     /// <exception cref="BrokerTooOldException">The broker supports only plain text values.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<ProducedEntry?> PutAsync(
         string topic, EntryData entry, int? partition = null, CancellationToken cancellationToken = default)
     {
@@ -82,6 +84,9 @@ public sealed partial class WalrusClient
             return await StateAsync(topic, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    internal Task<TopicState> FindTopicAsync(string topic, bool creates, CancellationToken cancellationToken) =>
+        creates ? FindOrRegisterAsync(topic, cancellationToken) : StateAsync(topic, cancellationToken);
 
     /// <summary>Returns the records from a position, or null at the segment's end.</summary>
     /// <exception cref="BrokerTooOldException">The broker does not support READ.</exception>

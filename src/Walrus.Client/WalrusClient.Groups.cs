@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Walrus.Client.Telemetry;
 using Walrus.Protocol;
 
@@ -19,6 +20,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <exception cref="WalrusException">
     /// The request failed. Transient failures are retried for <see cref="GroupOptions.RetryFor"/>.
     /// </exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IAsyncEnumerable<Delivery> ReceiveAsync(
         string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Receive, topic, group, options ?? new GroupOptions(), cancellationToken);
@@ -32,6 +34,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// following, and to <see cref="Limits.ClientLastEntryWait"/> otherwise.
     /// </param>
     /// <inheritdoc cref="ReceiveAsync"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IAsyncEnumerable<Delivery> TakeAsync(
         string topic, string group, GroupOptions? options = null, CancellationToken cancellationToken = default) =>
         ConsumeGroupAsync(RequestKind.Take, topic, group, options ?? new GroupOptions(), cancellationToken);
@@ -48,6 +51,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="cancellationToken">Stops the wait; delivered entries are redelivered after their visibility timeout.</param>
     /// <exception cref="ArgumentException">An argument is out of range.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<IReadOnlyList<Delivery>> ReceiveBatchAsync(
         string topic,
         string group,
@@ -68,6 +72,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="cancellationToken">Stops the wait; entries may have been taken.</param>
     /// <exception cref="ArgumentException">An argument is out of range.</exception>
     /// <exception cref="WalrusException">The request failed.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<IReadOnlyList<Delivery>> TakeBatchAsync(
         string topic, string group, int entriesMax = 1, TimeSpan wait = default, CancellationToken cancellationToken = default) =>
         ReadBatchAsync(RequestKind.Take, topic, RequestOf(group, entriesMax, null, wait), cancellationToken);
@@ -83,12 +88,14 @@ public sealed partial class WalrusClient : IGroupRequests
     /// </param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<SettledReceipts> AckAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(RequestKind.Ack, topic, new GroupRequest { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
 
     /// <summary>Releases entries for redelivery after the group's backoff, which is zero by default.</summary>
     /// <inheritdoc cref="AckAsync"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<SettledReceipts> ReleaseAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(
@@ -96,6 +103,7 @@ public sealed partial class WalrusClient : IGroupRequests
 
     /// <summary>Resets the entries' visibility timeout to <paramref name="visibility"/> from now.</summary>
     /// <inheritdoc cref="AckAsync"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<SettledReceipts> ExtendAsync(
         string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken = default)
     {
@@ -201,6 +209,12 @@ public sealed partial class WalrusClient : IGroupRequests
     private IAsyncEnumerable<Delivery> ConsumeGroupAsync(
         RequestKind kind, string topic, string group, GroupOptions options, CancellationToken cancellationToken)
     {
+        (GroupConsumer consumer, GroupRequest request) = CreateConsumer(kind, group, options);
+        return consumer.ConsumeAsync(NameOf(topic).Value, request, cancellationToken);
+    }
+
+    internal (GroupConsumer Consumer, GroupRequest Request) CreateConsumer(RequestKind kind, string group, GroupOptions options)
+    {
         options.Check();
         TimeSpan wait = !options.Follow ? TimeSpan.Zero : options.Wait < Limits.GroupWaitMax ? options.Wait : Limits.GroupWaitMax;
         GroupRequest request = new()
@@ -210,8 +224,7 @@ public sealed partial class WalrusClient : IGroupRequests
             Visibility = options.Visibility,
             Wait = Bounded(wait),
         };
-        GroupConsumer consumer = new(this, _settings, kind, options);
-        return consumer.ConsumeAsync(NameOf(topic).Value, request, cancellationToken);
+        return (new GroupConsumer(this, _settings, kind, options), request);
     }
 
     private async Task<SettledReceipts> SettleAsync(

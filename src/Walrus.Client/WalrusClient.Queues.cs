@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
@@ -9,8 +10,11 @@ public sealed partial class WalrusClient
 
     internal TimeProvider Time => _time;
 
+    internal bool IsDisposed { get; private set; }
+
     /// <summary>Sends entries to the group's dead-letter topic, or drops them if there is none. Needs format level 3.</summary>
     /// <inheritdoc cref="AckAsync"/>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<SettledReceipts> RejectAsync(
         string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken = default) =>
         SettleAsync(RequestKind.Reject, topic, new() { Group = GroupOf(group), Receipts = Checked(receipts) }, cancellationToken);
@@ -58,6 +62,21 @@ public sealed partial class WalrusClient
         {
             // An older broker takes the reason for a malformed receipt.
             return await RejectAsync(topic, group, receipts, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Releases records that were not processed. From format level 4, their deliveries do not count as attempts.</summary>
+    internal async Task<SettledReceipts> ReleaseUnusedAsync(
+        string topic, string group, IReadOnlyList<string> receipts, CancellationToken cancellationToken)
+    {
+        GroupRequest request = new() { Group = GroupOf(group), Receipts = Checked(receipts), IsUnused = true };
+        try
+        {
+            return await SettleAsync(RequestKind.Release, topic, request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ServerErrorException older) when (older.Code == ServerErrorCode.InvalidRequest)
+        {
+            return await ReleaseAsync(topic, group, receipts, cancellationToken).ConfigureAwait(false);
         }
     }
 

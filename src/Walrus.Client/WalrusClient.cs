@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -12,6 +13,7 @@ namespace Walrus.Client;
 /// with backoff, and fails over between <see cref="WalrusClientOptions.Servers"/>.
 /// </summary>
 /// <remarks>
+/// <para>Use it for administration and the commands of the original Walrus. For records, see <see cref="WalrusConnection"/>.</para>
 /// <para>Broker and network errors throw <see cref="WalrusException"/>, and <see cref="WalrusException.IsTransient"/> indicates whether to
 /// retry. If the connection breaks, non-idempotent requests in flight throw <see cref="OutcomeUnknownException"/>. These are PUT, APPEND,
 /// GET, TAKE, DELETE, SEEK and FORGET, and the admin requests that create topics or partitions, reset or delete offsets, or delete groups.
@@ -99,6 +101,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <param name="payloads">The entries' values. Do not modify the list or the bytes until the task completes.</param>
     /// <param name="cancellationToken">Stops the sending and the wait.</param>
     /// <exception cref="ArgumentException">An entry is too long for a request; none was sent.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public Task<PutBatchResult> PutBatchAsync(
         string topic, IReadOnlyList<ReadOnlyMemory<byte>> payloads, CancellationToken cancellationToken = default)
     {
@@ -183,6 +186,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// Ends the enumeration after the entry in flight has arrived. The wait for it is limited to <see cref="Limits.ClientLastEntryWait"/>.
     /// </param>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IAsyncEnumerable<ReadOnlyMemory<byte>> ConsumeAsync(
         string topic, ConsumeOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -196,6 +200,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// entries, and <see cref="ServerErrorException"/> if the topic is deleted or recreated. Enumerate the result only once.
     /// </summary>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public IAsyncEnumerable<LogEntry> ReadAsync(
         string topic, ReadFrom from, ReadOptions? options = null, CancellationToken cancellationToken = default) =>
         new EntryReader(this, NameOf(topic), options ?? new ReadOptions(), _time).ReadAsync(from, cancellationToken);
@@ -204,10 +209,14 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// Closes the connection without waiting for responses. Unsent requests throw <see cref="ObjectDisposedException"/>, and non-idempotent
     /// requests in flight throw <see cref="OutcomeUnknownException"/>.
     /// </summary>
-    public ValueTask DisposeAsync() => _pipeline.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        IsDisposed = true;
+        return _pipeline.DisposeAsync();
+    }
 
     /// <summary>As <see cref="DisposeAsync"/>, but does not wait until the background loop has ended.</summary>
-    public void Dispose() => _ = _pipeline.DisposeAsync().AsTask();
+    public void Dispose() => _ = DisposeAsync().AsTask();
 
     /// <summary>Fails over to the next server, if any. Requests in flight are handled as for a lost connection.</summary>
     void IGroupRequests.TryAnotherServer()

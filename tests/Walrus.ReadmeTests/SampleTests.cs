@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Http.Json;
 using Walrus.Client;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
@@ -21,6 +22,10 @@ public sealed class SampleTests : IDisposable
     [InlineData("src/Walrus.Broker/PACKAGE.md", "samples/InProcess/Program.cs")]
     [InlineData("docs/engine.md", "samples/Consumer/Program.cs")]
     [InlineData("src/Walrus.Storage/README.md", "samples/EmbeddedLog/Program.cs")]
+    [InlineData("README.md", "samples/Worker/Program.cs")]
+    [InlineData("src/Walrus.Client/README.md", "samples/Service/Program.cs")]
+    [InlineData("src/Walrus.Client/README.md", "samples/AvroValues/AvroRecordSerializer.cs")]
+    [InlineData("src/Walrus.Client/README.md", "tests/Walrus.Client.Tests/InvoicingTests.cs")]
     public void Document_ShowsTheSample_WordForWord(string document, string sample) =>
         MarkedText.Block(RepositoryFile.Read(document), $"sample: {sample}").ShouldBe(MarkedText.Region(RepositoryFile.Read(sample)));
 
@@ -80,7 +85,7 @@ public sealed class SampleTests : IDisposable
             BuiltProgram.PathOf("samples/Service", "Walrus.Samples.Service"),
             "--urls",
             "http://127.0.0.1:0",
-            "--Walrus",
+            "--ConnectionStrings:walrus",
             _sandbox.ClientAddress);
         try
         {
@@ -92,13 +97,46 @@ public sealed class SampleTests : IDisposable
                 () => broker.Errors.Text);
 
             using HttpClient http = new();
-            (await http.PostAsync(new Uri($"{address}/orders/herrings"), content: null)).IsSuccessStatusCode.ShouldBeTrue();
+            (await http.PostAsJsonAsync($"{address}/orders", new { customer = "7", item = "herrings" })).IsSuccessStatusCode.ShouldBeTrue();
             _ = await LineWithAsync(service, "charged for herrings");
         }
         finally
         {
             service.Kill();
             await service.WaitForExitAsync();
+        }
+    }
+
+    [Fact]
+    public async Task AvroValues_WithABrokerOfItsOwn_ReadsWhatItProduced() =>
+        (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/AvroValues", "Walrus.Samples.AvroValues")))
+            .ShouldBe(new Finished(0, "two herrings, schema version 1\n", ""));
+
+    [Fact]
+    public Task Worker_WithOrdersOfOneKey_HandlesThemInOrder() =>
+        RunWorkerAsync(BuiltProgram.PathOf("samples/Worker", "Walrus.Samples.Worker"));
+
+    private async Task RunWorkerAsync(string program)
+    {
+        await using ChildProcess broker = await _sandbox.StartBrokerAsync();
+        await using WalrusConnection walrus = new(_sandbox.ClientAddress);
+        await walrus.Producer.ProduceAsync("orders", "7", "not JSON");
+        int[] counts = [.. Enumerable.Range(1, 30)];
+        await Task.WhenAll(counts.Select(count => walrus.Producer.ProduceAsync("orders", "7", new { Item = "herrings", Count = count })));
+        using Process worker = _sandbox.Start(program, "--ConnectionStrings:walrus", _sandbox.ClientAddress);
+        try
+        {
+            foreach (int count in counts)
+            {
+                (await LineWithAsync(worker, " pays for ")).ShouldEndWith($"7 pays for {count} herrings");
+            }
+
+            (await walrus.Reader.ReadAsync<string>("billing.dead").SingleAsync()).Value.ShouldBe("not JSON");
+        }
+        finally
+        {
+            worker.Kill();
+            await worker.WaitForExitAsync();
         }
     }
 

@@ -35,9 +35,13 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             while (true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                long asked = settings.TimeProvider.GetTimestamp();
-                (IReadOnlyList<DeliveredEntry> batch, EntryData?[]? whole) =
-                    await ReadAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
+                List<Delivery>? polled = await PollAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
+                if (polled is null && !options.Follow)
+                {
+                    yield break;
+                }
+
+                List<Delivery> batch = polled ?? [];
                 int handedOut = 0;
                 try
                 {
@@ -48,39 +52,49 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                             cancellationToken.ThrowIfCancellationRequested();
                         }
 
-                        int index = handedOut++; // Count the delivery before yielding it, so that the finally block does not release it.
-
-                        // Skip an entry that was deleted before its key and headers could be loaded, instead of delivering it incomplete.
-                        if (whole is null || whole[index] is not null)
-                        {
-                            yield return new Delivery(client, topic, request.Group.Value, batch[index], whole?[index])
-                            {
-                                IsKept = _brokerKeeps,
-                            };
-                        }
+                        // Count the delivery before yielding it, so that the finally block does not release it.
+                        yield return batch[handedOut++];
                     }
                 }
                 finally
                 {
-                    await GiveBackAsync(topic, request, [.. batch.Skip(handedOut).Select(entry => entry.Receipt)]).ConfigureAwait(false);
-                }
-
-                if (batch.Count > 0)
-                {
-                    _pause.Reset();
-                }
-                else if (!options.Follow)
-                {
-                    yield break;
-                }
-                else if (settings.TimeProvider.GetElapsedTime(asked) is var waited && (waited < PauseMin || waited < request.Wait / 2))
-                {
-                    // The empty poll returned early, because the broker has long polling disabled or too many waiting polls. Back off to
-                    // avoid a busy loop.
-                    await _pause.WaitAsync(cancellationToken).ConfigureAwait(false);
+                    await GiveBackAsync(topic, request, [.. batch.Skip(handedOut).Select(one => one.Entry.Receipt)]).ConfigureAwait(false);
                 }
             }
         }
+    }
+
+    /// <summary>
+    /// Polls once, and returns null if the broker has no records. <paramref name="asking"/> abandons the request in flight, and
+    /// <paramref name="cancellationToken"/> ends the pauses between requests.
+    /// </summary>
+    public async Task<List<Delivery>?> PollAsync(
+        IGroupRequests receiving, string topic, GroupRequest request, CancellationToken asking, CancellationToken cancellationToken)
+    {
+        long asked = settings.TimeProvider.GetTimestamp();
+        (IReadOnlyList<DeliveredEntry> batch, EntryData?[]? whole) =
+            await ReadAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
+        if (batch.Count > 0)
+        {
+            _pause.Reset();
+
+            // Skip an entry that was deleted before its key and headers could be loaded, instead of delivering it incomplete.
+            return
+            [
+                .. from index in Enumerable.Range(0, batch.Count)
+                   where whole is null || whole[index] is not null
+                   select new Delivery(client, topic, request.Group.Value, batch[index], whole?[index]) { IsKept = _brokerKeeps },
+            ];
+        }
+
+        if (options.Follow && settings.TimeProvider.GetElapsedTime(asked) is var waited && (waited < PauseMin || waited < request.Wait / 2))
+        {
+            // The empty poll returned early, because the broker has long polling disabled or too many waiting polls. Back off to avoid a
+            // busy loop.
+            await _pause.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return null;
     }
 
     /// <summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Walrus.Client;
 
 /// <summary>Options for <see cref="WalrusClient.ReceiveAsync"/> and <see cref="WalrusClient.TakeAsync"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupOptions
 {
     /// <summary>

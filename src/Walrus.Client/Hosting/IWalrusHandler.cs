@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Walrus.Client;
 
 /// <summary>
 /// Processes entries for <see cref="WalrusServiceCollectionExtensions.AddWalrusConsumer"/>. The handler is resolved in a new scope for each
 /// entry.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IWalrusHandler
 {
     /// <summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Walrus.Client;
 
 /// <summary>Options for a hosted consumer.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalrusConsumerOptions
 {
     private int? _triesMax;
@@ -21,7 +24,7 @@ public sealed class WalrusConsumerOptions
     /// </summary>
     public int TriesMax
     {
-        get => TriesWith(deliveryLimit: null);
+        get => _triesMax ?? QueuePolicy.DeliveryLimitDefault;
         set => _triesMax = value;
     }
 
@@ -34,7 +37,8 @@ public sealed class WalrusConsumerOptions
     /// </summary>
     public string? DeadLetterTopic { get; set; }
 
-    internal int TriesWith(int? deliveryLimit) => _triesMax ?? deliveryLimit ?? 5;
+    internal ConsumerSettings ToSettings(string topic, string group) =>
+        new(topic, group, Concurrency, Visibility) { TriesMax = _triesMax, RetryAfter = RetryAfter, FallbackTopic = DeadLetterTopic };
 
     internal void Check()
     {

@@ -5,7 +5,7 @@ namespace Walrus.Client;
 
 /// <summary>
 /// Reports healthy if a broker is reachable, its cluster has a leader, and every hosted consumer can read its topic and group. Needs no
-/// grant. Requires <see cref="WalrusServiceCollectionExtensions.AddWalrusClient"/>.
+/// grant. Requires <c>AddWalrus</c>.
 /// </summary>
 public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
 {

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Walrus.Client;
 
 /// <summary>An entry with its position in the log.</summary>
@@ -5,6 +7,7 @@ namespace Walrus.Client;
 /// <param name="Index">The entry's index in its segment, from 0.</param>
 /// <param name="Partition">The partition, from 0.</param>
 /// <param name="Payload">The value. The caller owns the memory.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LogEntry(int Segment, long Index, int Partition, ReadOnlyMemory<byte> Payload)
 {
     private readonly EntryData? _data;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Walrus.Client;
 
 /// <summary>The result of a batch of PUTs.</summary>
@@ -7,6 +9,7 @@ namespace Walrus.Client;
 /// Null on success. After <see cref="OutcomeUnknownException"/> or <see cref="RequestTimeoutException"/>, unacknowledged entries may have
 /// been stored.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PutBatchResult(int Acknowledged, int AcknowledgedAfterError, WalrusException? FirstError)
 {
     /// <summary>Throws <see cref="FirstError"/> if there is one.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Walrus.Client;
 
 /// <summary>Polling options for <see cref="WalrusClient.ConsumeAsync"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumeOptions
 {
     /// <summary>Whether to wait for new entries at the end of the log. Default: false, which ends the stream.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Walrus.Client;
 
 /// <summary>Options for <see cref="WalrusClient.ReadAsync"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReadOptions
 {
     /// <summary>The partition to read. Default: 0. Other partitions require a broker that reports them in STATE.</summary>
@@ -25,4 +28,7 @@ public sealed record ReadOptions
 
     /// <summary>The maximum poll delay when following. Default: 500 ms.</summary>
     public TimeSpan PollDelayMax { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Whether <see cref="RetryFor"/> also applies without <see cref="Follow"/>.</summary>
+    internal bool AlwaysRetries { get; init; }
 }

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 
 namespace Walrus.Client;
 
 /// <summary>Options for <see cref="WalrusProducer"/>. The producer copies them at construction.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalrusProducerOptions
 {
     /// <summary>

@@ -6,17 +6,20 @@ internal sealed class TopicRoute
     private readonly Lock _gate = new();
     private readonly ProducerContext _context;
     private readonly TopicName _topic;
+    private readonly TopicLookup _lookup;
     private readonly Queue<ProducerItem> _early = new();
     private ProducerLane[] _lanes = [];
     private bool _isKnown;
     private bool _isLooking;
     private Partitioner _partitioner;
+    private long _foundAt;
     private uint _turn;
 
-    public TopicRoute(ProducerContext context, TopicName topic)
+    public TopicRoute(ProducerContext context, TopicName topic, TopicLookup lookup)
     {
         _context = context;
         _topic = topic;
+        _lookup = lookup;
     }
 
     /// <summary>Enqueues an entry. The order of calls determines the order in the partition.</summary>
@@ -24,6 +27,7 @@ internal sealed class TopicRoute
     {
         lock (_gate)
         {
+            _isKnown &= _lookup.MaxAge == TimeSpan.MaxValue || _context.Options.TimeProvider.GetElapsedTime(_foundAt) < _lookup.MaxAge;
             if (_isKnown)
             {
                 Dispatch(item);
@@ -76,7 +80,7 @@ internal sealed class TopicRoute
                 try
                 {
                     await server.ConnectAsync(_context.Stop).ConfigureAwait(false);
-                    TopicState state = await server.StateAsync(_topic.Value, _context.Stop).ConfigureAwait(false);
+                    TopicState state = await _lookup.FindAsync(server, _topic.Value, _context.Stop).ConfigureAwait(false);
                     Open(Math.Max(1, state.Partitions.Count), state.Partitioner);
                     return;
                 }
@@ -116,6 +120,7 @@ internal sealed class TopicRoute
                 .Select(partition => new ProducerLane(_context, _topic, partition, Forget)),
             ];
             _partitioner = partitioner;
+            _foundAt = _context.Options.TimeProvider.GetTimestamp();
             _isKnown = true;
             _isLooking = false;
             while (_early.TryDequeue(out ProducerItem? item))

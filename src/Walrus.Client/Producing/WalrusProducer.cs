@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Text.Unicode;
 using Walrus.Client.Producing;
 using Walrus.Client.Telemetry;
@@ -15,6 +16,7 @@ namespace Walrus.Client;
 /// entry may be stored. Putting it again can create a duplicate.</para>
 /// <para>Entries are buffered, up to <see cref="Limits.ClientProducerBytesWaitingMax"/> bytes, and sent in batches.</para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalrusProducer : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<TopicName, TopicRoute> _topics = new();
@@ -22,15 +24,22 @@ public sealed class WalrusProducer : IAsyncDisposable
     private readonly WalrusProducerOptions _options;
     private readonly ServerRing _servers;
     private readonly ProducerContext _context;
+    private readonly TopicLookup _lookup;
     private readonly long _deliveryTicks;
     private int _isDisposed;
 
     /// <summary>Creates a producer. It connects when the first entry is sent.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range.</exception>
     public WalrusProducer(WalrusProducerOptions options)
+        : this(options, TopicLookup.Once)
+    {
+    }
+
+    internal WalrusProducer(WalrusProducerOptions options, TopicLookup lookup)
     {
         ArgumentNullException.ThrowIfNull(options);
         _options = options.Snapshot();
+        _lookup = lookup;
         _servers = new ServerRing(_options);
         _context = new ProducerContext(_options, _servers, _stop.Token);
         _deliveryTicks = (long)(_options.DeliveryTimeout.TotalSeconds * _options.TimeProvider.TimestampFrequency);
@@ -72,18 +81,36 @@ public sealed class WalrusProducer : IAsyncDisposable
         string topic, EntryData entry, PutTarget target = default, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);
-        BatchRecord record = entry.ToRecord(_options.TimeProvider.GetUtcNow());
-        PutTarget chosen = target == default && entry.Key is { } key ? PutTarget.ByKey(key.Span) : target;
-        return PutRecordAsync(topic, record, chosen, cancellationToken);
+        return Put(topic, Prepare(entry, target), cancellationToken);
     }
 
     /// <summary>Appends a record unchanged, even if its timestamp is not a valid date.</summary>
     internal Task<ProducedEntry> PutRecordAsync(
         string topic, in BatchRecord record, PutTarget target, CancellationToken cancellationToken) =>
-        Put(
-            topic,
-            new ProducerItem(record, target, Deadline) { Bytes = (int)Math.Min(RecordBatchWriter.RecordBytesMax(record), int.MaxValue) },
-            cancellationToken);
+        Put(topic, Prepare(record, target), cancellationToken);
+
+    internal ProducerItem Prepare(EntryData entry, PutTarget target) => Prepare(
+        entry.ToRecord(_options.TimeProvider.GetUtcNow()), target == default && entry.Key is { } key ? PutTarget.ByKey(key.Span) : target);
+
+    /// <summary>Buffers a record of a valid size. Waits while the buffer is full.</summary>
+    internal async ValueTask EnqueueAsync(TopicName topic, ProducerItem item, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                Enqueue(topic, item);
+                return;
+            }
+            catch (ProducerFullException)
+            {
+                await FlushAsync(cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private ProducerItem Prepare(in BatchRecord record, PutTarget target) =>
+        new(record, target, Deadline) { Bytes = (int)Math.Min(RecordBatchWriter.RecordBytesMax(record), int.MaxValue) };
 
     private long Deadline => _options.TimeProvider.GetTimestamp() + _deliveryTicks;
 
@@ -100,13 +127,18 @@ public sealed class WalrusProducer : IAsyncDisposable
     private Task<ProducedEntry> PutItem(string topic, ProducerItem item, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(topic);
-        ObjectDisposedException.ThrowIf(Volatile.Read(ref _isDisposed) != 0, this);
         cancellationToken.ThrowIfCancellationRequested();
         TopicName name = new(topic);
         Require(name, item.Bytes);
-        _context.Puts.Add(item);
-        _topics.GetOrAdd(name, static (topicName, context) => new TopicRoute(context, topicName), _context).Add(item);
+        Enqueue(name, item);
         return cancellationToken.CanBeCanceled ? item.Task.WaitAsync(cancellationToken) : item.Task;
+    }
+
+    private void Enqueue(TopicName topic, ProducerItem item)
+    {
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _isDisposed) != 0, this);
+        _context.Puts.Add(item);
+        _topics.GetOrAdd(topic, static (name, self) => new TopicRoute(self._context, name, self._lookup), this).Add(item);
     }
 
     /// <summary>Completes when all earlier writes have succeeded or failed.</summary>
@@ -129,7 +161,7 @@ public sealed class WalrusProducer : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private void Require(TopicName topic, int entryBytes)
+    internal void Require(TopicName topic, int entryBytes)
     {
         long bytes = entryBytes + RequestWriter.ProduceOverheadBytesMax(topic, 1);
         if (bytes > _options.MaxFrameBytes)

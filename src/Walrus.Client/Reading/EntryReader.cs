@@ -26,12 +26,13 @@ internal sealed class EntryReader
     private bool _isAtOpenTransaction;
     private long _nextAsked;
 
-    public EntryReader(IReadRequests client, TopicName topic, ReadOptions options, TimeProvider time)
+    public EntryReader(IReadRequests client, TopicName topic, ReadOptions options, TimeProvider time, TopicId id = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(options.Partition, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThan(options.RetryFor, TimeSpan.Zero, nameof(options));
         _client = client;
         _topic = topic;
+        _id = id;
         _options = options;
         _poll = new PollDelay(time, options.PollDelayMin, options.PollDelayMax);
         _retry = new PollDelay(time, RetryPauseMin, RetryPauseMax);
@@ -110,7 +111,8 @@ internal sealed class EntryReader
         }
     }
 
-    private async Task<SegmentMap> MapAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the topic's current state, unless the topic was recreated.</summary>
+    public async Task<TopicState> RefreshAsync(CancellationToken cancellationToken)
     {
         TopicState state = await StateAsync(cancellationToken).ConfigureAwait(false);
         if (_id != TopicId.None && _id != state.Id)
@@ -120,8 +122,11 @@ internal sealed class EntryReader
 
         _id = state.Id;
         _blocks?.SkipsHidden = state.HasTransactions;
-        return SegmentMap.Of(_topic, state, _options.Partition);
+        return state;
     }
+
+    private async Task<SegmentMap> MapAsync(CancellationToken cancellationToken) =>
+        SegmentMap.Of(_topic, await RefreshAsync(cancellationToken).ConfigureAwait(false), _options.Partition);
 
     private async Task<TopicState> StateAsync(CancellationToken cancellationToken)
     {
@@ -142,9 +147,10 @@ internal sealed class EntryReader
     }
 
     /// <summary>
-    /// Whether to retry a failed read. Only a reader that tails the log retries. A retry is safe, because reads change no stored position.
+    /// Whether to retry a failed read. A retry is safe, because reads change no stored position.
     /// </summary>
-    private bool MayPass(WalrusException failure) => failure.IsTransient && _options.Follow && _options.RetryFor > TimeSpan.Zero;
+    private bool MayPass(WalrusException failure) =>
+        failure.IsTransient && (_options.Follow || _options.AlwaysRetries) && _options.RetryFor > TimeSpan.Zero;
 
     private void MoveTo(SegmentPosition position)
     {

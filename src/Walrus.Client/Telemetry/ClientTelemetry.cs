@@ -31,12 +31,16 @@ internal static class ClientTelemetry
     /// <summary>Whether any listener records the spans or metrics of writes.</summary>
     public static bool IsOn => Source.HasListeners() || Durations.Enabled || Sent.Enabled;
 
+    /// <summary>Whether any listener records the spans or metrics of handler calls.</summary>
+    public static bool IsProcessOn => Source.HasListeners() || Processed.Enabled;
+
     /// <summary>Runs a write and records its span and metrics.</summary>
-    public static async Task<T> SendAsync<T>(string topic, TimeProvider time, Func<Task<T>> send)
+    public static async Task<T> SendAsync<T>(string topic, TimeProvider time, Func<Task<T>> send, int records = 1)
     {
         using Activity? span = Source.StartActivity($"put {topic}", ActivityKind.Producer);
         TagList tags = Tags("put", "send", topic, null);
         Add(span, tags);
+        _ = span?.SetTag("messaging.batch.message_count", records == 1 ? null : records);
         long began = time.GetTimestamp();
         try
         {
@@ -50,7 +54,7 @@ internal static class ClientTelemetry
         finally
         {
             Durations.Record(time.GetElapsedTime(began).TotalSeconds, tags);
-            Sent.Add(1, tags);
+            Sent.Add(records, tags);
         }
     }
 

@@ -21,6 +21,7 @@ public sealed record GroupRequest
 {
     internal const string WholeWord = "whole";
     internal const string KeepWord = "keep";
+    internal const string UnusedWord = "unused";
     internal const string ReasonPrefix = "reason=";
     internal const int ReasonBytesMax = 512;
 
@@ -63,6 +64,9 @@ public sealed record GroupRequest
     /// The consumer then writes the dead letters. Needs format level 4.
     /// </summary>
     public bool KeepsExhausted { get; init; }
+
+    /// <summary>RELEASE: whether the records return at once, without counting an attempt. Needs format level 4.</summary>
+    public bool IsUnused { get; init; }
 
     /// <summary>REJECT: the message of the dead letters, which is truncated to 512 bytes. Ignored below format level 4.</summary>
     public string? Reason { get; init; }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
@@ -7,6 +8,7 @@ namespace Walrus.Client;
 /// Dead-letter support for hosted consumers. If the group has no dead-letter topic, the consumer copies a failed entry to its own, with
 /// added headers that describe the failure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DeadLetter
 {
     /// <summary>The header with the source topic.</summary>

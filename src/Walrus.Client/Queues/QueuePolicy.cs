@@ -1,7 +1,7 @@
 using System.Globalization;
 using Walrus.Protocol;
 
-namespace Walrus.Client.Hosting;
+namespace Walrus.Client;
 
 /// <summary>What the broker does with a group's failed records. <paramref name="DeliveryLimit"/> is null if there is no limit.</summary>
 internal sealed record QueuePolicy(int? DeliveryLimit, bool HasDeadLetterTopic, bool HasBackoff)
@@ -9,7 +9,7 @@ internal sealed record QueuePolicy(int? DeliveryLimit, bool HasDeadLetterTopic, 
     /// <summary>The lowest delivery limit that a group can have.</summary>
     public const int DeliveryLimitMin = 2;
 
-    private const int DeliveryLimitDefault = 5;
+    public const int DeliveryLimitDefault = 5;
 
     private static readonly QueuePolicy None = new(null, HasDeadLetterTopic: false, HasBackoff: false);
 

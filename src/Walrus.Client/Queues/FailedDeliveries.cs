@@ -1,21 +1,32 @@
 using Microsoft.Extensions.Logging;
 
-namespace Walrus.Client.Hosting;
+namespace Walrus.Client;
 
 /// <summary>
 /// Retries or dead-letters the deliveries that a handler did not accept. The broker writes the letter if the group has a dead-letter topic.
 /// Otherwise it would drop the record, so the consumer writes the letter to its own topic.
 /// </summary>
-internal sealed partial class FailedDeliveries(WalrusClient client, WalrusConsumerOptions options, TimeProvider time, ILogger log)
+internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSettings settings, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
     /// <summary>True if the entry has used up its attempts without a result, for example because it crashes the application.</summary>
-    /// <exception cref="WalrusException">The request failed.</exception>
-    public async Task<bool> IsExhaustedAsync(Delivery delivery) => delivery is { IsKept: true, Count: > QueuePolicy.DeliveryLimitMin }
-        && await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false) is { HasDeadLetterTopic: false } policy
-        && delivery.Count > policy.DeliveryLimit;
+    public async Task<bool> IsExhaustedAsync(Delivery delivery)
+    {
+        try
+        {
+            return delivery is { IsKept: true, Count: > QueuePolicy.DeliveryLimitMin }
+                && await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false)
+                    is { HasDeadLetterTopic: false } policy
+                && delivery.Count > policy.DeliveryLimit;
+        }
+        catch (Exception failure) when (failure is WalrusException or ObjectDisposedException)
+        {
+            log.Interrupted(delivery.Topic, delivery.Group, failure.Message);
+            return false; // One attempt too many is harmless.
+        }
+    }
 
     /// <summary>
     /// Writes the consumer's own letter if one is due, while the caller renews the lock. Returns the request that ends the delivery. After
@@ -23,6 +34,11 @@ internal sealed partial class FailedDeliveries(WalrusClient client, WalrusConsum
     /// </summary>
     public async Task<Func<Task>> PrepareAsync(Delivery delivery, HandlerResult result, CancellationToken stopping)
     {
+        if (settings.RetryAfter is null && result.Outcome != DeliveryOutcome.Reject && delivery.Count < QueuePolicy.DeliveryLimitMin)
+        {
+            return () => delivery.ReleaseAsync(CancellationToken.None); // No policy makes this the last attempt.
+        }
+
         PollDelay pause = new(time, PauseMin, PauseMax);
         while (true)
         {
@@ -50,12 +66,13 @@ internal sealed partial class FailedDeliveries(WalrusClient client, WalrusConsum
     {
         bool isLast = result.Outcome == DeliveryOutcome.Reject
             || delivery.Count >= policy.DeliveryLimit
-            || (result.Outcome != DeliveryOutcome.Cancel && delivery.Count >= options.TriesWith(policy.DeliveryLimit));
+            || (result.Outcome != DeliveryOutcome.Cancel
+                && delivery.Count >= (settings.TriesMax ?? policy.DeliveryLimit ?? QueuePolicy.DeliveryLimitDefault));
         if (!isLast)
         {
-            return result.Outcome == DeliveryOutcome.Cancel || policy.HasBackoff
+            return result.Outcome == DeliveryOutcome.Cancel || policy.HasBackoff || settings.RetryAfter is not { } delay
                 ? () => delivery.ReleaseAsync()
-                : () => delivery.ExtendAsync(options.RetryAfter);
+                : () => delivery.ExtendAsync(delay);
         }
 
         string message = result.Message
@@ -65,13 +82,19 @@ internal sealed partial class FailedDeliveries(WalrusClient client, WalrusConsum
             return () => RejectAsync(delivery, result.Error is null ? message : $"{result.Error}: {message}");
         }
 
+        if (settings.DropsFailedRecords)
+        {
+            LogDropped(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
+            return () => delivery.RejectAsync();
+        }
+
         // Without the lock, another consumer may have accepted the entry.
-        if (!await delivery.ExtendAsync(options.Visibility).ConfigureAwait(false) && !mayBeDropped)
+        if (!await delivery.ExtendAsync(settings.LockDuration).ConfigureAwait(false) && !mayBeDropped)
         {
             return static () => Task.CompletedTask;
         }
 
-        string dead = options.DeadLetterTopic ?? $"{delivery.Topic}.{delivery.Group}.dead";
+        string dead = settings.FallbackTopic ?? $"{delivery.Topic}.{delivery.Group}.dead";
         _ = await client.FindOrRegisterAsync(dead, CancellationToken.None).ConfigureAwait(false);
         try
         {
@@ -98,14 +121,18 @@ internal sealed partial class FailedDeliveries(WalrusClient client, WalrusConsum
     [LoggerMessage(
         22,
         LogLevel.Error,
-        "The message at partition {Partition}, offset {Offset} of topic {Topic} failed too often in group {Group} and was moved to the "
+        "The record at partition {Partition}, offset {Offset} of topic {Topic} failed in group {Group} and was moved to the "
             + "dead-letter topic {DeadLetters}")]
     private partial void LogDead(string topic, string group, int partition, long offset, string deadLetters);
 
     [LoggerMessage(
         23,
         LogLevel.Error,
-        "The failed message at partition {Partition}, offset {Offset} of topic {Topic} stays in group {Group}: {Reason}. If this persists, "
+        "The failed record at partition {Partition}, offset {Offset} of topic {Topic} stays in group {Group}: {Reason}. If this persists, "
             + "set the group's errors.deadletterqueue.topic.name")]
     private partial void LogUnsettled(string topic, string group, int partition, long offset, string reason);
+
+    [LoggerMessage(
+        27, LogLevel.Warning, "Group {Group} drops the failed record at partition {Partition}, offset {Offset} of topic {Topic}")]
+    private partial void LogDropped(string topic, string group, int partition, long offset);
 }

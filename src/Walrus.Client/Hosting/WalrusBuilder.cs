@@ -1,0 +1,107 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using Walrus.Client.Hosting;
+
+namespace Walrus.Client;
+
+/// <summary>Adds handlers and serializers after <c>AddWalrus</c>.</summary>
+public sealed class WalrusBuilder
+{
+    private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
+
+    internal WalrusBuilder(IServiceCollection services) => Services = services;
+
+    /// <summary>The application's services.</summary>
+    public IServiceCollection Services { get; }
+
+    /// <summary>Runs a handler on a queue for as long as the host runs.</summary>
+    /// <typeparam name="TValue">The type of the records' values.</typeparam>
+    /// <typeparam name="THandler">The handler. It is registered as scoped, unless it is already registered.</typeparam>
+    /// <param name="topic">The topic.</param>
+    /// <param name="group">The group, which all instances of the application share.</param>
+    /// <param name="configure">Changes the options, which are named <c>TOPIC/GROUP</c>.</param>
+    /// <exception cref="InvalidOperationException">The topic already has a handler in this group.</exception>
+    public WalrusBuilder AddQueueHandler<TValue, [DynamicallyAccessedMembers(Constructors)] THandler>(
+        string topic, string group, Action<QueueOptions>? configure = null)
+        where THandler : class, IRecordHandler<TValue>
+    {
+        ArgumentNullException.ThrowIfNull(topic);
+        ArgumentNullException.ThrowIfNull(group);
+        HandledQueue queue = new(new TopicName(topic), new CursorName(group));
+        if (Services.Any(service => service.ServiceType == typeof(HandledQueue) && queue.Equals(service.ImplementationInstance)))
+        {
+            throw new InvalidOperationException(
+                $"Topic {topic} already has a handler in group {group}, and each would get only some records. Use another group.");
+        }
+
+        string name = $"{topic}/{group}";
+        Services.AddSingleton(queue).TryAddScoped<THandler>();
+        Services.AddOptions<QueueOptions>(name).Configure(options => configure?.Invoke(options)).ValidateOnStart();
+        Services.AddSingleton<IHostedService>(provider =>
+        {
+            WalrusConnection connection = provider.GetRequiredService<WalrusConnection>();
+            IServiceScopeFactory scopes = provider.GetRequiredService<IServiceScopeFactory>();
+            QueueOptions options = provider.GetRequiredService<IOptionsMonitor<QueueOptions>>().Get(name).Snapshot();
+            return new HostedConsumer(
+                provider.GetRequiredService<WalrusClient>(),
+                connection.Queues.SettingsOf<TValue>(topic, group, options),
+                connection.Log,
+                (settings, stopping) => connection.Queues.RunAsync<TValue>(settings, options, HandleAsync, stopping));
+
+            Task HandleAsync(QueueRecord<TValue> record, CancellationToken abort) =>
+                HostedConsumer.CallAsync<THandler>(scopes, handler => handler.HandleAsync(record, abort));
+        });
+        return this;
+    }
+
+    /// <inheritdoc cref="AddQueueHandler{TValue, THandler}(string, string, Action{QueueOptions})"/>
+    /// <param name="topic">The topic.</param>
+    /// <param name="group">The group, which all instances of the application share.</param>
+    /// <param name="configuration">A section whose keys are properties of <see cref="QueueOptions"/>.</param>
+    /// <param name="configure">Changes the options after the section is read.</param>
+    public WalrusBuilder AddQueueHandler<TValue, [DynamicallyAccessedMembers(Constructors)] THandler>(
+        string topic, string group, IConfiguration configuration, Action<QueueOptions>? configure = null)
+        where THandler : class, IRecordHandler<TValue>
+    {
+        ArgumentNullException.ThrowIfNull(configuration);
+        return AddQueueHandler<TValue, THandler>(topic, group, options =>
+        {
+            OptionsBinding.Bind(configuration, options);
+            configure?.Invoke(options);
+        });
+    }
+
+    /// <summary>Adds source-generated JSON metadata, which Native AOT needs. <see cref="WalrusOptions.Json"/> still applies.</summary>
+    public WalrusBuilder AddJsonContext(JsonSerializerContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        Services.PostConfigure<WalrusOptions>(options =>
+            options.Json = new(options.Json) { TypeInfoResolver = JsonTypeInfoResolver.Combine(context, options.Json.TypeInfoResolver) });
+        return this;
+    }
+
+    /// <inheritdoc cref="WalrusOptions.AddSerializer"/>
+    public WalrusBuilder AddSerializer<T>(IRecordSerializer<T> serializer)
+    {
+        ArgumentNullException.ThrowIfNull(serializer);
+        Services.Configure<WalrusOptions>(options => options.AddSerializer(serializer));
+        return this;
+    }
+
+    /// <summary>Uses a singleton from the container to serialize values of exactly the type <typeparamref name="TValue"/>.</summary>
+    public WalrusBuilder AddSerializer<TValue, [DynamicallyAccessedMembers(Constructors)] TSerializer>()
+        where TSerializer : class, IRecordSerializer<TValue>
+    {
+        Services.TryAddSingleton<TSerializer>();
+        Services.AddOptions<WalrusOptions>().Configure<TSerializer>(static (options, serializer) => options.AddSerializer(serializer));
+        return this;
+    }
+
+    private sealed record HandledQueue(TopicName Topic, CursorName Group);
+}

@@ -1,0 +1,69 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Walrus.Client;
+
+/// <summary>
+/// The entry point for a program without dependency injection. It connects on first use, reconnects, and fails over between nodes. It is
+/// thread-safe, so create one and share it.
+/// </summary>
+public sealed class WalrusConnection : IAsyncDisposable, IDisposable
+{
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MetadataMaxAge = TimeSpan.FromMinutes(1);
+
+    private readonly WalrusProducer _sender;
+    private readonly RecordProducer _producer;
+
+    /// <summary>Creates a connection with the default options. See <see cref="WalrusOptions.ConnectionString"/>.</summary>
+    /// <exception cref="ArgumentException">The connection string is invalid.</exception>
+    public WalrusConnection(string connectionString)
+        : this(new WalrusOptions { ConnectionString = connectionString })
+    {
+    }
+
+    /// <summary>Creates a connection.</summary>
+    /// <exception cref="ArgumentException">An option is invalid.</exception>
+    public WalrusConnection(WalrusOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        (WalrusClientOptions client, WalrusProducerOptions producer) = options.Snapshot();
+        RecordSerializers serializers = new(options.Json, options.Serializers);
+        bool creates = options.CreateTopics;
+        Log = options.LoggerFactory?.CreateLogger(typeof(WalrusClient).FullName!) ?? NullLogger.Instance;
+        Admin = new WalrusClient(client);
+        _sender = new WalrusProducer(
+            producer, new((server, topic, stop) => RecordProducer.FindTopicAsync(server, topic, creates, stop), MetadataMaxAge));
+        _producer = new RecordProducer(_sender, serializers, options.TimeProvider);
+        Queues = new QueueConsumer(Admin, serializers, creates, Log);
+        Reader = new RecordReader(Admin, serializers, creates);
+    }
+
+    /// <summary>Produces records.</summary>
+    public IRecordProducer Producer => _producer;
+
+    /// <summary>Consumes queues.</summary>
+    public IQueueConsumer Consumer => Queues;
+
+    /// <summary>Reads topics without a group.</summary>
+    public IRecordReader Reader { get; }
+
+    /// <summary>Administers topics, groups and the cluster. The connection disposes it.</summary>
+    public WalrusClient Admin { get; }
+
+    internal QueueConsumer Queues { get; }
+
+    internal ILogger Log { get; }
+
+    /// <summary>Waits up to 10 seconds for records in flight, whose tasks fail after that, and closes. Stop consumers first.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        using CancellationTokenSource timeout = new(FlushTimeout, Admin.Time);
+        await _producer.FlushAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _sender.DisposeAsync().ConfigureAwait(false);
+        await Admin.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Starts <see cref="DisposeAsync"/> without waiting for it.</summary>
+    public void Dispose() => _ = DisposeAsync().AsTask();
+}

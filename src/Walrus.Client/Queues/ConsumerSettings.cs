@@ -1,0 +1,24 @@
+namespace Walrus.Client;
+
+/// <summary>The validated settings of a <see cref="QueueSession"/>, for both typed and untyped handlers.</summary>
+internal sealed record ConsumerSettings(string Topic, string Group, int Concurrency, TimeSpan LockDuration)
+{
+    public int MaxPrefetch { get; init; }
+
+    /// <summary>Null cancels the handlers at once, and counts their attempts.</summary>
+    public TimeSpan? ShutdownTimeout { get; init; }
+
+    /// <summary>Lowers the group's delivery limit.</summary>
+    public int? TriesMax { get; init; }
+
+    /// <summary>The retry delay in a group without a backoff. Null leaves retries to the broker.</summary>
+    public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>Where the consumer writes letters while the group has no dead-letter topic.</summary>
+    public string? FallbackTopic { get; init; }
+
+    public bool DropsFailedRecords { get; init; }
+
+    /// <summary>Called after each poll, with its error or null.</summary>
+    public Action<WalrusException?>? Polled { get; init; }
+}

@@ -1,0 +1,25 @@
+namespace Walrus.Client;
+
+/// <summary>
+/// Limits the prefetch to what the handlers finish soon, so that a slow consumer does not lock records that others could process. It grows
+/// from zero, so that a record that crashes the process fails few others after the restart. Not thread-safe.
+/// </summary>
+internal sealed class PrefetchWindow(int concurrency, int max)
+{
+    private const double Smoothing = 1.0 / 64;
+    private static readonly TimeSpan Horizon = TimeSpan.FromMilliseconds(100);
+
+    private double? _meanTicks;
+    private int _prefetch;
+
+    /// <summary>The number of records that the consumer may hold.</summary>
+    public int Size => concurrency + _prefetch;
+
+    public void Observe(TimeSpan handlerTime)
+    {
+        _meanTicks = _meanTicks is { } mean ? mean + (Smoothing * (handlerTime.Ticks - mean)) : handlerTime.Ticks;
+        _prefetch = (int)Math.Min(Math.Min(_prefetch + 1, max), concurrency * Horizon.Ticks / Math.Max(_meanTicks.Value, 1));
+    }
+
+    public void Reset() => _prefetch = 0;
+}

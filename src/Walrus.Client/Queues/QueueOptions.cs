@@ -1,0 +1,81 @@
+namespace Walrus.Client;
+
+/// <summary>Options for a queue's consumer.</summary>
+/// <remarks>
+/// Order, retries and dead letters are configs of the group, on the broker. The consumer sets those that the group lacks. An existing
+/// config wins, and the difference is logged.
+/// </remarks>
+public sealed class QueueOptions
+{
+    /// <summary>The number of handlers that run at once in this consumer, from 1 to 10,000. Default: 1.</summary>
+    public int Concurrency { get; set; } = 1;
+
+    /// <summary>
+    /// Whether a record waits until the earlier ones with its key are accepted or dead-lettered, in all consumers of the group. Declares
+    /// <c>walrus.share.order=key</c>. Default: false, which declares nothing.
+    /// </summary>
+    public bool OrderByKey { get; set; }
+
+    /// <summary>The attempts per record, from 2 to 1,000. Declares <c>share.delivery.count.limit</c>. Default: the group's, or 5.</summary>
+    public int? DeliveryLimit { get; set; }
+
+    /// <summary>
+    /// The delay after the first failed attempt, which doubles each time. Declares <c>walrus.share.backoff.ms</c>. Default: the group's, or
+    /// 1 second for a group that has no dead-letter topic yet.
+    /// </summary>
+    public TimeSpan? Backoff { get; set; }
+
+    /// <summary>The longest delay. Declares <c>walrus.share.backoff.max.ms</c>. Default: the group's, or 15 minutes.</summary>
+    public TimeSpan? MaxBackoff { get; set; }
+
+    /// <summary>
+    /// The topic for rejected and exhausted records. Declares <c>errors.deadletterqueue.topic.name</c>. Default: the group's, or
+    /// <c>GROUP.dead</c>.
+    /// </summary>
+    public string? DeadLetterTopic { get; set; }
+
+    /// <summary>Whether to run without a dead-letter topic, and lose rejected and exhausted records. Default: false.</summary>
+    public bool DropFailedRecords { get; set; }
+
+    /// <summary>How long a crashed consumer's records stay locked, from 1 second to 12 hours. Default: 30 seconds.</summary>
+    public TimeSpan LockDuration { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// The most records to lock beyond <see cref="Concurrency"/>, from 0 to 10,000. The consumer prefetches only what its handlers finish
+    /// in about 100 ms. Default: 1,000.
+    /// </summary>
+    public int MaxPrefetch { get; set; } = 1_000;
+
+    /// <summary>How long a shutdown lets handlers run before it cancels their token. Default: 20 seconds.</summary>
+    public TimeSpan ShutdownTimeout { get; set; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>Validates the options and returns a copy.</summary>
+    /// <exception cref="ArgumentException">An option is invalid; the message names it.</exception>
+    internal QueueOptions Snapshot()
+    {
+        Require<int>(Concurrency, 1, Limits.GroupInFlightMax, nameof(Concurrency));
+        Require<int>(MaxPrefetch, 0, Limits.GroupInFlightMax, nameof(MaxPrefetch));
+        Require(DeliveryLimit, QueuePolicy.DeliveryLimitMin, 1_000, nameof(DeliveryLimit));
+        Require(MaxBackoff, TimeSpan.Zero, Limits.GroupVisibilityMax, nameof(MaxBackoff));
+        Require(Backoff, TimeSpan.Zero, MaxBackoff ?? Limits.GroupVisibilityMax, nameof(Backoff));
+        Require<TimeSpan>(LockDuration, TimeSpan.FromSeconds(1), Limits.GroupVisibilityMax, nameof(LockDuration));
+        Require<TimeSpan>(ShutdownTimeout, TimeSpan.Zero, Limits.GroupVisibilityMax, nameof(ShutdownTimeout));
+        if (DeadLetterTopic is not null && (!TopicName.TryParse(DeadLetterTopic, out TopicName name) || name.IsReserved))
+        {
+            throw new ArgumentException($"{nameof(DeadLetterTopic)} '{DeadLetterTopic}' is not a valid topic name.");
+        }
+
+        return DeadLetterTopic is not null && DropFailedRecords
+            ? throw new ArgumentException($"Set either {nameof(DeadLetterTopic)} or {nameof(DropFailedRecords)}, not both.")
+            : (QueueOptions)MemberwiseClone();
+    }
+
+    private static void Require<T>(T? value, T min, T max, string name)
+        where T : struct, IComparable<T>
+    {
+        if (value?.CompareTo(min) < 0 || value?.CompareTo(max) > 0)
+        {
+            throw new ArgumentException($"{name} must be from {min} to {max}, not {value}.");
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Walrus.Client;
+using static Walrus.Broker.Tests.Queues.Jobs;
+
+namespace Walrus.Broker.Tests.Typed;
+
+[Collection(nameof(TracedClients))]
+public sealed class QueueHostingTests : TypedClientFixture
+{
+    [Fact]
+    public async Task Handlers_ConfiguredFromSections_RunConcurrentlyInScopesAndContinueTheTrace()
+    {
+        ConcurrentQueue<Activity> spans = [];
+        using ActivityListener listener = new()
+        {
+            ShouldListenTo = static source => source.Name == "Walrus.Client",
+            Sample = static (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
+            ActivityStopped = spans.Enqueue,
+        };
+        ActivitySource.AddActivityListener(listener);
+        using IHost host = Build("Walrus:Jobs:concurrency=2", "Walrus:Jobs:MaxBackoff=00:01:00", "Walrus:Jobs:DeadLetterTopic=failed");
+        await host.StartAsync();
+
+        await host.Services.GetRequiredService<IRecordProducer>().ProduceBatchAsync<Job>(Topic, [new("a", new("x")), new("b", new("y"))]);
+        await Server.TestKit.WaitForGroupAsync(Group, Topic, Wait.Timeout);
+        await host.StopAsync();
+
+        ActivitySpanId sent = spans.Single(static span => span.DisplayName == "put jobs").SpanId;
+        spans.Where(static span => span.DisplayName == "process jobs").Select(static span => span.ParentSpanId).ShouldBe([sent, sent]);
+        (await Connection.Admin.GetGroupConfigsAsync(Group)).Select(static config => $"{config.Key}={config.Value}").ShouldBe(
+            [
+                "errors.deadletterqueue.copy.record.enable=true", "errors.deadletterqueue.topic.name=failed",
+                "walrus.share.backoff.max.ms=60000", "walrus.share.backoff.ms=1000",
+            ],
+            ignoreOrder: true);
+    }
+
+    [Theory]
+    [InlineData("Walrus:ConnectionString=", "ConnectionString is missing")]
+    [InlineData("Walrus:ConnectionString=walrus://shop:hidden?word@localhost", "ConnectionString is invalid")]
+    [InlineData("Walrus:DeliveryTimeout=01:00:00", "DeliveryTimeout")]
+    [InlineData("Walrus:Jobs:Concurrency=0", "jobs/workers: Concurrency")]
+    [InlineData("Walrus:Jobs:DeliveryLimit=1", "DeliveryLimit")]
+    [InlineData("Walrus:Jobs:Backoff=5", "00:00:30")]
+    [InlineData("Walrus:Jobs:OrderByKeys=true", "Walrus:Jobs:OrderByKeys")]
+    [InlineData("Walrus:Jobs:OrderByKey=yes", "true or false")]
+    public async Task Host_WithAnInvalidOption_DoesNotStart(string setting, string term)
+    {
+        using IHost host = Build(setting);
+
+        Exception failure = await Record.ExceptionAsync(() => host.StartAsync());
+
+        failure.Message.ShouldMention(term);
+        failure.ToString().ShouldNotContain("hidden");
+    }
+
+    [Fact]
+    public async Task Handler_WithAnUnusableDeadLetterTopic_IsUnhealthyUntilThatIsFixed()
+    {
+        await Connection.Admin.CreateTopicAsync("workers.dead");
+        using IHost host = Build();
+        HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
+        await host.StartAsync();
+
+        await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Entries["walrus"].Description!.Contains(Accepts));
+
+        await Connection.Admin.DeleteAsync("workers.dead");
+        await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public void Handler_AddedTwiceToOneQueue_IsRejected()
+    {
+        WalrusBuilder builder = new ServiceCollection().AddWalrus(Server.Address).AddQueueHandler<Job, Handler>(Topic, Group);
+
+        Should.Throw<InvalidOperationException>(() => builder.AddQueueHandler<Job, Handler>(Topic, Group)).Message.ShouldMention(Group);
+    }
+
+    private IHost Build(params string[] settings)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddCommandLine([$"Walrus:ConnectionString={Server.Address}", .. settings]);
+        builder.Services.AddSingleton(new ConcurrentDictionary<Handler, bool>()).AddWalrus(builder.Configuration.GetSection("Walrus"))
+            .AddQueueHandler<Job, Handler>(Topic, Group, builder.Configuration.GetSection("Walrus:Jobs"));
+        builder.Services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus");
+        return builder.Build();
+    }
+
+    /// <summary>Returns only when a second instance has been called.</summary>
+    private sealed class Handler(ConcurrentDictionary<Handler, bool> instances) : IRecordHandler<Job>
+    {
+        public Task HandleAsync(QueueRecord<Job> record, CancellationToken cancellationToken)
+        {
+            instances[this] = true;
+            return Wait.UntilAsync(() => instances.Count == 2);
+        }
+    }
+}
