@@ -13,7 +13,7 @@ public sealed class PackageTests : IDisposable
 {
     private readonly Sandbox _sandbox = new();
 
-    private static string PackageCache =>
+    internal static string PackageCache =>
         typeof(PackageTests).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(item => item.Key == "PackageCache").Value!;
 
     public void Dispose() => _sandbox.Dispose();

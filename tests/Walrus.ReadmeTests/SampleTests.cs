@@ -116,6 +116,41 @@ public sealed class SampleTests : IDisposable
     public Task Worker_WithOrdersOfOneKey_HandlesThemInOrder() =>
         RunWorkerAsync(BuiltProgram.PathOf("samples/Worker", "Walrus.Samples.Worker"));
 
+    /// <summary>Needs gcc or clang. A trimming or AOT warning fails the build.</summary>
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task Worker_AsNativeAot_HandlesOrdersInOrder()
+    {
+        string libraries = Path.GetDirectoryName(BuiltProgram.PathOf("samples/Worker", "Walrus.Samples.Worker"))!;
+        await File.WriteAllLinesAsync(
+            Path.Combine(_sandbox.Folder, "Program.cs"),
+            MarkedText.Block(RepositoryFile.Read("README.md"), "sample: samples/Worker/Program.cs"));
+        await File.WriteAllTextAsync(Path.Combine(_sandbox.Folder, "worker.csproj"), $"""
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <Nullable>enable</Nullable>
+                <PublishAot>true</PublishAot>
+                <InvariantGlobalization>true</InvariantGlobalization>
+                <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
+                <NuGetAudit>false</NuGetAudit>
+                <RestoreConfigFile>{RepositoryFile.PathOf("nuget.config")}</RestoreConfigFile>
+                <RestorePackagesPath>{PackageTests.PackageCache}</RestorePackagesPath>
+              </PropertyGroup>
+              <ItemGroup>
+                <Reference Include="{libraries}/*.dll" Exclude="{libraries}/Walrus.Samples.Worker.dll" />
+              </ItemGroup>
+            </Project>
+            """);
+
+        Finished published = await _sandbox.RunAsync("/usr/bin/env", "dotnet", "publish", "-o", "native", "--disable-build-servers");
+
+        published.ExitCode.ShouldBe(0, published.Output + published.Errors);
+        Directory.GetFiles(Path.Combine(_sandbox.Folder, "native"), "*.dll").ShouldBeEmpty();
+        await RunWorkerAsync(Path.Combine(_sandbox.Folder, "native", "worker"));
+    }
+
     private async Task RunWorkerAsync(string program)
     {
         await using ChildProcess broker = await _sandbox.StartBrokerAsync();

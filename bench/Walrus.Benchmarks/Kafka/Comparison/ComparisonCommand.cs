@@ -17,6 +17,7 @@ internal static class ComparisonCommand
     public const string Transactions = "kafka-transactions";
     public const string Groups = "kafka-groups";
     public const string Shares = "kafka-shares";
+    public const string Workers = "queue-workers";
     public const string Tier = "kafka-tier";
     public const string Mirror = "kafka-mirror";
     public const string Faults = "kafka-faults";
@@ -84,7 +85,7 @@ internal static class ComparisonCommand
         string?[] missing =
         [
             options.OlderProgram is null || command is Transactions or Groups or Shares ? ComparisonOptions.OlderBuild : null,
-            options.KafkaLibs is null || command == Faults ? ComparisonOptions.ApacheKafka : null,
+            options.KafkaLibs is null || command is Faults or Workers ? ComparisonOptions.ApacheKafka : null,
             options.KafkaLibs is null ? ComparisonOptions.Java : null,
         ];
         if (options.KafkaLibs is null)
@@ -128,6 +129,7 @@ internal static class ComparisonCommand
                         : command == Transactions ? TransactionBench.MeasureAsync(broker, options, results, token)
                         : command == Groups ? GroupBench.MeasureAsync(broker, options, results, token)
                         : command == Shares ? ShareBench.MeasureAsync(broker, options, results, token)
+                        : command == Workers ? WorkerBench.MeasureAsync(broker, options, results, token)
                         : command == Tier ? TierBench.MeasureAsync(broker, options, results, token)
                         : command == Mirror ? MirrorBench.MeasureAsync(broker, options, results, token)
                         : command == Faults ? FaultBench.MeasureAsync(broker, options, results, token)

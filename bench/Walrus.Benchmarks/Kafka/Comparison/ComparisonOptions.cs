@@ -13,7 +13,7 @@ internal sealed record ComparisonOptions
                bench kafka-mirror [--gib N] [OPTIONS]
                bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
                                   [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
-               bench kafka-neighbours|kafka-transactions|kafka-groups|kafka-shares|kafka-tier [OPTIONS]
+               bench kafka-neighbours|kafka-transactions|kafka-groups|kafka-shares|kafka-tier|queue-workers [OPTIONS]
         OPTIONS: [--brokers walrus,older,kafka] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
                  [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
         """;

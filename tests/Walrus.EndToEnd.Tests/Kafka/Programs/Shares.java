@@ -1,3 +1,4 @@
+import java.io.*;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
@@ -11,8 +12,8 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Shares SERVERS check: tests the share APIs. Shares SERVERS leave: leaves a backlog. Shares SERVERS work COUNT [PROPERTIES]: runs
- * consumers until the process is killed.
+ * Shares SERVERS check: tests the share APIs. Shares SERVERS leave: leaves a backlog. Shares SERVERS work|record COUNT
+ * [PROPERTIES]: runs consumers until the process is killed.
  */
 public class Shares {
     static final String GROUP = "workers";
@@ -23,8 +24,9 @@ public class Shares {
     public static void main(String[] args) throws Exception {
         common = new HashMap<>(Map.of("bootstrap.servers", args[0]));
         if (args.length > 3) common.putAll(Utils.propsToMap(Utils.loadProps(args[3])));
-        if (args[1].equals("work")) {
-            for (int i = 0; i < Integer.parseInt(args[2]); i++) new Thread(Shares::work).start();
+        if (args[1].equals("work") || args[1].equals("record")) {
+            Runnable consumer = args[1].equals("work") ? Shares::work : Shares::recordSuccesses;
+            for (int i = 0; i < Integer.parseInt(args[2]); i++) new Thread(consumer).start();
             return;
         }
 
@@ -165,6 +167,23 @@ public class Shares {
             consumer.commitSync().forEach((partition, error) -> accepted.stream()
                 .filter(record -> error.isEmpty() && record.partition() == partition.partition())
                 .forEach(record -> System.out.println("CONFIRMED " + record.value() + " " + System.currentTimeMillis())));
+        }
+    }
+
+    /** Fails like the handler of OrderedWorkerTests. All processes append to one file, which therefore has the order of successes. */
+    static void recordSuccesses() {
+        try (var consumer = subscribe("record_limit", 10, "jobs"); var successes = new FileOutputStream("successes", true)) {
+            while (true) {
+                for (var record : consumer.poll(POLL)) {
+                    int job = Integer.parseInt(record.value());
+                    boolean fails = job % 100 == 1 || (job % 7 == 0 && record.deliveryCount().get() == 1);
+                    var type = job % 100 == 0 ? AcknowledgeType.REJECT : fails ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT;
+                    if (type == AcknowledgeType.ACCEPT) successes.write((job + "\n").getBytes());
+                    consumer.acknowledge(record, type);
+                }
+            }
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
         }
     }
 

@@ -17,7 +17,8 @@ public class ShareClient {
         Map<String, Object> config = Map.of("bootstrap.servers", args[0], "batch.size", 65_536);
         try (var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             byte[] value = new byte[1_024];
-            for (int i = 0; i < RECORDS; i++) producer.send(new ProducerRecord<>(args[1], value));
+            int missing = Boolean.getBoolean("backlog.exists") ? 0 : RECORDS;
+            for (int i = 0; i < missing; i++) producer.send(new ProducerRecord<>(args[1], value));
         }
 
         try (var admin = Admin.create(config)) {
