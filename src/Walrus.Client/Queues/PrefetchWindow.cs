@@ -6,10 +6,11 @@ namespace Walrus.Client;
 /// </summary>
 internal sealed class PrefetchWindow(int concurrency, int max)
 {
-    private const double Smoothing = 1.0 / 64;
+    private const int SamplesMax = 64;
     private static readonly TimeSpan Horizon = TimeSpan.FromMilliseconds(100);
 
-    private double? _meanTicks;
+    private double _meanTicks;
+    private int _samples;
     private int _prefetch;
 
     /// <summary>The number of records that the consumer may hold.</summary>
@@ -17,8 +18,9 @@ internal sealed class PrefetchWindow(int concurrency, int max)
 
     public void Observe(TimeSpan handlerTime)
     {
-        _meanTicks = _meanTicks is { } mean ? mean + (Smoothing * (handlerTime.Ticks - mean)) : handlerTime.Ticks;
-        _prefetch = (int)Math.Min(Math.Min(_prefetch + 1, max), concurrency * Horizon.Ticks / Math.Max(_meanTicks.Value, 1));
+        _samples = Math.Min(_samples + 1, SamplesMax);
+        _meanTicks += (handlerTime.Ticks - _meanTicks) / _samples;
+        _prefetch = (int)Math.Min(Math.Min(_prefetch + 1, max), concurrency * Horizon.Ticks / Math.Max(_meanTicks, 1));
     }
 
     public void Reset() => _prefetch = 0;

@@ -79,7 +79,12 @@ internal sealed class QueueSession : IAsyncDisposable
 
     public Task FinishAsync(Delivery delivery, HandlerResult result, TimeSpan handlerTime)
     {
-        _held.Observe(handlerTime);
+        // A broker without `keep` also lacks the unused release, so prefetched records would lose attempts there.
+        if (delivery.IsKept)
+        {
+            _held.Observe(handlerTime);
+        }
+
         if (result.Outcome == DeliveryOutcome.Accept)
         {
             _accepted.Writer.TryWrite(delivery);
@@ -121,7 +126,7 @@ internal sealed class QueueSession : IAsyncDisposable
         {
             Follow = true,
             IsWhole = true,
-            KeepsExhausted = !_settings.DropsFailedRecords,
+            KeepsExhausted = true,
             Visibility = _settings.LockDuration,
             Wait = PollWait,
             RetryFor = TimeSpan.MaxValue,

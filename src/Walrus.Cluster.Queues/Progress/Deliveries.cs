@@ -197,7 +197,7 @@ internal sealed class Deliveries
     public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until, long member = 0, bool canExhaust = true)
     {
         int count = (Failed.Find(at)?.Count ?? 0) + 1;
-        if (count == 1)
+        if (Failed.Find(at) is null)
         {
             Next = Offset.Max(Next, at.Next);
         }
@@ -268,7 +268,7 @@ internal sealed class Deliveries
             return;
         }
 
-        if (Failed.Find(failure.Offset) != failure && (Policy is not null || failure.Kind != FailureKind.Retry))
+        if (failure.Count > 0 && Failed.Find(failure.Offset) != failure && (Policy is not null || failure.Kind != FailureKind.Retry))
         {
             _unstored[failure.Offset] = failure;
         }
@@ -327,6 +327,21 @@ internal sealed class Deliveries
         return verdict == ReceiptVerdict.Done ? ReceiptVerdict.Late : verdict;
     }
 
+    /// <summary>
+    /// Undoes a delivery that the consumer did not process. After a first delivery, the record waits with the count 0, which is not stored.
+    /// </summary>
+    public ReceiptVerdict ReleaseUnused(Offset at, DeliveryStamp stamp)
+    {
+        if (Locks.Find(at) is not { } held || held.Stamp != stamp)
+        {
+            return ReceiptVerdict.Late;
+        }
+
+        Locks.Remove(at);
+        Track(new FailedDelivery(at, held.Count - 1));
+        return ReceiptVerdict.Good;
+    }
+
     /// <summary>Releases a record of a closed share session. The client may only have prefetched it, so a last attempt repeats.</summary>
     public ReceiptVerdict Abandon(Offset at, DeliveryStamp stamp, TimeSpan now)
     {
@@ -355,7 +370,8 @@ internal sealed class Deliveries
     /// <summary>Ends the deliveries of a record whose receipt is valid.</summary>
     public void Reject(Offset at, string? reason = null)
     {
-        Record(new FailedDelivery(at, Locks.Find(at)?.Count ?? Failed.Find(at)?.Count ?? 1, FailureKind.Rejected) { Reason = reason });
+        int count = Math.Max(1, Locks.Find(at)?.Count ?? Failed.Find(at)?.Count ?? 0);
+        Record(new FailedDelivery(at, count, FailureKind.Rejected) { Reason = reason });
         Locks.Remove(at);
     }
 

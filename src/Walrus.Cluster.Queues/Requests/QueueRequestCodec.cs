@@ -55,7 +55,7 @@ internal static class QueueRequestCodec
 
         if (request.NeedsLevelFour)
         {
-            writer.Flag(request.KeepsExhausted).Reason(request.Reason).Number(request.ConfigVersion);
+            writer.Flag(request.KeepsExhausted).Reason(request.Reason).Flag(request.IsUnused).Number(request.ConfigVersion);
         }
 
         return into.WrittenSpan.ToArray();
@@ -97,6 +97,7 @@ internal static class QueueRequestCodec
             {
                 KeepsExhausted = reader.Flag(),
                 Reason = QueueRecordCodec.ReadReason(ref reader),
+                IsUnused = reader.Flag(),
                 ConfigVersion = reader.Number(),
             };
         }

@@ -105,6 +105,9 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>For Receive: true to redeliver a record that the delivery limit would drop for lack of a dead-letter topic.</summary>
     public bool KeepsExhausted { get; init; }
 
+    /// <summary>For Release: true if the deliveries do not count as attempts.</summary>
+    public bool IsUnused { get; init; }
+
     /// <summary>For Reject: the message of the dead letters, or null.</summary>
     public string? Reason { get; init; }
 
@@ -113,7 +116,7 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// </summary>
     public long ConfigVersion { get; init; }
 
-    public bool NeedsLevelFour => KeepsExhausted || Reason is not null || ConfigVersion > 0;
+    public bool NeedsLevelFour => KeepsExhausted || IsUnused || Reason is not null || ConfigVersion > 0;
 
     public bool NeedsLevelThree => NeedsLevelFour || IsWhole || Member != 0 || Verb > QueueVerb.List || !Failures.IsEmpty;
 

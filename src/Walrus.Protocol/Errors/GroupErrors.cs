@@ -35,6 +35,8 @@ public static class GroupErrors
     /// <summary>The request uses a queue feature below format level 3.</summary>
     public const string QueuesNeedLevel = "invalid request: work queues need format level 3; run `walrus-cli cluster level 3`";
 
+    internal const string UnusedNeedsLevel = "invalid request: RELEASE with unused needs format level 4; run `walrus-cli cluster level 4`";
+
     internal const string KeepNeedsLevel = "invalid request: RECEIVE with keep needs format level 4; run `walrus-cli cluster level 4`";
 
     /// <summary>The group argument is missing.</summary>

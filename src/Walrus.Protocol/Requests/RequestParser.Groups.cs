@@ -71,6 +71,12 @@ public static partial class RequestParser
             words = words[1..];
         }
 
+        if (kind == RequestKind.Release && words is [_, .., GroupRequest.UnusedWord])
+        {
+            request = request with { IsUnused = true };
+            words = words[..^1];
+        }
+
         if (kind == RequestKind.Reject
             && words is [_, .., var last] && last.StartsWith(GroupRequest.ReasonPrefix, StringComparison.Ordinal))
         {

@@ -6,7 +6,7 @@ namespace Walrus.Broker.Tests.Typed;
 
 public sealed class ProducerAndReaderTests : TypedClientFixture
 {
-    private static readonly DateTimeOffset Noon = new(2030, 1, 1, 12, 0, 0, TimeSpan.Zero);
+    private static readonly DateTimeOffset Noon = new(2020, 1, 1, 12, 0, 0, TimeSpan.Zero);
 
     [Fact]
     public async Task Record_WithAllFields_IsStoredAsJsonAndReadBack()

@@ -26,15 +26,19 @@ internal sealed class WorkerBench(BrokerCluster cluster, WalrusConnection walrus
         await using WalrusConnection walrus = new(cluster.Servers);
         WorkerBench bench = new(cluster, walrus, options, token);
         await bench.ProduceAsync();
-        _ = await bench.DrainAsync(new(), Records);
+
+        // The client does not prefetch from an older broker, so the builds are compared without prefetch.
+        QueueOptions wide = new() { Concurrency = 1_000, MaxPrefetch = 0 };
+        _ = await bench.DrainAsync(wide, Records);
         if (options.Clients.Contains(ComparisonOptions.Java))
         {
             results.Add(broker, "empty handler, Java", await bench.DrainWithJavaAsync());
         }
 
-        results.Add(broker, "empty handler, typed", await bench.DrainAsync(new(), Records));
+        results.Add(broker, "empty handler, 1,000 at once", await bench.DrainAsync(wide, Records));
         if (broker == ComparisonOptions.ThisBuild)
         {
+            results.Add(broker, "empty handler", await bench.DrainAsync(new(), Records));
             results.Add(broker, "empty handler, ordered", await bench.DrainAsync(new() { OrderByKey = true }, Records));
             foreach (int workers in (int[])[1, 64])
             {

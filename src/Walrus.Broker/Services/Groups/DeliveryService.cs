@@ -78,11 +78,18 @@ internal sealed class DeliveryService(
             return unsupported;
         }
 
+        if (group.IsUnused && !groups.SupportsLevelFour)
+        {
+            return BrokerError.Invalid(GroupErrors.UnusedNeedsLevel);
+        }
+
         // Receipts of a deleted topic with the same name must not settle records of the new topic.
         ImmutableArray<DeliveryReceipt> receipts = [.. given.Where(one => one.Topic == topic.Id).Select(one => one.Receipt)];
         QueueSettlement settled = kind switch
         {
             RequestKind.Ack => await groups.AcknowledgeAsync(topic.Id, group.Group, receipts, CancellationToken.None),
+            RequestKind.Release when group.IsUnused => await groups.SettleAsync(
+                new(QueueVerb.Release, new(topic.Id, group.Group)) { Receipts = receipts, IsUnused = true }, CancellationToken.None),
             RequestKind.Release => await groups.ReleaseAsync(topic.Id, group.Group, receipts, CancellationToken.None),
             RequestKind.Reject => await groups.SettleAsync(
                 new(QueueVerb.Reject, new(topic.Id, group.Group))

@@ -16,6 +16,40 @@ public sealed class RetryTests
     private Deliveries First => _group.Of(new PartitionNumber(0));
 
     [Fact]
+    public void UnusedRelease_OfAFirstAndALastAttempt_KeepsTheCountAndStoresNothing()
+    {
+        _group.Configure(Twice);
+        foreach (int count in (int[])[1, 2])
+        {
+            First.HandOut(Offset.Zero, Stamp, Second).ShouldBe(count);
+            First.ReleaseUnused(Offset.Zero, new(Segment, 2)).ShouldBe(ReceiptVerdict.Late);
+
+            First.ReleaseUnused(Offset.Zero, Stamp).ShouldBe(ReceiptVerdict.Good);
+
+            First.TakeUnstored().ShouldBeEmpty();
+            First.PeekReturned(9, areLastAttempts: count == 2).ShouldBe([Offset.Zero]);
+            FailOnce();
+            First.TakeUnstored().ShouldHaveSingleItem().Count.ShouldBe(count);
+        }
+    }
+
+    [Fact]
+    public void UnusedRelease_InheritedByTheNextCoordinator_SkipsNoEarlierRecord()
+    {
+        Offset later = new(5);
+        First.HandOut(later, Stamp, Second);
+        First.ReleaseUnused(later, Stamp);
+        Deliveries next = new QueueDeliveries(new QueueState(default)).Of(new PartitionNumber(0));
+        next.Policy = Twice;
+
+        next.Inherit(First);
+
+        next.TakeUnstored().ShouldBeEmpty();
+        next.HandOut(later, Stamp, Second).ShouldBe(1);
+        next.FreshFrom(Offset.Zero).ShouldBe(Offset.Zero);
+    }
+
+    [Fact]
     public void Backoff_AfterEachFailure_DoublesUpToItsMaximum()
     {
         _group.Configure(new RetryPolicy(100, 10, Second, 5 * Second));
@@ -149,7 +183,7 @@ public sealed class RetryTests
         (byte[] Bytes, Func<byte[], byte[]?> Recode)[] cases =
         [
             (QueueRequestCodec.Encode(request), bytes => QueueRequestCodec.Decode(bytes) is { } one ? QueueRequestCodec.Encode(one) : null),
-            (QueueRequestCodec.Encode(request with { KeepsExhausted = true, Reason = "größer" }),
+            (QueueRequestCodec.Encode(request with { KeepsExhausted = true, IsUnused = true, Reason = "größer" }),
                 bytes => QueueRequestCodec.Decode(bytes) is { } one ? QueueRequestCodec.Encode(one) : null),
             (Whole(QueueRpcResponse.Done with { Deliveries = [new(new(default, default, Stamp), 2, entry)] }),
                 bytes => QueueResponseCodec.Decode(bytes) is { } one ? Whole(one) : null),
