@@ -12,7 +12,7 @@ namespace Walrus.Broker.Configuration;
 internal sealed record NodeOptions
 {
     public const long BalanceBytesPerSecondDefault = Limits.RepairBytesPerSecond / 2;
-    public const long CompactionBytesPerSecondDefault = 128L * 1024 * 1024;
+    public const long CompactionBytesPerSecondDefault = 512L * 1024 * 1024;
     public const long CompactionMemoryBytesMax = KeyOffsetMap.MemoryBytesMax;
 
     public NodeId NodeId { get; init; } = new(1);

@@ -335,6 +335,28 @@ public sealed class RepairTests
         nodes[2].Replicas.Kept[Id].ShouldBe(4);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Copy_OfCompactionOutputOrAnotherSegment_IsChargedToItsOwnRateLimit(bool isOutput)
+    {
+        Scene scene = Of(2);
+        scene.Does(Create("logs", On(1)));
+        scene.Does(Complete(Logs, 1, 1, Life(1), 60, On(1, 2)));
+        await using TestNodes nodes = await TestNodes.StartAsync(new FakeCluster(scene), 2);
+        nodes[1].Replicas.Make(Id, Offset.Zero, new Offset(60));
+        nodes[2].Replicas.PendingOutput = isOutput ? Id : null;
+        ManualTime time = new();
+        (RepairThrottle repair, RepairThrottle compaction) = (new(1, time), new(1, time));
+        SegmentFill fill =
+            new(nodes[2].View, nodes[2].Replicas, nodes[2].Peers, repair, nodes[2].Peers.Log, time) { CompactionThrottle = compaction };
+        using CopyWork work = new(nodes[2].Replicas, fill, time);
+
+        await work.RunTurnAsync(new CopyRequest(Id, new NodeId(1), new Offset(60)), Offset.Zero, CancellationToken.None).Soon();
+
+        (compaction.Take(0) > TimeSpan.Zero, repair.Take(0) > TimeSpan.Zero).ShouldBe((isOutput, !isOutput));
+    }
+
     [Fact]
     public async Task Copy_OfASegmentThatIsNotSealedThere_IsForLater()
     {

@@ -249,7 +249,9 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
         }
     }
 
-    public bool IsPendingOutput(SegmentId segment) => false;
+    public SegmentId? PendingOutput { get; set; }
+
+    public bool IsPendingOutput(SegmentId segment) => segment == PendingOutput;
 
     public void KeepDuringCopy(SegmentId segment) => Kept.AddOrUpdate(segment, 1, static (_, count) => count + 1);
 

@@ -10,6 +10,9 @@ internal sealed class SegmentFill(
 
     public IoBudget? IoBudget { get; set; }
 
+    /// <summary>The rate limit for the output of a running compaction pass. Null selects the repair rate limit.</summary>
+    public RepairThrottle? CompactionThrottle { get; set; }
+
     /// <summary>The maximum size of a chunk of several batches. A chunk is stored with one append.</summary>
     public int ChunkBytesMax { get; set; } = Limits.SegmentPieceBytesMax;
 
@@ -36,6 +39,7 @@ internal sealed class SegmentFill(
         Offset end = from;
         IReadOnlyList<StoredAge>? ages = null;
         bool hasAsked = false;
+        RepairThrottle throttle = CompactionThrottle is { } own && replicas.IsPendingOutput(segment) ? own : pace;
         Task diskIdle = Task.CompletedTask;
         while (end < sealedEnd)
         {
@@ -59,7 +63,7 @@ internal sealed class SegmentFill(
                 ages = await OriginalAges.AskAsync(view, peers, segment, cancellationToken);
             }
 
-            await Task.WhenAll(pace.WaitAsync(piece.Batches.Length, cancellationToken), diskIdle);
+            await Task.WhenAll(throttle.WaitAsync(piece.Batches.Length, cancellationToken), diskIdle);
             CopiedBatches batches = new(piece.Batches, ages is null ? null : [.. OriginalAges.From(ages, end)]);
             long writeStart = time.GetTimestamp();
             Offset next = await store(segment, end, batches, cancellationToken);
