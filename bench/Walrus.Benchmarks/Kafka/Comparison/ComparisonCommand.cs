@@ -86,6 +86,7 @@ internal static class ComparisonCommand
         [
             options.OlderProgram is null || command is Transactions or Groups or Shares ? ComparisonOptions.OlderBuild : null,
             options.KafkaLibs is null || command is Faults or Workers ? ComparisonOptions.ApacheKafka : null,
+            options.KafkaLibs is null || command is Faults or Workers ? ComparisonOptions.FlushingKafka : null,
             options.KafkaLibs is null ? ComparisonOptions.Java : null,
         ];
         if (options.KafkaLibs is null)

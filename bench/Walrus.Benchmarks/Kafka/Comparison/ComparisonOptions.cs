@@ -7,29 +7,31 @@ namespace Walrus.Benchmarks.Kafka.Comparison;
 internal sealed record ComparisonOptions
 {
     public const string Usage = """
-        usage: bench kafka-workloads [--workloads NAME,...] [--clients librdkafka,java] [--tls on|off] [--ramp-up SECONDS] [OPTIONS]
+        usage: bench kafka-workloads [--workloads NAME,...] [--clients librdkafka,java] [--tls on|off] [--ramp-up SECONDS]
+                                     [--rounds N] [OPTIONS]
                bench kafka-partitions [--partitions N] [OPTIONS]
                bench kafka-compaction [--keys N] [--records N] [--nodes N] [OPTIONS]
                bench kafka-mirror [--gib N] [OPTIONS]
                bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
                                   [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
                bench kafka-neighbours|kafka-transactions|kafka-groups|kafka-shares|kafka-tier|queue-workers [OPTIONS]
-        OPTIONS: [--brokers walrus,older,kafka] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
+        OPTIONS: [--brokers walrus,older,kafka,kafka-flush] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
                  [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
         """;
 
     public const string ThisBuild = "walrus";
     public const string OlderBuild = "older";
     public const string ApacheKafka = "kafka";
+    public const string FlushingKafka = "kafka-flush";
     public const string Librdkafka = "librdkafka";
     public const string Java = "java";
 
     private const int SecondsMax = 3_600;
-    private static readonly string[] AllBrokers = [ThisBuild, OlderBuild, ApacheKafka];
+    private static readonly string[] AllBrokers = [ThisBuild, OlderBuild, ApacheKafka, FlushingKafka];
     private static readonly string[] AllClients = [Librdkafka, Java];
     private static readonly string[] AllScenarios = [.. FaultScenario.All.Select(static scenario => scenario.Name)];
 
-    public IReadOnlyList<string> Brokers { get; init; } = AllBrokers;
+    public IReadOnlyList<string> Brokers { get; init; } = [ThisBuild, OlderBuild, ApacheKafka];
 
     public IReadOnlyList<string> Clients { get; init; } = AllClients;
 
@@ -64,6 +66,9 @@ internal sealed record ComparisonOptions
     public bool UsesTls { get; init; }
 
     public int Runs { get; init; } = 3;
+
+    /// <summary>How often <c>kafka-workloads</c> may repeat a workload while the broker's CPU time per record still falls.</summary>
+    public int RoundsMax { get; init; } = 12;
 
     public int Partitions { get; init; } = 3_000;
 
@@ -125,6 +130,7 @@ internal sealed record ComparisonOptions
         "--fsync" => this with { Fsync = value },
         "--tls" => this with { UsesTls = Subset(name, value, ["on", "off"]) is ["on"] },
         "--runs" => this with { Runs = Number(name, value, 1, 1_000) },
+        "--rounds" => this with { RoundsMax = Number(name, value, 1, 1_000) },
         "--partitions" => this with { Partitions = Number(name, value, 1, 100_000) },
         "--keys" => this with { KeyCounts = [Number(name, value, 1, CompactionBench.Records)] },
         "--records" => this with { Records = Number(name, value, 1, CompactionBench.Records) },

@@ -14,10 +14,12 @@ internal sealed record Workload(string Name, int Nodes, int Partitions, int Rate
     /// <summary>In the order in which they run. The backlog comes last because it fills the page cache.</summary>
     public static IReadOnlyList<Workload> All { get; } =
     [
+        new("single", Nodes: 3, Partitions: 100, Rate: 300, Bytes: 1_024, ConsumerMode.Live) { IsUnbatched = true },
         new("steady", Nodes: 3, Partitions: 100, Rate: 2_000, Bytes: 1_024, ConsumerMode.Live),
         new("spread", Nodes: 3, Partitions: 1_000, Rate: 500, Bytes: 100, ConsumerMode.None),
         new("idle", Nodes: 3, Partitions: 1_000, Rate: 2, Bytes: 1_024, ConsumerMode.Live),
         new("backlog", Nodes: 3, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog),
+        new("single-one-node", Nodes: 1, Partitions: 100, Rate: 1_000, Bytes: 1_024, ConsumerMode.Live) { IsUnbatched = true },
         new("backlog-one-node", Nodes: 1, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog),
         new("backlog-lz4", Nodes: 1, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog) { Compression = "lz4" },
         new("backlog-zstd", Nodes: 1, Partitions: 16, Rate: 0, Bytes: 1_024, ConsumerMode.Backlog) { Compression = "zstd" },
@@ -27,6 +29,9 @@ internal sealed record Workload(string Name, int Nodes, int Partitions, int Rate
 
     /// <summary>The value of <c>compression.type</c>.</summary>
     public string Compression { get; init; } = "none";
+
+    /// <summary>True if the producer sends each record at once, with <c>linger.ms=0</c>.</summary>
+    public bool IsUnbatched { get; init; }
 
     /// <summary>Workloads with the same number of partitions share a topic, because large topics take long to create.</summary>
     public string Topic => $"partitions-{Partitions}";
@@ -61,7 +66,12 @@ internal sealed record Workload(string Name, int Nodes, int Partitions, int Rate
 
             // A few messages have no meaningful 99th percentile.
             _ when Rate < 100 => [delivery, .. cpu],
-            _ => [rate, .. acknowledgement, delivery, new("delivery p99 ms", result.Report.DeliveryP99), .. cpu],
+            _ =>
+            [
+                rate, .. acknowledgement, delivery, new("delivery p99 ms", result.Report.DeliveryP99), .. cpu,
+                new("broker CPU µs per record", result.Writing.BrokerCores * 1e6 / rate.Value),
+                new("broker wake-ups per record", (double)result.Writing.WakeUps / result.Report.AcknowledgedInWindow),
+            ],
         };
     }
 }

@@ -1,3 +1,4 @@
+using Walrus.Benchmarks.Broker;
 using Walrus.Benchmarks.Kafka.Comparison.Brokers;
 using Walrus.Benchmarks.Kafka.Comparison.Clients;
 
@@ -6,6 +7,9 @@ namespace Walrus.Benchmarks.Kafka.Comparison;
 /// <summary>One run of <c>kafka-workloads</c> against one broker.</summary>
 internal sealed class WorkloadBench(string broker, BrokerCluster cluster, ComparisonOptions options, ResultTable results)
 {
+    private const int SteadyRounds = 3;
+    private const double SteadyTolerance = 0.1;
+
     /// <summary>These limits keep a backlog small enough for the page cache.</summary>
     private static readonly TimeSpan BacklogTimeMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BacklogRampUpMax = TimeSpan.FromSeconds(2);
@@ -64,14 +68,32 @@ internal sealed class WorkloadBench(string broker, BrokerCluster cluster, Compar
         LoadRequest request = workload.Consumer is ConsumerMode.Backlog or ConsumerMode.ColdBacklog
             ? Request(workload, Min(options.RampUp, BacklogRampUpMax), Min(options.Time, BacklogTimeMax))
             : Request(workload, options.RampUp, options.Time);
-        LoadResult result = await client.RunAsync(request, cluster, options.Calm, token);
+        request = workload.IsUnbatched ? request with { LingerMs = 0 } : request;
         string subject = $"{workload.Name}, {client.Name}";
-        results.Add(broker, subject, workload.Figures(result));
-        if (result.Report.Failed != 0 || result.Report.Unread != 0)
+        List<LoadResult> rounds = [];
+        List<double> costs = [];
+        while (rounds.Count < options.RoundsMax && !IsSteady(costs))
         {
-            results.Fail($"{broker}, {subject}: {result.Report.Failed:N0} messages failed, and {result.Report.Unread:N0} were not read.");
+            LoadResult result = await client.RunAsync(request, cluster, options.Calm, token);
+            if (result.Report is not { Failed: 0, Unread: 0 } and var report)
+            {
+                results.Fail($"{broker}, {subject}: {report.Failed:N0} messages failed, and {report.Unread:N0} were not read.");
+                return;
+            }
+
+            rounds.Add(result);
+            costs.Add((result.Writing.Brokers + result.Reading.Brokers).TotalMicroseconds / result.Report.AcknowledgedInWindow);
         }
+
+        string state = IsSteady(costs) ? "steady" : "not shown to be steady";
+        Console.WriteLine($"# {broker}, {subject}: {state} at {string.Join(", ", costs.Select(static cost => $"{cost:F1}"))} µs");
+        var figures = rounds.TakeLast(SteadyRounds).SelectMany(workload.Figures).GroupBy(static one => one.Name, static one => one.Value);
+        results.Add(broker, subject, [.. figures.Select(static values => new Figure(values.Key, values.ToArray().Median()))]);
     }
+
+    /// <summary>True if the CPU time per record has stopped falling, as it does when a JIT compiler has finished.</summary>
+    private static bool IsSteady(List<double> costs) =>
+        costs.Count >= SteadyRounds && costs[^SteadyRounds..].Min() >= costs[^SteadyRounds] * (1 - SteadyTolerance);
 
     private LoadRequest Request(Workload workload, TimeSpan rampUp, TimeSpan time) =>
         new(cluster.LoadServers, workload.Topic, workload.Partitions, workload.Rate, workload.Bytes, workload.Consumer)

@@ -4,8 +4,8 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.Benchmarks.Kafka.Comparison.Brokers;
 
-/// <summary>Apache Kafka nodes that are both broker and controller. They keep Kafka's default of not flushing each write.</summary>
-internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) : BrokerCluster(count, options)
+/// <summary>Apache Kafka nodes that are both broker and controller.</summary>
+internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options, bool flushesEach) : BrokerCluster(count, options)
 {
     /// <summary>The heap size and collector settings of Kafka's start scripts.</summary>
     private static readonly string[] BrokerFlags =
@@ -46,6 +46,7 @@ internal sealed class ApacheKafkaCluster(int count, ComparisonOptions options) :
             share.coordinator.state.topic.min.isr=1
             transaction.state.log.replication.factor={Nodes.Count}
             transaction.state.log.min.isr={(Nodes.Count / 2) + 1}
+            {(flushesEach ? "log.flush.interval.messages=1" : "")}
             auto.create.topics.enable=false
             # By default, the files of a deleted topic are removed a minute later, during another workload.
             log.segment.delete.delay.ms=100

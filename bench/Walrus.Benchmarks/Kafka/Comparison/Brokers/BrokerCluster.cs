@@ -13,6 +13,7 @@ internal abstract class BrokerCluster : IAsyncDisposable
     private static readonly TimeSpan CalmInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<int, ChildProcess> _running = [];
+    private readonly Dictionary<string, long> _wakeUps = [];
     private readonly int[] _clientPorts;
     private IAdminClient? _admin;
 
@@ -47,12 +48,27 @@ internal abstract class BrokerCluster : IAsyncDisposable
     public long LargestBytesOf(string pattern) => new DirectoryInfo(Folder).EnumerateDirectories()
         .Max(node => node.EnumerateFiles(pattern, SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0));
 
+    /// <summary>Returns the wake-ups of all threads. A thread that has exited keeps its last sampled count.</summary>
+    public long CountWakeUps()
+    {
+        lock (_wakeUps)
+        {
+            foreach ((string thread, long count) in LiveNodes().SelectMany(CpuSample.WakeUpsOf))
+            {
+                _wakeUps[thread] = Math.Max(count, _wakeUps.GetValueOrDefault(thread));
+            }
+
+            return _wakeUps.Values.Sum();
+        }
+    }
+
     /// <summary>Returns when the metadata lists every node.</summary>
     public static async Task<BrokerCluster> StartAsync(string broker, int count, ComparisonOptions options, CancellationToken token)
     {
         BrokerCluster cluster = broker switch
         {
-            ComparisonOptions.ApacheKafka => new ApacheKafkaCluster(count, options),
+            ComparisonOptions.ApacheKafka => new ApacheKafkaCluster(count, options, flushesEach: false),
+            ComparisonOptions.FlushingKafka => new ApacheKafkaCluster(count, options, flushesEach: true),
             ComparisonOptions.OlderBuild => new WalrusCluster(count, options, options.OlderProgram),
             _ => new WalrusCluster(count, options, options.Program),
         };

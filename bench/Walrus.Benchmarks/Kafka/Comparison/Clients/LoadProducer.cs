@@ -32,7 +32,7 @@ internal sealed class LoadProducer : IDisposable
         {
             CompressionType = Enum.Parse<CompressionType>(request.Compression, ignoreCase: true),
             EnableIdempotence = true,
-            LingerMs = request.Rate == 0 ? 5 : 1,
+            LingerMs = request.LingerMs,
             SocketNagleDisable = true,
             DeliveryReportFields = "none",
         }).Build();

@@ -14,19 +14,23 @@ internal sealed record LoadRequest(string Servers, string Topic, int Partitions,
     /// <summary>The value of <c>compression.type</c>.</summary>
     public string Compression { get; init; } = "none";
 
+    /// <summary>The value of <c>linger.ms</c>.</summary>
+    public int LingerMs { get; init; } = Rate == 0 ? 5 : 1;
+
     /// <summary>The CA that TLS clients trust. Empty for plaintext.</summary>
     public string CaFile { get; init; } = "";
 
     public static LoadRequest Parse(string line)
     {
-        string[] words = line.Split(' ', 11);
+        string[] words = line.Split(' ', 12);
         return new(words[0], words[1], int.Parse(words[2]), int.Parse(words[3]), int.Parse(words[4]), Enum.Parse<ConsumerMode>(words[5]))
         {
             RampUp = TimeSpan.FromSeconds(int.Parse(words[6])),
             Time = TimeSpan.FromSeconds(int.Parse(words[7])),
             Timeout = TimeSpan.FromSeconds(int.Parse(words[8])),
             Compression = words[9],
-            CaFile = words[10],
+            LingerMs = int.Parse(words[10]),
+            CaFile = words[11],
         };
     }
 
@@ -38,7 +42,7 @@ internal sealed record LoadRequest(string Servers, string Topic, int Partitions,
 
     public override string ToString() =>
         $"{Servers} {Topic} {Partitions} {Rate} {Bytes} {Consumer} {RampUp.TotalSeconds} {Time.TotalSeconds} {Timeout.TotalSeconds} "
-        + $"{Compression} {CaFile}";
+        + $"{Compression} {LingerMs} {CaFile}";
 }
 
 internal enum ConsumerMode

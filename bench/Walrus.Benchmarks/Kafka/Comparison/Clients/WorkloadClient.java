@@ -34,7 +34,7 @@ public final class WorkloadClient {
     /** The fields of LoadRequest.cs. */
     private record Request(
             String servers, String topic, int partitions, int rate, int bytes, String consumer, long rampUp, long time, long timeout,
-            String compression, String caFile) {
+            String compression, int lingerMs, String caFile) {
         Properties connection() {
             Properties config = new Properties();
             config.put("bootstrap.servers", servers);
@@ -47,11 +47,11 @@ public final class WorkloadClient {
         }
 
         static Request parse(String line) {
-            String[] words = line.split(" ", 11);
+            String[] words = line.split(" ", 12);
             return new Request(
                     words[0], words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]), Integer.parseInt(words[4]), words[5],
                     Long.parseLong(words[6]) * SECOND, Long.parseLong(words[7]) * SECOND, Long.parseLong(words[8]) * SECOND,
-                    words[9], words[10]);
+                    words[9], Integer.parseInt(words[10]), words[11]);
         }
     }
 
@@ -169,7 +169,7 @@ public final class WorkloadClient {
             config.put("compression.type", request.compression);
             config.put("enable.idempotence", true);
             config.put("max.block.ms", request.timeout / 1_000_000);
-            config.put("linger.ms", request.rate == 0 ? 5 : 1);
+            config.put("linger.ms", request.lingerMs);
             if (request.rate == 0) {
                 config.put("batch.size", 256 * 1024);
             }
