@@ -38,6 +38,7 @@ internal static class RecordFrame
         Write(record[..Bytes], record[Bytes..], kind, partition, generation, flushedTo, salt);
 
     /// <summary>Writes the frame header for a body in a separate buffer.</summary>
+    /// <remarks>A batch may lack its last <c>omittedBytes</c>, which the header's CRC does not cover.</remarks>
     public static void Write(
         Span<byte> frame,
         ReadOnlySpan<byte> body,
@@ -45,9 +46,10 @@ internal static class RecordFrame
         PartitionId partition,
         Generation generation,
         JournalPosition flushedTo,
-        ChecksumSeed salt)
+        ChecksumSeed salt,
+        int omittedBytes = 0)
     {
-        int length = Bytes + body.Length;
+        int length = Bytes + body.Length + omittedBytes;
         if (length < LengthMin(kind))
         {
             throw new ArgumentException($"A {kind} record needs at least {LengthMin(kind)} bytes, but has {length}.", nameof(body));

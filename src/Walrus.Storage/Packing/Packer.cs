@@ -55,17 +55,11 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
             feed.Begin(log.Id, run.First);
             foreach (BatchSlot slot in run.Slots)
             {
-                Span<byte> record = room.Reserve(slot.RecordBytes);
-                source.File.Read(slot.Position, record);
-                CheckFrame(record, source, slot, log);
-                ReadOnlySpan<byte> batch = record[RecordFrame.Bytes..];
-                if (slot.IsCut && BatchCheck.VerifyHeader(batch, out BatchHeader header) == BatchFault.None)
+                if (!TryCopyLarge(feed, source, slot, log))
                 {
-                    // The batch was partly truncated. Drop the removed entries, because the next batch reuses their offsets.
-                    batch = encoding.Before(batch, header, slot.Next, new BatchLocation(source.File.Path, slot.Position, log.Topic));
+                    feed.Add(ReadBatch(room, source, slot, log));
                 }
 
-                feed.Add(batch);
                 if (writer.Position >= restAt)
                 {
                     restAt = writer.Position + Limits.PackWriteBytes;
@@ -78,9 +72,36 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
         return writer.Finish();
     }
 
-    private void CheckFrame(ReadOnlySpan<byte> record, JournalFile source, in BatchSlot slot, PartitionLog log)
+    /// <summary>Saves one copy of a batch that is too large to be merged.</summary>
+    private bool TryCopyLarge(PackBatchWriter feed, JournalFile source, in BatchSlot slot, PartitionLog log)
     {
-        if (RecordFrame.TryRead(record, source.Generation, packSet.Identity.Salt.At(slot.Position), record.Length, out FrameHeader frame)
+        if (slot.IsCut || slot.RecordBytes - RecordFrame.Bytes <= Limits.PackJoinedPlainBytesMax)
+        {
+            return false;
+        }
+
+        Span<byte> head = stackalloc byte[RecordFrame.Bytes + BatchHeader.Bytes];
+        source.File.Read(slot.Position, head);
+        CheckFrame(head, source, slot, log);
+        return feed.TryCopy(head[RecordFrame.Bytes..], source.File, slot.Position + head.Length);
+    }
+
+    private ReadOnlySpan<byte> ReadBatch(RecordBuffer room, JournalFile source, BatchSlot slot, PartitionLog log)
+    {
+        Span<byte> record = room.Reserve(slot.RecordBytes);
+        source.File.Read(slot.Position, record);
+        CheckFrame(record, source, slot, log);
+        ReadOnlySpan<byte> batch = record[RecordFrame.Bytes..];
+
+        // Drop the removed entries of a partly truncated batch, because the next batch reuses their offsets.
+        return slot.IsCut && BatchCheck.VerifyHeader(batch, out BatchHeader header) == BatchFault.None
+            ? encoding.Before(batch, header, slot.Next, new BatchLocation(source.File.Path, slot.Position, log.Topic))
+            : batch;
+    }
+
+    private void CheckFrame(ReadOnlySpan<byte> head, JournalFile source, in BatchSlot slot, PartitionLog log)
+    {
+        if (RecordFrame.TryPeek(head, source.Generation, packSet.Identity.Salt.At(slot.Position), slot.RecordBytes, out FrameHeader frame)
             != FrameCheck.Good
             || frame.Partition != log.Id)
         {

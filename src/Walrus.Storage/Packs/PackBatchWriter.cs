@@ -1,4 +1,5 @@
 using Walrus.Storage.Batches;
+using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
@@ -61,6 +62,22 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
         }
 
         Write(batch);
+    }
+
+    /// <summary>
+    /// Adds the partition's next batch through <see cref="PackWriter.Copy"/>, without merging it. Returns false if it is compressed or
+    /// should be. The caller must have verified the frame, which covers the batch's length and base offset.
+    /// </summary>
+    public bool TryCopy(ReadOnlySpan<byte> head, IJournalFile source, long restAt)
+    {
+        if (!BatchHeader.TryRead(head, out BatchHeader header) || header.IsCompressed || (_compressor is not null && encoding.MayCompress))
+        {
+            return false;
+        }
+
+        Flush();
+        writer.Copy(_partition, head, header, source, restAt);
+        return true;
     }
 
     /// <summary>Writes any buffered batch. Call after the last batch.</summary>

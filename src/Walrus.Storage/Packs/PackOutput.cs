@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Walrus.Storage.Files;
+using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
@@ -10,6 +11,9 @@ namespace Walrus.Storage.Packs;
 /// </summary>
 internal sealed class PackOutput : IDisposable
 {
+    /// <summary>A piece of this size is still in the CPU cache when its checksum is computed.</summary>
+    private const int CachedBytesMax = 256 * 1024;
+
     private readonly IFile _file;
     private readonly DirectIoMemory? _memory;
     private AlignedBuffer _filling;
@@ -44,12 +48,25 @@ internal sealed class PackOutput : IDisposable
             int taken = Math.Min(bytes.Length, Limits.PackWriteBytes - _buffered);
             bytes[..taken].CopyTo(_filling.Span[_buffered..]);
             bytes = bytes[taken..];
-            _buffered += taken;
-            if (_buffered == Limits.PackWriteBytes)
-            {
-                WriteBuffered();
-            }
+            Advance(taken);
         }
+    }
+
+    /// <summary>Reads a range of a journal file straight into the buffers. Returns <paramref name="crc"/>, extended by the range.</summary>
+    public uint AddFrom(IJournalFile source, long position, int bytes, uint crc)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        for (int done = 0; done < bytes;)
+        {
+            int taken = Math.Min(Math.Min(bytes - done, CachedBytesMax), Limits.PackWriteBytes - _buffered);
+            Span<byte> piece = _filling.Span.Slice(_buffered, taken);
+            source.Read(position + done, piece);
+            crc = Crc32C.Append(crc, piece);
+            done += taken;
+            Advance(taken);
+        }
+
+        return crc;
     }
 
     /// <summary>Pads with zeros to the record alignment.</summary>
@@ -131,6 +148,15 @@ internal sealed class PackOutput : IDisposable
         }
 
         return run with { IndexPosition = position, IndexCrc = crc };
+    }
+
+    private void Advance(int bytes)
+    {
+        _buffered += bytes;
+        if (_buffered == Limits.PackWriteBytes)
+        {
+            WriteBuffered();
+        }
     }
 
     private void WriteBuffered()

@@ -1,4 +1,5 @@
 using Walrus.Storage.Files;
+using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 
 namespace Walrus.Storage.Packs;
@@ -85,10 +86,24 @@ internal sealed class PackWriter : IDisposable
 
     /// <summary>Adds a batch whose CRC the caller has verified. <paramref name="plainBytes"/> is its uncompressed size.</summary>
     /// <exception cref="InvalidOperationException">The order of partitions or offsets is wrong, or the pack is finished.</exception>
-    public void AddChecked(PartitionId partition, ReadOnlySpan<byte> batch, in BatchHeader header, int plainBytes)
+    public void AddChecked(PartitionId partition, ReadOnlySpan<byte> batch, in BatchHeader header, int plainBytes) =>
+        Write(partition, header, batch, plainBytes, EarliestOf(header), header.MaxTimestamp);
+
+    /// <summary>
+    /// Copies an uncompressed batch from a journal file without an intermediate buffer, and verifies the copy's CRC.
+    /// <paramref name="head"/> is the start of the batch, and the rest is at <paramref name="restAt"/>.
+    /// </summary>
+    /// <exception cref="StoreCorruptException">The batch is corrupt.</exception>
+    public void Copy(PartitionId partition, ReadOnlySpan<byte> head, in BatchHeader header, IJournalFile source, long restAt)
     {
-        EntryTimestamp first = header.BaseTimestamp <= header.MaxTimestamp ? header.BaseTimestamp : header.MaxTimestamp;
-        Write(partition, header, batch, plainBytes, first, header.MaxTimestamp);
+        int restBytes = header.TotalBytes - head.Length;
+        WriteHead(partition, header, head, restBytes, header.TotalBytes, EarliestOf(header), header.MaxTimestamp);
+        if (_output.AddFrom(source, restAt, restBytes, Crc32C.Compute(head[BatchHeader.PrefixBytes..])) != header.Crc)
+        {
+            throw Rejected(partition, BatchFault.BadCrc, header);
+        }
+
+        _output.Align();
     }
 
     /// <summary>Writes indexes, footer and trailer, and makes the file durable.</summary>
@@ -106,6 +121,9 @@ internal sealed class PackWriter : IDisposable
     /// <summary>Returns the buffer. Does not dispose the file.</summary>
     public void Dispose() => _output.Dispose();
 
+    private static EntryTimestamp EarliestOf(in BatchHeader header) =>
+        header.BaseTimestamp <= header.MaxTimestamp ? header.BaseTimestamp : header.MaxTimestamp;
+
     private StoreCorruptException Rejected(PartitionId partition, BatchFault fault, in BatchHeader header) => new(
         _output.Path,
         _output.Position,
@@ -115,6 +133,20 @@ internal sealed class PackWriter : IDisposable
 
     private void Write(
         PartitionId partition, in BatchHeader header, ReadOnlySpan<byte> stored, int plainBytes, EntryTimestamp min, EntryTimestamp max)
+    {
+        WriteHead(partition, header, stored, restBytes: 0, plainBytes, min, max);
+        _output.Align();
+    }
+
+    /// <summary>Indexes a batch, and writes its frame and all but its last <paramref name="restBytes"/>.</summary>
+    private void WriteHead(
+        PartitionId partition,
+        in BatchHeader header,
+        ReadOnlySpan<byte> stored,
+        int restBytes,
+        int plainBytes,
+        EntryTimestamp min,
+        EntryTimestamp max)
     {
         if (_isFinished)
         {
@@ -138,12 +170,11 @@ internal sealed class PackWriter : IDisposable
                     + $"{_runs[^1].Next}.");
         }
 
-        _runs[^1] = Count(_runs[^1], header, stored.Length, plainBytes, min, max);
+        _runs[^1] = Count(_runs[^1], header, stored.Length + restBytes, plainBytes, min, max);
         Span<byte> frame = stackalloc byte[RecordFrame.Bytes];
-        RecordFrame.Write(frame, stored, RecordKind.Batch, partition, _header.Source, flushedTo: default, _header.Store.Salt);
+        RecordFrame.Write(frame, stored, RecordKind.Batch, partition, _header.Source, flushedTo: default, _header.Store.Salt, restBytes);
         _output.Add(frame);
         _output.Add(stored);
-        _output.Align();
     }
 
     /// <summary>Updates the current partition's sparse index and statistics for the next batch.</summary>

@@ -1,10 +1,13 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Storage.Batches;
+using Walrus.Storage.Files;
+using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 using Walrus.Storage.Packs;
 using Walrus.Storage.Tests.Format;
 using Walrus.Storage.Tests.Packs;
 using Walrus.Testing;
+using Walrus.Testing.Disks;
 
 namespace Walrus.Storage.Tests.Compression;
 
@@ -60,6 +63,54 @@ public sealed class PackBatchWriterTests
             .Offset.ShouldBe(new Offset(1));
     }
 
+    [Fact]
+    public void TryCopy_BatchesAcrossTheOutputBuffers_StoresWhatAddStores()
+    {
+        byte[][] batches = [Samples.Batch(Offset.Zero, Samples.Time, "a"u8), .. Enumerable.Range(1, 4).Select(Large)];
+
+        (PackRun run, List<byte[]> stored) = Feed("none", Calm, Copy, batches);
+
+        run.ShouldBe(Feed("none", Calm, batches).Run);
+        stored.Zip(batches, static (left, right) => left.SequenceEqual(right)).ShouldBe(batches.Select(static _ => true));
+    }
+
+    [Theory]
+    [InlineData(30)]
+    [InlineData(BatchHeader.Bytes)]
+    [InlineData(700_000)]
+    public void TryCopy_CorruptBatch_IsRejected(int at)
+    {
+        byte[] corrupt = Large(7);
+        corrupt[at] ^= 1;
+        Should.Throw<StoreCorruptException>(() => Feed("none", Calm, Copy, [corrupt])).Offset.ShouldBe(new Offset(7));
+    }
+
+    private static byte[] Large(int offset)
+    {
+        byte[] value = new byte[700_000 + offset];
+        new Random(offset).NextBytes(value);
+        return Samples.Batch(new Offset(offset), Samples.Time, value);
+    }
+
+    private static void Copy(PackBatchWriter feed, byte[] batch)
+    {
+        if (batch.Length <= Limits.PackJoinedPlainBytesMax)
+        {
+            feed.Add(batch);
+            return;
+        }
+
+        SimFileSystem disk = new();
+        disk.CreateDirectory("/store");
+        using (IFile file = disk.Open("/store/journal", FileOpening.New))
+        {
+            file.Write(0, batch);
+        }
+
+        using IJournalFile journal = disk.OpenJournalFile("/store/journal", batch.Length);
+        feed.TryCopy(batch.AsSpan(0, BatchHeader.Bytes), journal, BatchHeader.Bytes).ShouldBeTrue();
+    }
+
     private static BatchHeader Header(byte[] batch)
     {
         BatchHeader.TryRead(batch, out BatchHeader header).ShouldBeTrue();
@@ -67,7 +118,11 @@ public sealed class PackBatchWriterTests
     }
 
     private static (PackRun Run, List<byte[]> Stored) Feed(
-        string compression, PackPressure pressure, params byte[][] batches)
+        string compression, PackPressure pressure, params byte[][] batches) =>
+        Feed(compression, pressure, static (feed, batch) => feed.Add(batch), batches);
+
+    private static (PackRun Run, List<byte[]> Stored) Feed(
+        string compression, PackPressure pressure, Action<PackBatchWriter, byte[]> add, byte[][] batches)
     {
         PackCompression.TryParse(compression, out PackCompression asked).ShouldBeTrue();
         using Codecs codecs = new();
@@ -80,7 +135,7 @@ public sealed class PackBatchWriterTests
             feed.Begin(Samples.One, Header(batches[0]).BaseOffset);
             foreach (byte[] batch in batches)
             {
-                feed.Add(batch);
+                add(feed, batch);
             }
 
             feed.Flush();
