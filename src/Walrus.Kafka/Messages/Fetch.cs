@@ -166,11 +166,19 @@ public sealed record FetchResponse(KafkaError Error, IReadOnlyList<FetchedTopic>
             to.Int64(partition.LogStart);
         }
 
-        to.Structs(isReadCommitted ? partition.Aborted ?? [] : null, static (at, aborted) =>
+        if (isReadCommitted && partition.Aborted is not null)
         {
-            at.Int64(aborted.Producer);
-            at.Int64(aborted.First);
-        });
+            to.Structs(partition.Aborted, static (at, aborted) =>
+            {
+                at.Int64(aborted.Producer);
+                at.Int64(aborted.First);
+            });
+        }
+        else
+        {
+            to.Count(isReadCommitted ? 0 : -1);
+        }
+
         if (to.Version >= 11)
         {
             to.Int32(partition.PreferredReadReplica);

@@ -13,6 +13,9 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
     private const int VarintBytesMax = 5;
     private const int UuidBytes = 16;
 
+    /// <summary>Saves two interface calls for each field, which Native AOT cannot devirtualize.</summary>
+    private ResponseBuffer? Response => into as ResponseBuffer;
+
     /// <summary>The API version that is being written.</summary>
     public short Version => version;
 
@@ -25,35 +28,35 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
     /// <summary>Writes a signed byte.</summary>
     public void Int8(sbyte value)
     {
-        into.GetSpan(sizeof(sbyte))[0] = (byte)value;
-        into.Advance(sizeof(sbyte));
+        GetSpan(sizeof(sbyte))[0] = (byte)value;
+        Advance(sizeof(sbyte));
     }
 
     /// <summary>Writes a big-endian integer.</summary>
     public void Int16(short value)
     {
-        BinaryPrimitives.WriteInt16BigEndian(into.GetSpan(sizeof(short)), value);
-        into.Advance(sizeof(short));
+        BinaryPrimitives.WriteInt16BigEndian(GetSpan(sizeof(short)), value);
+        Advance(sizeof(short));
     }
 
     /// <inheritdoc cref="Int16"/>
     public void Int32(int value)
     {
-        BinaryPrimitives.WriteInt32BigEndian(into.GetSpan(sizeof(int)), value);
-        into.Advance(sizeof(int));
+        BinaryPrimitives.WriteInt32BigEndian(GetSpan(sizeof(int)), value);
+        Advance(sizeof(int));
     }
 
     /// <inheritdoc cref="Int16"/>
     public void Int64(long value)
     {
-        BinaryPrimitives.WriteInt64BigEndian(into.GetSpan(sizeof(long)), value);
-        into.Advance(sizeof(long));
+        BinaryPrimitives.WriteInt64BigEndian(GetSpan(sizeof(long)), value);
+        Advance(sizeof(long));
     }
 
     /// <summary>Writes an error code.</summary>
     public void Error(KafkaError error)
     {
-        if (error.IsFailure() && into is ResponseBuffer response)
+        if (error.IsFailure() && Response is { } response)
         {
             response.HasFailure = true;
         }
@@ -64,8 +67,8 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
     /// <summary>Writes a 16-byte, big-endian UUID.</summary>
     public void Uuid(Guid value)
     {
-        value.TryWriteBytes(into.GetSpan(UuidBytes), bigEndian: true, out _);
-        into.Advance(UuidBytes);
+        value.TryWriteBytes(GetSpan(UuidBytes), bigEndian: true, out _);
+        Advance(UuidBytes);
     }
 
     /// <summary>Writes a nullable UTF-8 string.</summary>
@@ -83,7 +86,7 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
 
         if (length > 0)
         {
-            into.Advance(Encoding.UTF8.GetBytes(value, into.GetSpan(length)));
+            Advance(Encoding.UTF8.GetBytes(value, GetSpan(length)));
         }
     }
 
@@ -101,7 +104,7 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
     public void Borrowed(ReadOnlyMemory<byte> value)
     {
         BytesLength(value.Length);
-        if (into is ResponseBuffer answer)
+        if (Response is { } answer)
         {
             answer.Borrow(value);
         }
@@ -195,9 +198,23 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         Raw(field.WrittenSpan);
     }
 
+    private Span<byte> GetSpan(int bytes) => Response is { } response ? response.GetSpan(bytes) : into.GetSpan(bytes);
+
+    private void Advance(int bytes)
+    {
+        if (Response is { } response)
+        {
+            response.Advance(bytes);
+        }
+        else
+        {
+            into.Advance(bytes);
+        }
+    }
+
     private void UnsignedVarint(uint value)
     {
-        Span<byte> bytes = into.GetSpan(VarintBytesMax);
+        Span<byte> bytes = GetSpan(VarintBytesMax);
         int length = 0;
         while (value >= 0x80)
         {
@@ -206,6 +223,6 @@ public readonly ref struct KafkaWriter(IBufferWriter<byte> into, short version, 
         }
 
         bytes[length++] = (byte)value;
-        into.Advance(length);
+        Advance(length);
     }
 }

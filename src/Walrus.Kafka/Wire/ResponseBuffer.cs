@@ -67,14 +67,16 @@ public sealed class ResponseBuffer : IBufferWriter<byte>
     }
 
     /// <inheritdoc/>
-    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+    public Span<byte> GetSpan(int sizeHint = 0) =>
+        sizeHint < _written.Length - _length ? _written.AsSpan(_length) : GetMemory(sizeHint).Span;
 
     /// <summary>Appends a payload, by reference if it is large. The memory must stay valid until the response has been sent.</summary>
     public void Borrow(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Length < BorrowedBytesMin)
         {
-            this.Write(bytes.Span);
+            bytes.Span.CopyTo(GetSpan(bytes.Length));
+            Advance(bytes.Length);
             return;
         }
 

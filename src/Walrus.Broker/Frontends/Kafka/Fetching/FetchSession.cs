@@ -42,7 +42,8 @@ internal sealed class FetchSession(KafkaContext context) : IDisposable
     public int Requested { get; private set; }
 
     /// <summary>The partitions that have changed, have records or an error, or await I/O. Sorted by <see cref="Refresh"/>.</summary>
-    public IReadOnlyList<SessionPartition> Active => _active;
+    /// <remarks>Callers only read the list. Enumerating it through an interface is too slow for a backlog of many partitions.</remarks>
+    public List<SessionPartition> Active => _active;
 
     /// <summary>Applies a full request, which replaces the requested partitions and the session's ID.</summary>
     public KafkaError Restart(FetchRequest request, int id)
