@@ -43,7 +43,7 @@ public sealed class AwakeningQueue : IThreadPoolWorkItem
         Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _isThreadCalled) == 0 && Interlocked.Exchange(ref _isThreadCalled, 1) == 0)
         {
-            _ = ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            RunQueue.Post(this);
         }
     }
 }

@@ -48,7 +48,7 @@ internal sealed partial class ClientProtocols(
         probe.Opened();
         try
         {
-            bool isBare = bare is not null && await ProtocolDetector.PeekAsync(bare.Socket, stopping) == ClientProtocol.Kafka;
+            bool isBare = bare is not null && await ProtocolDetector.PeekAsync(bare.Stream, stopping) == ClientProtocol.Kafka;
             ClientProtocol protocol = isBare ? ClientProtocol.Kafka : await ListenAsync(connection.Transport, stopping);
             await using SecuredTransport secured = protocol == ClientProtocol.Tls && tls.IsOn
                 ? await tls.AcceptAsync(connection, stopping)

@@ -13,11 +13,12 @@ internal sealed class ProtocolDetector(PipeReader input, TimeProvider time) : IF
     public long MidFrameSince => Volatile.Read(ref _midFrameSince);
 
     /// <summary>Peeks once at a raw socket. Returns Unknown if too few bytes have arrived.</summary>
-    /// <exception cref="SocketException">The client reset the connection.</exception>
-    public static async ValueTask<ClientProtocol> PeekAsync(Socket socket, CancellationToken cancellationToken)
+    /// <exception cref="IOException">The client reset the connection.</exception>
+    public static async ValueTask<ClientProtocol> PeekAsync(NetworkStream stream, CancellationToken cancellationToken)
     {
+        _ = await stream.ReadAsync(Memory<byte>.Empty, cancellationToken); // The stream must do the waiting, and not its socket.
         byte[] first = new byte[ProtocolSignature.Enough];
-        int bytes = await socket.ReceiveAsync(first, SocketFlags.Peek, cancellationToken);
+        int bytes = await stream.Socket.ReceiveAsync(first, SocketFlags.Peek, cancellationToken);
         return ProtocolSignature.Tell(first.AsSpan(0, bytes));
     }
 

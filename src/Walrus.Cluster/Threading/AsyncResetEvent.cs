@@ -5,6 +5,7 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class AsyncResetEvent
 {
+    private readonly ChangeSignal _changed = new();
     private TaskCompletionSource _source = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Completes when the event is set.</summary>
@@ -13,7 +14,10 @@ internal sealed class AsyncResetEvent
     public void Set()
     {
         Interlocked.MemoryBarrier(); // The caller's change must be visible to a waiter that resets the event concurrently.
-        _ = Volatile.Read(ref _source).TrySetResult();
+        if (Volatile.Read(ref _source).TrySetResult())
+        {
+            _changed.Raise();
+        }
     }
 
     public void Reset()
@@ -34,7 +38,12 @@ internal sealed class AsyncResetEvent
             TimeSpan due = TimeSpan.FromMilliseconds(Math.Max(0, Math.Ceiling(timeout.TotalMilliseconds)));
             using ITimer timer = time.CreateTimer(SetState, this, due, Timeout.InfiniteTimeSpan);
             using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(SetState, this);
-            await set;
+
+            // Awaiting the task itself would always resume on the thread pool.
+            while (!set.IsCompleted)
+            {
+                await _changed.WaitUnlessAsync(static task => task.IsCompleted, set, CancellationToken.None);
+            }
         }
     }
 

@@ -247,8 +247,13 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
         {
             await Queue.Ready.WaitAsync();
 
-            // Yield so that other senders can add frames to this write. The system call dominates the cost of small frames.
-            await Task.Yield();
+            // Yield so that other senders can add frames to this write. The system call dominates the cost of small frames. In a run
+            // queue, the other senders of the same event have already run.
+            if (!RunQueue.IsRunning)
+            {
+                await Task.Yield();
+            }
+
             while (Queue.Take() is { } chunk)
             {
                 (int frames, int bytes) = (chunk.Frames, chunk.Bytes);

@@ -20,20 +20,25 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
 
     /// <summary>Takes ownership of a connected socket. <paramref name="number"/> is the connection ID for logs.</summary>
     public SocketConnection(Socket socket, int readAheadBytes, long number = 0)
+        : this(socket, readAheadBytes, number, poller: null)
     {
-        Stream = new NetworkStream(socket, ownsSocket: true);
+    }
+
+    internal SocketConnection(Socket socket, int readAheadBytes, long number, SocketPoller? poller)
+    {
         _readAheadBytes = readAheadBytes;
         ConnectionId = number.ToString(CultureInfo.InvariantCulture);
         ConnectionClosed = _closing.Token;
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
+        Stream = poller is null ? new NetworkStream(socket, ownsSocket: true) : new PolledStream(socket, poller);
         Features.Set<IConnectionSocketFeature>(this);
     }
 
     /// <inheritdoc/>
     public Socket Socket => Stream.Socket;
 
-    /// <summary>Direct access to the socket, bypassing the pipes.</summary>
+    /// <summary>Direct access to the socket, bypassing the pipes. Use only its asynchronous methods.</summary>
     public NetworkStream Stream { get; }
 
     /// <inheritdoc/>
@@ -60,6 +65,7 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     {
         TellClosed();
         Socket.Close(timeout: 0);
+        (Stream as PolledStream)?.OnClosed();
     }
 
     /// <summary>Flushes and closes. If the remote side does not read, this waits until the connection is aborted.</summary>

@@ -11,6 +11,7 @@ public sealed class SocketListener : IConnectionListener
 
     private readonly Socket _socket;
     private readonly int _readAheadBytes;
+    private readonly SocketPoller? _poller;
     private long _accepted;
 
     /// <summary>Takes ownership of a bound socket and starts listening.</summary>
@@ -20,6 +21,7 @@ public sealed class SocketListener : IConnectionListener
         _readAheadBytes = readAheadBytes;
         EndPoint = bound.LocalEndPoint!;
         bound.Listen(Backlog);
+        _poller = SocketPoller.TryStart();
     }
 
     /// <inheritdoc/>
@@ -35,7 +37,7 @@ public sealed class SocketListener : IConnectionListener
             {
                 socket = await _socket.AcceptAsync(cancellationToken);
                 socket.NoDelay = true;
-                return new SocketConnection(socket, _readAheadBytes, ++_accepted);
+                return new SocketConnection(socket, _readAheadBytes, ++_accepted, _poller);
             }
             catch (Exception ended)
                 when (ended is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
@@ -56,6 +58,7 @@ public sealed class SocketListener : IConnectionListener
     public ValueTask DisposeAsync()
     {
         _socket.Dispose();
+        _poller?.Complete();
         return ValueTask.CompletedTask;
     }
 }

@@ -19,10 +19,13 @@ internal sealed class SocketPipes : IDuplexPipe
     public SocketPipes(NetworkStream stream, int readAheadBytes, Action onEnd)
     {
         Pipe received = new(new PipeOptions(
-            pauseWriterThreshold: readAheadBytes, resumeWriterThreshold: readAheadBytes / 2, useSynchronizationContext: false));
+            readerScheduler: new ReaderScheduler(),
+            pauseWriterThreshold: readAheadBytes,
+            resumeWriterThreshold: readAheadBytes / 2,
+            useSynchronizationContext: false));
         Input = received.Reader;
         Output = PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: LargePieceBytes, leaveOpen: true));
-        Receiving = ReceiveAsync(stream.Socket, received.Writer, onEnd);
+        Receiving = ReceiveAsync(stream, received.Writer, onEnd);
     }
 
     public PipeReader Input { get; }
@@ -46,7 +49,7 @@ internal sealed class SocketPipes : IDuplexPipe
         }
     }
 
-    private static async Task ReceiveAsync(Socket socket, PipeWriter into, Action onEnd)
+    private static async Task ReceiveAsync(NetworkStream stream, PipeWriter into, Action onEnd)
     {
         IOException? failure = null;
         try
@@ -56,11 +59,11 @@ internal sealed class SocketPipes : IDuplexPipe
             {
                 if (!isMoreWaiting)
                 {
-                    _ = await socket.ReceiveAsync(Memory<byte>.Empty);
+                    _ = await stream.ReadAsync(Memory<byte>.Empty);
                 }
 
                 Memory<byte> room = into.GetMemory(isMoreWaiting ? LargePieceBytes : SmallPieceBytes);
-                int bytes = await socket.ReceiveAsync(room);
+                int bytes = await stream.ReadAsync(room);
                 into.Advance(bytes);
                 isMoreWaiting = bytes == room.Length;
                 if (bytes == 0 || (await into.FlushAsync()).IsCompleted)
@@ -69,12 +72,20 @@ internal sealed class SocketPipes : IDuplexPipe
                 }
             }
         }
-        catch (Exception broken) when (broken is SocketException or ObjectDisposedException)
+        catch (Exception broken) when (broken is IOException or ObjectDisposedException)
         {
             failure = new IOException(broken.Message, broken);
         }
 
         await into.CompleteAsync(failure);
         onEnd();
+    }
+
+    /// <summary>Resumes one pipe's reader, which has at most one pending read.</summary>
+    private sealed class ReaderScheduler : PipeScheduler
+    {
+        private readonly PostedContinuation _continuation = new();
+
+        public override void Schedule(Action<object?> action, object? state) => _continuation.Post(action, state);
     }
 }

@@ -14,15 +14,16 @@ public sealed class WakeSignal : IValueTaskSource
     private const int Set = 1;
     private const int Waiting = 2;
 
+    private readonly PostedContinuation? _posted;
     private ManualResetValueTaskSourceCore<bool> _core;
     private int _state;
 
     /// <summary>Creates a signal that is not raised.</summary>
     /// <param name="runsWaiterInline">
     /// If true, the waiter resumes inside <see cref="Raise"/>, so do not raise the signal while holding a lock. If false, the waiter
-    /// resumes on the thread pool.
+    /// resumes through <see cref="RunQueue.Post"/>.
     /// </param>
-    public WakeSignal(bool runsWaiterInline = false) => _core.RunContinuationsAsynchronously = !runsWaiterInline;
+    public WakeSignal(bool runsWaiterInline = false) => _posted = runsWaiterInline ? null : new PostedContinuation();
 
     /// <summary>Waits until the signal is raised. Completes immediately if it was raised since the last wait.</summary>
     public ValueTask WaitAsync()
@@ -35,7 +36,7 @@ public sealed class WakeSignal : IValueTaskSource
         _core.Reset();
         if (Interlocked.CompareExchange(ref _state, Waiting, Idle) == Set)
         {
-            Volatile.Write(ref _state, Idle);
+            _ = Interlocked.Exchange(ref _state, Idle); // A full fence, so that the caller sees what a concurrent Raise announces.
             return default;
         }
 
@@ -58,10 +59,23 @@ public sealed class WakeSignal : IValueTaskSource
         }
     }
 
+    /// <summary>Raises the signal when the token is cancelled, until the result is disposed.</summary>
+    public CancellationTokenRegistration RaiseOn(CancellationToken cancellationToken) =>
+        cancellationToken.UnsafeRegister(static signal => ((WakeSignal)signal!).Raise(), this);
+
     void IValueTaskSource.GetResult(short token) => _core.GetResult(token);
 
     ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => _core.GetStatus(token);
 
-    void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        _core.OnCompleted(continuation, state, token, flags);
+    void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+    {
+        if (_posted is null)
+        {
+            _core.OnCompleted(continuation, state, token, flags);
+        }
+        else
+        {
+            _posted.OnCompleted(ref _core, continuation, state, token, flags);
+        }
+    }
 }

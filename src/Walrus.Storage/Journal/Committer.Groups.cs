@@ -5,16 +5,60 @@ namespace Walrus.Storage.Journal;
 /// <content>Writing, flushing and completing one commit group.</content>
 internal sealed partial class Committer
 {
+    private GroupState _groupState;
+    private long _groupStartedAt;
+
+    private enum GroupState
+    {
+        Failed,
+        NeedsNoFlush,
+        AwaitsFlush,
+        Flushed,
+    }
+
     private void RunGroup()
+    {
+        if (_isGroupRunning)
+        {
+            EndGroup(); // A borrowed thread has written this group, but not flushed it.
+        }
+
+        BeginGroup();
+        EndGroup();
+    }
+
+    /// <summary>Writes the queued work and makes it visible. <see cref="EndGroup"/> must follow before any other write.</summary>
+    private void BeginGroup()
     {
         CloseBatch();
         _isGroupRunning = true;
-        long since = Stopwatch.GetTimestamp();
+        _groupStartedAt = Stopwatch.GetTimestamp();
         TakeQueued();
         try
         {
-            bool needsFlush = WriteGroup();
-            CommitGroup(needsFlush);
+            _groupState = PublishGroup(needsFlush: WriteGroup());
+        }
+        catch (Exception fault)
+        {
+            _groupState = GroupState.Failed;
+            _ = Fail(fault);
+        }
+    }
+
+    /// <summary>Flushes the group if it needs that, and completes its work.</summary>
+    private void EndGroup()
+    {
+        try
+        {
+            if (_groupState == GroupState.AwaitsFlush)
+            {
+                _flusher.FlushGroup();
+            }
+
+            if (_groupState != GroupState.Failed)
+            {
+                CompleteGroup(needsFlush: _groupState != GroupState.NeedsNoFlush);
+            }
         }
         catch (Exception fault)
         {
@@ -23,7 +67,7 @@ internal sealed partial class Committer
 
         _group.Clear();
         _isFlushTaken &= _pending.Count > 0;
-        _lastTime = Stopwatch.GetElapsedTime(since);
+        _lastTime = Stopwatch.GetElapsedTime(_groupStartedAt);
         _isGroupRunning = false;
         Budget.SignalRoom();
         AfterGroup?.Invoke(_isStarved);
@@ -133,13 +177,8 @@ internal sealed partial class Committer
         return true;
     }
 
-    private void CommitGroup(bool needsFlush)
+    private void CompleteGroup(bool needsFlush)
     {
-        if (!needsFlush || !_flusher.TryWriteOutAndFlush(_group))
-        {
-            WriteThenFlush(needsFlush);
-        }
-
         if (needsFlush && _pending.Count == 0)
         {
             _writer.AppendFlushMark();
@@ -160,18 +199,20 @@ internal sealed partial class Committer
         _lastBytes = needsFlush ? bytes : 0;
     }
 
-    private void WriteThenFlush(bool needsFlush)
+    private GroupState PublishGroup(bool needsFlush)
     {
+        if (needsFlush && _flusher.TryWriteOutAndFlush(_group))
+        {
+            return GroupState.Flushed;
+        }
+
         _writer.WriteOut();
         foreach (StagedWork work in _group)
         {
             work.Publish();
         }
 
-        if (needsFlush)
-        {
-            _flusher.FlushGroup();
-        }
+        return needsFlush ? GroupState.AwaitsFlush : GroupState.NeedsNoFlush;
     }
 
     /// <summary>Fails the engine and all pending work, and returns the exception for callers. Requires the journal write lock.</summary>

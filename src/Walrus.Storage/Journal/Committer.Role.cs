@@ -33,7 +33,7 @@ internal sealed partial class Committer
             return false;
         }
 
-        if (_hasQueued || _pending.Count > 0 || !MayWrite)
+        if (_hasQueued || _isGroupRunning || _pending.Count > 0 || !MayWrite)
         {
             _role.Exit();
             return false;

@@ -46,6 +46,7 @@ internal sealed partial class Committer : IDisposable
         _flusher = flusher;
         _health = health;
         Budget = new StagingBudget(() => writer.QueueBytesMax, () => IsJournalNearlyFull);
+        _step = Step;
         _worker = workers.Create("walrus-commit", Round);
     }
 
@@ -111,7 +112,8 @@ internal sealed partial class Committer : IDisposable
     }
 
     /// <summary>
-    /// Wakes the commit thread, or commits one group inline if <paramref name="mayRunHere"/> is true and the committer is idle.
+    /// Wakes the commit thread, or commits one group inline if <paramref name="mayRunHere"/> is true and the committer is idle. Otherwise
+    /// the group may also be committed on this thread later; see <see cref="EngineWorker.TryBorrowCaller"/>.
     /// </summary>
     public void Kick(bool mayRunHere)
     {
@@ -137,7 +139,10 @@ internal sealed partial class Committer : IDisposable
             }
         }
 
-        _worker.Wake(isAwaited: mayRunHere);
+        if (mayRunHere || !TryBorrowCaller())
+        {
+            _worker.Wake(isAwaited: mayRunHere);
+        }
     }
 
     public void Submit(StagedWork work, bool mayRunHere)
@@ -219,7 +224,7 @@ internal sealed partial class Committer : IDisposable
     {
         lock (_queueGate)
         {
-            return _queue.Count > 0 || _urgent.Count > 0 || _pending.Count > 0;
+            return _queue.Count > 0 || _urgent.Count > 0 || _pending.Count > 0 || _isGroupRunning;
         }
     }
 }

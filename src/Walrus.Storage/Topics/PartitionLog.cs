@@ -241,19 +241,24 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>Waits for one change of the end offset or a truncation. The caller must recheck its condition.</summary>
-    internal async ValueTask WaitOnceAsync(Offset offset, long cuts, Visibility visibility, CancellationToken cancellationToken)
+    internal ValueTask WaitOnceAsync(Offset offset, long cuts, Visibility visibility, CancellationToken cancellationToken) =>
+        Index.Signal(visibility).WaitUnlessAsync(
+            static wait => wait.Log.HasChanged(wait.offset, wait.cuts, wait.visibility),
+            (Log: this, offset, cuts, visibility),
+            cancellationToken);
+
+    private bool HasChanged(Offset offset, long cuts, Visibility visibility)
     {
-        Task next = Index.Signal(visibility).Next();
         if (offset < Index.VisibleEnd(visibility) || Index.Layout.Cuts.Count != cuts)
         {
-            return;
+            return true;
         }
 
         ThrowIfDeleted();
 
-        // Check for an engine failure only after subscribing to the signal. A failure after this check then faults the awaited task.
+        // This runs after subscribing to the signal. An engine failure after this check therefore fails the wait.
         _context.Health.ThrowIfFailed();
-        await next.WaitAsync(cancellationToken);
+        return false;
     }
 
     /// <summary>

@@ -19,6 +19,12 @@ internal abstract class EngineWorker : IDisposable
     /// </summary>
     public abstract void Wake(bool isAwaited = false);
 
+    /// <summary>
+    /// Schedules <paramref name="step"/> on the calling thread, for when that thread is idle and holds no lock. If it stays busy, the
+    /// worker is woken instead. Returns false if the thread cannot be borrowed. Every call must pass the same step.
+    /// </summary>
+    public virtual bool TryBorrowCaller(Action step) => false;
+
     /// <summary>Wakes the worker and makes <see cref="Pause"/> return immediately from now on.</summary>
     public abstract void Stop();
 

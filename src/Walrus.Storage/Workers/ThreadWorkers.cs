@@ -5,12 +5,13 @@ internal sealed class ThreadWorkers : EngineWorkers
 {
     public override EngineWorker Create(string name, Func<bool> round) => new ThreadWorker(name, round);
 
-    private sealed class ThreadWorker : EngineWorker
+    private sealed class ThreadWorker : EngineWorker, IThreadPoolWorkItem
     {
         private readonly ManualResetEventSlim _wake = new(initialState: false, spinCount: 0);
         private readonly ManualResetEventSlim _stop = new(initialState: false, spinCount: 0);
         private readonly Func<bool> _round;
         private readonly Thread _thread;
+        private Action? _step;
         private volatile bool _isStarted;
 
         public ThreadWorker(string name, Func<bool> round)
@@ -26,6 +27,25 @@ internal sealed class ThreadWorkers : EngineWorkers
         }
 
         public override void Wake(bool isAwaited = false) => _wake.Set();
+
+        public override bool TryBorrowCaller(Action step)
+        {
+            _step ??= step;
+            return RunQueue.TryPostLast(this);
+        }
+
+        /// <summary>A spilled step must not block a thread of the pool.</summary>
+        public void Execute()
+        {
+            if (RunQueue.IsRunning)
+            {
+                _step!();
+            }
+            else
+            {
+                Wake();
+            }
+        }
 
         public override void Stop()
         {

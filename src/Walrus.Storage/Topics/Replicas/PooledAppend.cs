@@ -6,7 +6,8 @@ namespace Walrus.Storage.Topics.Replicas;
 /// <summary>A pooled append of encoded batches. Its task must be awaited only once.</summary>
 internal abstract class PooledAppend<T>(EngineContext context) : QueuedAppend(context), IValueTaskSource<T>
 {
-    private ManualResetValueTaskSourceCore<T> _core = new() { RunContinuationsAsynchronously = true };
+    private readonly PostedContinuation _continuation = new();
+    private ManualResetValueTaskSourceCore<T> _core;
     private byte[] _copy = [];
 
     /// <summary>Completes when the append is written to the journal and, if the engine flushes every append, flushed.</summary>
@@ -42,7 +43,7 @@ internal abstract class PooledAppend<T>(EngineContext context) : QueuedAppend(co
     public ValueTaskSourceStatus GetStatus(short token) => _core.GetStatus(token);
 
     public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        _core.OnCompleted(continuation, state, token, flags);
+        _continuation.OnCompleted(ref _core, continuation, state, token, flags);
 
     protected void Succeed(T result)
     {

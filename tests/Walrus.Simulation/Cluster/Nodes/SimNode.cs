@@ -184,7 +184,10 @@ internal sealed class SimNode
             Logging = logs,
         };
         Machine machine = setting.World.MachineOf((int)setting.Life.Node.Value);
-        SimWorkers workers = new(setting.World.Loop, scheduler, () => machine.DiskDelay);
+        SimWorkers workers = new(setting.World.Loop, scheduler, () => machine.DiskDelay)
+        {
+            LendsCallers = setting.World.Plan is { Features: not null } plan && plan.Seed % 2 != 0,
+        };
         return new EngineOpener(options, setting.Files, () => setting.Identity, workers: workers).Open();
     }
 

@@ -14,6 +14,9 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan
     private readonly List<SimWorker> _workers = [];
     private SimWorker? _atWork;
 
+    /// <summary>Whether commits also run in the two steps of a socket thread, with other work and faults in between.</summary>
+    public bool LendsCallers { get; init; }
+
     /// <inheritdoc/>
     public override EngineWorker Create(string name, Func<bool> round)
     {
@@ -57,6 +60,8 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan
                 Schedule();
             }
         }
+
+        public override bool TryBorrowCaller(Action step) => all.TryLend(step);
 
         public override void Stop()
         {
@@ -127,6 +132,18 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan
 
             Schedule();
         }
+    }
+
+    /// <summary>The engine's own threads are never borrowed. A slow disk would delay both steps instead of one.</summary>
+    private bool TryLend(Action step)
+    {
+        bool lends = LendsCallers && _atWork is null && diskDelay() == TimeSpan.Zero && loop.Random.Below(4) > 0;
+        if (lends)
+        {
+            Later(step);
+        }
+
+        return lends;
     }
 
     private void Later(Action round) => After(TimeSpan.FromTicks(loop.Random.Below((int)DelayMax.Ticks)), loop.Now, round);

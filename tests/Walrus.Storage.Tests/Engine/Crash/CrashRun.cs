@@ -19,11 +19,13 @@ internal sealed class CrashRun
     private readonly List<string> _trace = [];
     private readonly Random _random;
     private readonly StoreModel _model = new();
+    private readonly LendingWorkers? _workers;
     private SimFileSystem _disk;
 
     public CrashRun(int seed)
     {
         _random = new Random(seed);
+        _workers = seed % 3 == 0 ? new LendingWorkers() : null;
         _disk = new SimFileSystem(_random.Next(3) == 0 ? 4096 : 512) { LinksFlush = seed % 2 != 0 };
     }
 
@@ -88,8 +90,8 @@ internal sealed class CrashRun
         again.Recovery.PacksDeleted.ShouldBe(0, "an opened and closed store holds packs that its journal does not name");
     }
 
-    private static EngineOpener Opener(PowerCutFileSystem power, LogOptions options) =>
-        new(options, power, EngineOpener.CreateStoreIdentity);
+    private EngineOpener Opener(PowerCutFileSystem power, LogOptions options) =>
+        new(options, power, EngineOpener.CreateStoreIdentity, _workers);
 
     private LogOptions Options() => new()
     {

@@ -26,6 +26,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
 
     private readonly Channel<Pending> _pending =
         Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
+    private readonly WakeSignal _queued = new(); // The channel's own wait would always resume on the thread pool.
     private readonly ResponseBuffer _responses = new();
     private readonly InFlightBatches _inFlightBatches = new();
     private readonly LibrdkafkaClient _librdkafka;
@@ -102,6 +103,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         finally
         {
             _pending.Writer.Complete();
+            _queued.Raise();
             await writing;
             _fetchSession.Close();
             _services.ControlledShutdown.Closed(_session);
@@ -199,6 +201,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
         Task ended = isProduce ? WithoutResultAsync(reply) : pending.Sent.Task;
         _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);
         await _pending.Writer.WriteAsync(pending);
+        _queued.Raise();
         if (header.Range.Key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
         {
             // Wait for the SASL response before reading on: the login state determines the size limit of the next request, and requests
@@ -249,10 +252,9 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private async Task WriteAsync()
     {
         bool isBroken = false;
-
-        // The enumerator of ReadAllAsync would keep the last response while the connection is idle.
-        while (await _pending.Reader.WaitToReadAsync())
+        while (!_pending.Reader.Completion.IsCompleted)
         {
+            await _queued.WaitAsync();
             while (_pending.Reader.TryRead(out Pending? pending))
             {
                 if (isBroken)

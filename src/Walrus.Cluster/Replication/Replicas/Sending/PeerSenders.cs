@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Threading.Channels;
 using Walrus.Peers;
 
 namespace Walrus.Cluster.Replication;
@@ -22,7 +21,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     {
         if (item.TryMark())
         {
-            _ = ScheduleOf(peer).Turns.Writer.TryWrite(item);
+            ScheduleOf(peer).Add(item);
         }
     }
 
@@ -87,11 +86,17 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
     {
         try
         {
-            ChannelReader<Sendable> turns = schedule.Turns.Reader;
-            while (await turns.WaitToReadAsync(stop))
+            using CancellationTokenRegistration stopping = schedule.Added.RaiseOn(stop);
+            while (!stop.IsCancellationRequested)
             {
+                if (schedule.Turns.IsEmpty)
+                {
+                    await schedule.Added.WaitAsync();
+                    continue;
+                }
+
                 schedule.ReleaseDeferred();
-                while (turns.TryRead(out Sendable? item))
+                while (schedule.Turns.TryDequeue(out Sendable? item))
                 {
                     item.Unmark();
                     await TakeTurnAsync(peer, item);
@@ -125,9 +130,17 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
 
     private sealed class Schedule
     {
-        public Channel<Sendable> Turns { get; } = Channel.CreateUnbounded<Sendable>(new UnboundedChannelOptions { SingleReader = true });
+        public ConcurrentQueue<Sendable> Turns { get; } = new();
+
+        public WakeSignal Added { get; } = new();
 
         public ConcurrentQueue<Sendable> Deferred { get; } = new();
+
+        public void Add(Sendable item)
+        {
+            Turns.Enqueue(item);
+            Added.Raise();
+        }
 
         public void ReleaseDeferred()
         {
@@ -136,7 +149,7 @@ internal sealed class PeerSenders(PeerNetwork network, ReplicationLog log, Cance
                 _ = item.ExchangeDeferred(false);
                 if (item.TryMark())
                 {
-                    _ = Turns.Writer.TryWrite(item);
+                    Add(item);
                 }
             }
         }

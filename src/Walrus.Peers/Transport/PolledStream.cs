@@ -1,0 +1,131 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+
+namespace Walrus.Peers;
+
+/// <summary>
+/// A socket's stream that waits through a <see cref="SocketPoller"/>, or as usual if the poller rejects the socket. Supports only
+/// asynchronous calls, and one read at a time.
+/// </summary>
+/// <remarks>Never wait with the socket's own methods. The runtime would then watch it too, and wake threads for each event.</remarks>
+internal sealed class PolledStream : NetworkStream
+{
+    private readonly WakeSignal _readable = new();
+    private readonly ChangeSignal _writable = new();
+    private readonly SocketPoller _poller;
+    private readonly long? _id;
+
+    /// <summary>Takes ownership of a connected socket.</summary>
+    public PolledStream(Socket socket, SocketPoller poller)
+        : base(socket, ownsSocket: true)
+    {
+        socket.Blocking = false;
+        _poller = poller;
+        _id = poller.TryAdd(this);
+    }
+
+    public void OnReadable() => _readable.Raise();
+
+    public void OnWritable() => _writable.Raise();
+
+    /// <summary>Fails the pending operations. Call after closing the socket, which causes no event.</summary>
+    public void OnClosed()
+    {
+        if (_id is { } id)
+        {
+            _poller.Remove(id);
+            OnReadable();
+            OnWritable();
+        }
+    }
+
+    /// <summary>An empty buffer waits for input without consuming it.</summary>
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _id is null ? base.ReadAsync(buffer, cancellationToken) : ReceiveAsync(buffer, cancellationToken);
+
+    /// <inheritdoc/>
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _id is null ? base.WriteAsync(buffer, cancellationToken) : SendAsync(buffer, cancellationToken);
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        base.Dispose(disposing);
+        OnClosed();
+    }
+
+    private static int? ResultOf(int bytes, SocketError error) => error switch
+    {
+        SocketError.Success => bytes,
+        SocketError.WouldBlock => null,
+        _ => throw Failure(error),
+    };
+
+    private static IOException Failure(SocketError error)
+    {
+        SocketException cause = new((int)error);
+        return new IOException(cause.Message, cause);
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (TryReceive(buffer.Span) is { } bytes)
+            {
+                return Math.Min(bytes, buffer.Length);
+            }
+
+            using CancellationTokenRegistration registration = _readable.RaiseOn(cancellationToken);
+            await _readable.WaitAsync();
+        }
+    }
+
+    private async ValueTask SendAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        buffer = Send(buffer);
+        while (!buffer.IsEmpty)
+        {
+            Task writable = _writable.Next();
+            buffer = Send(buffer);
+            if (!buffer.IsEmpty)
+            {
+                await writable.WaitAsync(cancellationToken);
+            }
+        }
+    }
+
+    private int? TryReceive(Span<byte> buffer)
+    {
+        try
+        {
+            SocketFlags flags = buffer.IsEmpty ? SocketFlags.Peek : SocketFlags.None;
+            return ResultOf(Socket.Receive(buffer.IsEmpty ? stackalloc byte[1] : buffer, flags, out SocketError error), error);
+        }
+        catch (ObjectDisposedException)
+        {
+            throw Failure(SocketError.OperationAborted);
+        }
+    }
+
+    /// <summary>Sends until the socket's buffer is full, and returns the rest.</summary>
+    private ReadOnlyMemory<byte> Send(ReadOnlyMemory<byte> buffer)
+    {
+        try
+        {
+            while (!buffer.IsEmpty && ResultOf(Socket.Send(buffer.Span, SocketFlags.None, out SocketError error), error) is { } sent)
+            {
+                buffer = buffer[sent..];
+            }
+
+            return buffer;
+        }
+        catch (ObjectDisposedException)
+        {
+            throw Failure(SocketError.OperationAborted);
+        }
+    }
+}
