@@ -84,8 +84,10 @@ internal sealed class ClientProcess(string name, ChildProcess process, TcpClient
             return Sample().Since(start);
         }
 
-        CpuSample Sample() =>
-            new(Stopwatch.GetElapsedTime(0), cluster.ProcessorTime, CpuSample.ProcessorTimeOf(process)) { WakeUps = cluster.CountWakeUps() };
+        CpuSample Sample() => new(Stopwatch.GetElapsedTime(0), cluster.ProcessorTime, CpuSample.ProcessorTimeOf(process))
+        {
+            WakeUps = cluster.CountWakeUps(),
+        };
     }
 
     public async ValueTask DisposeAsync()
