@@ -27,6 +27,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private readonly Channel<Pending> _pending =
         Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
     private readonly WakeSignal _queued = new(); // The channel's own wait would always resume on the thread pool.
+    private readonly WakeSignal _allEnded = new();
     private readonly ResponseBuffer _responses = new();
     private readonly InFlightBatches _inFlightBatches = new();
     private readonly LibrdkafkaClient _librdkafka;
@@ -41,7 +42,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     private readonly CancellationTokenSource _hurry;
     private readonly CancellationTokenSource _idle;
     private long _sendingSince = IFrameIdleTarget.NotInFrame;
-    private Task _begun = Task.CompletedTask;
+    private int _running;
     private bool _isProducing;
 
     /// <summary>The caller keeps ownership of the streams. <paramref name="aborted"/> is cancelled when the connection is lost.</summary>
@@ -173,8 +174,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
 
         if (!isProduce || !_isProducing)
         {
-            await _begun.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-            _begun = Task.CompletedTask;
+            await WaitForRunningAsync();
         }
 
         _isProducing = isProduce;
@@ -195,32 +195,54 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             FetchSession = _fetchSession,
             ShareSessions = _shareSessions,
         };
-        Task<KafkaReply> reply = HandleAsync(call, lease);
-        Pending pending = new(header, reply, startedAt, isBare);
-        // Except for Produce, a request ends when its response is sent, so a client that does not read holds only one large response.
-        Task ended = isProduce ? WithoutResultAsync(reply) : pending.Sent.Task;
-        _begun = _begun.IsCompleted ? ended : Task.WhenAll(_begun, ended);
-        await _pending.Writer.WriteAsync(pending);
+        _ = Interlocked.Increment(ref _running);
+        await _pending.Writer.WriteAsync(new Pending(header, HandleAsync(call, lease), startedAt, isBare));
         _queued.Raise();
         if (header.Range.Key is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
         {
             // Wait for the SASL response before reading on: the login state determines the size limit of the next request, and requests
             // that were pipelined behind a failed login must not run.
-            await pending.Sent.Task;
+            await WaitForRunningAsync();
             return !_hurry.IsCancellationRequested;
         }
 
         return true;
     }
 
-    /// <summary>An idle connection keeps its last request's task, which therefore must not hold the response.</summary>
-    private static async Task WithoutResultAsync(Task reply) => await reply.Quietly();
+    private async ValueTask WaitForRunningAsync()
+    {
+        while (Volatile.Read(ref _running) > 0)
+        {
+            await _allEnded.WaitAsync();
+        }
+    }
 
+    /// <summary>
+    /// A Produce ends when it has its result. Any other request ends when its response is sent or abandoned, so a client that does not read
+    /// holds only one large response.
+    /// </summary>
+    private void EndRequest()
+    {
+        if (Interlocked.Decrement(ref _running) == 0)
+        {
+            _allEnded.Raise();
+        }
+    }
+
+    /// <summary>Only the response writer awaits this task, because a second awaiter would wake the thread pool.</summary>
     private async Task<KafkaReply> HandleAsync(KafkaCall call, MemoryLease? lease)
     {
-        using (lease)
+        try
         {
             return await _services.Throttle.HandleAsync(call);
+        }
+        finally
+        {
+            lease?.Dispose();
+            if (call.Header.Range.Key == ApiKey.Produce)
+            {
+                EndRequest();
+            }
         }
     }
 
@@ -267,7 +289,10 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
                     Stop();
                 }
 
-                pending.Sent.TrySetResult();
+                if (pending.Header.Range.Key != ApiKey.Produce)
+                {
+                    EndRequest();
+                }
             }
         }
     }
@@ -382,9 +407,5 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     [LoggerMessage(1603, LogLevel.Error, "A Kafka {Key} v{Version} request failed with an unexpected exception; the connection is closed")]
     private static partial void LogFailed(ILogger logger, ApiKey key, short version, Exception defect);
 
-    private sealed record Pending(RequestHeader Header, Task<KafkaReply> Reply, long StartedAt, bool IsBare)
-    {
-        /// <summary>Completes when the response has been written or abandoned.</summary>
-        public TaskCompletionSource Sent { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    }
+    private sealed record Pending(RequestHeader Header, Task<KafkaReply> Reply, long StartedAt, bool IsBare);
 }
