@@ -9,6 +9,9 @@ internal readonly record struct CpuSample(TimeSpan Elapsed, TimeSpan Brokers, Ti
     /// <summary>How often the kernel has scheduled a thread of the brokers.</summary>
     public long WakeUps { get; init; }
 
+    /// <summary>The part of <see cref="Brokers"/> that the JVM's compiler threads used.</summary>
+    public TimeSpan Compiling { get; init; }
+
     public double BrokerCores => Brokers / Elapsed;
 
     public double ClientCores => Client / Elapsed;
@@ -26,23 +29,28 @@ internal readonly record struct CpuSample(TimeSpan Elapsed, TimeSpan Brokers, Ti
         }
     }
 
-    /// <summary>Returns the wake-ups of each live thread, by the thread's folder in /proc. Empty outside Linux.</summary>
-    public static IEnumerable<(string Thread, long Count)> WakeUpsOf(ChildProcess child) => OperatingSystem.IsLinux()
-        ? Directory.GetDirectories($"/proc/{child.Id}/task").Select(static thread => (thread, ReadWakeUps(thread)))
+    /// <summary>Samples each live thread, which its folder in /proc identifies. Empty outside Linux.</summary>
+    public static IEnumerable<(string Thread, CpuSample Sample)> ThreadsOf(ChildProcess child) => OperatingSystem.IsLinux()
+        ? Directory.GetDirectories($"/proc/{child.Id}/task").Select(static thread => (thread, ReadThread(thread)))
         : [];
 
-    public CpuSample Since(CpuSample earlier) =>
-        new(Elapsed - earlier.Elapsed, Brokers - earlier.Brokers, Client - earlier.Client) { WakeUps = WakeUps - earlier.WakeUps };
+    public CpuSample Since(CpuSample earlier) => new(Elapsed - earlier.Elapsed, Brokers - earlier.Brokers, Client - earlier.Client)
+    {
+        WakeUps = WakeUps - earlier.WakeUps,
+        Compiling = Compiling - earlier.Compiling,
+    };
 
-    private static long ReadWakeUps(string thread)
+    private static CpuSample ReadThread(string thread)
     {
         try
         {
-            return long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[2]);
+            long[] fields = [.. File.ReadAllText($"{thread}/schedstat").Split(' ').Select(long.Parse)];
+            bool isCompiler = File.ReadAllText($"{thread}/comm").Contains("Compiler", StringComparison.Ordinal);
+            return new() { WakeUps = fields[2], Compiling = TimeSpan.FromTicks(isCompiler ? fields[0] / TimeSpan.NanosecondsPerTick : 0) };
         }
         catch (IOException)
         {
-            return 0; // The thread has exited.
+            return default; // The thread has exited.
         }
     }
 }

@@ -72,7 +72,7 @@ internal sealed class WorkloadBench(string broker, BrokerCluster cluster, Compar
         string subject = $"{workload.Name}, {client.Name}";
         List<LoadResult> rounds = [];
         List<double> costs = [];
-        while (rounds.Count < options.RoundsMax && !IsSteady(costs))
+        while (rounds.Count < options.RoundsMax && !IsSteady(rounds, costs))
         {
             LoadResult result = await client.RunAsync(request, cluster, options.Calm, token);
             if (result.Report is not { Failed: 0, Unread: 0 } and var report)
@@ -85,15 +85,16 @@ internal sealed class WorkloadBench(string broker, BrokerCluster cluster, Compar
             costs.Add((result.Writing.Brokers + result.Reading.Brokers).TotalMicroseconds / result.Report.AcknowledgedInWindow);
         }
 
-        string state = IsSteady(costs) ? "steady" : "not shown to be steady";
+        string state = IsSteady(rounds, costs) ? "steady" : "not shown to be steady";
         Console.WriteLine($"# {broker}, {subject}: {state} at {string.Join(", ", costs.Select(static cost => $"{cost:F1}"))} µs");
         var figures = rounds.TakeLast(SteadyRounds).SelectMany(workload.Figures).GroupBy(static one => one.Name, static one => one.Value);
         results.Add(broker, subject, [.. figures.Select(static values => new Figure(values.Key, values.ToArray().Median()))]);
     }
 
-    /// <summary>True if the CPU time per record has stopped falling, as it does when a JIT compiler has finished.</summary>
-    private static bool IsSteady(List<double> costs) =>
-        costs.Count >= SteadyRounds && costs[^SteadyRounds..].Min() >= costs[^SteadyRounds] * (1 - SteadyTolerance);
+    /// <summary>True if the CPU time per record has stopped falling. It is also flat while the JVM still compiles.</summary>
+    private static bool IsSteady(List<LoadResult> rounds, List<double> costs) =>
+        costs.Count >= SteadyRounds && costs[^SteadyRounds..].Min() >= costs[^SteadyRounds] * (1 - SteadyTolerance)
+        && rounds[^SteadyRounds..].Select(static round => round.Writing.Compiling / round.Writing.Brokers).Median() <= SteadyTolerance;
 
     private LoadRequest Request(Workload workload, TimeSpan rampUp, TimeSpan time) =>
         new(cluster.LoadServers, workload.Topic, workload.Partitions, workload.Rate, workload.Bytes, workload.Consumer)

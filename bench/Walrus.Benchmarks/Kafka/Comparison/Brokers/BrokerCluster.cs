@@ -13,7 +13,7 @@ internal abstract class BrokerCluster : IAsyncDisposable
     private static readonly TimeSpan CalmInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<int, ChildProcess> _running = [];
-    private readonly Dictionary<string, long> _wakeUps = [];
+    private readonly Dictionary<string, CpuSample> _threads = [];
     private readonly int[] _clientPorts;
     private IAdminClient? _admin;
 
@@ -48,17 +48,19 @@ internal abstract class BrokerCluster : IAsyncDisposable
     public long LargestBytesOf(string pattern) => new DirectoryInfo(Folder).EnumerateDirectories()
         .Max(node => node.EnumerateFiles(pattern, SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0));
 
-    /// <summary>Returns the wake-ups of all threads. A thread that has exited keeps its last sampled count.</summary>
-    public long CountWakeUps()
+    /// <summary>Samples the nodes. A thread that has exited keeps its last sampled values.</summary>
+    public CpuSample Sample(TimeSpan client)
     {
-        lock (_wakeUps)
+        CpuSample total = new(Stopwatch.GetElapsedTime(0), ProcessorTime, client);
+        lock (_threads)
         {
-            foreach ((string thread, long count) in LiveNodes().SelectMany(CpuSample.WakeUpsOf))
+            foreach ((string thread, CpuSample sample) in LiveNodes().SelectMany(CpuSample.ThreadsOf))
             {
-                _wakeUps[thread] = Math.Max(count, _wakeUps.GetValueOrDefault(thread));
+                _threads[thread] = sample.WakeUps > 0 ? sample : _threads.GetValueOrDefault(thread);
             }
 
-            return _wakeUps.Values.Sum();
+            return _threads.Values.Aggregate(
+                total, static (sum, one) => sum with { WakeUps = sum.WakeUps + one.WakeUps, Compiling = sum.Compiling + one.Compiling });
         }
     }
 

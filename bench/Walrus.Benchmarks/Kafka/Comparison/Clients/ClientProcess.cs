@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Walrus.Benchmarks.Broker;
@@ -84,10 +83,7 @@ internal sealed class ClientProcess(string name, ChildProcess process, TcpClient
             return Sample().Since(start);
         }
 
-        CpuSample Sample() => new(Stopwatch.GetElapsedTime(0), cluster.ProcessorTime, CpuSample.ProcessorTimeOf(process))
-        {
-            WakeUps = cluster.CountWakeUps(),
-        };
+        CpuSample Sample() => cluster.Sample(CpuSample.ProcessorTimeOf(process));
     }
 
     public async ValueTask DisposeAsync()
