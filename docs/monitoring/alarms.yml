@@ -92,6 +92,12 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot write dead letters'
           description: 'Nothing is dropped, but the queue stops at its lock limit. The log of that node names the group and the cause.'
+      - alert: WalrusScheduleOverdue
+        expr: 'walrus_schedule_overdue_seconds > 60'
+        for: 2m
+        annotations:
+          summary: 'Scheduled records of {{ $labels.topic }} are overdue'
+          description: 'Nothing is dropped. `walrus-cli topics describe` on that topic names the cause.'
       - alert: WalrusStateLimit
         expr: 'walrus_state_used_bytes > 0.6 * walrus_state_limit_bytes'
         for: 5m

@@ -62,6 +62,7 @@ internal sealed class DifferenceFinder(MirrorContext context)
             differences.AddRange(MirroredConfigs.FindOwn(source).Select(config => Difference.Note(
                 $"{topic.Name}: {config.Name}={config.Value} is not copied, because replication and tiering stay the target's own")));
             differences.AddRange(MirroredConfigs.FindCapped(source));
+            differences.AddRange(FindScheduleRisks(source, progress));
             differences.AddRange(OffsetComparison.Compare(source, readersOf[topic.Name], copies));
             differences.AddRange(readersOf[topic.Name].SelectMany(group => FindRepeats(group, source)));
             differences.AddRange(progress.CopiesAllState
@@ -70,6 +71,20 @@ internal sealed class DifferenceFinder(MirrorContext context)
         }
 
         return differences;
+    }
+
+    private static IEnumerable<Difference> FindScheduleRisks(SourceTopic topic, MirrorProgress progress)
+    {
+        if (MirroredConfigs.ScheduleTarget(topic) is { } target && progress.Topics.All(other => other.Topic.Name != target))
+        {
+            yield return Difference.Note($"{topic.Name} delivers to {target}: mirror that topic too, or its records stay pending");
+        }
+
+        if (MirroredConfigs.IsDelivering(topic))
+        {
+            yield return Difference.Note(
+                $"{topic.Name} keeps delivering on the source, also after the promotion: set {ScheduleNames.Paused}=true on it there");
+        }
     }
 
     private static IEnumerable<Difference> FindRepeats(SourceGroup share, SourceTopic topic) =>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Protocol;
 
 namespace Walrus.Mirroring;
 
@@ -54,7 +55,15 @@ internal static class MirroredConfigs
         topic.Configs.Where(static one => one.IsOverride && IsOwn(one.Name));
 
     public static Difference Ignored(string topic, string name, string value) =>
-        new($"{topic}: ignoring the config {name}={value}, which Walrus does not support", Decisive.Contains(name, StringComparer.Ordinal));
+        new($"{topic}: ignoring the config {name}={value}, which Walrus does not support",
+            name == ScheduleNames.Target || Decisive.Contains(name, StringComparer.Ordinal));
+
+    /// <summary>Returns null for a topic that is not a schedule topic.</summary>
+    public static string? ScheduleTarget(SourceTopic topic) =>
+        topic.Configs.FirstOrDefault(static config => config is { Name: ScheduleNames.Target, Value: not "" })?.Value;
+
+    public static bool IsDelivering(SourceTopic topic) =>
+        ScheduleTarget(topic) is not null && !topic.Configs.Any(static config => config is { Name: ScheduleNames.Paused, Value: "true" });
 
     /// <summary>How long compaction keeps a tombstone. Null if the topic is not compacted.</summary>
     public static TimeSpan? TombstoneRetention(SourceTopic topic) =>
@@ -75,7 +84,9 @@ internal static class MirroredConfigs
             : [];
 
         // Two names can stand for one config. An override wins, and then the current name.
-        return topic.Configs.Select(static config => (Old: config, New: config with { Name = NameOf(config.Name) }))
+        // A source's schedule is paused for the promotion, after which the copy must deliver.
+        return topic.Configs.Where(static config => config.Name != ScheduleNames.Paused)
+            .Select(static config => (Old: config, New: config with { Name = NameOf(config.Name) }))
             .OrderByDescending(static config => config.Old.IsOverride).ThenByDescending(static config => config.Old == config.New)
             .Select(static config => config.New with { Value = ValueOf(config.New.Name, config.New.Value) })
             .Concat(Implied).Concat(tombstones).DistinctBy(static config => config.Name, StringComparer.Ordinal);

@@ -85,6 +85,10 @@ internal sealed class Promotion(MirrorContext context)
             if (!isQuiet && _lastChange is not null)
             {
                 obstacles.Insert(0, $"{_lastChange} is still changing on the source: stop its clients");
+                obstacles.AddRange(
+                    from topic in progress.Topics
+                    where topic.Topic.Source is { } source && MirroredConfigs.IsDelivering(source)
+                    select $"{topic.Topic.Name} still delivers on the source: set {ScheduleNames.Paused}=true on it there");
             }
 
             if (isLate && obstacles.Count > 0)

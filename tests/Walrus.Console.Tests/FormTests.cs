@@ -169,6 +169,20 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await ReviewAsync(visitor, "ordered", "2 behind offset 0 (delivery count 1)");
     }
 
+    [SkippableFact]
+    public async Task ScheduleTopic_ThatIsPaused_ShowsWhatIsPendingAndOverdue()
+    {
+        await Client.RegisterAsync("catches");
+        await Client.CreateScheduleAsync("catches");
+        await Client.ConfigureAsync("catches.later", new SettingsPatch().WithConfig(ScheduleNames.Paused, "true"));
+        await _broker.TestKit.SeedAsync("catches.later", "herring");
+
+        await using Visitor visitor = await VisitAsync("/topics/catches.later");
+
+        await visitor.SeesAsync("1 record pending for catches");
+        await ReviewAsync(visitor, "schedule", "Delivery is overdue by");
+    }
+
     /// <summary>Waits for a text, and checks the page's accessibility.</summary>
     private static async Task ReviewAsync(Visitor visitor, string name, string text)
     {

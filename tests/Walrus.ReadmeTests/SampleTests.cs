@@ -14,6 +14,7 @@ public sealed class SampleTests : IDisposable
 
     [Theory]
     [InlineData("docs/testing.md", "tests/Walrus.Broker.Tests/ShopTests.cs")]
+    [InlineData("docs/scheduling.md", "tests/Walrus.Broker.Tests/Schedules/ReminderTests.cs")]
     [InlineData("docs/engine.md", "samples/EmbeddedLog/Program.cs")]
     [InlineData("docs/getting-started.md", "samples/Service/Program.cs")]
     [InlineData("src/Walrus.Client/README.md", "samples/Client/Program.cs")]

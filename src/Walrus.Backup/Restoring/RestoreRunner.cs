@@ -24,6 +24,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     /// <summary>zstd's default. On large batches, it compresses at least as well as most producers do on their small ones.</summary>
     private const int CompressionLevel = 3;
 
+    private const string QueueOrder = "walrus.share.order";
+
     /// <summary>
     /// Permissive Kafka topic settings that apply while records are restored. Backups hold decompressed batches, which may exceed the
     /// topic's own <c>max.message.bytes</c>.
@@ -54,6 +56,14 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             throw new BackupException(
                 $"the backup has work queues, which need format level 3, but the cluster is at level {live.Level}: upgrade it and run "
                     + "`cluster level 3`, or name the topics to restore them without queue state; nothing was changed");
+        }
+
+        var configs = (request.Topics is null ? request.Backup.Positions.GroupConfigs : null) ?? [];
+        if (live.Level < 4 && (topics.Any(one => one.Saved.IsSchedule) || configs.Any(one => one.Configs.ContainsKey(QueueOrder))))
+        {
+            throw new BackupException(
+                $"the backup has schedule topics or ordered queues, which need format level 4, but the cluster is at level {live.Level}: "
+                    + "upgrade it and run `cluster level 4`, or name the other topics; nothing was changed");
         }
 
         using var compressor = live.Level >= FormatLevel.Four.Value ? new BatchCompressor(CompressionLevel) : null;
@@ -94,6 +104,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
 
         var settings = await RestoredSettings.PrepareAsync(retrying, request, topics, note, cancellationToken);
         progress.Expect(topics.Sum(topic => topic.Entries));
+        var schedules = new List<RestoredTopicDocument>();
         foreach (var topic in topics)
         {
             // Restore the records before the topic's settings. Otherwise retention could delete old records that compaction has kept, and
@@ -103,6 +114,14 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             var own = await settings.ChooseAsync(topic, name, cancellationToken);
             var restored = new RestoredTopicDocument(name, [], own, RestoredSettings.KeptOf(topic.Saved, own));
             await SendAsync(new RestorePatch { Topic = restored }, cancellationToken);
+            if (topic.Saved.IsSchedule && name == topic.Saved.Name)
+            {
+                schedules.Add(restored with { ResumesSchedule = true });
+            }
+            else if (topic.Saved.IsSchedule)
+            {
+                note($"schedule topic '{name}' is paused: to deliver its pending records, set {ScheduleNames.Paused}=false");
+            }
         }
 
         // A queue needs its dead-letter topic before it gets the records that await their dead letters.
@@ -115,6 +134,12 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         if (request.Topics is null)
         {
             await RestoreClusterAsync(request.Backup.Cluster, cancellationToken);
+        }
+
+        // Deliveries append to restored topics, after which an interrupted restore could not be resumed.
+        foreach (var schedule in schedules)
+        {
+            await SendAsync(new RestorePatch { Topic = schedule }, cancellationToken);
         }
     }
 

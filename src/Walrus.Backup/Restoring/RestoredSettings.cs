@@ -47,6 +47,11 @@ internal sealed class RestoredSettings(RetryingClient target, RestoreRequest req
     public async Task<OwnSettingsDocument> ChooseAsync(BackupTopic topic, string name, CancellationToken cancellationToken)
     {
         var own = topic.Saved.Settings;
+        if (topic.Saved.IsSchedule)
+        {
+            return own; // It has no retention, and uses its target's partitioner.
+        }
+
         var isRepartitioned = request.Topics is not null && SavedDefaults.Partitioner != defaults.Partitioner;
         own = own with
         {

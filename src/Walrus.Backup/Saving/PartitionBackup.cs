@@ -27,6 +27,7 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
         _truncatedAt is { } offset ? $"{Name} was truncated at offset {offset} during the backup"
         : context.Cut.IsAtomic && _layout.CompactedEnd > _cut.Stable ? $"{Name} was compacted with newer records during the backup"
         : context.Cut.HasUnreadBelow(topic.Id, number, _layout.Start) ? $"{Deletion}, which is past a saved consumer offset"
+        : topic.IsSchedule && Deletion is not null ? $"{Deletion}, and those records may have been pending"
         : null;
 
     /// <summary>After <see cref="RunAsync"/>: describes the records of the cut that were deleted before they were copied, if any.</summary>

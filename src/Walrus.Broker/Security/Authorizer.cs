@@ -33,7 +33,16 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
             ConfigureGroupRequest configure => configure.Group,
             RetryDeadLettersRequest retry => retry.Group,
             _ => null,
-        });
+        }) ?? (request is CreateTopicRequest { Settings: { } settings } ? AuthorizeTarget(session, settings, existing: null) : null);
+
+    /// <summary>
+    /// Authorizes a schedule target in <paramref name="settings"/>. The broker writes to it on behalf of this user, and thereby reveals the
+    /// records of an <paramref name="existing"/> topic.
+    /// </summary>
+    public BrokerError? AuthorizeTarget(ClientSession session, SettingsPatch settings, TopicName? existing) =>
+        TopicName.TryParse(settings.Configs?.GetValueOrDefault(ScheduleNames.Target)?.Trim(), out TopicName target)
+            ? Authorize(session, RequestKind.Put, target) ?? (existing is { } topic ? Authorize(session, RequestKind.Read, topic) : null)
+            : null;
 
     /// <summary>Returns null if the client may perform the operation. Otherwise audits the denial and returns the error.</summary>
     public BrokerError? Authorize(ClientSession session, RequestKind kind, TopicName name = default, string? group = null)

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Membership;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
 
 namespace Walrus.Broker.Services;
@@ -22,6 +23,7 @@ internal sealed class BrokerServices
         RecordDeletion = new RecordDeletionService(Offsets, Log.Topics);
         Blockers = new BlockingTransactions(Log, Transactions, kafka);
         Sizes = data.Contents;
+        Schedules = data.Schedules;
         Queues = new QueueServices(view, Log, data, time, node.Logging);
         ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
@@ -59,6 +61,8 @@ internal sealed class BrokerServices
     public SegmentContents Sizes { get; }
 
     public QueueServices Queues { get; }
+
+    public ScheduleQueries Schedules { get; }
 
     public GroupAdminService Groups => Queues.Admin;
 

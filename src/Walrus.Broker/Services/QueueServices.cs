@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>The services of work queues. The simulator runs them too.</summary>
+/// <summary>The services of work queues and scheduled delivery. The simulator runs them too.</summary>
 internal sealed class QueueServices
 {
     public QueueServices(IClusterView view, LogServices log, DataPlane data, TimeProvider time, ILoggerFactory logging)
@@ -19,6 +20,15 @@ internal sealed class QueueServices
         Retries = new DeadLetterRetryService(view, Configs, offsets, data.Cursors, Groups, NewMover, time);
         DeadLetterWriter writer = new(view, log.Lookup, NewMover, data.DeadLetters, time, logging.CreateLogger<DeadLetterWriter>());
         data.ServeQueues(() => log.Lookup.TryCatchUpAsync().AsTask(), writer.WriteAsync);
+        data.ServeSchedules(new(view, new(data.Clock.EstimateAsync, time), data.ScheduleMemory, time, logging.CreateLogger<ScheduleHost>())
+        {
+            Committed = data.Committed,
+            Uncommitted = data.Reader,
+            Ends = data.Ends,
+            Append = (topic, partition, records) => NewMover().AppendSomeAsync(topic, partition, records),
+            DeleteRecords = log.Topics.DeleteRecordsAsync,
+            IsDeletionPaused = () => data.CompactionPause.IsActive,
+        });
 
         RecordMover NewMover() => new(data.Committed, log.Produce, time);
     }

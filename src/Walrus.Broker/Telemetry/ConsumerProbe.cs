@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
+using Walrus.Protocol;
 
 namespace Walrus.Broker.Telemetry;
 
@@ -38,6 +40,10 @@ internal sealed class ConsumerProbe
             "walrus.dead.letters", DeadLetters, "{entries}", "Rejected and exhausted records of work queues, by outcome.");
         meter.CreateObservableGauge(
             "walrus.transaction.oldest.age", OldestAge, "s", "Age of the oldest unfinished transaction that this node coordinates, or 0.");
+        meter.CreateObservableGauge(
+            "walrus.schedule.pending", () => Schedules(static one => one.Pending), "{entries}", "Undelivered records, by schedule topic.");
+        meter.CreateObservableGauge(
+            "walrus.schedule.overdue", () => Schedules(static one => one.OverdueMs / 1000.0), "s", "Age of the most overdue record, or 0.");
     }
 
     /// <summary>Recomputes the lag of the local groups. Concurrent callers share one refresh.</summary>
@@ -56,6 +62,15 @@ internal sealed class ConsumerProbe
 
         static Measurement<long> Of(string outcome, long count) => new(count, KeyValuePair.Create<string, object?>("outcome", outcome));
     }
+
+    /// <summary>Keeps the highest values, so that the limit on labels cannot hide an overdue topic.</summary>
+    private IEnumerable<Measurement<double>> Schedules(Func<ScheduleDocument, double> valueOf) => _cluster.Part is not { } runtime ? [] : (
+        from schedulers in runtime.Data.Schedulers.ByTopic()
+        let name = runtime.View.State.FindTopic(schedulers.Key)?.Name.Value
+        where name is not null
+        let value = valueOf(ScheduleQueries.Sum([.. schedulers.Select(runtime.Data.Schedulers.Describe)]))
+        orderby value descending
+        select new Measurement<double>(value, KeyValuePair.Create<string, object?>("topic", name))).Take(Limits.NamesInMetricsMax);
 
     private double OldestAge()
     {

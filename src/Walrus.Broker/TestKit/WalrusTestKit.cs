@@ -96,6 +96,23 @@ public sealed class WalrusTestKit
             timeout,
             cancellationToken);
 
+    /// <summary>Delivers the pending scheduled records now, in the order of their due times, and waits until they are stored.</summary>
+    /// <param name="topic">A schedule topic, or the target of some.</param>
+    /// <param name="timeout">The default is 30 seconds.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The topic has no schedule.</exception>
+    /// <exception cref="TimeoutException">Some records cannot be delivered. The message gives the reason.</exception>
+    public async Task DeliverScheduledAsync(string topic, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        string action = $"deliver the scheduled records of topic '{topic}'";
+        TopicMetadata[] schedules = Array.FindAll(
+            ValueOf(action, await Services.Log.Topics.ListAsync()),
+            one => one.Configuration.Extra.ScheduleTarget is { } target && (one.Name.Value == topic || target.Value == topic));
+        Check(action, schedules is [] ? BrokerError.Invalid($"it has no schedule; create a topic with {ScheduleNames.Target}") : null);
+        await Task.WhenAll(schedules.Select(schedule => PollAsync(
+            "the pending records", schedule.Name.Value, static (node, one) => node.Schedules.FlushAsync(one), timeout, cancellationToken)));
+    }
+
     /// <summary>
     /// Aborts open transactions, deletes all records, and deletes the Kafka groups without members. Topics, schemas and users stay, and
     /// offsets do not restart at 0, so running producers and consumers keep working.

@@ -18,6 +18,7 @@ internal sealed class ProduceCommand
     private readonly Option<string[]> _headers = RecordOptions.Headers();
     private readonly Option<TimeSpan?> _retryFor = RecordOptions.RetryFor();
     private readonly Option<long?> _frameBytes = RecordOptions.FrameBytes();
+    private readonly DeliveryTimeOptions _time = new();
     private readonly SchemaEncoding _keys = new("key", "--key-");
     private readonly SchemaEncoding _values = new("value", "--");
     private readonly Option<bool> _quiet = new("--quiet", "-q") { Description = "Do not print each record's partition and offset" };
@@ -39,7 +40,7 @@ internal sealed class ProduceCommand
         var command = new Command("produce", "Produce each line of standard input as a record")
         {
             own._topic, own._key, own._delimiter, own._headers, own._partition, own._tombstone, own._retryFor, own._frameBytes, own._quiet,
-            own._values.Schema, own._values.Type, own._keys.Schema, own._keys.Type,
+            own._values.Schema, own._values.Type, own._keys.Schema, own._keys.Type, own._time.At, own._time.After,
         };
         runner.BindConnected(command, own.RunAsync);
         return command;
@@ -50,9 +51,17 @@ internal sealed class ProduceCommand
         var topic = result.GetRequiredValue(_topic);
         var frameBytes = (int)(result.GetValue(_frameBytes) ?? Limits.FrameBytesDefault);
         var records = await OpenInputAsync(session, result, frameBytes, cancellationToken);
+        if (_time.Read(result, session) is { } schedule)
+        {
+            var unscheduled = records;
+            records = token => unscheduled(token).Select(one => one with { Record = schedule(one.Record) });
+            topic = await session.Client.FindScheduleAsync(topic, cancellationToken);
+        }
+
         var isQuiet = result.GetValue(_quiet);
         var json = session.Settings.Format == OutputFormat.Json ? new JsonResults(session.Output) : null;
         var state = await session.Client.StateAsync(topic, cancellationToken);
+        var verb = state.ScheduleTarget is null ? "Produced to" : $"Scheduled in {topic},";
         await using var sender = new RecordSender(session, topic, result.GetValue(_retryFor) ?? RecordOptions.RetryForDefault, frameBytes);
         try
         {
@@ -78,7 +87,7 @@ internal sealed class ProduceCommand
         {
             if (json is null)
             {
-                session.Output.WriteLine($"Produced to partition {produced.Partition} at offset {produced.Offset}");
+                session.Output.WriteLine($"{verb} partition {produced.Partition} at offset {produced.Offset}");
             }
 
             json?.WriteObject(fields =>

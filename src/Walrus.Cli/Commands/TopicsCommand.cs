@@ -46,7 +46,7 @@ internal static class TopicsCommand
         var command = new Command("topics", "List or manage topics")
         {
             list, describe, CreateCreate(runner), CreateAddPartitions(runner), configure, CompactCommand.Create(runner),
-            DeleteRecordsCommand.Create(runner), trim, delete,
+            ScheduleCommand.Create(runner), DeleteRecordsCommand.Create(runner), trim, delete,
         };
         runner.BindConnected(command, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         return command;
@@ -212,6 +212,11 @@ internal static class TopicsCommand
             else if (KeyMovement.OfPartitioner(after, before.Settings.Partitioner) is { } warning)
             {
                 session.Warn(warning);
+            }
+
+            if (before.Schedule is { Pending: > 0 and var pending } && after.Schedule is null)
+            {
+                session.Warn($"the pending records of '{topic}' ({Quantity.Count(pending)}) are no longer delivered, and can expire");
             }
         }
 

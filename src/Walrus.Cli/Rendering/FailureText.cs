@@ -46,7 +46,7 @@ internal static class FailureText
             $"the server at {address} does not speak Walrus's client protocol: set --addr to the broker's client port (default: 8080), not "
                 + $"its Raft or HTTP port"),
         OffsetOutOfRangeException gone => (ExitCode.Refused, $"{OneLine(gone.Message)} Read from the log start with --from {gone.Start}"),
-        NotSupportedException => (ExitCode.Refused, OneLine(exception.Message)),
+        NotSupportedException or ScheduleNotFoundException => (ExitCode.Refused, OneLine(exception.Message)),
         WalrusException other => (ExitCode.NoConnection, OneLine(other.Message)),
         IOException or UnauthorizedAccessException => (ExitCode.Refused, OneLine(exception.Message)),
         _ => null,

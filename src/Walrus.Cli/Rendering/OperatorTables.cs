@@ -87,8 +87,27 @@ internal static class OperatorTables
         var title = $"[bold]topic[/] [cyan]{topic.Name.EscapeMarkup()}[/], id {topic.Id}, {Parts(topic.Partitions.Count, "partition")}, "
             + Parts(topic.Partitions.Sum(partition => partition.Segments.Count), "segment");
         return string.Join(
-            '\n', [render.Markup(title), SettingsTable.Of(topic, render), render.Render(partitions), .. Passes(topic, render),
-                render.Render(table)]);
+            '\n', [render.Markup(title), .. Describe(topic.Schedule).Select(render.Markup), SettingsTable.Of(topic, render),
+                render.Render(partitions), .. Passes(topic, render), render.Render(table)]);
+    }
+
+    private static IEnumerable<string> Describe(ScheduleDocument? schedule)
+    {
+        if (schedule is null)
+        {
+            yield break;
+        }
+
+        // A record is briefly overdue during every delivery.
+        var overdue = TimeSpan.FromMilliseconds(schedule.OverdueMs);
+        yield return $"[bold]schedule[/] of [cyan]{schedule.Target.EscapeMarkup()}[/]: "
+            + $"{(schedule.IsComplete ? "" : "at least ")}{Quantity.Count(schedule.Pending)} pending"
+            + (schedule.NextDue is { } next ? $", next due at {PositionTime.Format(next)}" : "")
+            + (overdue.TotalSeconds >= 1 ? $", [yellow]overdue by {Quantity.Duration(overdue)}[/]" : "");
+        if (schedule.Problem is { } problem)
+        {
+            yield return $"[yellow]{problem.EscapeMarkup()}[/]";
+        }
     }
 
     /// <summary>Formats the last compaction pass of each partition, if the topic is compacted.</summary>

@@ -32,11 +32,14 @@ public sealed class WalrusConnection : IAsyncDisposable, IDisposable
         bool creates = options.CreateTopics;
         Log = options.LoggerFactory?.CreateLogger(typeof(WalrusClient).FullName!) ?? NullLogger.Instance;
         Admin = new WalrusClient(client);
-        _sender = new WalrusProducer(
-            producer, new((server, topic, stop) => RecordProducer.FindTopicAsync(server, topic, creates, stop), MetadataMaxAge));
-        _producer = new RecordProducer(_sender, serializers, options.TimeProvider);
+        ScheduleRoutes schedules = new(Admin, MetadataMaxAge);
+        _sender = new WalrusProducer(producer, new(FindTopicAsync, MetadataMaxAge));
+        _producer = new RecordProducer(_sender, serializers, schedules, options.TimeProvider);
         Queues = new QueueConsumer(Admin, serializers, creates, Log);
         Reader = new RecordReader(Admin, serializers, creates);
+
+        Task<TopicState> FindTopicAsync(WalrusClient server, string topic, CancellationToken stop) =>
+            RecordProducer.FindTopicAsync(server, topic, creates && !schedules.IsSchedule(topic), stop);
     }
 
     /// <summary>Produces records.</summary>

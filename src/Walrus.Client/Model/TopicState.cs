@@ -26,6 +26,9 @@ public sealed record TopicState
     /// <summary>The hash function that maps keys to partitions.</summary>
     public Partitioner Partitioner { get; init; }
 
+    /// <summary>The topic that a schedule topic delivers to. Null for any other topic.</summary>
+    public string? ScheduleTarget { get; init; }
+
     /// <summary>
     /// The topic's ID, which changes when a topic is deleted and recreated. <see cref="TopicId.None"/> if the broker does not report it.
     /// </summary>
@@ -47,6 +50,7 @@ public sealed record TopicState
         Partitions = document.Partitions is null ? [] : [.. document.Partitions.Select(PartitionState.From)],
         Id = new TopicId(document.Id ?? 0),
         Partitioner = Partitioners.Find(document.Partitioner) ?? Partitioner.Crc32C,
+        ScheduleTarget = document.ScheduleTarget,
     };
 }
 

@@ -23,4 +23,10 @@ public sealed class ProducerRecord<T>(string? key, T value)
 
     /// <summary>The timestamp, which is stored in milliseconds. Null uses the current time.</summary>
     public DateTimeOffset? Timestamp { get; init; }
+
+    /// <summary>
+    /// When the broker appends the record to the topic, or null for now. The topic needs <see cref="WalrusClient.CreateScheduleAsync"/>.
+    /// The produce call then returns the record's position in the schedule topic.
+    /// </summary>
+    public DateTimeOffset? DeliverAt { get; init; }
 }

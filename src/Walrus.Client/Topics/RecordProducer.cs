@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Producing;
 using Walrus.Client.Telemetry;
+using Walrus.Protocol;
 
 namespace Walrus.Client;
 
 /// <summary>Serializes records for a <see cref="WalrusProducer"/>, and waits while its buffer is full.</summary>
-internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers serializers, TimeProvider time) : IRecordProducer
+internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers serializers, ScheduleRoutes schedules, TimeProvider time)
+    : IRecordProducer
 {
     // Keeps the order of calls while an earlier one awaits its serializer or buffer space.
     private readonly ConcurrentDictionary<TopicName, SemaphoreSlim> _turns = [];
@@ -15,8 +17,9 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
         WalrusClient client, string topic, bool creates, CancellationToken cancellationToken)
     {
         TopicState state = await client.FindTopicAsync(topic, creates, cancellationToken).ConfigureAwait(false);
+        string owner = state.ScheduleTarget ?? topic; // A schedule topic uses its target's partitioner.
         return state is { Partitioner: Partitioner.Crc32C, Partitions.Count: > 1 }
-            && (await client.DescribeAsync(topic, cancellationToken).ConfigureAwait(false)).OwnSettings.Partitioner is null
+            && (await client.DescribeAsync(owner, cancellationToken).ConfigureAwait(false)).OwnSettings.Partitioner is null
                 ? state with { Partitioner = Partitioner.Crc32 }
                 : state;
     }
@@ -59,9 +62,13 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
         try
         {
             items = await serializing.ConfigureAwait(false);
-            foreach (ProducerItem item in items)
+            TopicName schedule = Array.Exists(records, static record => record.DeliverAt is not null)
+                ? await schedules.FindAsync(topic, cancellationToken).ConfigureAwait(false)
+                : topic;
+            for (int index = 0; index < items.Length; index++)
             {
-                await producer.EnqueueAsync(topic, item, cancellationToken).ConfigureAwait(false);
+                TopicName destination = records[index].DeliverAt is null ? topic : schedule;
+                await producer.EnqueueAsync(destination, items[index], cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -83,6 +90,11 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
             ProducerRecord<T> record = records[index];
             ArgumentNullException.ThrowIfNull(record);
             RecordHeaders headers = new(record.Headers);
+            if (record.DeliverAt is { } due)
+            {
+                headers[ScheduleNames.DeliverAtHeader] = ScheduleNames.FormatTime(due);
+            }
+
             ReadOnlyMemory<byte>? value = record.Value is null
                 ? default(ReadOnlyMemory<byte>?)
                 : await serializer.SerializeAsync(record.Value, new(topic.Value, headers), cancellationToken).ConfigureAwait(false);

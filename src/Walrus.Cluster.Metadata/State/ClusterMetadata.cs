@@ -133,6 +133,12 @@ public sealed record ClusterMetadata
     public TopicSettings SettingsOf(TopicMetadata topic)
     {
         TopicSettings settings = topic.Configuration.OverDefaults(Configuration.TopicDefaults);
+        if (topic.Configuration.Extra.ScheduleTarget is { } name && FindTopic(name) is { } target)
+        {
+            // A scheduled record keeps its partition number.
+            return settings with { Partitioner = target.Configuration.Extra.Partitioner ?? Configuration.TopicDefaults.Partitioner };
+        }
+
         return topic.IsInternal && settings.ReplicationFactor < Limits.ReplicationFactorDefault
             ? settings with { ReplicationFactor = Limits.ReplicationFactorDefault }
             : settings;

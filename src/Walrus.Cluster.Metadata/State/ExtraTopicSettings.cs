@@ -45,6 +45,7 @@ public sealed record ExtraTopicSettings
         MessageBytesMax = int.TryParse(Find(MaxMessageBytes), CultureInfo.InvariantCulture, out int bytes) ? bytes : null;
         ValidatesSchemaIds = Find(KeyValidation) == "true" || Find(ValueValidation) == "true";
         Mirror = MirrorState.TryParse(Find(MirrorState.SettingName));
+        ScheduleTarget = TopicName.TryParse(Find("walrus.schedule.target"), out TopicName target) ? target : null;
     }
 
     /// <summary>Nothing is set.</summary>
@@ -72,6 +73,9 @@ public sealed record ExtraTopicSettings
     public bool IsProtected => Find(DeletionProtection) == "true";
 
     internal MirrorState? Mirror { get; }
+
+    /// <summary>The topic that this topic's records are delivered to when they are due. Null unless this is a schedule topic.</summary>
+    internal TopicName? ScheduleTarget { get; }
 
     /// <summary>The names of the stored settings.</summary>
     public IEnumerable<string> Names => _values.Keys;

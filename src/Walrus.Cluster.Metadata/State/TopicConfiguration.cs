@@ -40,7 +40,7 @@ public sealed record TopicConfiguration
     /// <summary>Returns the effective settings.</summary>
     public TopicSettings OverDefaults(TopicSettings defaults) => new(
         ReplicationFactor ?? defaults.ReplicationFactor,
-        Acks ?? defaults.Acks,
+        Extra.ScheduleTarget is null ? Acks ?? defaults.Acks : AckPolicy.Quorum,
         SegmentEntriesMax ?? defaults.SegmentEntriesMax,
         SegmentBytesMax ?? defaults.SegmentBytesMax,
         Extra.KeepsEverything ? RetentionBounds.Keep : RetentionOver(defaults.Retention))
@@ -52,8 +52,10 @@ public sealed record TopicConfiguration
     public bool Sets(RetentionLimits limit) => Retention is not null && (InheritedRetention & limit) == RetentionLimits.None;
 
     /// <summary>The configured retention limits, whether or not the cleanup policy applies them.</summary>
-    public RetentionBounds RetentionOver(RetentionBounds defaults) => Retention is null ? defaults : InheritedRetention switch
+    public RetentionBounds RetentionOver(RetentionBounds defaults) => InheritedRetention switch
     {
+        _ when Extra.ScheduleTarget is not null => RetentionBounds.Keep, // Retention would delete pending records.
+        _ when Retention is null => defaults,
         RetentionLimits.Age => Retention with { AgeMax = defaults.AgeMax },
         RetentionLimits.Bytes => Retention with { BytesMax = defaults.BytesMax },
         _ => Retention,

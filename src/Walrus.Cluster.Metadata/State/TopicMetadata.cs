@@ -32,6 +32,8 @@ public sealed record TopicMetadata
     /// <summary>True for a mirror topic that has not been promoted. Only its mirror may append to it.</summary>
     internal bool IsMirror => Configuration.Extra.Mirror is { PromotedEnd: null };
 
+    internal bool IsSchedule => Configuration.Extra.ScheduleTarget is not null;
+
     /// <summary>The partition of that number, or null.</summary>
     public PartitionMetadata? Find(PartitionNumber number) =>
         number.Value >= 0 && number.Value < Partitions.Length ? Partitions[number.Value] : null;

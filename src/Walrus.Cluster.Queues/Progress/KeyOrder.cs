@@ -38,7 +38,7 @@ internal sealed class KeyOrder
         Node node = new(at, key) { Cached = cached };
         _records.Add(at, node);
         Undelivered++;
-        CachedBytes += BytesOf(cached);
+        CachedBytes += cached?.HeapBytes() ?? 0;
         if (key is { } hash)
         {
             (node.Previous, int count) = _keys.GetValueOrDefault(hash);
@@ -116,16 +116,9 @@ internal sealed class KeyOrder
         }
     }
 
-    private static long BytesOf(Entry? record)
-    {
-        const int ObjectBytes = 128;
-        return record is null ? 0 : ObjectBytes + record.Value.Length + (record.Key?.Length ?? 0)
-            + record.Headers.Sum(static header => (long)ObjectBytes + (sizeof(char) * header.Name.Length) + (header.Value?.Length ?? 0));
-    }
-
     private void Evict(Node node)
     {
-        CachedBytes -= BytesOf(node.Cached);
+        CachedBytes -= node.Cached?.HeapBytes() ?? 0;
         node.Cached = null;
     }
 

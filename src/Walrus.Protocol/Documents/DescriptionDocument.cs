@@ -31,6 +31,10 @@ public sealed record DescriptionDocument
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MirrorOf { get; init; }
 
+    /// <summary>What a schedule topic has pending. Null for any other topic.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ScheduleDocument? Schedule { get; init; }
+
     /// <summary>The number of groups that write their dead letters to this topic.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int DeadLetterGroups { get; init; }

@@ -19,7 +19,10 @@ public sealed record SavedClusterDocument(
 /// <param name="Partitions">The partition count.</param>
 /// <param name="Settings">The overrides of the cluster defaults.</param>
 /// <param name="Kept">Kafka topic configs, one <c>name=value</c> per line.</param>
-public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Partitions, OwnSettingsDocument Settings, string Kept);
+public sealed record SavedTopicDocument(string Name, long Id, Guid Uuid, int Partitions, OwnSettingsDocument Settings, string Kept)
+{
+    internal bool IsSchedule => $"\n{Kept}".Contains($"\n{ScheduleNames.Target}=", StringComparison.Ordinal);
+}
 
 /// <summary>Consumer offsets for a backup. SAVE with a shard number returns them, and RESTORE accepts them.</summary>
 /// <param name="Cursors">Named read positions, including the one that GET uses.</param>
@@ -100,4 +103,9 @@ public sealed record RestorePatch
 /// <param name="Starts">The first offset of each partition; empty for an existing topic.</param>
 /// <param name="Settings">The topic's overrides of the cluster defaults.</param>
 /// <param name="Kept">Kafka topic configs, one <c>name=value</c> per line.</param>
-public sealed record RestoredTopicDocument(string Name, IReadOnlyList<long> Starts, OwnSettingsDocument Settings, string Kept);
+public sealed record RestoredTopicDocument(string Name, IReadOnlyList<long> Starts, OwnSettingsDocument Settings, string Kept)
+{
+    /// <summary>Whether a schedule topic may deliver. Otherwise it is paused, because its original may still be delivering.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ResumesSchedule { get; init; }
+}

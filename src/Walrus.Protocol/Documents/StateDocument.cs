@@ -34,6 +34,10 @@ public sealed record StateDocument
     /// <summary>The name of the topic's <see cref="Walrus.Partitioner"/>. Null means <c>crc32c</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Partitioner { get; init; }
+
+    /// <summary>The topic that a schedule topic delivers to. Null for any other topic.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ScheduleTarget { get; init; }
 }
 
 /// <summary>One partition of a topic in the response to STATE.</summary>

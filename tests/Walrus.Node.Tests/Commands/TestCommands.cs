@@ -24,6 +24,7 @@ internal static class TestCommands
     public static TopicCommands Topics(ClusterNode node, TopicLookup topics, CommittedEnds? ends = null) => new(
         new TopicService(node.View, topics, Services(node, topics).Metadata, ends ?? node.Data.Ends, TimeProvider.System),
         node.Data.Contents,
+        node.Data.Schedules,
         node.View,
         Authorizer);
 

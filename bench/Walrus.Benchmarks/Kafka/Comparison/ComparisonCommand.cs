@@ -18,6 +18,7 @@ internal static class ComparisonCommand
     public const string Groups = "kafka-groups";
     public const string Shares = "kafka-shares";
     public const string Workers = "queue-workers";
+    public const string Schedule = "kafka-schedule";
     public const string Tier = "kafka-tier";
     public const string Mirror = "kafka-mirror";
     public const string Faults = "kafka-faults";
@@ -72,7 +73,7 @@ internal static class ComparisonCommand
             throw new FormatException($"--tls applies only to {Workloads}.");
         }
 
-        if (command is Compaction or Tier)
+        if (command is Compaction or Tier or Schedule)
         {
             // These use the native protocol.
             bool hasOlder = command == Compaction && options.OlderProgram is not null;
@@ -131,6 +132,7 @@ internal static class ComparisonCommand
                         : command == Groups ? GroupBench.MeasureAsync(broker, options, results, token)
                         : command == Shares ? ShareBench.MeasureAsync(broker, options, results, token)
                         : command == Workers ? WorkerBench.MeasureAsync(broker, options, results, token)
+                        : command == Schedule ? ScheduleBench.MeasureAsync(broker, options, results, token)
                         : command == Tier ? TierBench.MeasureAsync(broker, options, results, token)
                         : command == Mirror ? MirrorBench.MeasureAsync(broker, options, results, token)
                         : command == Faults ? FaultBench.MeasureAsync(broker, options, results, token)

@@ -14,7 +14,7 @@ internal sealed record ComparisonOptions
                bench kafka-mirror [--gib N] [OPTIONS]
                bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
                                   [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
-               bench kafka-neighbours|kafka-transactions|kafka-groups|kafka-shares|kafka-tier|queue-workers [OPTIONS]
+               bench kafka-neighbours|kafka-transactions|kafka-groups|kafka-shares|kafka-tier|kafka-schedule|queue-workers [OPTIONS]
         OPTIONS: [--brokers walrus,older,kafka,kafka-flush] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
                  [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
         """;
@@ -61,6 +61,9 @@ internal sealed record ComparisonOptions
 
     /// <summary>Additional flags for Walrus nodes.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
+
+    /// <summary>The heap limit of each Walrus node, or null for none.</summary>
+    public long? HeapBytes { get; init; }
 
     /// <summary>Whether the load generators of <c>kafka-workloads</c> use TLS.</summary>
     public bool UsesTls { get; init; }

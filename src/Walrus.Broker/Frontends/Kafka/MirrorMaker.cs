@@ -15,7 +15,7 @@ internal static partial class MirrorMaker
     private const int KafkaSegmentBytesMin = 1024 * 1024;
 
     /// <summary>Tiered storage is among them, because a target without it rejects its configs.</summary>
-    private static readonly string[] OwnPrefixes = [ExtraTopicSettings.DeletionProtection, "confluent.", "remote.", "local."];
+    private static readonly string[] OwnPrefixes = [ExtraTopicSettings.DeletionProtection, "confluent.", "remote.", "local.", "walrus."];
 
     /// <summary>Recognizes the admin client with which MirrorMaker 3.5 and later reads its source.</summary>
     public static bool IsSourceAdmin(string? clientId) => clientId?.EndsWith("|replication-source-admin", StringComparison.Ordinal) == true;

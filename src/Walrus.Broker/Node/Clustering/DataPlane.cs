@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Coordinators;
 using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
 using Walrus.Cluster.Replication.Producers;
@@ -22,6 +23,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     private readonly AbandonedTransactions _abandoned;
     private readonly LogCompactor _compactor;
     private readonly PeerRpcClient _calls = new();
+    private readonly DataPlaneHooks _hooks;
     private ClusterMetadata? _seen;
 
     /// <summary>
@@ -30,7 +32,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     public DataPlane(NodeDependencies context, MetadataAccess metadata, bool replacesStore, DataPlaneHooks hooks)
     {
         (IClusterView view, IMetadataProposer proposer, TimeProvider time) = (metadata.View, metadata.Proposer, context.Time);
-        (_view, _time) = (view, time);
+        (_view, _time, _hooks) = (view, time, hooks);
         Budgets = new(context.Options.StateMemoryBytes ?? StateBudgets.DefaultBytes, context.Logging.CreateLogger<StateBudgets>());
         Segments = new SegmentHost(context.Engine, view.Own, new SegmentHostOptions
         {
@@ -92,6 +94,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         (KafkaGroups.Budget, Transactions.Coordinators.Budget) = (Budgets.KafkaGroups, Budgets.Transactions);
         Transactions.Coordinators.TimeoutMax = context.Options.TransactionTimeoutMax;
         _abandoned = new AbandonedTransactions(view, Segments, KafkaGroups, Transactions, time, log);
+        (ScheduleMemory, Schedules) = (new(Budgets.Schedules), new(view, Schedulers, _calls, time));
     }
 
     public StateBudgets Budgets { get; }
@@ -105,6 +108,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         (Budgets.Producers, () => _producers.Budget.Bytes),
         (Budgets.NativeGroups, () => _cursorHost.Bytes),
         (Budgets.NativeDeliveries, () => _cursorHost.Deliveries.Bytes),
+        (Budgets.Schedules, () => ScheduleMemory.Bytes),
         (Budgets.FetchSessions.Total, () => Budgets.FetchSessions.Bytes),
         (Budgets.Users, () => _view.State.Access.Users.Count * StateBudgets.AccessEntryBytes),
         (Budgets.Grants, () => _view.State.Access.Grants.Count * StateBudgets.AccessEntryBytes),
@@ -158,6 +162,12 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     public DeadLetterCounts DeadLetters { get; } = new();
 
+    public ScheduleHost Schedulers { get; } = new();
+
+    public ScheduleQueries Schedules { get; }
+
+    public ScheduleMemory ScheduleMemory { get; }
+
     /// <summary>The native consumer groups that this node coordinates.</summary>
     public IEnumerable<QueueProgressSummary> OwnedGroups => _cursorHost.Groups;
 
@@ -173,6 +183,9 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     /// <inheritdoc cref="CursorHost.ServeQueues"/>
     public void ServeQueues(Func<Task<bool>> catchUp, DeadLetterSink deadLetters) => _cursorHost.ServeQueues(catchUp, deadLetters);
 
+    /// <inheritdoc cref="ScheduleHost.Serve"/>
+    public void ServeSchedules(ScheduleContext context) => Schedulers.Serve(_hooks.ForSchedules(context));
+
     public void RegisterWith(PeerServices services)
     {
         Segments.RegisterWith(services);
@@ -184,6 +197,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         _maintenance.RegisterWith(services);
         Cursors.RegisterWith(services);
         Groups.RegisterWith(services);
+        Schedules.RegisterWith(services);
         KafkaRelay.RegisterWith(services);
         KafkaGroups.RegisterWith(services);
         Transactions.RegisterWith(services);
@@ -206,6 +220,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         KafkaGroups.Reconcile(state);
         Transactions.Coordinators.Reconcile(state);
         _producers.Reconcile(state);
+        Schedulers.Reconcile(state);
         if (!ReferenceEquals(_seen, state))
         {
             _seen = state;
@@ -230,6 +245,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         loops.Run("the rollover monitor", Rollover.RunAsync);
         loops.Run("disk balancing", Balancer.RunAsync);
         loops.Run("log compaction", _compactor.RunAsync);
+        loops.Run("scheduled delivery", Schedulers.RunAsync);
         loops.Run("aborting abandoned transactions", _abandoned.RunAsync);
         loops.Run("removing idle state", new IdleStateCleaner(_view, Segments, _producers.Budget, Rollover, _time).RunAsync);
         if (Tiering is not null)

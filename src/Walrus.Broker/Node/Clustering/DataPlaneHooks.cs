@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
 
@@ -51,6 +52,8 @@ internal class DataPlaneHooks
     public virtual INodeRpcClient ForCursors(INodeRpcClient calls) => calls;
 
     public virtual INodeRpcClient ForQueues(INodeRpcClient calls) => calls;
+
+    public virtual ScheduleContext ForSchedules(ScheduleContext context) => context;
 
     public virtual LeadershipCheck ForCoordinators(LeadershipCheck isLed) => isLed;
 

@@ -70,7 +70,10 @@ internal sealed class BackupCutService(
         };
     }
 
-    /// <summary>Reads the group log first, so that the cut has every record that was written before an offset commit in the cut.</summary>
+    /// <summary>
+    /// Reads the group log first, so that the cut has every record that was written before an offset commit in the cut. Schedule topics
+    /// precede their targets for the same reason: a checkpoint follows the records that it marks as delivered.
+    /// </summary>
     private async Task<Result<BackupCutDocument>> ReadEndsAsync()
     {
         Result<TopicCutDocument[]> groupLog = await ReadEndsAsync(static topic => topic.Name == GroupTopic.Name);
@@ -87,7 +90,9 @@ internal sealed class BackupCutService(
 
         List<(TopicId Topic, PartitionCutDocument Cut)> found = [];
         foreach ((TopicMetadata Topic, PartitionId Id)[] chunk in view.State.Topics.Values.Where(includes)
-            .SelectMany(static topic => topic.Partitions.Select((_, number) => (topic, topic.PartitionId(number)))).Chunk(PartitionsAtOnce))
+            .SelectMany(static topic => topic.Partitions.Select((_, number) => (topic, topic.PartitionId(number))))
+            .GroupBy(static partition => partition.topic.IsSchedule).OrderByDescending(static same => same.Key)
+            .SelectMany(static same => same.Chunk(PartitionsAtOnce)))
         {
             ConfirmedPartition?[] ends = await Task.WhenAll(chunk.Select(partition =>
                 log.Fetch.ConfirmAsync(partition.Id, CancellationToken.None, needsStable: !partition.Topic.IsInternal).AsTask()));

@@ -50,6 +50,16 @@ internal sealed class RestoreService(
         }
 
         TopicConfiguration configuration = parsed.Value;
+        if (configuration.Extra.ScheduleTarget is not null && !topic.ResumesSchedule)
+        {
+            if (configuration.Extra.With(ScheduleNames.Paused, "true") is not { } paused)
+            {
+                return BrokerError.Invalid(SavingErrors.Invalid($"the settings of topic {name} are too long to pause its schedule"));
+            }
+
+            configuration = configuration with { Extra = paused };
+        }
+
         if (topic.Starts.Count == 0)
         {
             TopicSearch search = await topics.FindAsync(name);

@@ -5,10 +5,12 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>Reads and appends the single records of one dead-letter operation. Not thread-safe.</summary>
+/// <summary>Reads and appends the records that the broker copies: dead letters and scheduled records. Not thread-safe.</summary>
 internal sealed class RecordMover(IPartitionReader reader, ProduceService produce, TimeProvider time)
 {
     public const int ReadBytes = 64 * 1024;
+
+    private const int BatchBytes = 256 * 1024;
 
     private (PartitionId Partition, Offset From, IReadOnlyList<Entry> Entries) _last = (default, default, []);
 
@@ -47,9 +49,26 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
 
     /// <summary>Appends a record with the current time, so that its retention starts again.</summary>
     /// <remarks>The topic's size limit does not apply, because decompression and added headers enlarge an accepted record.</remarks>
-    public async Task<BrokerError?> AppendAsync(TopicMetadata topic, int partition, Entry entry)
+    public Task<BrokerError?> AppendAsync(TopicMetadata topic, int partition, Entry entry) =>
+        AppendBatchAsync(topic, partition, [entry.ToRecord()]);
+
+    /// <summary>Like <see cref="AppendAsync"/>, for the first records that fit in one batch. Returns their number, at least 1.</summary>
+    public async Task<Result<int>> AppendSomeAsync(TopicMetadata topic, int partition, IEnumerable<Entry> entries)
     {
-        byte[] bytes = RecordBatchWriter.Write([entry.ToRecord() with { Timestamp = EntryTimestamp.From(time.GetUtcNow()) }]);
+        await WaitForCapacityAsync();
+        long free = Math.Min(BatchBytes, topic.Configuration.Extra.MessageBytesMax ?? BatchBytes) - RecordBatchWriter.OverheadBytes;
+        BatchRecord[] records =
+        [
+            .. entries.Select(DeadLetterFormat.ToRecord)
+                .TakeWhile((record, index) => (free -= RecordBatchWriter.RecordBytesMax(record)) >= 0 || index == 0),
+        ];
+        return await AppendBatchAsync(topic, partition, records) is { } error ? error : records.Length;
+    }
+
+    private async Task<BrokerError?> AppendBatchAsync(TopicMetadata topic, int partition, BatchRecord[] records)
+    {
+        EntryTimestamp now = EntryTimestamp.From(time.GetUtcNow());
+        byte[] bytes = RecordBatchWriter.Write(Array.ConvertAll(records, record => record with { Timestamp = now }));
         Result<PreparedBatch> batch = produce.PrepareCopy(topic, partition % topic.Partitions.Length, bytes);
         return batch.Error ?? (await produce.AppendBatchAsync(batch.Value) is { Outcome: not RoutingOutcome.Acknowledged } failed
             ? ProduceService.ErrorOf(topic.Name, failed)

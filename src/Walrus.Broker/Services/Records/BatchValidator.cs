@@ -18,15 +18,21 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
 
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
     public BatchValidation Validate(
-        TopicConfiguration topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, BatchKind alsoAllowed, SchemaIdCheck? schemaIds)
+        TopicConfiguration topic,
+        ReadOnlyMemory<byte> batch,
+        int defaultBytesMax,
+        BatchKind alsoAllowed,
+        SchemaIdCheck? schemaIds,
+        ScheduleCheck? schedule)
     {
-        int bytesMax = topic.Extra.MessageBytesMax ?? defaultBytesMax;
+        TopicConfiguration target = schedule?.Target?.Configuration ?? topic;
+        int bytesMax = Math.Min(topic.Extra.MessageBytesMax ?? int.MaxValue, target.Extra.MessageBytesMax ?? defaultBytesMax);
         if (batch.Length > bytesMax)
         {
             return new BatchValidation(
                 IntakeFault.TooLarge,
                 $"the batch has {batch.Length} bytes, but the limit is {bytesMax}; "
-                    + "send smaller batches, or raise the topic's max.message.bytes");
+                    + $"send smaller batches, or raise the topic's max.message.bytes{(schedule is null ? "" : " and that of its target")}");
         }
 
         DateTimeOffset now = time.GetUtcNow();
@@ -40,7 +46,13 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
             AllowsPlaceholder = alsoAllowed == BatchKind.Placeholder,
             Visitor = schemaIds is null ? null : schemaIds.Add,
         };
+        rules = schedule is null ? rules : WithSchedule(rules, RulesOf(target, now), schedule);
         BatchValidation validation = Validate(batch, rules, schemaIds);
+        if (schedule?.Problem is { } problem)
+        {
+            return new BatchValidation(IntakeFault.Entries, problem) { RejectedRecords = schedule.Rejected };
+        }
+
         ServedBatches.RecordProducerCodec(MemoryMarshal.AsMemory(validation.Batch.Bytes).Span);
         return validation;
     }
@@ -70,6 +82,12 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
             ? new BatchValidation(IntakeFault.None, null) { Batch = result.Batch, AppendTime = rules.AppendTime, SchemaIds = schemaIds }
             : new BatchValidation(result.Fault, Describe(result.Fault)) { RejectedRecords = [.. result.Refused] };
     }
+
+    private static IntakeRules WithSchedule(IntakeRules own, in IntakeRules ofTarget, ScheduleCheck schedule) => own with
+    {
+        CompressedEntryBytesMax = Math.Min(own.CompressedEntryBytesMax, ofTarget.CompressedEntryBytesMax),
+        Visitor = (in record) => schedule.Add(record, own.AppendTime is not null) && own.Visitor?.Invoke(record) != false,
+    };
 
     private static IntakeRules RulesOf(TopicConfiguration topic, DateTimeOffset now) => new()
     {

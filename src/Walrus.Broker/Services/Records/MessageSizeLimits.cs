@@ -29,7 +29,11 @@ internal sealed class MessageSizeLimits(Func<ClusterMetadata> metadata, int fram
     }
 
     /// <summary>The longest request that appends to <paramref name="topic"/>.</summary>
-    public int Of(TopicName topic) => Of(metadata().FindTopic(topic));
+    public int Of(TopicName topic) => metadata().FindTopic(topic) switch
+    {
+        { IsMirror: false, Configuration.Extra.ScheduleTarget: { } target } => Of(metadata().FindTopic(target)),
+        var other => Of(other),
+    };
 
     private int Of(TopicMetadata? topic) =>
         (topic?.IsMirror == true ? Limits.BatchBytesMax : topic?.Configuration.Extra.MessageBytesMax) is { } bytes && bytes > frameBytes

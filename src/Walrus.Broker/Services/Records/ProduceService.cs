@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Protocol;
@@ -66,6 +67,7 @@ internal sealed class ProduceService(
     /// <summary>Appends one value to the next partition in round-robin order.</summary>
     public ValueTask<RoutedAppend> AppendValueAsync(TopicMetadata topic, in ReadOnlySequence<byte> value) =>
         topic.IsMirror ? RejectReadOnlyAsync(topic)
+        : CheckScheduledValues(topic) is { } rejected ? new(rejected)
         : CheckValues(topic, [(int)value.Length], value) is { Problem: not null } failed ? RejectAsync(failed)
         : router.AppendAsync(topic.PartitionId(_valueRotation.Next(topic)), value);
 
@@ -73,6 +75,7 @@ internal sealed class ProduceService(
     public ValueTask<RoutedAppend> AppendValuesAsync(
         TopicMetadata topic, int partition, in ProducerStamp producer, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
         topic.IsMirror ? RejectReadOnlyAsync(topic)
+        : CheckScheduledValues(topic) is { } rejected ? new(rejected)
         : CheckValues(topic, lengths, values) is { Problem: not null } failed ? RejectAsync(failed)
         : router.AppendAsync(topic.PartitionId(partition), producer, lengths, values);
 
@@ -98,7 +101,8 @@ internal sealed class ProduceService(
             batch,
             defaultBytesMax,
             view.State.Level < FormatLevel.Two ? BatchKind.Plain : isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder,
-            StartSchemaIdCheck(topic));
+            StartSchemaIdCheck(topic),
+            StartScheduleCheck(topic));
 
     /// <summary>Validates a native or HTTP batch, and chooses its partition if the client did not.</summary>
     public Result<PreparedBatch> Prepare(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch, AppendCondition? condition = null)
@@ -184,8 +188,22 @@ internal sealed class ProduceService(
     /// <summary>Whether clients of the partition should use another node; see <see cref="Reachability.IsCutOffFrom"/>.</summary>
     public bool IsCutOffFrom(PartitionId partition) => view.State.FindPartition(partition) is { } metadata && view.IsCutOffFrom(metadata);
 
+    /// <summary>A schedule topic applies its target's check.</summary>
     private SchemaIdCheck? StartSchemaIdCheck(TopicMetadata topic) =>
-        topic.Configuration.Extra.ValidatesSchemaIds ? new SchemaIdCheck(topic, view.State.Schemas) : null;
+        (topic.Configuration.Extra.ScheduleTarget is { } name ? view.State.FindTopic(name) : topic)
+            is { Configuration.Extra.ValidatesSchemaIds: true } target
+            ? new SchemaIdCheck(target, view.State.Schemas)
+            : null;
+
+    private ScheduleCheck? StartScheduleCheck(TopicMetadata topic) =>
+        ScheduleSettings.Of(topic.Configuration) is { } settings && !topic.IsMirror
+            ? new ScheduleCheck(settings, view.State, time.GetUtcNow().ToUnixTimeMilliseconds())
+            : null;
+
+    private RoutedAppend? CheckScheduledValues(TopicMetadata topic) =>
+        StartScheduleCheck(topic) is { } check && (check.Problem ?? check.KeyProblem) is { } problem
+            ? new RoutedAppend(RoutingOutcome.Failed, default, BatchTexts.Invalid(problem))
+            : null;
 
     private SchemaIdCheck? CheckValues(TopicMetadata topic, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values)
     {

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
 using Walrus.Kafka;
+using Walrus.Protocol;
 
 namespace Walrus.Broker.Services;
 
@@ -72,6 +74,11 @@ internal sealed record TopicConfig(string Name, ConfigType Type, string Default,
         new("segment.jitter.ms", ConfigType.Long, "0", 0),
         new("segment.ms", ConfigType.Long, "604800000", 1),
         new("unclean.leader.election.enable", ConfigType.Boolean, "false"),
+        new(ScheduleNames.DelayMax, ConfigType.Long, $"{ScheduleSettings.DelayMaxMsDefault}", 0, ScheduleSettings.DurationMsMax),
+        new(ScheduleNames.Delay, ConfigType.Long, "0", 0, ScheduleSettings.DurationMsMax),
+        new(ScheduleNames.Paused, ConfigType.Boolean, "false"),
+        new(ScheduleNames.Retention, ConfigType.Long, $"{ScheduleSettings.RetentionMsDefault}", 0, ScheduleSettings.DurationMsMax),
+        new(ScheduleNames.Target, ConfigType.Text, ""),
     }.ToDictionary(static config => config.Name, StringComparer.Ordinal);
 
     /// <summary>Describes the valid values, for an error message.</summary>
@@ -80,6 +87,7 @@ internal sealed record TopicConfig(string Name, ConfigType Type, string Default,
         ConfigType.Boolean => "true or false",
         ConfigType.List => Choices is null ? "* or a list of PARTITION:BROKER" : $"a list of {string.Join(" and ", Choices)}",
         _ when Choices is not null => $"one of {string.Join(", ", Choices)}",
+        ConfigType.Text => "a topic name in ASCII",
         _ => $"{(Type == ConfigType.Double ? "a number" : "an integer")} from {Min} to {Max}",
     };
 
@@ -109,6 +117,9 @@ internal sealed record TopicConfig(string Name, ConfigType Type, string Default,
                 ? string.Join(',', items.Distinct(StringComparer.Ordinal))
                 : null,
             _ when Choices is not null => IsItem(value) ? value : null,
+            ConfigType.Text => value is "" || (value.All(char.IsAscii) && TopicName.TryParse(value, out TopicName name) && !name.IsReserved)
+                ? value
+                : null,
             ConfigType.Double => double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out double ratio)
                 && ratio >= Min && ratio <= Max ? value : null,
             _ => long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)

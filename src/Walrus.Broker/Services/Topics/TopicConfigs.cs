@@ -24,7 +24,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
         new(state.Configuration.TopicDefaults, messageBytesMax) { Nodes = PartitionReplicas.MembersOf(state) };
 
     /// <summary>The number of replicas that acknowledge a write, whatever the topic's <c>min.insync.replicas</c> asks for.</summary>
-    public int MinInSyncOf(TopicConfiguration own) => (own.Acks ?? defaults.Acks) == AckPolicy.Quorum
+    public int MinInSyncOf(TopicConfiguration own) => own.OverDefaults(defaults).Acks == AckPolicy.Quorum
         ? (Math.Min(own.ReplicationFactor ?? defaults.ReplicationFactor, Nodes) / 2) + 1
         : 1;
 
@@ -55,8 +55,8 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
                 SegmentBytesMax = null,
 
                 // A tool that replaces all configs does not know Walrus's own.
-                Extra = ExtraTopicSettings.None.With(own.Extra.Partitioner)!
-                    .With(MirrorState.SettingName, own.Extra.Find(MirrorState.SettingName))!,
+                Extra = ScheduleConfigRules.Configs.Select(static config => config.Name).Append(MirrorState.SettingName)
+                    .Aggregate(ExtraTopicSettings.None.With(own.Extra.Partitioner)!, (all, name) => all.With(name, own.Extra.Find(name))!),
             }
             : own;
         foreach (ConfigChange change in changes)
@@ -111,7 +111,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
 
         return change.Operation > ConfigOperation.Subtract || change.Operation < ConfigOperation.Set
             ? ConfigOutcome.Reject(KafkaError.Unknown, $"unknown config operation {(sbyte)change.Operation}")
-            : config.Normalize(value) is { } valid ? Set(own, config, valid)
+            : config.Normalize(value) is { } valid ? Set(own, config, valid is "" && config.Type == ConfigType.Text ? null : valid)
             : ConfigOutcome.Reject(KafkaError.InvalidConfig, $"Invalid value '{value}' for {config.Name}: must be {config.Rule}");
     }
 

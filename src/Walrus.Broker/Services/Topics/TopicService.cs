@@ -34,7 +34,15 @@ internal sealed partial class TopicService(
             ? "deletion protection and schema validation need format level 3: run `walrus-cli cluster level 3`"
             : after.Extra.IsCompacted && after.Extra.Find(QueueConfig.AcceptsDeadLetters) == "true"
                 ? $"compaction would remove dead letters: set cleanup.policy=delete or {QueueConfig.AcceptsDeadLetters}=false"
-            : TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
+            : ScheduleConfigRules.FindProblem(before, after, view.State.Level)
+                ?? TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
+
+    /// <summary>Returns an error if a client gives a topic a schedule target that does not fit it.</summary>
+    public async ValueTask<BrokerError?> CheckTargetAsync(TopicName name, int partitions, TopicConfiguration after) =>
+        after.Extra.ScheduleTarget is not { } target || target == topics.Find(name)?.Configuration.Extra.ScheduleTarget ? null
+        : await topics.CatchUpAsync() ?? (ScheduleConfigRules.FindTargetProblem(view.State, name, partitions, after) is { } problem
+            ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem)) with { KafkaCode = KafkaError.InvalidConfig }
+            : null);
 
     /// <summary>Lists the non-internal topics, sorted by name.</summary>
     public async ValueTask<Result<TopicMetadata[]>> ListAsync() => await topics.CatchUpAsync() is { } stale
@@ -92,6 +100,11 @@ internal sealed partial class TopicService(
 
     public async ValueTask<Result<TopicCreationResult>> CreateAsync(TopicDefinition topic)
     {
+        if (topic.Starts is null && await CheckTargetAsync(topic.Name, topic.Partitions, topic.Configuration) is { } unfit)
+        {
+            return unfit;
+        }
+
         if ((topic.Assignments ?? await _placer.BeginAsync(topic.Partitions, topic.Configuration.ReplicationFactor)) is not { } assignments)
         {
             return TooFewNodes;
@@ -136,6 +149,7 @@ internal sealed partial class TopicService(
         }
     }
 
+    /// <summary>Adds partitions to a topic, and then to its schedule topics.</summary>
     public async ValueTask<BrokerError?> AddPartitionsAsync(
         TopicMetadata topic, int count, ImmutableArray<SegmentAssignment>? requested, bool isMirrored = false)
     {
@@ -144,6 +158,24 @@ internal sealed partial class TopicService(
             return BrokerError.Invalid(MirrorTexts.ReadOnly(topic.Name)) with { KafkaCode = KafkaError.PolicyViolation };
         }
 
+        int total = topic.Partitions.Length + count;
+        if (!isMirrored && topic.Configuration.Extra.ScheduleTarget is { } target && topics.Find(target)?.Partitions.Length < total)
+        {
+            string problem = $"{ErrorTexts.InvalidPartitionCount}: {topic.Name} is a schedule topic; add the partitions to {target}";
+            return BrokerError.Invalid(problem) with { KafkaCode = KafkaError.InvalidPartitions };
+        }
+
+        BrokerError? error = await PlacePartitionsAsync(topic, count, requested);
+        foreach (TopicMetadata schedule in ScheduleConfigRules.SchedulesOf(view.State, topic.Name).Where(static one => !one.IsMirror))
+        {
+            error ??= total - schedule.Partitions.Length is > 0 and var more ? await PlacePartitionsAsync(schedule, more, null) : null;
+        }
+
+        return error;
+    }
+
+    private async ValueTask<BrokerError?> PlacePartitionsAsync(TopicMetadata topic, int count, ImmutableArray<SegmentAssignment>? requested)
+    {
         if ((requested ?? await _placer.BeginAsync(count, view.State.SettingsOf(topic).ReplicationFactor)) is not { } assignments)
         {
             return TooFewNodes;
@@ -169,7 +201,8 @@ internal sealed partial class TopicService(
         }
 
         Result<TopicConfiguration> configuration = Apply(patch, topic.Configuration);
-        return configuration.Error ?? (patch.IsDryRun ? null : await ConfigureAsync(topic, configuration.Value));
+        return configuration.Error ?? await CheckTargetAsync(name, topic.Partitions.Length, configuration.Value)
+            ?? (patch.IsDryRun ? null : await ConfigureAsync(topic, configuration.Value));
     }
 
     /// <summary>Replaces a topic's configuration. Fails if the configuration has changed since <paramref name="topic"/> was read.</summary>

@@ -102,16 +102,17 @@ public static class RolloverPolicy
 
     /// <summary>
     /// Leadership rotates only for partitions of native clients. Kafka changes no leader on a healthy cluster, so its clients handle that
-    /// worst: they pause, reorder records or fail their acknowledgements.
+    /// worst: they pause, reorder records or fail their acknowledgements. A schedule topic's new leader would read it all again.
     /// </summary>
     private static bool KeepsLeader(ClusterMetadata state, OpenSegmentFacts facts, RolloverReason reason)
     {
-        bool hasKafkaClients = facts.HasKafkaClients || state.Queues.HasShareGroup(facts.Partition.Topic);
+        TopicMetadata topic = state.FindTopic(facts.Partition.Topic)!;
+        bool isStable = facts.HasKafkaClients || state.Queues.HasShareGroup(topic.Id) || topic.IsSchedule;
         return reason switch
         {
             RolloverReason.Zones => true,
-            RolloverReason.Entries or RolloverReason.Bytes => hasKafkaClients || state.FindTopic(facts.Partition.Topic)!.IsInternal,
-            RolloverReason.Replicas or RolloverReason.FollowerFull => hasKafkaClients,
+            RolloverReason.Entries or RolloverReason.Bytes => isStable || topic.IsInternal,
+            RolloverReason.Replicas or RolloverReason.FollowerFull => isStable,
             _ => false,
         };
     }

@@ -30,15 +30,25 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
     /// <summary>
     /// Returns the cluster time. Returns null unless a majority of the nodes respond and consider their own clocks reliable.
     /// </summary>
-    public async Task<EntryTimestamp?> ReadAsync(CancellationToken cancellationToken)
+    public Task<EntryTimestamp?> ReadAsync(CancellationToken cancellationToken) => ReadAsync(doubted: 0, cancellationToken);
+
+    /// <summary>
+    /// Returns the cluster time, or null unless a majority responds. An unreliable clock counts as agreeing with this node's, because every
+    /// node doubts its clock after a long shutdown.
+    /// </summary>
+    public Task<EntryTimestamp?> EstimateAsync(CancellationToken cancellationToken) =>
+        ReadAsync(doubted: time.GetUtcNow().ToUnixTimeMilliseconds(), cancellationToken);
+
+    private async Task<EntryTimestamp?> ReadAsync(long doubted, CancellationToken cancellationToken)
     {
-        long[] clocks = await Task.WhenAll(view.State.Nodes.Values
+        long?[] clocks = await Task.WhenAll(view.State.Nodes.Values
             .Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining)
             .Select(node => AskAsync(node.Id, cancellationToken)));
-        return clocks.OrderDescending().ElementAtOrDefault(clocks.Length / 2) is > 0 and var now ? new EntryTimestamp(now) : null;
+        long now = clocks.Select(clock => clock == 0 ? doubted : clock ?? 0).OrderDescending().ElementAtOrDefault(clocks.Length / 2);
+        return now > 0 ? new EntryTimestamp(now) : null;
     }
 
-    private async Task<long> AskAsync(NodeId node, CancellationToken cancellationToken)
+    private async Task<long?> AskAsync(NodeId node, CancellationToken cancellationToken)
     {
         if (node == view.Own.Node)
         {
@@ -49,6 +59,6 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
             await calls.AskAsync(node, ClusterChannels.Notices, Kind, PeerPayload.Empty, Timeout, cancellationToken);
         return response is { Status: NodeResponseStatus.Answered, Payload.Length: sizeof(long) }
             ? BinaryPrimitives.ReadInt64LittleEndian(response.Payload.Span)
-            : 0;
+            : null;
     }
 }

@@ -26,6 +26,8 @@ internal sealed class StateBudgets(long bytes, ILogger log)
 
     public StateBudget NativeGroups { get; } = new("native_groups", bytes * 5 / 100, log);
 
+    public StateBudget Schedules { get; } = new("schedules", bytes * 20 / 100, log);
+
     public FetchSessionBudget FetchSessions { get; } =
         new(new("fetch_sessions", bytes / 6, log) { Remedy = "Consumers send full Fetch requests instead; raise --state-memory-bytes" });
 

@@ -88,6 +88,7 @@ internal sealed class CombinedPlan
             .. Runs(Workloads.ConsumerGroups) ? new[] { ConsumerGroupWorkload.TopicLike(outputs[1]) } : [],
             .. compaction is null ? [] : new[] { compaction.Compact(Topic(compaction.Topic, disks.Retention[0]), _random) },
             .. _features.Queues ? QueueWorkload.Topics.Select(name => Topic(name, QueueWorkload.Configuration, partitions: 2)) : [],
+            .. _features.Schedules ? ScheduleWorkload.Topics.Select(one => Topic(one.Name, one.Configuration, partitions: 1)) : [],
         ];
     }
 
@@ -124,6 +125,13 @@ internal sealed class CombinedPlan
             yield return index == 0 && _features.PowerLoss && (isFlushed || Replicas == 3) ? fault with { Kind = FaultKind.PowerCut }
                 : losesPower && !(_features.PowerLoss && isFlushed) ? fault with { Kind = FaultKind.Kill }
                 : fault;
+        }
+
+        if (_features.Schedules && _random.Chance(600))
+        {
+            FaultKind kind = _random.Pick([FaultKind.ClockAhead, FaultKind.ClockAhead, FaultKind.ClockBehind, FaultKind.ClockStops]);
+            Aim node = new(AimKind.Node, _random.Between(1, _features.Nodes));
+            yield return new Fault(0, _lasts * _random.Below(100) / 100, kind, node, node, _lasts, _random.Below(3));
         }
 
         // The only founder cannot be removed, because new nodes join through a founder.

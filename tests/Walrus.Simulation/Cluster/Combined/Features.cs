@@ -51,6 +51,8 @@ internal sealed record Features
 
     public bool KeyOrder { get; private init; }
 
+    public bool Schedules { get; private init; }
+
     public ZonePlan? Zones { get; private init; }
 
     public FsyncMode Fsync { get; private init; }
@@ -74,6 +76,7 @@ internal sealed record Features
         (nameof(Mirror), Mirror),
         (nameof(Queues), Queues),
         (nameof(KeyOrder), KeyOrder),
+        (nameof(Schedules), Schedules),
         (nameof(Reassignments), Reassignments),
         (nameof(Zones), Zones is not null),
         .. Enum.GetValues<FsyncMode>().Select(mode => ($"Fsync={mode}", Fsync == mode)),
@@ -100,6 +103,7 @@ internal sealed record Features
             Mirror = seed % 5 == 4,
             Queues = seed % 16 is 0 or 2 or 8 or 14,
             KeyOrder = seed % 16 is 2 or 14,
+            Schedules = seed % 16 is 12 or 14,
             Reassignments = seed % 7 == 3,
         };
         return ZonePlan.Draw(seed, features) is { } zones ? features with { Zones = zones, Nodes = zones.Racks.Length } : features;

@@ -82,6 +82,11 @@ internal static class MistakeList
         new IgnoresKeys(),
         new CountsWaitingAsAnAttempt(),
         new BlocksAllKeys(),
+        new SchedulesByItsOwnClock(),
+        new SchedulesAbortedRecords(),
+        new CheckpointsBeforeTheCopy(),
+        new RepeatsScheduledBatches(),
+        new CutsTheTargetFirst(),
     ];
 
     /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>

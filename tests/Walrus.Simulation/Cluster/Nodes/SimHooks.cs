@@ -1,5 +1,6 @@
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
 
@@ -52,6 +53,12 @@ internal sealed class SimHooks(NodeSetting node, SimClock clock) : DataPlaneHook
     public override INodeRpcClient ForCursors(INodeRpcClient calls) => _bug.CursorCalls(calls);
 
     public override INodeRpcClient ForQueues(INodeRpcClient calls) => _bug.QueueCalls(calls);
+
+    public override ScheduleContext ForSchedules(ScheduleContext context)
+    {
+        context = node.World.Schedules.Observe(context);
+        return (_bug as ScheduleMistake)?.Change(context) ?? context;
+    }
 
     public override LeadershipCheck ForCoordinators(LeadershipCheck isLed) => _kafkaBug?.Leadership ?? isLed;
 

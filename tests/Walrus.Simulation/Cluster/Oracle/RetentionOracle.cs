@@ -38,7 +38,7 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
 
         foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata was) in before.Partitions())
         {
-            if (!topic.IsInternal && after.FindPartition(id) is { } left && left.First.Number != was.First.Number
+            if (!topic.IsInternal && !topic.IsSchedule && after.FindPartition(id) is { } left && left.First.Number != was.First.Number
                 && topic.Configuration.Extra is not { Mirror: not null, IsCompacted: true }
                 && !plan.Topics.Any(planned => planned.Name == topic.Name && planned.Configuration.Extra.IsCompacted))
             {

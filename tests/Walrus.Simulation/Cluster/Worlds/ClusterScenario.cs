@@ -19,6 +19,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         CompactionWorkload? compaction = plan.Workloads.HasFlag(Workloads.Compaction) ? new CompactionWorkload(world) : null;
         ZoneCheck? zones = plan.Features?.Zones is { } zonePlan ? new ZoneCheck(world, zonePlan) : null;
         QueueWorkload? queues = plan.Features is { Queues: true } ? new QueueWorkload(world) : null;
+        ScheduleWorkload? schedules = plan.Features is { Schedules: true } ? new ScheduleWorkload(world) : null;
         IWorkload[] workloads =
         [
             .. plan.Workloads.HasFlag(Workloads.Native) ? new[] { clients } : [],
@@ -26,6 +27,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
             .. KafkaWorkloads.Where(workload => plan.Workloads.HasFlag(workload.Kind)).Select(workload => workload.Create(world)),
             .. plan.Features?.Workloads.HasFlag(Workloads.ClassicGroups) == true ? new[] { new RewindingProducer(world) } : [],
             .. queues is null ? [] : new[] { queues },
+            .. schedules is null ? [] : new[] { schedules },
             .. plan.Features is { Mirror: true } ? new[] { new MirrorWorkload(world) } : [],
             .. plan.Features is { Reassignments: true } ? new[] { new ReassignmentWorkload(world) } : [],
         ];
@@ -45,6 +47,7 @@ internal sealed class ClusterScenario(ClusterWorld world, FaultPerformer faults)
         await faults.ChangesEnded;
         await new ClusterEnding(world, clients, groups, compaction, zones).DemandAsync();
         await (queues?.RollOverAsync() ?? Task.CompletedTask);
+        await (schedules?.CheckWithoutFaultsAsync() ?? Task.CompletedTask);
         await (zones?.DemandSurvivalAsync(clients) ?? Task.CompletedTask);
 
         if (plan.Features is { Weeks: true })

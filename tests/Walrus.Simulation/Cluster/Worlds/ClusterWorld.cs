@@ -67,6 +67,8 @@ internal sealed class ClusterWorld : IDisposable
 
     public ClusterOracle Oracle { get; }
 
+    public ScheduleOracle Schedules => field ??= new(this);
+
     public ClusterTrace? Trace { get; }
 
     /// <summary>The nodes that are to be there, up or not.</summary>

@@ -38,6 +38,7 @@ internal sealed class WalrusCluster(int count, ComparisonOptions options, string
         Flags = Certificates is null
             ? Options.Flags
             : [.. Options.Flags, "--certs-dir", Certificates.FolderOf(node), "--client-tls", "accept"],
+        Variables = Options.HeapBytes is { } heap ? new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{heap:X}" } : [],
         NodeId = node,
         ClientPort = ClientPort(node),
         RaftPort = _raftPorts[node - 1],

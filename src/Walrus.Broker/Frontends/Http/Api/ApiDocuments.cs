@@ -75,6 +75,9 @@ internal sealed record ApiTopic
 
     /// <summary>The Kafka settings that <see cref="Settings"/> has no field for. Null in topic lists.</summary>
     public IReadOnlyList<ApiConfig>? Configs { get; init; }
+
+    /// <summary>What a schedule topic has pending. Null in topic lists.</summary>
+    public ScheduleDocument? Schedule { get; init; }
 }
 
 /// <summary>A Kafka topic setting. <c>Own</c> is true if the topic overrides the default.</summary>

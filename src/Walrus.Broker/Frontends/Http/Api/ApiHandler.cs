@@ -56,8 +56,8 @@ internal sealed class ApiHandler(
             case ["topics", var name]:
                 TopicMetadata one = await FindAsync(call, name, RequestKind.Describe);
                 TopicFormatter formatter = await FormatterAsync(call);
-                return ApiResponse.Of(
-                    formatter.One(runtime.View.State.FindTopic(one.Id) ?? one, options.BatchBytesMax), ApiJson.Plain.ApiTopic);
+                ApiTopic described = formatter.One(runtime.View.State.FindTopic(one.Id) ?? one, options.BatchBytesMax);
+                return ApiResponse.Of(described with { Schedule = await services.Schedules.DescribeAsync(one) }, ApiJson.Plain.ApiTopic);
             case ["topics", var name, "entries"]:
                 TopicMetadata source = await FindAsync(call, name, RequestKind.Fetch);
                 SchemaAccess access = new(security.Authorizer, call.Session);

@@ -107,7 +107,8 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         !Utf8.IsValid(call.Body.Span) ? BrokerError.Invalid(ErrorTexts.InvalidUtf8)
         : !SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(call.Body), out SettingsPatch? patch, out string? problem)
             ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem))
-        : authorizer.Authorize(call.Session, RequestKind.Configure, topic) ?? await services.Log.Topics.ConfigureAsync(topic, patch);
+        : authorizer.Authorize(call.Session, RequestKind.Configure, topic) ?? authorizer.AuthorizeTarget(call.Session, patch, topic)
+            ?? await services.Log.Topics.ConfigureAsync(topic, patch);
 
     private async ValueTask<BrokerError?> DeleteTopicAsync(ApiCall call, TopicName topic)
     {

@@ -94,7 +94,16 @@ export interface Compaction {
     last_pass?: { finished_at: number; duration_ms: number; kept: number; removed: number };
 }
 export type Settings = Record<string, number | string | null>;
+export interface Schedule {
+    target: string;
+    pending: number;
+    next_due: number | null;
+    overdue_ms: number;
+    is_complete: boolean;
+    problem: string | null;
+}
 export interface Topic {
+    schedule?: Schedule | null;
     name: string;
     id: Id;
     partition_count: number;

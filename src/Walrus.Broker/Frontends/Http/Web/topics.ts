@@ -4,6 +4,7 @@ import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, number, rate } from "./format.js";
 import { deleteRecordsForm } from "./offsets.js";
 import { field, form, incomplete, link, messagesLink, ribbon, topicLink, type Frame, type Page } from "./page.js";
+import { scheduleView } from "./schedule.js";
 import { initialSettings, initialSettingsFields, settingsForm, settingsView } from "./settings.js";
 import { scrolling, table } from "./table.js";
 
@@ -168,6 +169,7 @@ export class TopicPage implements Page {
                     ],
                 ),
             ),
+            topic.schedule && scheduleView(topic.schedule),
             scrolling("Partitions", this.#partitions(topic, nodes)),
             compactionView(this.frame, topic),
             h(

@@ -1,6 +1,7 @@
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Security;
+using ScheduleNames = Walrus.Protocol.ScheduleNames;
 
 namespace Walrus.Broker.Frontends.Kafka.Access;
 
@@ -92,7 +93,7 @@ internal static class KafkaRequestFilter
                 Topics = [.. response.Topics, .. denied.Select(topic =>
                     new MetadataTopic(ids.ErrorOf(topic), topic.Name, topic.Id, IsInternal: false, [], NoRights))],
             }),
-        CreateTopicsRequest create when Divide(create.Topics, topic => may.CreateTopic(topic.Name)) is var (rest, denied) =>
+        CreateTopicsRequest create when Divide(create.Topics, topic => MayCreate(topic, may)) is var (rest, denied) =>
             Filtered<CreateTopicsResponse>(create with { Topics = rest }, response =>
                 new([.. response.Topics, .. denied.Select(static topic => new CreatedTopic(topic.Name, TopicDenied))])),
         DeleteTopicsRequest delete when Divide(delete.Topics, topic => ids.Allows(may, Operation.Delete, topic)) is var (rest, denied) =>
@@ -210,11 +211,21 @@ internal static class KafkaRequestFilter
             ? group.Rights == NoRights ? group : group with { Rights = may.BitsOfGroup(group.Group) }
             : new DescribedConsumerGroup(TopicDenied, group.Group);
 
-    /// <summary>The broker writes to a dead-letter topic on behalf of the user who has configured it.</summary>
+    private static bool MayCreate(NewTopic topic, KafkaRights may) =>
+        may.CreateTopic(topic.Name) && topic.Configs.All(config => MaySet(existing: null, config.Name, config.Value, may));
+
+    /// <summary>The broker writes dead letters, and copies scheduled records, on behalf of the user who has configured that.</summary>
+    private static bool MaySet(string? existing, string config, string? value, KafkaRights may) => value?.Trim() switch
+    {
+        [_, ..] topic when config == ScheduleNames.Target =>
+            may.Topic(Operation.Write, topic) && (existing is null || may.Topic(Operation.Read, existing)),
+        [_, ..] topic when config == QueueConfig.DeadLetterTopic.Name => may.Topic(Operation.Write, topic),
+        _ => true,
+    };
+
     private static KafkaError Check(ConfigChanges item, KafkaRights may) =>
         !Allows(may, Operation.AlterConfigs, item.Type, item.Name) ? ErrorOf(item.Type)
-        : item.Changes.Any(change => change.Name == QueueConfig.DeadLetterTopic.Name && change.Value?.Trim() is [_, ..] topic
-            && !may.Topic(Operation.Write, topic)) ? TopicDenied
+        : !item.Changes.All(change => MaySet(item.Name, change.Name, change.Value, may)) ? TopicDenied
         : KafkaError.None;
 
     private static bool Allows(KafkaRights may, Operation operation, ConfigResource type, string name) => type switch

@@ -121,12 +121,13 @@ internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) 
         // As Kafka does, ignore the deletion of an unknown config. MirrorMaker deletes each config that has its default on its source.
         ConfigChange[] known = [.. changes.Changes.Where(static one => one.Operation != ConfigOperation.Delete || IsKnown(one.Name))];
         ConfigOutcome outcome = context.ChangeConfigs(topic.Configuration, known, request.ReplacesAll);
-        if (outcome.Configuration is not { } configuration || request.ValidateOnly)
+        if (outcome.Configuration is not { } configuration)
         {
             return (outcome.Error, outcome.Reason);
         }
 
-        BrokerError? failure = await context.Services.Topics.ConfigureAsync(topic, configuration);
+        BrokerError? failure = await context.Services.Topics.CheckTargetAsync(topic.Name, topic.Partitions.Length, configuration)
+            ?? (request.ValidateOnly ? null : await context.Services.Topics.ConfigureAsync(topic, configuration));
         return (AdminErrors.Of(failure), failure?.Message);
     }
 

@@ -14,7 +14,7 @@ internal static class CommandSet
             new FetchCommands(services.Log.Fetch),
             new DeliveryCommands(services.Deliveries),
             new GroupCommands(services.Groups, security.Authorizer),
-            new TopicCommands(services.Log.Topics, services.Sizes, node.View, security.Authorizer),
+            new TopicCommands(services.Log.Topics, services.Sizes, services.Schedules, node.View, security.Authorizer),
             new AdminCommandHandler(new AdminRequestRouter(services, security.Authorizer)),
             new ClusterCommands(services, node),
             new AccessCommands(services.Access, services.Log.Lookup, node.View),

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
@@ -9,7 +10,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Frontends.Native.Commands;
 
 /// <summary>The commands that administer and describe topics.</summary>
-internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, IClusterView view, Authorizer authorizer) : ICommandHandler
+internal sealed class TopicCommands(
+    TopicService topics, SegmentContents sizes, ScheduleQueries schedules, IClusterView view, Authorizer authorizer) : ICommandHandler
 {
     public IEnumerable<RequestKind> Kinds =>
     [
@@ -20,6 +22,8 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
     public ValueTask<Reply> HandleAsync(ClientSession session, in Request request, CancellationToken left) => request.Kind switch
     {
         RequestKind.Register => Reply.OfAsync(topics.EnsureAsync(request.Topic, request.Partitions)),
+        RequestKind.Configure when authorizer.AuthorizeTarget(session, request.Settings!, request.Topic) is { } denied =>
+            new(Reply.Of(denied)),
         RequestKind.Configure => Reply.OfAsync(topics.ConfigureAsync(request.Topic, request.Settings!)),
         RequestKind.Delete => Reply.OfAsync(topics.DeleteAsync(request.Topic)),
         RequestKind.Trim => TrimAsync(request),
@@ -67,6 +71,7 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             Partitions = partitions,
             Id = topic.Id.Value,
             Partitioner = SettingsMapper.Of(view.State.SettingsOf(topic)).Partitioner,
+            ScheduleTarget = topic.Configuration.Extra.ScheduleTarget?.Value,
         };
         return Reply.Json(document, ProtocolJson.Default.StateDocument);
     }
@@ -106,10 +111,16 @@ internal sealed class TopicCommands(TopicService topics, SegmentContents sizes, 
             Name = topic.Name.Value,
             Id = topic.Id.Value,
             Settings = SettingsMapper.Of(view.State.SettingsOf(topic)),
-            OwnSettings = SettingsMapper.Described(topic.Configuration, view.State.Configuration.TopicDefaults),
+            OwnSettings = SettingsMapper.Described(topic.Configuration, view.State.Configuration.TopicDefaults) with
+            {
+                // A producer must partition scheduled records as it would the target's.
+                Partitioner = (view.State.FindTopic(topic.Configuration.Extra.ScheduleTarget ?? name) ?? topic).Configuration.Extra
+                    .Find(ExtraTopicSettings.PartitionerName),
+            },
             InheritedRetention = SettingsMapper.InheritedRetentionOf(topic.Configuration),
             Configs = SettingsMapper.ConfigsOf(topic.Configuration),
             MirrorOf = topic.IsMirror ? topic.Configuration.Extra.Mirror!.Source : null,
+            Schedule = await schedules.DescribeAsync(topic),
             DeadLetterGroups = view.State.Queues.WithDeadLettersIn(topic.Name).Count(),
             Partitions = [.. topic.Partitions.Select((partition, number) =>
                 new DescribedPartitionDocument(

@@ -1,0 +1,206 @@
+using Walrus.Cluster;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Node.Schedules;
+
+/// <summary>The time in Unix milliseconds, and the memory that a table may use for records. It exceeds that by at most one.</summary>
+internal readonly record struct ScheduleWindow(long Now, long CacheBytes);
+
+/// <summary>
+/// The pending records of one partition (docs/internals/decisions/0059-scheduled-delivery.md). It caches those that are due soon. For all
+/// others it keeps only the earliest key of each block of the log, and has the block read again in time. No I/O; not thread-safe.
+/// </summary>
+internal sealed class ScheduleTable(ScheduleProgress stored, long delayMs, int blockBytes = ScheduleTable.BlockBytes)
+{
+    /// <summary>The size of a block's records once they are decoded.</summary>
+    public const int BlockBytes = 512 * 1024;
+
+    /// <summary>How long before its earliest record is due a block is read.</summary>
+    private const long ReloadLeadMs = 10_000;
+
+    /// <summary>How far ahead records are cached. With enough memory, a block is therefore read at most once a minute.</summary>
+    private const long CacheAheadMs = 60_000 + ReloadLeadMs;
+
+    /// <summary>The size of new blocks doubles at each multiple of this count, so the count grows logarithmically.</summary>
+    private const int BlocksPerSize = 4_096;
+    private const int BlockOverheadBytes = 176;
+
+    private readonly LinkedList<Block> _blocks = [];
+    private readonly SortedSet<Block> _byUncached = new(Comparer<Block>.Create(static (a, b) => a.Uncached.CompareTo(b.Uncached)));
+    private readonly SortedSet<Cached> _cache = new(Comparer<Cached>.Create(static (a, b) => a.Key.CompareTo(b.Key)));
+    private ScheduleProgress _progress = stored;
+    private (Block Block, Offset Next, DueKey Earliest)? _reload;
+
+    public long DelayMs => delayMs;
+
+    /// <summary>The offset at which the scan continues. All other properties describe the records below it.</summary>
+    public Offset Position { get; private set; } = stored.Start;
+
+    public long Pending { get; private set; }
+
+    public long CachedBytes { get; private set; }
+
+    public long Bytes => CachedBytes + (_blocks.Count * BlockOverheadBytes);
+
+    public ScheduleProgress Progress => _progress = _progress.RaiseTo(_blocks.First?.Value.From ?? Position);
+
+    /// <summary>The key of the first pending record, or <see cref="DueKey.None"/>.</summary>
+    public DueKey Earliest => DueKey.Min(_cache.Min?.Key ?? DueKey.None, Uncached);
+
+    /// <summary>Every pending record with a lower key is cached.</summary>
+    private DueKey Uncached => DueKey.Min(_byUncached.Min?.Uncached ?? DueKey.None, _reload?.Earliest ?? DueKey.None);
+
+    /// <summary>Adds the records from <see cref="Position"/> up to <paramref name="end"/>. Their values may be borrowed.</summary>
+    public void Scan(IEnumerable<Entry> records, Offset end, ScheduleWindow window)
+    {
+        foreach (Entry record in records)
+        {
+            if (_progress.IsPending(record))
+            {
+                if (_blocks.Last?.Value is not { } block || block.Bytes >= (long)blockBytes << (_blocks.Count / BlocksPerSize))
+                {
+                    block = new Block(record.Offset);
+                    _blocks.AddLast(block.Node);
+                }
+
+                block.To = record.Offset.Next;
+                Pending++;
+                Offer(block, record, window);
+            }
+
+            _blocks.Last?.Value.Bytes += record.HeapBytes();
+        }
+
+        Position = Offset.Max(Position, end);
+    }
+
+    /// <summary>Returns the offset from which <see cref="Reload"/> needs records now, or null.</summary>
+    public Offset? BeginReload(ScheduleWindow window)
+    {
+        Evict(window);
+        if (_reload is null && ReloadTime(window) <= window.Now && _byUncached.Min is { } block)
+        {
+            _reload = (block, block.From, block.Uncached);
+            _byUncached.Remove(block);
+            block.Uncached = DueKey.None;
+        }
+
+        return _reload?.Next;
+    }
+
+    /// <summary>Takes the records from the offset that <see cref="BeginReload"/> returned up to <paramref name="end"/>.</summary>
+    public void Reload(IEnumerable<Entry> records, Offset end, ScheduleWindow window)
+    {
+        (Block block, _, DueKey earliest) = _reload!.Value;
+        foreach (Entry record in records.TakeWhile(record => record.Offset < block.To).Where(_progress.IsPending))
+        {
+            Offer(block, record, window);
+        }
+
+        _reload = end < block.To ? (block, end, earliest) : null;
+        RemoveIfDelivered(block);
+    }
+
+    /// <summary>Returns the time at which there is a record to deliver or a block to read.</summary>
+    public long NextTime(ScheduleWindow window) => _reload is null ? Math.Min(Earliest.Time, ReloadTime(window)) : window.Now;
+
+    /// <summary>Returns the records that can be delivered now, in order.</summary>
+    public IEnumerable<Entry> PeekDue(long now)
+    {
+        DueKey uncached = Uncached;
+        return _cache.TakeWhile(one => one.Key.Time <= now && one.Key < uncached).Select(static one => one.Record);
+    }
+
+    /// <summary>Notes that the first records of <see cref="PeekDue"/> are delivered. No other call may come between the two.</summary>
+    public void Complete(int count)
+    {
+        Cached[] delivered = [.. _cache.Take(count)];
+        foreach (Cached one in delivered)
+        {
+            Remove(one);
+            RemoveIfDelivered(one.Block);
+        }
+
+        Pending -= count;
+        _progress = _progress.With(new ScheduleStep(Position, delivered[^1].Key, delayMs), Earliest);
+    }
+
+    /// <summary>A full cache is refilled only once it is half empty, because that can take a read of every block.</summary>
+    private long ReloadTime(ScheduleWindow window) =>
+        _byUncached.Min?.Uncached is { } key && (2 * CachedBytes < window.CacheBytes || key < _cache.Max?.Key)
+            ? key.Time - ReloadLeadMs
+            : long.MaxValue;
+
+    private void Offer(Block block, Entry record, ScheduleWindow window)
+    {
+        DueKey key = DueKey.Of(record, delayMs);
+        if (_reload?.Block == block && block.CachedCount > 0 && _cache.Contains(new Cached(key, record, block)))
+        {
+            return;
+        }
+
+        if (key.Time > window.Now + CacheAheadMs || (CachedBytes >= window.CacheBytes && !(key < _cache.Max?.Key)))
+        {
+            NoteUncached(block, key);
+            return;
+        }
+
+        _cache.Add(new Cached(key, record with { Value = record.Value.ToArray() }, block));
+        block.CachedCount++;
+        CachedBytes += record.HeapBytes();
+        Evict(window);
+    }
+
+    private void Evict(ScheduleWindow window)
+    {
+        while (CachedBytes > window.CacheBytes && _cache.Max is { } last && CachedBytes - last.Record.HeapBytes() >= window.CacheBytes)
+        {
+            Remove(last);
+            NoteUncached(last.Block, last.Key);
+        }
+    }
+
+    private void Remove(Cached cached)
+    {
+        _cache.Remove(cached);
+        cached.Block.CachedCount--;
+        CachedBytes -= cached.Record.HeapBytes();
+    }
+
+    private void NoteUncached(Block block, DueKey key)
+    {
+        if (key < block.Uncached)
+        {
+            _byUncached.Remove(block);
+            block.Uncached = key;
+            _byUncached.Add(block);
+        }
+    }
+
+    private void RemoveIfDelivered(Block block)
+    {
+        if (block.CachedCount == 0 && block.Uncached == DueKey.None && _reload?.Block != block)
+        {
+            _blocks.Remove(block.Node);
+        }
+    }
+
+    private sealed record Cached(DueKey Key, Entry Record, Block Block);
+
+    /// <summary>A range of the log that has pending records.</summary>
+    private sealed class Block(Offset from)
+    {
+        public LinkedListNode<Block> Node => field ??= new(this);
+
+        public Offset From => from;
+
+        public Offset To { get; set; }
+
+        public long Bytes { get; set; }
+
+        public int CachedCount { get; set; }
+
+        /// <summary>Every pending record of the block with a lower key is cached.</summary>
+        public DueKey Uncached { get; set; } = DueKey.None;
+    }
+}

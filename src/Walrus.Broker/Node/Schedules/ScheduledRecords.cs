@@ -1,0 +1,64 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using Walrus.Cluster;
+using Walrus.Protocol;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Node.Schedules;
+
+/// <summary>Reads and writes the headers of scheduled records. Times are Unix milliseconds.</summary>
+internal static class ScheduledRecords
+{
+    /// <summary>March 1973. A lower number is a delay, or a time in seconds.</summary>
+    public const long TimeMin = 100_000_000_000;
+
+    /// <summary>The end of the year 9999.</summary>
+    public const long TimeMax = 253_402_300_799_999;
+
+    /// <summary>Returns the last header of that name, or null.</summary>
+    public static EntryHeader? FindHeader(this Entry record, string name)
+    {
+        for (int index = record.Headers.Count - 1; index >= 0; index--)
+        {
+            if (record.Headers[index].Name == name)
+            {
+                return record.Headers[index];
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns null unless the header's value is a time.</summary>
+    public static long? TimeIn(EntryHeader? header) =>
+        header?.Value is { } text && Utf8Parser.TryParse(text.Span, out long time, out int length) && length == text.Length
+        && time is >= TimeMin and <= TimeMax
+            ? time
+            : null;
+
+    /// <summary>Stored checkpoints depend on this function, so its results must never change.</summary>
+    public static long DueTime(this Entry record, long delayMs)
+    {
+        long delayed = Math.Clamp(record.Timestamp.UnixMilliseconds, 0, TimeMax - delayMs) + delayMs;
+
+        // An application that retries a delivered record usually copies its headers. The old due time must not cancel the topic's delay.
+        return TimeIn(record.FindHeader(ScheduleNames.DeliverAtHeader)) is not { } time ? delayed
+            : record.FindHeader(ScheduleNames.ScheduledFromHeader) is null ? time
+            : Math.Max(time, delayed);
+    }
+
+    /// <summary>Returns the record that the target gets.</summary>
+    public static Entry CopyOf(Entry record, TopicUuid topic, PartitionNumber partition)
+    {
+        string origin = string.Create(CultureInfo.InvariantCulture, $"{topic.Value}/{partition.Value}/{record.Offset.Value}");
+        return record with
+        {
+            Headers =
+            [
+                .. record.Headers.Where(static header => header.Name != ScheduleNames.ScheduledFromHeader),
+                new EntryHeader(ScheduleNames.ScheduledFromHeader, Encoding.ASCII.GetBytes(origin)),
+            ],
+        };
+    }
+}

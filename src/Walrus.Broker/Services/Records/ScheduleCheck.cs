@@ -1,0 +1,64 @@
+using Walrus.Broker.Node.Schedules;
+using Walrus.Cluster;
+using Walrus.Protocol;
+using Walrus.Storage;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>Checks that the records of one batch for a schedule topic can be delivered later.</summary>
+internal sealed class ScheduleCheck(ScheduleSettings settings, ClusterMetadata state, long now)
+{
+    private const string Header = ScheduleNames.DeliverAtHeader;
+
+    /// <summary>Limits the size of the response, which repeats the problem for each record.</summary>
+    private const int RejectedMax = 100;
+
+    /// <summary>Leaves space for the added header in an uncompressed copy.</summary>
+    private const int RecordBytesMax = Limits.BatchBytesMax - 4_096;
+
+    private int _index;
+
+    /// <summary>Null if it does not exist.</summary>
+    public TopicMetadata? Target { get; } = state.FindTopic(settings.Target);
+
+    /// <summary>Why the batch is rejected, or null.</summary>
+    public string? Problem { get; private set; } = settings.FindTargetProblem(state);
+
+    /// <summary>The indexes of the first rejected records.</summary>
+    public List<int> Rejected { get; } = [];
+
+    /// <summary>Why a record without a key is rejected, or null.</summary>
+    public string? KeyProblem => Target is { Configuration.Extra.IsCompacted: true }
+        ? $"a record has no key, but the schedule's target {settings.Target} is compacted and requires one"
+        : null;
+
+    /// <summary>Checks the next record. Returns false once further records need no check.</summary>
+    public bool Add(in EntryView view, bool getsAppendTime)
+    {
+        if (FindProblem(view.ToEntry(), getsAppendTime) is { } problem)
+        {
+            Problem ??= problem;
+            Rejected.Add(_index);
+        }
+
+        _index++;
+        return Rejected.Count < RejectedMax;
+    }
+
+    private string? FindProblem(Entry record, bool getsAppendTime) => record.FindHeader(Header) switch
+    {
+        _ when record.Key is null && KeyProblem is { } problem => problem,
+        _ when record.FindHeader(ScheduleNames.CheckpointHeader) is not null =>
+            $"only the broker may write the header {ScheduleNames.CheckpointHeader}: copy a schedule topic with `walrus-cli mirror`",
+        _ when record.Headers.Count >= Limits.EntryHeadersMax || record.HeapBytes() > RecordBytesMax =>
+            $"a record has no space for the header {ScheduleNames.ScheduledFromHeader}: send fewer headers or a smaller value",
+        null => settings.DelayMs > 0 && !getsAppendTime && record.Timestamp.UnixMilliseconds < ScheduledRecords.TimeMin
+            ? $"a record has no timestamp in Unix milliseconds to start its delay from: set one, or the header {Header}"
+            : null,
+        var header => ScheduledRecords.TimeIn(header) is not { } time
+            ? $"the header {Header} is not a valid time: set Unix milliseconds as decimal text, such as {now}"
+            : time - now > settings.DelayMaxMs
+                ? $"the header {Header} is {time - now} ms ahead, but {ScheduleNames.DelayMax} is {settings.DelayMaxMs}: raise that config"
+                : null,
+    };
+}

@@ -1,0 +1,75 @@
+using System.Globalization;
+using Walrus.Protocol;
+
+namespace Walrus.Client;
+
+public sealed partial class WalrusClient
+{
+    /// <summary>
+    /// Sets a topic up for scheduled delivery: creates a schedule topic with its partition count and replication factor. If that exists,
+    /// applies <paramref name="delay"/> and <paramref name="maxDelay"/> to it. Needs format level 4.
+    /// </summary>
+    /// <param name="topic">The existing topic that gets the records when they are due.</param>
+    /// <param name="scheduleTopic">The default is <c>TOPIC.later</c>, where producers of <paramref name="topic"/> look for it.</param>
+    /// <param name="delay">How long after its arrival a record without a delivery time is due. The default is 0.</param>
+    /// <param name="maxDelay">How far ahead a record may be due, up to a year. The default is 7 days.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="WalrusException">The request failed, or another kind of topic has the schedule topic's name.</exception>
+    public async Task CreateScheduleAsync(
+        string topic,
+        string? scheduleTopic = null,
+        TimeSpan? delay = null,
+        TimeSpan? maxDelay = null,
+        CancellationToken cancellationToken = default)
+    {
+        DescriptionDocument target = await DescribeAsync(topic, cancellationToken).ConfigureAwait(false);
+        scheduleTopic ??= ScheduleNames.TopicFor(topic);
+        SettingsPatch delays = delay is { } fixedDelay ? new SettingsPatch().WithConfig(ScheduleNames.Delay, Text(fixedDelay)) : new();
+        delays = maxDelay is { } max ? delays.WithConfig(ScheduleNames.DelayMax, Text(max)) : delays;
+
+        // A retried record often keeps its first timestamp, which must not shorten its delay.
+        SettingsPatch all = delays.WithConfig(ScheduleNames.Target, topic).WithConfig("message.timestamp.type", "LogAppendTime");
+        all = target.OwnSettings.ReplicationFactor is { } factor ? all with { ReplicationFactor = new(factor) } : all;
+        try
+        {
+            await CreateTopicAsync(scheduleTopic, target.Partitions.Count, all, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ServerErrorException exists) when (exists.Code == ServerErrorCode.TopicAlreadyExists)
+        {
+            if ((await StateAsync(scheduleTopic, cancellationToken).ConfigureAwait(false)).ScheduleTarget != topic)
+            {
+                throw new ServerErrorException($"{exists.Message}, but it is not a schedule of {topic}: delete it, or choose another name");
+            }
+
+            await (delays.Configs is null ? Task.CompletedTask : ConfigureAsync(scheduleTopic, delays, cancellationToken))
+                .ConfigureAwait(false);
+        }
+
+        static string Text(TimeSpan duration) => ((long)Math.Ceiling(duration.TotalMilliseconds)).ToString(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>
+    /// Returns the topic that takes the scheduled records of <paramref name="topic"/>: that topic itself, or its default schedule topic.
+    /// Any other topic would deliver them at once.
+    /// </summary>
+    /// <exception cref="ScheduleNotFoundException">There is none.</exception>
+    internal async Task<string> FindScheduleAsync(string topic, CancellationToken cancellationToken)
+    {
+        string byDefault = ScheduleNames.TopicFor(topic);
+        return await TargetOfAsync(topic).ConfigureAwait(false) is not null ? topic
+            : TopicName.TryParse(byDefault, out _) && await TargetOfAsync(byDefault).ConfigureAwait(false) == topic ? byDefault
+            : throw new ScheduleNotFoundException(topic);
+
+        async Task<string?> TargetOfAsync(string name)
+        {
+            try
+            {
+                return (await StateAsync(name, cancellationToken).ConfigureAwait(false)).ScheduleTarget;
+            }
+            catch (UnknownTopicException) when (name == byDefault)
+            {
+                return null;
+            }
+        }
+    }
+}
