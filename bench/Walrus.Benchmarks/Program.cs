@@ -18,7 +18,8 @@ return args switch
     [LibrdkafkaFaultClient.Command, ..] => await LibrdkafkaFaultClient.RunAsync(FaultLoad.Parse(args[1..])),
     [ComparisonCommand.Workloads or ComparisonCommand.Partitions or ComparisonCommand.Compaction or ComparisonCommand.Neighbours
         or ComparisonCommand.Transactions or ComparisonCommand.Groups or ComparisonCommand.Tier or ComparisonCommand.Faults
-        or ComparisonCommand.Shares or ComparisonCommand.Workers or ComparisonCommand.Mirror or ComparisonCommand.Schedule, ..] =>
+        or ComparisonCommand.Shares or ComparisonCommand.Workers or ComparisonCommand.Mirror or ComparisonCommand.Schedule
+        or ComparisonCommand.Tokens, ..] =>
         await ComparisonCommand.RunAsync(args[0], args[1..]),
     _ => await BenchCommand.RunAsync(args),
 };

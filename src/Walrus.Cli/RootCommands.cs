@@ -72,6 +72,7 @@ internal static class RootCommands
             UsersCommand.Create(runner),
             GrantsCommand.Create(runner),
             AccessCommand.Create(runner),
+            .. LoginCommands.Create(runner),
             CertsCommand.Create(runner),
             ImportCommand.Create(runner),
             TailCommand.Create(runner),

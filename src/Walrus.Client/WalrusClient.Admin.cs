@@ -98,6 +98,10 @@ public sealed partial class WalrusClient
     public async Task<SecretRotationDocument> RotateSecretAsync(CancellationToken cancellationToken = default) => ParseDocument(
         await AdminAsync(new RotateSecretRequest(), cancellationToken).ConfigureAwait(false), ProtocolJson.Default.SecretRotationDocument);
 
+    /// <summary>Returns this client's user and groups, as the broker sees them.</summary>
+    public async Task<IdentityDocument> GetIdentityAsync(CancellationToken cancellationToken = default) => ParseDocument(
+        await AdminAsync(new IdentityRequest(), cancellationToken).ConfigureAwait(false), ProtocolJson.Default.IdentityDocument);
+
     /// <summary>Lists the schema registry's subjects with their versions, or only <paramref name="subject"/>.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
     public async Task<SubjectListDocument> ListSubjectsAsync(string? subject = null, CancellationToken cancellationToken = default) =>

@@ -177,7 +177,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await Client.ConfigureAsync("catches.later", new SettingsPatch().WithConfig(ScheduleNames.Paused, "true"));
         await _broker.TestKit.SeedAsync("catches.later", "herring");
 
-        await using Visitor visitor = await VisitAsync("/topics/catches.later");
+        await using Visitor visitor = await VisitAsync("/topics?name=catches.later");
 
         await visitor.SeesAsync("1 record pending for catches");
         await ReviewAsync(visitor, "schedule", "Delivery is overdue by");

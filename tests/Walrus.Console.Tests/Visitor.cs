@@ -47,6 +47,7 @@ internal sealed class Visitor : IAsyncDisposable
         {
             // The browser's own icons.
             if (!asked.Request.Url.StartsWith(console.ToString(), StringComparison.Ordinal)
+                && Provider?.IsBaseOf(new Uri(asked.Request.Url)) != true
                 && !asked.Request.Url.StartsWith("data:", StringComparison.Ordinal))
             {
                 _problems.Enqueue($"asked for {asked.Request.Url}");
@@ -57,6 +58,9 @@ internal sealed class Visitor : IAsyncDisposable
     }
 
     public IPage Page { get; }
+
+    /// <summary>The identity provider, which is the only other site that the browser may visit.</summary>
+    public Uri? Provider { get; set; }
 
     public static async Task<Visitor> OpenAsync(IBrowser browser, Uri console, string path, bool isDark, int width)
     {
@@ -103,6 +107,14 @@ internal sealed class Visitor : IAsyncDisposable
 
     /// <summary>Clicks the first element that fits and has this text.</summary>
     public Task ClickAsync(string selector, string text) => UntilAsync(TryClick, selector, text);
+
+    /// <summary>Clicks a button that loads another document, which would lose the result of <see cref="ClickAsync"/>.</summary>
+    public async Task LeaveByAsync(string button)
+    {
+        await SeesAsync(button);
+        await Task.WhenAll(
+            Page.WaitForNavigationAsync(), Page.EvaluateFunctionAsync($"text => setTimeout({TryClick}, 0, 'button', text)", button));
+    }
 
     /// <summary>Sets form controls by name, as if the user had typed the values.</summary>
     public async Task FillAsync(params (string Name, string Value)[] fields)

@@ -43,6 +43,7 @@ public sealed class AdminRequestTests
         (RequestKind.RetryDeadLetters, """{"topic":"orders","group":"g","until":[4]}"""),
         (RequestKind.MirrorConfigs, """{"group":"g","configs":{"a":"1","b":null},"dry_run":true}"""),
         (RequestKind.PreviewRetention, """{"topic":"a","bytes":7}"""),
+        (RequestKind.WhoAmI, "{}"),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

@@ -10,6 +10,11 @@ internal static class AccessRestore
     /// <summary>Small, because the broker spends milliseconds on the check of each new password.</summary>
     private const int UsersPerRequest = 100;
 
+    /// <summary>Below format level 4, a name that begins with <c>Group:</c> was a user's.</summary>
+    public static AccessPatch Read(SavedClusterDocument cluster) => cluster.Level >= FormatLevel.Four.Value
+        ? cluster.Access
+        : cluster.Access with { Grants = cluster.Access.Grants?.Select(static grant => grant.ForUser(grant.User)).ToArray() };
+
     public static async Task RunAsync(WalrusClient client, AccessPatch saved, Action<string> note, CancellationToken cancellationToken)
     {
         var there = await client.AccessAsync(cancellationToken);

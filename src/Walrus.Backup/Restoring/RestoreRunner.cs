@@ -59,11 +59,13 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         }
 
         var configs = (request.Topics is null ? request.Backup.Positions.GroupConfigs : null) ?? [];
-        if (live.Level < 4 && (topics.Any(one => one.Saved.IsSchedule) || configs.Any(one => one.Configs.ContainsKey(QueueOrder))))
+        var grants = (request.Topics is null ? AccessRestore.Read(request.Backup.Cluster).Grants : null) ?? [];
+        if (live.Level < 4 && (topics.Any(one => one.Saved.IsSchedule) || configs.Any(one => one.Configs.ContainsKey(QueueOrder))
+            || grants.Any(one => one.IsGroup)))
         {
             throw new BackupException(
-                $"the backup has schedule topics or ordered queues, which need format level 4, but the cluster is at level {live.Level}: "
-                    + "upgrade it and run `cluster level 4`, or name the other topics; nothing was changed");
+                "the backup has schedule topics, ordered queues or group grants, which need format level 4, but the cluster is at level "
+                    + $"{live.Level}: upgrade it and run `cluster level 4`, or name the other topics; nothing was changed");
         }
 
         using var compressor = live.Level >= FormatLevel.Four.Value ? new BatchCompressor(CompressionLevel) : null;
@@ -315,7 +317,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             await DefaultsChange.ApplyAsync(retrying.Client, defaults, note, cancellationToken);
         }
 
-        await AccessRestore.RunAsync(retrying.Client, cluster.Access, note, cancellationToken);
+        await AccessRestore.RunAsync(retrying.Client, AccessRestore.Read(cluster), note, cancellationToken);
     }
 
     /// <summary>The state of a target topic. The default value means that it does not exist.</summary>

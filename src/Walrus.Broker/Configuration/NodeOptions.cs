@@ -146,6 +146,9 @@ internal sealed record NodeOptions
     /// <summary>The issuer of tokens that clients may log in with; null accepts none.</summary>
     public TokenOptions? Tokens { get; init; }
 
+    /// <summary>Requires <see cref="Tokens"/>.</summary>
+    public ConsoleSignInOptions? ConsoleSignIn { get; init; }
+
     /// <summary>Recovery mode for a lost password: loopback clients bypass authorization.</summary>
     public bool RecoversAccess { get; init; }
 

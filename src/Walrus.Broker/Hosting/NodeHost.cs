@@ -17,6 +17,7 @@ using Walrus.Broker.Network;
 using Walrus.Broker.Node;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Links;
+using Walrus.Broker.Security;
 using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
 using Walrus.Security;
@@ -216,6 +217,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
+            kestrel.Limits.MaxRequestHeadersTotalSize = 4 * Limits.LoginBytesMax; // An oversized token gets its own error.
             listeners.Configure(kestrel);
         });
         WebApplication app = builder.Build();
@@ -271,6 +273,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
         _app.Services.GetRequiredService<LifecycleState>().CertificateExpires =
             () => new[] { _links.CertificateExpires, clients.Expires }.Min();
         await _app.StartAsync(cancellationToken);
+
+        // The node does not wait for the issuer's keys, because passwords and replication must work without them.
+        _ = _app.Services.GetRequiredService<Lazy<SecurityContext>>().Value.Tokens?.Keys.GetAsync(reload: false).AsTask();
 
         // Joining waits indefinitely for a quorum, so a shutdown signal must cancel it.
         using CancellationTokenSource stop =

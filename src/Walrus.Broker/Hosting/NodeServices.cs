@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Http;
 using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Frontends.Http.SignIn;
 using Walrus.Broker.Frontends.Kafka;
 using Walrus.Broker.Frontends.Kafka.Connections;
 using Walrus.Broker.Frontends.Kafka.Librdkafka;
@@ -65,14 +66,24 @@ internal static class NodeServices
             return SecurityContext.Of(
                 () => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time, options.ClientMemoryBytes);
         }));
-        services.AddSingleton(provider => new Lazy<HttpLogin>(() =>
-            new HttpLogin(provider.GetRequiredService<Lazy<SecurityContext>>().Value, options.ClientCertificates?.Rules, time)));
+        services.AddSingleton(provider => new Lazy<HttpLogin>(() => ForHttp(provider, options, time)));
         services.AddSingleton(provider =>
             new Lazy<BrokerServices>(() => new BrokerServices(provider.GetRequiredService<ClusterNodeHandle>().Part!, options, time)));
         services.AddSingleton(provider => new Lazy<ConnectionServices>(() => ForNative(provider)));
         services.AddSingleton(provider => new Lazy<KafkaConnectionServices>(() => ForKafka(provider)));
         services.AddSingleton<ClientProtocols>();
         services.AddSingleton<ClientConnectionHandler>();
+    }
+
+    private static HttpLogin ForHttp(IServiceProvider provider, NodeOptions options, TimeProvider time)
+    {
+        SecurityContext security = provider.GetRequiredService<Lazy<SecurityContext>>().Value;
+        ClusterNodeHandle cluster = provider.GetRequiredService<ClusterNodeHandle>();
+        ClusterProtector protector = new(() => cluster.Part!.View.State.PeerAuthentication?.Accepted ?? []);
+        return new HttpLogin(security, options.ClientCertificates?.Rules, time)
+        {
+            SignIn = options.ConsoleSignIn is { } client ? new ConsoleSignIn(client, security, protector, time) : null,
+        };
     }
 
     private static ConnectionServices ForNative(IServiceProvider provider)

@@ -64,7 +64,7 @@ internal static class AccessMapper
         foreach (string name in patch.DropUsers ?? [])
         {
             // A user who logs in with a certificate or token may have grants but no entry in the user table.
-            bool isKnown = table.Users.ContainsKey(name) || (name != Grant.Any && table.Grants.Any(grant => grant.User == name));
+            bool isKnown = table.Users.ContainsKey(name) || (name != Grant.Any && table.Grants.Any(grant => grant.IsOfUser(name)));
             problem ??= isKnown ? null : $"user {name} does not exist";
             changes.AddRange(AccessChanges.DeleteUser(table, name, level));
         }
@@ -99,7 +99,7 @@ internal static class AccessMapper
     }
 
     /// <summary>Describes a grant for the audit log.</summary>
-    public static string Describe(Grant grant) => $"{grant.User} from {grant.Host} may {(grant.IsDenied ? "not " : "")}"
+    public static string Describe(Grant grant) => $"{Of(grant).User} from {grant.Host} may {(grant.IsDenied ? "not " : "")}"
         + $"{Describe(grant.Operation, grant.Resource, grant.Name)}{(grant.Pattern == NamePattern.Prefix ? "*" : "")}";
 
     public static string Describe(Operation operation, ResourceKind resource, string name) => $"{Word(operation)} {Word(resource)} {name}";
@@ -130,23 +130,26 @@ internal static class AccessMapper
         return user.IsValid ? null : $"invalid user: {patch.Name}";
     }
 
-    private static GrantDocument Of(Grant grant) =>
-        new(
-            grant.User,
+    private static GrantDocument Of(Grant grant)
+    {
+        GrantDocument document = new(
+            GrantDocument.GroupPrefix + grant.User,
             Word(grant.Operation),
             Word(grant.Resource),
             grant.Name,
             grant.Pattern == NamePattern.Prefix,
             grant.Host,
             grant.IsDenied);
+        return grant.IsGroup ? document : document.ForUser(grant.User);
+    }
 
     private static Grant Read(GrantDocument grant) => new(
-        grant.User,
+        grant.IsGroup ? grant.User[GrantDocument.GroupPrefix.Length..] : grant.User,
         grant.Host,
         Resources.GetValueOrDefault(grant.Resource ?? ""),
         grant.Name,
         grant.IsPrefix ? NamePattern.Prefix : NamePattern.Literal,
-        Operations.GetValueOrDefault(grant.Operation ?? ""), grant.IsDenied);
+        Operations.GetValueOrDefault(grant.Operation ?? ""), grant.IsDenied) { IsGroup = grant.IsGroup };
 
     /// <summary>Converts an enum name to kebab case, such as <c>alter-configs</c>.</summary>
     private static string Word<T>(T value)

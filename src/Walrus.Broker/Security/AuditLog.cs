@@ -11,24 +11,39 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
 
     private readonly ILogger _log = loggers.CreateLogger(Category);
 
-    public void LoggedIn(ClientSession session, string mechanism) => LogLoggedIn(_log, session.User!, session.Host, mechanism);
+    public void LoggedIn(ClientSession session, string mechanism) => LogLoggedIn(_log, NameOf(session)!, session.Host, mechanism);
 
     public void LoginFailed(ClientSession session, string mechanism, string reason) =>
         LogLoginFailed(_log, session.Host, mechanism, reason);
 
     public void TokenRejected(string why) => LogTokenRefused(_log, why);
 
+    public void TokenAccepted(string warning) => LogTokenAccepted(_log, warning);
+
+    /// <summary>Logs the start or end of a person's console session.</summary>
+    public void ConsoleSession(ClientSession session, string what) =>
+        LogConsoleSession(_log, NameOf(session) ?? Anonymous, session.Host, what);
+
     public void NotLoggedIn(ClientSession session, string request) =>
         Rejected(session, session.User is null ? $"send {request}" : $"send {request}: the login has expired or the user was deleted");
 
-    public void Rejected(ClientSession session, string what) => LogRefused(_log, session.User ?? Anonymous, session.Host, what);
+    public void Rejected(ClientSession session, string what) => LogRefused(_log, NameOf(session) ?? Anonymous, session.Host, what);
 
     /// <summary>Attributes the changes of the request that starts within the returned scope to the session's user.</summary>
-    public AuditScope Begin(ClientSession session) => new(this, session.User, session.Host.TrimStart('/'));
+    public AuditScope Begin(ClientSession session) => new(this, NameOf(session), session.Host.TrimStart('/'));
 
     public void Changed(AuditScope by, string what) => LogAdministered(_log, by.User ?? Anonymous, by.Host, what);
 
     public void ChangedAccess(AuditScope by, string what) => LogChanged(_log, by.User ?? Anonymous, by.Host, what);
+
+    private static string? NameOf(ClientSession session) =>
+        session.Terms.DisplayName is { } name ? $"{session.User} ({name})" : session.User;
+
+    [LoggerMessage(1720, LogLevel.Warning, "A token was accepted, but {Warning}")]
+    private static partial void LogTokenAccepted(ILogger logger, string warning);
+
+    [LoggerMessage(1721, LogLevel.Information, "{User} at {Host} {What}")]
+    private static partial void LogConsoleSession(ILogger logger, string user, string host, string what);
 
     [LoggerMessage(1700, LogLevel.Debug, "{User} at {Host} logged in by {Mechanism}")]
     private static partial void LogLoggedIn(ILogger logger, string user, string host, string mechanism);

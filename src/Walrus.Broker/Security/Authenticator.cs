@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Walrus.Cluster;
@@ -14,7 +15,9 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
 
     private const string Certificate = "certificate";
     private const int NonceBytes = 18;
+    private const int WarningsMax = 1_000;
 
+    private readonly ConcurrentDictionary<string, bool> _warnings = [];
     private readonly PasswordVerifier _passwords = new(static (credential, password) => credential.Matches(password));
 
     /// <summary>The enabled SASL mechanisms.</summary>
@@ -56,11 +59,14 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         }
 
         string? claimed = session.Login?.Scram?.ClaimedUser;
-        session.Login = null;
+        (session.Login, session.TokenFailure) = (null, null);
         bool isLoggedIn = await (mechanism switch
         {
             Plain when PlainServer.Parse(message.Span) is var (user, password) => LogInAsync(session, mechanism, user, password),
             OAuthBearerMessage.Mechanism when OAuthBearerMessage.Read(message.Span) is { } token => LogInAsync(session, mechanism, token),
+            OAuthBearerMessage.Mechanism => RejectAsync(session, mechanism, message.Length > Limits.LoginBytesMax
+                ? JwtValidator.TooLarge(message.Length - JwtValidator.SaslBytes)
+                : new LoginFailure("the SASL message has no bearer token")),
             _ when step.User is { } user => AdmitAsync(session, mechanism, user, LoginTerms.At(table, user) with { UsedPassword = true }),
             _ => RejectAsync(session, mechanism, WrongPassword(claimed)),
         });
@@ -82,16 +88,38 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
     /// <summary>Logs in with a bearer token.</summary>
     public async ValueTask<bool> LogInAsync(ClientSession session, string mechanism, string token)
     {
-        (ValidatedToken? valid, string? problem) = tokens is null
-            ? (null, "token logins are disabled, because this node was started without --token-issuer")
+        (ValidatedToken? valid, LoginFailure? failure) = await CheckAsync(token);
+        return await (valid is null ? RejectAsync(session, mechanism, failure!) : LogInAsync(session, mechanism, valid.Value));
+    }
+
+    /// <summary>Logs in with a result of <see cref="CheckAsync"/>.</summary>
+    public async ValueTask<bool> LogInAsync(ClientSession session, string mechanism, ValidatedToken token)
+    {
+        LoginTerms terms =
+            LoginTerms.At(state().Access, token.User) with { Expires = token.Ends, Groups = token.Groups, DisplayName = token.DisplayName };
+        return await (FindConflict(session, token.User, terms) is { } conflict
+            ? RejectAsync(session, mechanism, new LoginFailure(conflict))
+            : AdmitAsync(session, mechanism, token.User, terms));
+    }
+
+    /// <summary>Validates a token, and applies <see cref="TokenPolicy"/>.</summary>
+    public async ValueTask<(ValidatedToken? Token, LoginFailure? Failure)> CheckAsync(string token)
+    {
+        (ValidatedToken? valid, LoginFailure? failure) = tokens is null
+            ? (null, new LoginFailure("token logins are disabled, because this node was started without --token-issuer"))
             : await tokens.CheckAsync(token);
-        if (valid is var (user, expires))
+        if (valid is null)
         {
-            return await AdmitAsync(session, mechanism, user, LoginTerms.At(state().Access, user) with { Expires = expires });
+            return (null, failure);
         }
 
-        audit.TokenRejected(problem!);
-        return await RejectAsync(session, mechanism, "the token is invalid");
+        (string? problem, string? warning) = TokenPolicy.Check(valid.Value, state().Access, state().Level, tokens!.Options);
+        if (warning is not null && _warnings.Count < WarningsMax && _warnings.TryAdd(warning, true))
+        {
+            audit.TokenAccepted(warning);
+        }
+
+        return problem is null ? (valid, null) : (null, new LoginFailure(problem));
     }
 
     /// <summary>
@@ -131,22 +159,33 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
     private static string Deleted(string user) =>
         $"user {user} was deleted; recreate it with `walrus-cli users create` to allow logins again";
 
+    /// <summary>As in Kafka, the first SASL login replaces a certificate's user. Re-authentication must keep the same user.</summary>
+    private string? FindConflict(ClientSession session, string user, LoginTerms terms) =>
+        session is { User: { } current, Terms.Subject: null } && current != user
+            ? $"re-authentication cannot change the user from {current} to {user}"
+            : terms.HoldIn(state().Access, user) ? null : Deleted(user);
+
     private ValueTask<bool> AdmitAsync(ClientSession session, string mechanism, string user, LoginTerms terms)
     {
-        // As in Kafka, the first SASL login replaces the user from a client certificate. Re-authentication must keep the same user.
-        if (session is { User: { } current, Terms.Subject: null } && current != user)
+        if (FindConflict(session, user, terms) is { } conflict)
         {
-            return RejectAsync(session, mechanism, $"re-authentication cannot change the user from {current} to {user}");
-        }
-
-        if (!terms.HoldIn(state().Access, user))
-        {
-            return RejectAsync(session, mechanism, Deleted(user));
+            return RejectAsync(session, mechanism, conflict);
         }
 
         session.Enter(user, terms, time);
         audit.LoggedIn(session, mechanism);
         return ValueTask.FromResult(true);
+    }
+
+    private ValueTask<bool> RejectAsync(ClientSession session, string mechanism, LoginFailure failure)
+    {
+        session.TokenFailure = failure;
+        if (!failure.IsTransient)
+        {
+            audit.TokenRejected(failure.Reason);
+        }
+
+        return RejectAsync(session, mechanism, failure.IsTransient ? failure.Reason : "the token is invalid");
     }
 
     /// <summary>

@@ -54,7 +54,8 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
         }
 
         RequestRight right = _rights[(int)kind];
-        if (kind is not (RequestKind.Auth or RequestKind.Invalid) && session.NeedsLogin(table))
+        if (kind is not (RequestKind.Auth or RequestKind.Invalid) && session.NeedsLogin(table)
+            && !(kind == RequestKind.WhoAmI && session.User is null))
         {
             audit.NotLoggedIn(session, kind.ToString());
             return new BrokerError(BrokerErrorCode.Unauthenticated, AccessErrors.LogIn);

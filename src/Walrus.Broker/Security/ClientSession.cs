@@ -49,6 +49,12 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     /// <summary>The time until the login expires; null when it does not.</summary>
     public TimeSpan? Rest => _identity?.Rest;
 
+    /// <summary>The token's groups that grants named at the last <see cref="NeedsLogin"/>. Only these travel to other nodes.</summary>
+    public IReadOnlySet<string>? GrantedGroups => _identity?.GrantedGroups;
+
+    /// <summary>Why the last login failed, if it used a token.</summary>
+    public LoginFailure? TokenFailure { get; set; }
+
     /// <summary>The SASL exchange in progress.</summary>
     public SaslExchange? Login { get; set; }
 
@@ -95,7 +101,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
 
         if (!_decisions.TryGetValue((operation, resource, name), out bool isAllowed))
         {
-            isAllowed = table.Rules.Allows(user, Terms.Subject, host, operation, resource, name);
+            isAllowed = table.Rules.Allows(PrincipalOf(user), operation, resource, name);
             if (_decisions.Count < DecisionsMax && name.Length <= Limits.NameCharsMax)
             {
                 _decisions.Add((operation, resource, name), isAllowed);
@@ -108,11 +114,13 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
 
     /// <summary>Whether the client may describe a resource. Thread-safe: bypasses the cache.</summary>
     public bool Sees(AccessTable table, ResourceKind resource, string name) =>
-        !NeedsLogin(table) && (User is not { } user || table.Rules.Allows(user, Terms.Subject, host, Operation.Describe, resource, name));
+        !NeedsLogin(table) && (User is not { } user || table.Rules.Allows(PrincipalOf(user), Operation.Describe, resource, name));
 
     /// <summary>Whether the client may perform the operation on at least one resource of this type.</summary>
     public bool MayAny(AccessTable table, Operation operation, ResourceKind resource) =>
-        !NeedsLogin(table) && (User is not { } user || table.Rules.AllowsAny(user, Terms.Subject, host, operation, resource));
+        !NeedsLogin(table) && (User is not { } user || table.Rules.AllowsAny(PrincipalOf(user), operation, resource));
+
+    private Principal PrincipalOf(string user) => new(user, Terms.Subject, host, Terms.Groups);
 
     private void Forget()
     {
@@ -129,6 +137,8 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
 
         public LoginTerms Terms => terms;
 
+        public IReadOnlySet<string>? GrantedGroups { get; private set; } = terms.Groups;
+
         public TimeSpan? Rest => terms.Expires is { } expires ? expires - time!.GetUtcNow() : null;
 
         public bool IsValid(AccessTable table)
@@ -140,6 +150,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
                     _hasEnded = true;
                 }
 
+                GrantedGroups = terms.Groups is null ? null : table.Rules.SelectGranted(terms.Groups);
                 _checked = table;
             }
 

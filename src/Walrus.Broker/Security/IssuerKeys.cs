@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
 
@@ -14,16 +12,13 @@ namespace Walrus.Broker.Security;
 /// </remarks>
 internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<IssuerKeys> log) : ITokenKeys
 {
-    private const int DocumentBytesMax = 1024 * 1024;
-
     /// <summary>How long a key is still accepted after the issuer has withdrawn it.</summary>
     internal static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
 
     /// <summary>The shortest time between two fetches.</summary>
     internal static readonly TimeSpan FetchInterval = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(5);
-
+    private readonly OAuthClient _client = new(issuer);
     private readonly Lock _lock = new();
     private TokenKeySet _keys = new([]);
     private long? _fetchedAt;
@@ -65,41 +60,37 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
             _isFetchQueued = false;
         }
 
-        TokenKeySet? fetched = await Task.Run(FetchAsync);
+        TokenKeySet fetched = await Task.Run(FetchAsync);
         lock (_lock)
         {
             _fetchedAt = time.GetTimestamp();
-            return _keys = fetched ?? _keys;
+            return _keys = fetched;
         }
     }
 
-    private async Task<TokenKeySet?> FetchAsync()
+    private async Task<TokenKeySet> FetchAsync()
     {
-        using CancellationTokenSource timeout = new(FetchTimeout, time);
+        string problem;
         try
         {
-            using HttpClient http = new() { MaxResponseContentBufferSize = DocumentBytesMax };
-            http.DefaultRequestHeaders.UserAgent.ParseAdd("walrus");
-            string discoveryUrl = issuer.OriginalString.TrimEnd('/') + "/.well-known/openid-configuration";
-            JsonNode? document = JsonNode.Parse(await DownloadAsync(http, discoveryUrl, timeout.Token));
-            string keysUrl = (string?)document?["jwks_uri"] ?? throw new InvalidDataException("The discovery document has no jwks_uri.");
-            return new JsonWebKeySet(await DownloadAsync(http, keysUrl, timeout.Token)).GetSigningKeys() is { Count: > 0 } keys
-                ? new TokenKeySet([.. keys], (string?)document!["issuer"])
-                : throw new InvalidDataException("The issuer's JSON Web Key Set contains no signing keys.");
+            OAuthResponse discovery = await _client.DiscoverAsync();
+            OAuthResponse set = await _client.CallAsync(discovery, "jwks_uri");
+            if (set.Problem is null && new JsonWebKeySet(set.Body.ToString()).GetSigningKeys() is { Count: > 0 } keys)
+            {
+                return new TokenKeySet([.. keys], discovery);
+            }
+
+            problem = set.Problem ?? "the issuer's JSON Web Key Set contains no signing keys";
         }
         catch (Exception failure)
         {
-            LogFailed(log, issuer, failure.GetBaseException().Message);
-            return null;
+            problem = failure.GetBaseException().Message;
         }
+
+        LogFailed(log, issuer, problem, _keys.Keys.Count > 0 ? "The previous keys stay in use" : "Clients with tokens must retry");
+        return _keys with { Problem = problem };
     }
 
-    /// <summary>JSON is always UTF-8, so the response's charset is ignored. Some issuers misspell it.</summary>
-    private async Task<string> DownloadAsync(HttpClient http, string url, CancellationToken cancellationToken) =>
-        new Uri(url) is var address && (address.Scheme is "https" || (address.Scheme is "http" && issuer.IsLoopback))
-            ? Encoding.UTF8.GetString(await http.GetByteArrayAsync(address, cancellationToken)).TrimStart('\uFEFF')
-            : throw new InvalidDataException($"{url} is not an HTTPS URL.");
-
-    [LoggerMessage(1705, LogLevel.Warning, "The signing keys of {Issuer} could not be fetched. The previous keys stay in use. {Problem}")]
-    private static partial void LogFailed(ILogger logger, Uri issuer, string problem);
+    [LoggerMessage(1705, LogLevel.Warning, "The signing keys of {Issuer} could not be fetched: {Problem}. {Effect}.")]
+    private static partial void LogFailed(ILogger logger, Uri issuer, string problem, string effect);
 }

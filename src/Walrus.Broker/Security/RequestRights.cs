@@ -23,6 +23,7 @@ internal readonly record struct RequestRight(
     {
         [RequestKind.Invalid] = default,
         [RequestKind.Auth] = default,
+        [RequestKind.WhoAmI] = default,
         [RequestKind.Topics] = default, // The response is filtered instead.
         [RequestKind.Groups] = new(Operation.Describe, ResourceKind.Topic, "describe"),
         [RequestKind.Put] = new(Operation.Write, ResourceKind.Topic, "write to"),

@@ -7,6 +7,9 @@ namespace Walrus.Broker.Security;
 /// <summary>The authentication, authorization, flow control and audit components that all front ends share.</summary>
 internal sealed record SecurityContext(Authorizer Authorizer, Authenticator Authenticator, FlowControl Flow, AuditLog Audit)
 {
+    /// <summary>Null unless token logins are enabled.</summary>
+    public JwtValidator? Tokens { get; private init; }
+
     /// <summary>
     /// <paramref name="state"/> returns the current metadata. With <paramref name="recovers"/>, loopback clients bypass authorization.
     /// </summary>
@@ -22,6 +25,6 @@ internal sealed record SecurityContext(Authorizer Authorizer, Authenticator Auth
         Authorizer gate = new(() => state().Access, recovers, audit);
         FlowControl flow =
             new(gate, new QuotaTracker(() => state().Access, time), new ClientMemory(memoryBytes ?? ClientMemory.DefaultBytes));
-        return new SecurityContext(gate, new Authenticator(state, tokens, audit, time), flow, audit);
+        return new SecurityContext(gate, new Authenticator(state, tokens, audit, time), flow, audit) { Tokens = tokens };
     }
 }

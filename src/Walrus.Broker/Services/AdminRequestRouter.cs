@@ -56,6 +56,7 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             DeleteSubjectRequest delete => Encode(await Subjects().DeleteAsync(delete), ProtocolJson.Default.DeletedVersionsDocument),
             RecordDeletionRequest delete =>
                 Encode(await services.RecordDeletion.DeleteAsync(topic, delete), ProtocolJson.Default.OffsetsDocument),
+            IdentityRequest => Encode<IdentityDocument>(services.Access.Identify(session), ProtocolJson.Default.IdentityDocument),
             RotateSecretRequest => Encode(await services.Secret.RotateAsync(), ProtocolJson.Default.SecretRotationDocument),
             GroupConfigsRequest get => Encode(await services.Queues.Configs.FindAsync(get.Group)),
             ConfigureGroupRequest set => Encode(await ConfigureAsync(session, set)),

@@ -13,6 +13,9 @@ internal static class GrantReview
     public static string UserOf(string principal) =>
         principal.StartsWith(KafkaPrefix, StringComparison.Ordinal) ? principal[KafkaPrefix.Length..] : principal;
 
+    /// <summary>Converts a grant whose user is written as Kafka's principal.</summary>
+    public static GrantDocument Normalize(GrantDocument grant) => grant.IsGroup ? grant : grant.ForUser(UserOf(grant.User));
+
     /// <summary>Whether the grant's name or prefix matches a resource name.</summary>
     public static bool Matches(GrantDocument grant, string name) =>
         grant.IsPrefix ? name.StartsWith(grant.Name, StringComparison.Ordinal) : grant.Name == Any || grant.Name == name;
@@ -21,11 +24,16 @@ internal static class GrantReview
     public static IEnumerable<string> OfAdded(GrantDocument grant, AccessDocument access)
     {
         var isSubject = grant.User.Contains('=', StringComparison.Ordinal);
-        if (grant.User != Any && !isSubject && !access.Users.Any(user => user.Name == grant.User))
+        if (grant.User != Any && !isSubject && !grant.IsGroup && !access.Users.Any(user => user.Name == grant.User))
         {
             var nearest = NearestWord.Find(grant.User, access.Users.Select(static user => user.Name));
             yield return $"user '{grant.User}' does not exist{(nearest is null ? "" : $" (did you mean '{nearest}'?)")}: "
                 + "the grant applies to a certificate, a token or a later user with that name";
+        }
+
+        if (grant is { IsGroup: false, IsUser: false } && grant.User.StartsWith("group:", StringComparison.OrdinalIgnoreCase))
+        {
+            yield return $"'{grant.User}' is read as a user's name: a group begins with exactly {GrantDocument.GroupPrefix}";
         }
 
         if (!HostPattern.Parse(grant.Host).IsValid)

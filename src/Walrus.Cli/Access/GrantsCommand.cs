@@ -61,7 +61,7 @@ internal static class GrantsCommand
         string description,
         Func<CommandSession, IReadOnlyList<GrantDocument>, CancellationToken, Task> change)
     {
-        var user = new Argument<string>("USER") { Description = "User name, Kafka's User:NAME, or * for all users" };
+        var user = new Argument<string>("USER") { Description = "User name, Kafka's User:NAME, a token's Group:NAME, or * for all users" };
         var verb = new Argument<string>("VERB")
         {
             Description = "produce, consume, or one of Kafka's operations: read, write, create, delete, alter, describe, describe-configs, "
@@ -122,7 +122,13 @@ internal static class GrantsCommand
     {
         var access = await session.Client.AccessAsync(cancellationToken);
         var grants = WithUserNames(typed);
+        await GroupGrants.RequireSupportAsync(session.Client, grants, cancellationToken);
         await session.Client.ChangeAccessAsync(new AccessPatch { Grants = grants }, cancellationToken);
+        if (grants[0].IsGroup && await session.Client.GetIdentityAsync(cancellationToken).OrUnknownAsync() is { ReadsGroups: false })
+        {
+            session.Warn("this node reads no groups from tokens: start every node with --token-issuer and --token-groups-claim");
+        }
+
         if (grants.All(access.Grants.Contains))
         {
             session.NoteUnchanged("the grant exists");
@@ -160,8 +166,7 @@ internal static class GrantsCommand
         }
     }
 
-    private static GrantDocument[] WithUserNames(IReadOnlyList<GrantDocument> grants) =>
-        [.. grants.Select(grant => grant with { User = GrantReview.UserOf(grant.User) })];
+    private static GrantDocument[] WithUserNames(IReadOnlyList<GrantDocument> grants) => [.. grants.Select(GrantReview.Normalize)];
 
     private static async Task<ExitCode> ListAsync(CommandSession session, string? user, string? topic, CancellationToken cancellationToken)
     {
@@ -187,7 +192,7 @@ internal static class GrantsCommand
         foreach (var grant in grants)
         {
             table.AddRow(
-                grant.User.EscapeMarkup(),
+                (grant.IsUser ? "User:" : "") + grant.User.EscapeMarkup(),
                 (grant.IsDenied ? "not " : "") + grant.Operation,
                 grant.Resource,
                 grant.Name.EscapeMarkup() + (grant.IsPrefix ? "*" : ""),

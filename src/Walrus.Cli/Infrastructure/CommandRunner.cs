@@ -16,6 +16,11 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
     public void BindConnected(Command command, Func<CommandSession, ParseResult, CancellationToken, Task<ExitCode>> body) =>
         Bind(command, async (session, result, cancellationToken) =>
         {
+            if (session.Settings.Security.Token?.Target is SavedLogin saved)
+            {
+                await saved.GetTokenAsync(cancellationToken); // A slow refresh must not count as a connect timeout.
+            }
+
             await session.Client.ConnectAsync(cancellationToken);
             return await body(session, result, cancellationToken);
         });

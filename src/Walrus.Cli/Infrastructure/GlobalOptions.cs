@@ -80,13 +80,20 @@ internal sealed class GlobalOptions
         var shell = context.Shell;
         var said = result.GetValue(_address);
         var address = said ?? shell?.Address ?? Usual();
+        var security = _login.Read(result, context, said is null && shell is not null ? shell.Security : address.Security);
+        if (security is { User: null, Certificate: null, Token: null }
+            && SavedLogin.For(context, address) is { Exists: true } saved && SavedLogin.IsPrivate(address, security))
+        {
+            security = security with { Token = saved.GetTokenAsync };
+        }
+
         return new CliSettings(
             address,
             result.GetResult(_format) is null && shell is not null ? shell.Format : result.GetValue(_format),
             result.GetValue(_timeout) ?? shell?.Timeout ?? TimeoutDefault,
             (shell?.Colours ?? context.Console.Facts.ColoursAllowed) && !result.GetValue(_noColor))
         {
-            Security = _login.Read(result, context, said is null && shell is not null ? shell.Security : address.Security),
+            Security = security,
             HasExplicitTimeout = result.GetValue(_timeout) is not null || shell is { HasExplicitTimeout: true },
         };
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Confluent.Kafka.Admin;
 using Walrus.Backup;
+using Walrus.Cli.Access;
 using Walrus.Cli.Common;
 using Walrus.Protocol;
 
@@ -9,15 +10,14 @@ namespace Walrus.Cli.Mirror;
 /// <summary>Adds the source's ACLs to the target. It removes nothing, and cannot copy users, because Kafka exports no passwords.</summary>
 internal sealed class AclCopier(KafkaSource source, RetryingClient target, Action<string> warn)
 {
-    private const string UserPrefix = "User:";
-
     /// <summary>Confluent.Kafka has no name for this value of librdkafka.</summary>
     private const ResourceType TransactionalId = (ResourceType)5;
 
     public async Task CopyAsync(CancellationToken cancellationToken)
     {
         // Deny entries go first, so that an interrupted copy grants nothing that the source denies.
-        var missing = (await FindMissingAsync(cancellationToken)).OrderByDescending(static grant => grant.IsDenied);
+        var missing = (await FindMissingAsync(cancellationToken)).OrderByDescending(static grant => grant.IsDenied).ToArray();
+        await GroupGrants.RequireSupportAsync(target.Client, missing, cancellationToken);
         foreach (var grants in missing.Chunk(Limits.AccessChangesMax))
         {
             await target.RetryAsync(client => client.ChangeAccessAsync(new() { Grants = grants }, cancellationToken), cancellationToken);
@@ -36,7 +36,8 @@ internal sealed class AclCopier(KafkaSource source, RetryingClient target, Actio
         }
 
         var users = present.Users.Select(static user => user.Name).Append("*");
-        foreach (var name in wanted.Select(static grant => grant.User).Except(users, StringComparer.Ordinal))
+        var granted = wanted.Where(static grant => !grant.IsGroup).Select(static grant => grant.User);
+        foreach (var name in granted.Except(users, StringComparer.Ordinal))
         {
             warn($"{name} has ACLs, but is not a user of the target: run `users create`, unless it has a certificate or token");
         }
@@ -62,11 +63,11 @@ internal sealed class AclCopier(KafkaSource source, RetryingClient target, Actio
             _ => null,
         };
         var isKnown = resource is not null && entry.Operation is >= AclOperation.All and <= AclOperation.IdempotentWrite;
-        if (isKnown && entry.Principal.StartsWith(UserPrefix, StringComparison.Ordinal))
+        if (isKnown && entry.Principal.Split(':', 2) is ["User", _] or ["Group", not "*"])
         {
-            return new GrantDocument(
-                entry.Principal[UserPrefix.Length..], JsonNamingPolicy.KebabCaseLower.ConvertName($"{entry.Operation}"), resource!,
-                pattern.Name, pattern.ResourcePatternType == ResourcePatternType.Prefixed, entry.Host, isDenied);
+            return GrantReview.Normalize(new GrantDocument(
+                entry.Principal, JsonNamingPolicy.KebabCaseLower.ConvertName($"{entry.Operation}"), resource!,
+                pattern.Name, pattern.ResourcePatternType == ResourcePatternType.Prefixed, entry.Host, isDenied));
         }
 
         var problem = $"Walrus has no equivalent of the ACL for {entry.Principal} on {pattern.Name}";

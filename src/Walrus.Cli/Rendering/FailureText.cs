@@ -20,6 +20,8 @@ internal static class FailureText
         BrokenOutputException broken => (ExitCode.Refused, $"cannot write the output: {OneLine(broken.Message)}"),
         ServerErrorException error => (ExitCode.Refused, $"ERR {error.Message}{Advice(error)}"),
         LoginFailedException rejected => (ExitCode.Refused, $"login failed at {address}: {OneLine(rejected.Reason)}"),
+        ConnectionFailedException { InnerException: IOException login } when login.Message.Contains("token", StringComparison.Ordinal) =>
+            (ExitCode.NoConnection, $"cannot log in at {address}: {OneLine(login.Message)}"),
         ConnectionFailedException failed => (ExitCode.NoConnection,
             $"cannot connect to {address}{Reason(failed)}: start a broker with `walrus`, or set --addr"),
         OutcomeUnknownException { InnerException: ServerErrorException error } => (ExitCode.NoConnection,
@@ -81,6 +83,7 @@ internal static class FailureText
     {
         BrokerTooOldException => string.Empty,
         UnknownTopicException unknown => $": create it with `topics create {unknown.Topic}`, or list the topics with `topics`",
+        { Code: ServerErrorCode.NotAuthenticated } => ", or after `login` with single sign-on",
         { Code: ServerErrorCode.UnknownNode } => ": list the nodes with `cluster status`",
         { Code: ServerErrorCode.InvalidFrameLength } => ": send a smaller record, or raise the broker's --max-frame-bytes",
         { Code: ServerErrorCode.UnknownCommand } => ": the broker does not support this command; it may be an older version",

@@ -11,6 +11,9 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
 {
     public const string Default = "default";
 
+    /// <summary>The CLI's configuration directory, or null if there is none.</summary>
+    public string? Folder => Path.GetDirectoryName(path);
+
     /// <summary>
     /// Returns the path of the saved addresses file, or null if neither a configuration directory nor a home directory is set.
     /// </summary>

@@ -47,8 +47,7 @@ internal sealed class Connection : IDisposable
             wire = await Wire.OpenAsync(address, options.RequestTimeout, options.Security, cancellationToken).ConfigureAwait(false);
             if (options.Security.Token is { } token)
             {
-                await Login.ShowAsync(wire, address, await token(cancellationToken).ConfigureAwait(false), cancellationToken)
-                    .ConfigureAwait(false);
+                await Login.ShowAsync(wire, address, token, cancellationToken).ConfigureAwait(false);
             }
             else if (options.Security is { User: { } user, Password: { } password })
             {

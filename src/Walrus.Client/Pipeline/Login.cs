@@ -33,14 +33,31 @@ internal static class Login
 
     /// <summary>Authenticates with OAUTHBEARER.</summary>
     /// <exception cref="LoginFailedException">The broker rejected the token.</exception>
-    /// <exception cref="IOException">The connection ended.</exception>
-    public static async Task ShowAsync(Wire wire, ServerAddress address, string token, CancellationToken cancellationToken)
+    /// <exception cref="IOException">The connection ended, or a token cannot be obtained or checked now.</exception>
+    public static async Task ShowAsync(
+        Wire wire, ServerAddress address, Func<CancellationToken, ValueTask<string>> getToken, CancellationToken cancellationToken)
     {
-        (byte[]? answer, string? problem) =
-            await AskAsync(wire, OAuthBearerMessage.Mechanism, OAuthBearerMessage.Write(token), cancellationToken).ConfigureAwait(false);
-        if (answer is null)
+        string token;
+        try
         {
-            throw new LoginFailedException(address, problem!);
+            token = await getToken(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is not (OperationCanceledException or LoginFailedException or IOException))
+        {
+            throw new IOException($"the token callback failed: {failure.Message}", failure);
+        }
+
+        try
+        {
+            byte[] message = OAuthBearerMessage.Write(token);
+            if (await AskAsync(wire, OAuthBearerMessage.Mechanism, message, cancellationToken).ConfigureAwait(false) is (null, var problem))
+            {
+                throw new LoginFailedException(address, problem!);
+            }
+        }
+        catch (IOException closed)
+        {
+            throw new IOException($"{closed.Message}, as it does while it cannot fetch the token issuer's keys", closed);
         }
     }
 

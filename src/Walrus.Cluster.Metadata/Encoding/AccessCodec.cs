@@ -8,6 +8,8 @@ internal static class AccessCodec
 {
     private const int ScramMechanismsMax = 2;
     private const int KeyBytesMax = 64;
+    private const byte DeniedBit = 1;
+    private const byte GroupBit = 2;
 
     /// <summary>
     /// A flag in the access table's encoded mode byte. It is set when a list of revocations follows the grants, which is possible only from
@@ -123,14 +125,13 @@ internal static class AccessCodec
         .Name(grant.Name)
         .Byte((byte)grant.Pattern)
         .Byte((byte)grant.Operation)
-        .Flag(grant.IsDenied);
+        .Byte((byte)((grant.IsDenied ? DeniedBit : 0) | (grant.IsGroup ? GroupBit : 0)));
 
-    private static Grant ReadGrant(ref MetadataReader from) => new(
-        from.Name(),
-        from.Name(),
-        (ResourceKind)from.Byte(),
-        from.Name(),
-        (NamePattern)from.Byte(),
-        (Operation)from.Byte(),
-        from.Flag());
+    private static Grant ReadGrant(ref MetadataReader from)
+    {
+        Grant grant = new(
+            from.Name(), from.Name(), (ResourceKind)from.Byte(), from.Name(), (NamePattern)from.Byte(), (Operation)from.Byte(), false);
+        int flags = from.Byte(DeniedBit | GroupBit);
+        return grant with { IsDenied = (flags & DeniedBit) != 0, IsGroup = (flags & GroupBit) != 0 };
+    }
 }

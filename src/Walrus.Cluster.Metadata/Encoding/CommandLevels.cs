@@ -7,6 +7,9 @@ public static class CommandLevels
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
         ReassignPartitions => FormatLevel.Four,
+        ChangeAccess access when access.Changes.Any(
+            static change => change is Security.AddGrant { Grant.IsGroup: true } or Security.DropGrant { Grant.IsGroup: true }) =>
+            FormatLevel.Four,
         ConfigureQueue queue when queue.Settings.FindAbove(FormatLevel.Three) is { } config => config.Level,
         SetRack or ConfigureQueue or RotateSecret or ConfirmSecret { Generation: > 0 } => FormatLevel.Three,
         CreateSecret or ConfirmSecret or SetListeners or ChangeSchemas => FormatLevel.Two,

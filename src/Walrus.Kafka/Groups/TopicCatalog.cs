@@ -5,28 +5,6 @@ namespace Walrus.Kafka.Groups;
 /// <summary>A topic that consumers can subscribe to.</summary>
 public sealed record CatalogTopic(TopicId Id, Guid Uuid, string Name, int Partitions);
 
-/// <summary>
-/// The authenticated identity of a member. Its subscription regex matches only the topics that this identity may describe. <c>Subject</c>
-/// is the subject of the client certificate, if any.
-/// </summary>
-public sealed record GroupPrincipal(string User, string? Subject, string Host)
-{
-    /// <summary>Decodes a principal, or null.</summary>
-    public static GroupPrincipal? Read(ref KafkaReader from) =>
-        from.NullableText() is { } user ? new GroupPrincipal(user, from.NullableText(), from.Text()) : null;
-
-    /// <summary>Encodes a principal, or null.</summary>
-    public static void Write(KafkaWriter to, GroupPrincipal? principal)
-    {
-        to.Text(principal?.User);
-        if (principal is not null)
-        {
-            to.Text(principal.Subject);
-            to.Text(principal.Host);
-        }
-    }
-}
-
 /// <summary>An immutable snapshot of the cluster's topics. It is replaced whenever topics, partition counts or ACLs change.</summary>
 public sealed class TopicCatalog(IReadOnlyList<CatalogTopic> topics, Func<GroupPrincipal, string, bool> mayDescribe)
 {

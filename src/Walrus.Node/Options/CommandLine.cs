@@ -76,6 +76,7 @@ internal static class CommandLine
                 AdminPassword = password,
                 RecoversAccess = parsed.GetValue(flags.RecoverAccess),
             });
+        outcome = outcome is OptionsOutcome.Run valid ? flags.Tokens.Apply(parsed, valid.Options) : outcome;
         return outcome is OptionsOutcome.Run run ? flags.Tier.Apply(parsed, run.Options) : outcome;
 
         ParseResult ParseArguments(IReadOnlyList<string> words) =>
@@ -122,10 +123,6 @@ internal static class CommandLine
         ClientTlsTakesPlain = parsed.GetValue(flags.ClientTlsMode) == TlsMode.Accept,
         ClientCertificates = parsed.GetValue(flags.ClientCertificateRules),
         PeerTlsTakesPlain = parsed.GetValue(flags.PeerTlsMode) == TlsMode.Accept,
-        Tokens = parsed.GetValue(flags.TokenIssuer) is { } issuer
-            ? new TokenOptions(
-                issuer, parsed.GetValue(flags.TokenAudience)!, parsed.GetValue(flags.TokenUserClaim)!, parsed.GetValue(flags.TokenKeys))
-            : null,
         ReplicationFactor = (int)parsed.GetValue(flags.ReplicationFactor),
         Acks = parsed.GetValue(flags.Acks),
         Timeouts = new ClusterTimeouts(parsed.GetValue(flags.FailureTimeout)),

@@ -172,24 +172,13 @@ internal sealed class Flags
     public Option<string?> AdminUser { get; } = Flag<string?>(
         "--admin-user", "NAME", "Name of the administrator for --admin-password-file.", "admin", "a user name", TryNotEmpty);
 
-    public Option<Uri?> TokenIssuer { get; } = Flag<Uri?>(
-        "--token-issuer", "URL", "Enables OAuth bearer tokens (JWT) from this issuer. Signing keys are found by OpenID Connect discovery.",
-        null, "an address such as https://login.example; http is allowed only for localhost", TryIssuer);
-
-    public Option<string?> TokenAudience { get; } =
-        Flag<string?>("--token-audience", "NAME", "Required audience (aud claim) of bearer tokens.", "walrus", "a name", TryNotEmpty);
-
-    public Option<string?> TokenUserClaim { get; } = Flag<string?>(
-        "--token-user-claim", "CLAIM", "Bearer token claim that contains the user name.", "sub", "the name of a claim", TryNotEmpty);
-
-    public Option<string?> TokenKeys { get; } =
-        OptionalPath("--token-keys", "JSON Web Key Set file with the signing keys of --token-issuer. Replaces discovery.");
+    public TokenFlags Tokens { get; } = new();
 
     /// <summary>The flags without which a node is less protected.</summary>
     public Option[] Security =>
     [
-        PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory, ClientCertificateRules, AdminPasswordFile, TokenIssuer,
-        TokenAudience, TokenUserClaim, TokenKeys, Console, SchemaRegistry,
+        PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory, ClientCertificateRules, AdminPasswordFile,
+        .. Tokens.Security, Console, SchemaRegistry,
     ];
 
     public Option<bool> RecoverAccess { get; } = new("--recover-access")
@@ -346,8 +335,7 @@ internal sealed class Flags
         Join, InitialPeers, Listeners.Bound, Listeners.Advertised, AdminUser, ClientMemoryBytes, StateMemoryBytes,
         ReplicationFactor, Acks, FailureTimeout, .. Background.All,
         PeerCertificate, PeerKey, PeerAuthorities, CertificatesDirectory,
-        ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, TokenIssuer, TokenAudience, TokenUserClaim,
-        TokenKeys, .. Tier.All, RecoverAccess, Version,
+        ClientTlsMode, ClientCertificateRules, PeerTlsMode, AdminPasswordFile, .. Tokens.All, .. Tier.All, RecoverAccess, Version,
     ];
 
     private static bool TryNodeId(string text, out long id) =>
@@ -371,10 +359,6 @@ internal sealed class Flags
             mode = text == "accept" ? TlsMode.Accept : TlsMode.Require;
             return text is "accept" or "require";
         });
-
-    private static bool TryIssuer(string text, out Uri? issuer) =>
-        Uri.TryCreate(text, UriKind.Absolute, out issuer)
-        && (issuer.Scheme == Uri.UriSchemeHttps || (issuer.Scheme == Uri.UriSchemeHttp && issuer.IsLoopback));
 
     private static bool TryOptionalPort(string text, out int? port)
     {

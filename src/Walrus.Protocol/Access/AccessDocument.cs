@@ -18,7 +18,7 @@ public sealed record UserDocument(
     string Name, bool IsAdministrator, IReadOnlyList<string> Mechanisms, long? SentBytesMax, long? ReceivedBytesMax);
 
 /// <summary>An ACL entry. Operations and resource types use Kafka's names in lower case.</summary>
-/// <param name="User">The name, or <c>*</c> for every user.</param>
+/// <param name="User">The user name, <c>*</c> for every user, or <c>Group:NAME</c> for a group of a token.</param>
 /// <param name="Operation"><c>read</c>, <c>write</c>, <c>alter-configs</c> and so on; <c>all</c> for everything.</param>
 /// <param name="Resource"><c>topic</c>, <c>group</c>, <c>cluster</c> or <c>transactional-id</c>.</param>
 /// <param name="Name">The resource name or prefix; <c>*</c> for all.</param>
@@ -26,7 +26,22 @@ public sealed record UserDocument(
 /// <param name="Host">The client's address, or <c>*</c>.</param>
 /// <param name="IsDenied">Whether this is a deny rule, which overrides every allow.</param>
 public sealed record GrantDocument(
-    string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false);
+    string User, string Operation, string Resource, string Name, bool IsPrefix = false, string Host = "*", bool IsDenied = false)
+{
+    /// <summary>Begins <see cref="User"/> in a grant for a group. Such a grant needs format level 4.</summary>
+    public const string GroupPrefix = "Group:";
+
+    /// <summary>True if <see cref="User"/> is a user's name although it begins with <see cref="GroupPrefix"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUser { get; init; }
+
+    /// <summary>Whether the grant is for a group.</summary>
+    [JsonIgnore]
+    public bool IsGroup => !IsUser && User?.StartsWith(GroupPrefix, StringComparison.Ordinal) == true;
+
+    /// <summary>Returns the same grant for a user, whatever its name begins with.</summary>
+    public GrantDocument ForUser(string name) => this with { User = name, IsUser = name.StartsWith(GroupPrefix, StringComparison.Ordinal) };
+}
 
 /// <summary>
 /// The argument of an ACCESS request that changes users or grants. It is applied atomically, and omitted fields change nothing.

@@ -65,6 +65,9 @@ public sealed record CompactTopicRequest(string Topic) : AdminRequest;
 /// <param name="All">Whether to include the IDs without an unfinished transaction.</param>
 public sealed record TransactionListRequest(string? TransactionalId = null, bool All = false) : AdminRequest;
 
+/// <summary><c>WHOAMI</c>: returns the client's user and groups, and how to sign in. Needs no login.</summary>
+public sealed record IdentityRequest : AdminRequest;
+
 /// <summary><c>ROTATE-SECRET</c>: replaces the secret with which nodes authenticate each other. Needs format level 3.</summary>
 public sealed record RotateSecretRequest : AdminRequest;
 

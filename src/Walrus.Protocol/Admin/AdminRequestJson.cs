@@ -23,6 +23,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(DeleteOffsetsRequest))]
 [JsonSerializable(typeof(CompactTopicRequest))]
 [JsonSerializable(typeof(TransactionListRequest))]
+[JsonSerializable(typeof(IdentityRequest))]
 [JsonSerializable(typeof(RotateSecretRequest))]
 [JsonSerializable(typeof(AbortTransactionRequest))]
 [JsonSerializable(typeof(SubjectListRequest))]

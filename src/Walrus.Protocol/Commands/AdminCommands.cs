@@ -45,6 +45,7 @@ public static class AdminCommands
         (RequestKind.RetryDeadLetters, "RETRY-DEAD-LETTERS", typeof(RetryDeadLettersRequest)),
         (RequestKind.MirrorConfigs, "MIRROR-CONFIGS", typeof(MirrorConfigsRequest)),
         (RequestKind.PreviewRetention, "PREVIEW-RETENTION", typeof(RetentionPreviewRequest)),
+        (RequestKind.WhoAmI, "WHOAMI", typeof(IdentityRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

@@ -234,4 +234,7 @@ public enum RequestKind
 
     /// <summary><c>PREVIEW-RETENTION json</c>: returns the log start offsets that retention would leave.</summary>
     PreviewRetention,
+
+    /// <summary><c>WHOAMI</c>: see <see cref="IdentityRequest"/>.</summary>
+    WhoAmI,
 }

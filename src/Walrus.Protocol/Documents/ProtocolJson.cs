@@ -26,6 +26,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(GroupListDocument))]
 [JsonSerializable(typeof(GroupDetailsDocument))]
 [JsonSerializable(typeof(OffsetsDocument))]
+[JsonSerializable(typeof(IdentityDocument))]
 [JsonSerializable(typeof(SecretRotationDocument))]
 [JsonSerializable(typeof(GroupConfigsDocument))]
 [JsonSerializable(typeof(DeadLetterRetryDocument))]

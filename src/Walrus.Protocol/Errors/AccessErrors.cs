@@ -18,6 +18,9 @@ public static class AccessErrors
     /// <summary>The login failed. The message does not reveal whether the user exists.</summary>
     public const string WrongNameOrPassword = "wrong name or password";
 
+    /// <summary>The prefix of all errors for a rejected token.</summary>
+    public const string InvalidToken = "invalid_token";
+
     /// <summary>PLAIN and token logins require TLS, because they send the secret.</summary>
     public const string NeedsTls = "this connection has no TLS: use SCRAM-SHA-512, or connect with TLS";
 

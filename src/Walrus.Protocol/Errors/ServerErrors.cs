@@ -22,6 +22,7 @@ public static class ServerErrors
             ErrorTexts.TopicExists => ServerErrorCode.TopicAlreadyExists,
             GroupErrors.NotEmpty => ServerErrorCode.GroupNotEmpty,
             ErrorTexts.InvalidFrameLength => ServerErrorCode.InvalidFrameLength,
+            AccessErrors.InvalidToken => ServerErrorCode.AuthenticationFailed,
             AccessErrors.NotAuthenticated => ServerErrorCode.NotAuthenticated,
             _ when message.Contains(" may not ", StringComparison.Ordinal) => ServerErrorCode.AccessDenied,
             _ => ClassifyFixedText(message) ?? ClassifyPrefix(message),

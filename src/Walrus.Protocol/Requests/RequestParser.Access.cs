@@ -11,7 +11,9 @@ public static partial class RequestParser
     /// <summary>Parses <c>AUTH mechanism [base64]</c>, which starts a login, and <c>AUTH CONTINUE base64</c>, which continues it.</summary>
     private static Request ParseAuth(in ReadOnlySequence<byte> arguments)
     {
-        if (arguments.Length > Base64.GetMaxEncodedToUtf8Length(Limits.LoginBytesMax) + Limits.NameCharsMax)
+        // An oversized token is passed on, so that the node logs its size.
+        int bytesMax = Limits.LoginBytesMax * (new SequenceReader<byte>(arguments).IsNext("OAUTHBEARER "u8) ? 8 : 1);
+        if (arguments.Length > Base64.GetMaxEncodedToUtf8Length(bytesMax) + Limits.NameCharsMax)
         {
             return Request.Rejected(AccessErrors.LoginTooLong);
         }

@@ -111,7 +111,7 @@ public static class AccessChanges
         SetUser set => Set(table, set.User),
         RevokeUser revoke => Revoke(table, revoke.Name),
         DropUser drop =>
-            table with { Users = table.Users.Remove(drop.Name), Grants = [.. table.Grants.Where(grant => grant.User != drop.Name)] },
+            table with { Users = table.Users.Remove(drop.Name), Grants = [.. table.Grants.Where(grant => !grant.IsOfUser(drop.Name))] },
         AddGrant add => table with { Grants = table.Grants.Add(add.Grant) },
         DropGrant drop => table with { Grants = table.Grants.Remove(drop.Grant) },
         SetMode set => table with { Mode = set.Mode },
@@ -133,7 +133,7 @@ public static class AccessChanges
         return table with
         {
             Users = table.Users.Remove(name),
-            Grants = table.Grants.Except(table.Grants.Where(grant => grant.User == name && !grant.IsDenied)),
+            Grants = table.Grants.Except(table.Grants.Where(grant => grant.IsOfUser(name) && !grant.IsDenied)),
             Revocations = revocations.Count > AccessTable.RevocationsMax
                 ? revocations.Remove(revocations.MinBy(static entry => entry.Value).Key)
                 : revocations,

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Walrus.Security;
 
 /// <summary>
@@ -12,6 +15,7 @@ public sealed class AccessRules
     private readonly int[] _prefixLengths;
     private readonly Dictionary<string, string?> _subjects;
     private readonly Dictionary<string, HostPattern> _hosts;
+    private readonly HashSet<string> _groups;
 
     internal AccessRules(AccessTable table)
     {
@@ -30,7 +34,22 @@ public sealed class AccessRules
             .ToDictionary(static user => user, SubjectName.Normalize, StringComparer.Ordinal);
         _hosts = table.Grants.Select(static grant => grant.Host).Distinct(StringComparer.Ordinal)
             .ToDictionary(static host => host, HostPattern.Parse, StringComparer.Ordinal);
+
+        _groups = [.. table.Grants.Where(static grant => grant.IsGroup).Select(static grant => grant.User)];
+        HasGroupDeny = table.Grants.Any(static grant => grant is { IsGroup: true, IsDenied: true });
+        string names = string.Join('\n', _groups.Order(StringComparer.Ordinal));
+        GroupsDigest = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes($"{HasGroupDeny}\n{names}")));
     }
+
+    /// <summary>Whether any deny grant names a group.</summary>
+    public bool HasGroupDeny { get; }
+
+    /// <summary>Changes whenever <see cref="HasGroupDeny"/> or a result of <see cref="SelectGranted"/> can change.</summary>
+    public string GroupsDigest { get; }
+
+    /// <summary>Returns those groups that a grant names, or null if there are none. The others affect no decision.</summary>
+    public IReadOnlySet<string>? SelectGranted(IReadOnlySet<string>? groups) =>
+        groups?.Where(_groups.Contains).ToHashSet(StringComparer.Ordinal) is { Count: > 0 } granted ? granted : null;
 
     /// <summary>Whether the user, connecting from <paramref name="host"/>, may perform the operation on the named resource.</summary>
     public bool Allows(string user, string host, Operation operation, ResourceKind resource, string name) =>
@@ -40,9 +59,13 @@ public sealed class AccessRules
     /// Whether the user may perform the operation on the named resource. Grants for the <paramref name="subject"/> of the client's
     /// certificate also apply.
     /// </summary>
-    public bool Allows(string user, string? subject, string host, Operation operation, ResourceKind resource, string name)
+    public bool Allows(string user, string? subject, string host, Operation operation, ResourceKind resource, string name) =>
+        Allows(new Principal(user, subject, host), operation, resource, name);
+
+    /// <summary>Whether the client may perform the operation on the named resource. A deny for its user or any group wins.</summary>
+    public bool Allows(Principal client, Operation operation, ResourceKind resource, string name)
     {
-        if (_table.Users.GetValueOrDefault(user) is { IsAdministrator: true })
+        if (_table.Users.GetValueOrDefault(client.User) is { IsAdministrator: true })
         {
             return true;
         }
@@ -50,7 +73,7 @@ public sealed class AccessRules
         bool isAllowed = false;
         foreach (Grant grant in About(resource, name))
         {
-            if (!Names(grant, user, subject) || !_hosts[grant.Host].Matches(host))
+            if (!Names(grant, client) || !_hosts[grant.Host].Matches(client.Host))
             {
                 continue;
             }
@@ -75,18 +98,23 @@ public sealed class AccessRules
     /// client's certificate also apply.
     /// </summary>
     public bool AllowsAny(string user, string? subject, string host, Operation operation, ResourceKind resource) =>
-        _table.Users.GetValueOrDefault(user) is { IsAdministrator: true }
+        AllowsAny(new Principal(user, subject, host), operation, resource);
+
+    /// <summary>Whether the client may perform the operation on at least one resource of this type.</summary>
+    public bool AllowsAny(Principal client, Operation operation, ResourceKind resource) =>
+        _table.Users.GetValueOrDefault(client.User) is { IsAdministrator: true }
         || _table.Grants.Any(grant => grant.Resource == resource && !grant.IsDenied && Includes(grant.Operation, operation)
-            && Names(grant, user, subject) && Allows(user, subject, host, operation, resource, grant.Name == Grant.Any ? "" : grant.Name));
+            && Names(grant, client) && Allows(client, operation, resource, grant.Name == Grant.Any ? "" : grant.Name));
 
     /// <summary>
     /// Whether a grant applies to this user or certificate subject. An allow grant must match the whole subject. A deny grant matches if
     /// the subject has all attributes that the grant lists, so that omitting an attribute does not disable the grant.
     /// </summary>
-    private bool Names(in Grant grant, string user, string? subject) =>
-        grant.User == user || grant.User == Grant.Any
-        || (subject is not null && _subjects[grant.User] is { } named
-            && (named == subject || (grant.IsDenied && SubjectName.Contains(subject, named))));
+    private bool Names(in Grant grant, in Principal client) => grant.IsGroup
+        ? client.Groups?.Contains(grant.User) == true
+        : grant.User == client.User || grant.User == Grant.Any
+            || (client.Subject is { } subject && _subjects[grant.User] is { } named
+                && (named == subject || (grant.IsDenied && SubjectName.Contains(subject, named))));
 
     private IEnumerable<Grant> About(ResourceKind resource, string name) =>
         _prefixLengths.Where(length => length <= name.Length)

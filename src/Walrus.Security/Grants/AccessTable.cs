@@ -72,7 +72,7 @@ public sealed record AccessTable
     /// a name ends its revocation.
     /// </remarks>
     public bool IsRevoked(string name) => Revocations.ContainsKey(name) && !Users.ContainsKey(name)
-        && (new User(name).IsValid || !Grants.Any(grant => grant.User == name && !grant.IsDenied));
+        && (new User(name).IsValid || !Grants.Any(grant => grant.IsOfUser(name) && !grant.IsDenied));
 
     /// <inheritdoc/>
     public bool Equals(AccessTable? other) =>

@@ -75,7 +75,7 @@ public enum Operation : byte
 }
 
 /// <summary>An ACL entry, with the same fields as in Kafka.</summary>
-/// <param name="User">The user name, or <see cref="Any"/>.</param>
+/// <param name="User">The user or group name, or <see cref="Any"/> for all users.</param>
 /// <param name="Host">The client's IP address, or <see cref="Any"/>.</param>
 /// <param name="Resource">The resource type.</param>
 /// <param name="Name">The resource name or prefix.</param>
@@ -92,9 +92,12 @@ public readonly record struct Grant(
     /// <summary>The fixed name of the cluster resource.</summary>
     public const string ClusterName = "kafka-cluster";
 
+    /// <summary>Whether <see cref="User"/> names a group of a token's groups claim. Requires format level 4.</summary>
+    public bool IsGroup { get; init; }
+
     /// <summary>Whether all fields are valid.</summary>
     public bool IsValid =>
-        IsText(User) && IsText(Host) && IsText(Name)
+        IsText(User) && IsText(Host) && IsText(Name) && !(IsGroup && User == Any)
         && Resource is ResourceKind.Topic or ResourceKind.Group or ResourceKind.Cluster or ResourceKind.TransactionalId
         && Pattern is NamePattern.Literal or NamePattern.Prefix
         && Operation is >= Operation.All and <= Operation.IdempotentWrite
@@ -112,6 +115,9 @@ public readonly record struct Grant(
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator >=(Grant left, Grant right) => left.CompareTo(right) >= 0;
 
+    /// <summary>Whether the grant names this user, and not a group with the same name.</summary>
+    public bool IsOfUser(string name) => !IsGroup && User == name;
+
     /// <summary>Orders grants by resource, then by user, host and operation.</summary>
     public int CompareTo(Grant other)
     {
@@ -119,6 +125,7 @@ public readonly record struct Grant(
         order = order != 0 ? order : string.CompareOrdinal(Name, other.Name);
         order = order != 0 ? order : ((byte)Pattern).CompareTo((byte)other.Pattern);
         order = order != 0 ? order : string.CompareOrdinal(User, other.User);
+        order = order != 0 ? order : IsGroup.CompareTo(other.IsGroup);
         order = order != 0 ? order : string.CompareOrdinal(Host, other.Host);
         order = order != 0 ? order : ((byte)Operation).CompareTo((byte)other.Operation);
         return order != 0 ? order : IsDenied.CompareTo(other.IsDenied);

@@ -10,6 +10,12 @@ public readonly record struct LoginTerms(long TableVersion, bool WasStored)
     /// <summary>The subject of the client certificate; null for other logins.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>The groups of the token; null for other logins.</summary>
+    public IReadOnlySet<string>? Groups { get; init; }
+
+    /// <summary>A readable name for a token's user ID. It is only displayed and logged.</summary>
+    public string? DisplayName { get; init; }
+
     /// <summary>When the token or cookie expires; null for other logins.</summary>
     public DateTimeOffset? Expires { get; init; }
 

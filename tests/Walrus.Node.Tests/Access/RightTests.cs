@@ -256,13 +256,33 @@ public sealed class RightTests
         {
             isAllowed(Table([.. needed.Where(other => other != grant)])).ShouldBeFalse($"without {grant}");
             isAllowed(Table([.. needed, grant with { IsDenied = true }])).ShouldBeFalse($"with {grant} denied");
+            Grant[] others = [.. needed.Where(other => other != grant)];
+            foreach ((Grant[] grants, bool expected) in CasesOf(grant))
+            {
+                isAllowed(Table([.. others, .. grants])).ShouldBe(expected, string.Join(", ", grants));
+            }
         }
+    }
+
+    /// <summary>Variants of a user's grant, and whether they allow a member of the groups <c>ops</c> and <c>interns</c>.</summary>
+    private static (Grant[], bool)[] CasesOf(Grant user)
+    {
+        Grant ops = user with { User = "ops", IsGroup = true };
+        return
+        [
+            ([ops], true),
+            ([ops, ops with { User = "other", IsDenied = true }], true),
+            ([ops with { User = "other" }, ops with { User = user.User }, user with { User = "ops" }], false),
+            ([ops, user with { IsDenied = true }], false),
+            ([user, ops with { IsDenied = true }], false),
+            ([ops, ops with { User = "interns", IsDenied = true }], false),
+        ];
     }
 
     private static ClientSession Client()
     {
         ClientSession session = new("10.0.0.1", isSecure: false);
-        session.Enter("shop");
+        session.Enter("shop", new LoginTerms { Groups = new HashSet<string> { "ops", "interns" } });
         return session;
     }
 

@@ -29,6 +29,17 @@ internal sealed class SaslConnection : IDisposable
         return await CallAsync(ApiKey.SaslAuthenticate, 1, to => to.Bytes(Encoding.UTF8.GetBytes($"\0{user}\0{password}")), ReadError);
     }
 
+    /// <summary>Logs in with a token. Returns the error message, or null.</summary>
+    public async Task<string?> LogInAsync(string token)
+    {
+        (await CallAsync(ApiKey.SaslHandshake, 1, to => to.Text("OAUTHBEARER"), ReadError)).ShouldBe(KafkaError.None);
+        return await CallAsync(
+            ApiKey.SaslAuthenticate,
+            1,
+            to => to.Bytes(Walrus.Security.OAuthBearerMessage.Write(token)),
+            static (ref KafkaReader from) => ReadError(ref from) == KafkaError.None ? null : from.Text());
+    }
+
     /// <exception cref="IOException">The node closed the connection.</exception>
     public async Task<T> CallAsync<T>(ApiKey key, short version, Action<KafkaWriter> write, ReadItem<T> read)
     {

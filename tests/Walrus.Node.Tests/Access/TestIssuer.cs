@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -24,9 +25,17 @@ internal sealed class TestIssuer : IAsyncDisposable
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         _service = builder.Build();
         _service.Run(context =>
-            context.Response.WriteAsync(
-                context.Request.Path == "/keys" ? Keys : $$"""{"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys"}"""));
+        {
+            context.Response.StatusCode = IsDown ? 503 : 200;
+            HasServedKeys |= context.Request.Path == "/keys";
+            return context.Response.WriteAsync(
+                context.Request.Path == "/keys" ? Keys : $$"""{"issuer":"{{Address}}","jwks_uri":"{{Address}}/keys"}""");
+        });
     }
+
+    public bool IsDown { get; set; }
+
+    public bool HasServedKeys { get; private set; }
 
     /// <summary>The key that an issuer uses only after <see cref="Rotate"/>.</summary>
     public static RSAParameters SecondKey { get; } = NewKey();
@@ -72,6 +81,17 @@ internal sealed class TestIssuer : IAsyncDisposable
             Expires = ends ?? DateTime.UtcNow.AddHours(1),
             SigningCredentials = new SigningCredentials(new RsaSecurityKey(key ?? _key) { KeyId = _keyId }, SecurityAlgorithms.RsaSha256),
         });
+    }
+
+    /// <summary>Signs the members of a JSON object. The issuer, the audience and the expiry are valid unless they are given.</summary>
+    public string Sign(string claims)
+    {
+        JsonObject payload = JsonNode.Parse($"{{{claims.Replace('\'', '"')}}}")!.AsObject();
+        _ = payload.TryAdd("iss", Address);
+        _ = payload.TryAdd("aud", "walrus");
+        _ = payload.TryAdd("exp", TimeProvider.System.GetUtcNow().AddHours(1).ToUnixTimeSeconds());
+        return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(
+            payload.ToJsonString(), new SigningCredentials(new RsaSecurityKey(_key) { KeyId = _keyId }, SecurityAlgorithms.RsaSha256));
     }
 
     /// <summary>Replaces the first signing key with the second, and withdraws the first.</summary>

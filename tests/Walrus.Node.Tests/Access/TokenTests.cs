@@ -71,7 +71,7 @@ public sealed class TokenTests : IAsyncLifetime
             _ => "shop",
         };
         await using WalrusClient client = Connect(() => token);
-        (await Should.ThrowAsync<LoginFailedException>(client.ConnectAsync())).Reason.ShouldBe(AccessErrors.WrongNameOrPassword);
+        (await Should.ThrowAsync<LoginFailedException>(client.ConnectAsync())).Reason.ShouldStartWith("invalid_token: ");
     }
 
     [Fact]

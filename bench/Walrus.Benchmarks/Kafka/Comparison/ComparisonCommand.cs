@@ -19,6 +19,7 @@ internal static class ComparisonCommand
     public const string Shares = "kafka-shares";
     public const string Workers = "queue-workers";
     public const string Schedule = "kafka-schedule";
+    public const string Tokens = "kafka-tokens";
     public const string Tier = "kafka-tier";
     public const string Mirror = "kafka-mirror";
     public const string Faults = "kafka-faults";
@@ -73,7 +74,7 @@ internal static class ComparisonCommand
             throw new FormatException($"--tls applies only to {Workloads}.");
         }
 
-        if (command is Compaction or Tier or Schedule)
+        if (command is Compaction or Tier or Schedule or Tokens)
         {
             // These use the native protocol.
             bool hasOlder = command == Compaction && options.OlderProgram is not null;
@@ -133,6 +134,7 @@ internal static class ComparisonCommand
                         : command == Shares ? ShareBench.MeasureAsync(broker, options, results, token)
                         : command == Workers ? WorkerBench.MeasureAsync(broker, options, results, token)
                         : command == Schedule ? ScheduleBench.MeasureAsync(broker, options, results, token)
+                        : command == Tokens ? TokenBench.MeasureAsync(broker, options, results, token)
                         : command == Tier ? TierBench.MeasureAsync(broker, options, results, token)
                         : command == Mirror ? MirrorBench.MeasureAsync(broker, options, results, token)
                         : command == Faults ? FaultBench.MeasureAsync(broker, options, results, token)

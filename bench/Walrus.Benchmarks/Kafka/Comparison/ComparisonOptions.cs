@@ -14,7 +14,8 @@ internal sealed record ComparisonOptions
                bench kafka-mirror [--gib N] [OPTIONS]
                bench kafka-faults [--scenarios NAME,...] [--clients librdkafka,java] [--fault-seconds SECONDS]
                                   [--healthy-seconds SECONDS] [--logs DIR] [OPTIONS]
-               bench kafka-neighbours|kafka-transactions|kafka-groups|kafka-shares|kafka-tier|kafka-schedule|queue-workers [OPTIONS]
+               bench kafka-neighbours|kafka-transactions|kafka-groups|kafka-shares|kafka-tier [OPTIONS]
+               bench kafka-schedule|kafka-tokens|queue-workers [OPTIONS]
         OPTIONS: [--brokers walrus,older,kafka,kafka-flush] [--walrus PATH] [--older PATH] [--fsync each|none|INTERVAL] [--runs N]
                  [--seconds SECONDS] [--warm-up SECONDS] [--calm SECONDS] [--timeout SECONDS] [--dir DIR]
         """;

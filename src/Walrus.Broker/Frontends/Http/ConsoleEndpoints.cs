@@ -6,6 +6,7 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Http.Api;
 using Walrus.Broker.Frontends.Http.Monitoring;
 using Walrus.Broker.Frontends.Http.Pages;
+using Walrus.Broker.Frontends.Http.SignIn;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
@@ -49,13 +50,52 @@ internal sealed class ConsoleEndpoints(
             return true;
         }
 
+        if (path is ConsoleSignIn.StartPath or ConsoleSignIn.CallbackPath && login.Value.SignIn is { } signIn)
+        {
+            await SignInAsync(context, signIn);
+            return true;
+        }
+
         return isApi ? await AskAsync(context) : await _files.TryServeAsync(context, path);
+    }
+
+    private async Task SignInAsync(HttpContext context, ConsoleSignIn signIn)
+    {
+        context.Response.Headers.CacheControl = "no-store";
+        ClientSession session = HttpLogin.Anonymous(context);
+        LoginFailure? failure =
+            cluster.Part is null ? new("this node is starting; retry", IsTransient: true) : await signIn.HandleAsync(context, session);
+        if (failure is not null)
+        {
+            ApiResponse page = new(failure.IsTransient ? 503 : 403, SignInErrorPage.Render(failure.Reason));
+            await HttpBodies.WriteAsync(context, page, "text/html; charset=utf-8");
+        }
+        else if (session.User is not null)
+        {
+            HttpLogin.Forget(context);
+        }
+    }
+
+    private async Task<ApiResponse> LogOutAsync(HttpContext context, ClientSession session)
+    {
+        HttpLogin.Forget(context);
+        return login.Value.SignIn is { } signIn && await signIn.SignOutAsync(context, session) is { } url
+            ? ApiResponse.Of(new LogoutDocument(url), ApiJson.Plain.LogoutDocument)
+            : ApiResponse.Done;
     }
 
     private async Task<bool> AskAsync(HttpContext context)
     {
         (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[ApiPaths.Prefix.Length..]);
-        ClientSession session = await login.Value.SessionOfAsync(context);
+
+        // A password login must not wait for the identity provider to refresh an older session.
+        ClientSession session = path is ["login"] ? HttpLogin.Anonymous(context) : await login.Value.SessionOfAsync(context);
+        if (path is not ["session" or "logout" or "live"] && login.Value.RejectToken(context, session) is var (status, reason))
+        {
+            await HttpBodies.WriteAsync(context, ApiResponse.Error(status, reason));
+            return true;
+        }
+
         bool isGet = HttpMethods.IsGet(context.Request.Method);
         TopicName topic = default;
         bool hasRecords = path is ["topics", var name, "entries"] && TopicName.TryParse(name, out topic);
@@ -90,14 +130,13 @@ internal sealed class ConsoleEndpoints(
         switch (call)
         {
             case { Method: "GET", Path: ["live"] }:
-                await new LiveStream(_api.Value, login.Value.WatchForEnd(session), time).WriteAsync(context, call);
+                await new LiveStream(_api.Value, login.Value.WatchForEnd(context, session), time).WriteAsync(context, call);
                 return true;
             case { Method: "POST", Path: ["login"] }:
                 await HttpBodies.WriteAsync(context, await LogInAsync(context, call));
                 return true;
             case { Method: "POST", Path: ["logout"] }:
-                HttpLogin.Forget(context);
-                await HttpBodies.WriteAsync(context, ApiResponse.Done);
+                await HttpBodies.WriteAsync(context, await LogOutAsync(context, session));
                 return true;
         }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Walrus.Broker.Frontends.Http.Pages;
+using Walrus.Broker.Frontends.Http.SignIn;
 using Walrus.Broker.Security;
 using Walrus.Security;
 
@@ -13,13 +14,34 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
     private const string Basic = "Basic ";
     private const string CookieName = "walrus";
 
-    /// <summary>Returns null if the client may read the metrics. Otherwise sets the status 401 or 403, and returns the reason.</summary>
+    /// <summary>Null unless the console offers single sign-on.</summary>
+    public ConsoleSignIn? SignIn { get; init; }
+
+    /// <summary>Returns the response for a client that lacks a required login because of its token, or null.</summary>
+    public (int Status, string Reason)? RejectToken(HttpContext context, ClientSession session)
+    {
+        if (session.TokenFailure is not { } failure || !security.Authorizer.NeedsLogin(session))
+        {
+            return null;
+        }
+
+        context.Response.Headers.WWWAuthenticate = failure.IsTransient ? null : "Bearer realm=\"walrus\", error=\"invalid_token\"";
+        return (failure.IsTransient ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status401Unauthorized, failure.Message);
+    }
+
+    /// <summary>Returns null if the client may read the metrics. Otherwise sets the status, and returns the reason.</summary>
     public async ValueTask<string?> AuthorizeMetricsAsync(HttpContext context)
     {
         ClientSession session = await SessionOfAsync(context);
         if (security.Authorizer.ShowsCluster(session))
         {
             return null;
+        }
+
+        if (RejectToken(context, session) is var (status, reason))
+        {
+            context.Response.StatusCode = status;
+            return reason;
         }
 
         security.Audit.Rejected(session, session.IsSecure ? "read the metrics" : "read the metrics: a login needs TLS");
@@ -50,7 +72,8 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
         {
             session.Enter(user, LoginTerms.At(table, user) with { UsedPassword = true, Expires = expires }, time);
         }
-        else if (table.Mode == AccessMode.Required && context.Connection.ClientCertificate is { } certificate)
+        else if ((SignIn is null || !await SignIn.TryLogInAsync(context, session))
+            && table.Mode == AccessMode.Required && context.Connection.ClientCertificate is { } certificate)
         {
             // A certificate is used only when logins are required. Otherwise a metrics scraper that presents one would need a grant.
             security.Authenticator.LogIn(session, certificate, certificateRules);
@@ -71,14 +94,15 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
         }
 
         string cookie = LoginCookie.Write(user, time.GetUtcNow() + Limits.ConsoleLoginMax, key);
-        context.Response.Cookies.Append(CookieName, cookie, Cookie(context, Limits.ConsoleLoginMax));
+        context.Response.Cookies.Append(CookieName, cookie, LoginCookie.OptionsFor(context, Limits.ConsoleLoginMax));
+        SignIn?.Cookie.Delete(context);
         return true;
     }
 
     /// <summary>
     /// Returns a function that a streaming response polls. It returns true once the login has ended or the user's password has changed.
     /// </summary>
-    public Func<bool> WatchForEnd(ClientSession session)
+    public Func<bool> WatchForEnd(HttpContext context, ClientSession session)
     {
         if (session.User is not { } user)
         {
@@ -86,20 +110,20 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
         }
 
         ScramCredential? credential = Credential();
-        return () => security.Authorizer.NeedsLogin(session) || Credential() != credential;
+        string? digest = session.Terms.Groups is null ? null : context.Features.Get<SignInTicket>()?.GroupsDigest;
+        return () => security.Authorizer.NeedsLogin(session) || Credential() != credential
+            || (digest is not null && digest != security.Authorizer.Table.Rules.GroupsDigest);
 
         ScramCredential? Credential() =>
             session.Terms.UsedPassword ? security.Authorizer.Table.Users.GetValueOrDefault(user)?.NewestCredential : null;
     }
 
     /// <summary>Deletes the console's cookie.</summary>
-    public static void Forget(HttpContext context) => context.Response.Cookies.Append(CookieName, "", Cookie(context, TimeSpan.Zero));
+    public static void Forget(HttpContext context) =>
+        context.Response.Cookies.Append(CookieName, "", LoginCookie.OptionsFor(context, TimeSpan.Zero));
 
-    private static ClientSession Anonymous(HttpContext context) =>
+    public static ClientSession Anonymous(HttpContext context) =>
         ClientSession.Of(context.Connection.RemoteIpAddress, context.Request.IsHttps);
-
-    private static CookieOptions Cookie(HttpContext context, TimeSpan age) =>
-        new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = context.Request.IsHttps, Path = "/", MaxAge = age };
 
     private static ImmutableArray<byte>? KeyOf(AccessTable table, string user) =>
         table.Users.GetValueOrDefault(user)?.NewestCredential?.ServerKey;

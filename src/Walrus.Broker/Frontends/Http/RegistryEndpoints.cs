@@ -38,6 +38,11 @@ internal sealed class RegistryEndpoints(
     private async Task<ApiResponse> RespondAsync(HttpContext context)
     {
         ClientSession session = await login.Value.SessionOfAsync(context);
+        if (login.Value.RejectToken(context, session) is var (status, reason))
+        {
+            return RegistryDocuments.Error(status == 401 ? (int)RegistryError.Unauthenticated : status, reason);
+        }
+
         if (security.Value.Authorizer.NeedsLogin(session))
         {
             security.Value.Audit.NotLoggedIn(session, "the schema registry");

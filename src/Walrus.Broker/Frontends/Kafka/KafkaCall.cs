@@ -53,7 +53,8 @@ internal readonly record struct KafkaCall(
     public bool IsRelayed { get; init; }
 
     /// <summary>The authenticated user, including for a request that another node has forwarded. Null for an anonymous client.</summary>
-    public GroupPrincipal? Principal => Session.User is { } user ? new GroupPrincipal(user, Session.Terms.Subject, Session.Host) : null;
+    public GroupPrincipal? Principal =>
+        Session.User is { } user ? new(user, Session.Terms.Subject, Session.Host) { TokenGroups = Session.GrantedGroups } : null;
 
     /// <summary>Whether this request is from librdkafka, and the workaround is enabled.</summary>
     public bool Needs(Workarounds workaround) => Librdkafka?.Needs(workaround, Header.Version) == true;

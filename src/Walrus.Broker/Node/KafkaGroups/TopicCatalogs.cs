@@ -39,7 +39,8 @@ internal sealed class TopicCatalogs(IClusterView view)
                             .Select(
                                 static topic => new CatalogTopic(topic.Id, topic.Uuid.Value, topic.Name.Value, topic.Partitions.Length)),
                     ],
-                    (who, topic) => access.Rules.Allows(who.User, who.Subject, who.Host, Operation.Describe, ResourceKind.Topic, topic));
+                    (who, topic) => access.Rules.Allows(
+                        new(who.User, who.Subject, who.Host, who.TokenGroups), Operation.Describe, ResourceKind.Topic, topic));
             }
 
             return _catalog;

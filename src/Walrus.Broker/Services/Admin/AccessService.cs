@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
@@ -9,9 +10,26 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Changes users and grants for all front ends. A change is a compare-and-set on the table's version.</summary>
 internal sealed class AccessService(
-    IClusterView view, MetadataUpdater metadata, Func<CancellationToken, ValueTask<bool>> catchUp, StateBudgets budgets)
+    IClusterView view, MetadataUpdater metadata, Func<CancellationToken, ValueTask<bool>> catchUp, StateBudgets budgets, TokenOptions? tokens)
 {
     private readonly ConditionalUpdater _updater = new(view, metadata, catchUp, MetadataError.AccessChanged);
+
+    public IdentityDocument Identify(ClientSession session) => new(
+        session.User,
+        session.Terms.DisplayName,
+        [.. session.Terms.Groups?.Order(StringComparer.Ordinal).AsEnumerable() ?? []],
+        tokens?.GroupsClaims.Count > 0,
+        tokens?.CliClientId is { } client ? new(tokens.Issuer.OriginalString, client, tokens.SignInScopes) : null);
+
+    /// <summary>Returns why the cluster cannot enforce these grants, or null.</summary>
+    public string? FindUnenforceable(IEnumerable<Grant> grants, FormatLevel level) => grants.Select(grant => grant switch
+    {
+        { IsGroup: true } when level < FormatLevel.Four =>
+            $"a grant for Group:{grant.User} needs format level 4; upgrade every node, and run `walrus-cli cluster level 4`",
+        { IsGroup: true, IsDenied: true } when tokens is { SeesAllGroups: false } =>
+            $"a token without groups could avoid the deny for Group:{grant.User}; {TokenPolicy.GroupDenyFix}",
+        _ => null,
+    }).FirstOrDefault(static problem => problem is not null);
 
     /// <summary>Applies a patch from the native protocol or the HTTP API.</summary>
     public async ValueTask<BrokerError?> ApplyAsync(ClientSession session, AccessPatch patch)
@@ -20,6 +38,7 @@ internal sealed class AccessService(
         BrokerError? error = await UpdateAsync(session, state =>
         {
             (ImmutableArray<AccessChange> changes, problem) = AccessMapper.Read(patch, state.Access, state.Level);
+            problem ??= FindUnenforceable(changes.OfType<AddGrant>().Select(static add => add.Grant), state.Level);
             return problem is null ? changes : [];
         });
         return problem is null ? error : BrokerError.Invalid(AccessErrors.InvalidAccess(problem));

@@ -13,7 +13,20 @@ internal sealed record ErrorDocument(string Error);
 /// The response to <c>GET session</c>: the responding node and the client's login state. <c>MayChange</c> is false for a read-only console.
 /// </summary>
 internal sealed record SessionDocument(
-    long Node, string Name, string Cluster, string Version, string? User, bool NeedsLogin, bool MayChange);
+    long Node, string Name, string Cluster, string Version, string? User, bool NeedsLogin, bool MayChange)
+{
+    public bool HasSignIn { get; init; }
+
+    public string? DisplayName { get; init; }
+
+    public IReadOnlyList<string> Groups { get; init; } = [];
+
+    /// <summary>Why the client's token or single sign-on session did not log it in.</summary>
+    public string? Problem { get; init; }
+}
+
+/// <summary>The response to <c>POST logout</c> after a single sign-on: the provider's sign-out page.</summary>
+internal sealed record LogoutDocument(string Next);
 
 internal sealed record LoginDocument(string User, string Password);
 
@@ -188,6 +201,7 @@ internal sealed record ApiEvent(long At, string Kind, string Text, long? Node, s
 
 [JsonSerializable(typeof(ErrorDocument))]
 [JsonSerializable(typeof(SessionDocument))]
+[JsonSerializable(typeof(LogoutDocument))]
 [JsonSerializable(typeof(LoginDocument))]
 [JsonSerializable(typeof(ApiCluster))]
 [JsonSerializable(typeof(ApiTopics))]

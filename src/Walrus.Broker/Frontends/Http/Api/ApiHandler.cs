@@ -106,7 +106,13 @@ internal sealed class ApiHandler(
             needsLogin ? "" : NodeVersion.Text,
             session.User,
             needsLogin,
-            options.Console != ConsoleMode.ReadOnly);
+            options.Console != ConsoleMode.ReadOnly)
+        {
+            HasSignIn = options.ConsoleSignIn is not null,
+            DisplayName = session.Terms.DisplayName,
+            Groups = services.Access.Identify(session).Groups,
+            Problem = needsLogin ? session.TokenFailure?.Reason : null,
+        };
     }
 
     private async Task<ApiCluster> DescribeClusterAsync()

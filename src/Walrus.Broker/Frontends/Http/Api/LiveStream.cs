@@ -62,6 +62,8 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
                 await context.Response.Body.FlushAsync(either.Token);
                 await Task.Delay(Limits.ConsoleLookInterval, time, either.Token);
             }
+
+            await context.Response.WriteAsync("event: expired\ndata: {}\n\n", either.Token);
         }
         catch (OperationCanceledException)
         {

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.AspNetCore.Http;
 
 namespace Walrus.Broker.Frontends.Http.Pages;
 
@@ -13,6 +14,9 @@ namespace Walrus.Broker.Frontends.Http.Pages;
 internal static class LoginCookie
 {
     private static readonly byte[] Purpose = "walrus console"u8.ToArray();
+
+    public static CookieOptions OptionsFor(HttpContext context, TimeSpan age) =>
+        new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = context.Request.IsHttps, Path = "/", MaxAge = age };
 
     public static string Write(string user, DateTimeOffset until, ImmutableArray<byte> key)
     {

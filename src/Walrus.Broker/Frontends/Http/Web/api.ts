@@ -11,6 +11,10 @@ export interface Session {
     user: string | null;
     needs_login: boolean;
     may_change: boolean;
+    has_sign_in: boolean;
+    display_name: string | null;
+    groups: string[];
+    problem: string | null;
 }
 export interface Node {
     id: Id;
@@ -251,6 +255,7 @@ export interface Grant {
     is_prefix: boolean;
     host: string;
     is_denied: boolean;
+    is_user?: boolean;
 }
 export interface Access {
     mode: string;
@@ -361,6 +366,10 @@ export class Live {
                 this.told(index, parseExact((event as MessageEvent<string>).data));
             }),
         );
+        source.addEventListener("expired", () => {
+            this.#end(); // The next request refreshes a single sign-on session.
+            this.#again = window.setTimeout(this.#look, 100);
+        });
         source.onerror = () => {
             this.answers(false);
             this.#end(); // EventSource does not retry after an HTTP error, so reconnect manually.

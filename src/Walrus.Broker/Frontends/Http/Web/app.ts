@@ -1,3 +1,4 @@
+import { accountButtons, signInButton } from "./account.js";
 import { Live, Refusal, ask, type Session } from "./api.js";
 import { ClusterPage } from "./cluster.js";
 import { h, show, type Child, type Piece } from "./dom.js";
@@ -93,7 +94,7 @@ function draw(): void {
 
 function view(): Child[] {
     if (session?.needs_login) {
-        return [login()];
+        return [login(session)];
     }
 
     const here = location.pathname;
@@ -113,8 +114,7 @@ function view(): Child[] {
                     "div",
                     { class: "who" },
                     h("span", { title: `Cluster ${session.cluster}, version ${session.version}` }, session.name),
-                    session.user !== null &&
-                        h("button", { class: "quiet", onclick: leave, title: `Logged in as ${session.user}` }, "Log out"),
+                    accountButtons(frame, () => void begin()),
                 ),
         ),
         !answers && h("p", { class: "banner", role: "status", key: "banner" }, "This node is unreachable. Reconnecting automatically."),
@@ -134,7 +134,7 @@ function view(): Child[] {
     ];
 }
 
-function login(): Piece {
+function login(current: Session): Piece {
     return h(
         "main",
         { class: "login", key: "login" },
@@ -152,6 +152,8 @@ function login(): Piece {
             },
             h("img", { src: "/icon.svg", alt: "", width: 48, height: 48 }),
             h("h1", null, "Walrus"),
+            current.problem ? h("p", { class: "problem", role: "status" }, current.problem) : null,
+            signInButton(current, "primary"),
             field(
                 "User",
                 h("input", {
@@ -164,14 +166,10 @@ function login(): Piece {
                 }),
             ),
             field("Password", h("input", { name: "password", type: "password", autocomplete: "current-password", required: true })),
-            h("button", { type: "submit", class: "primary" }, "Log in"),
+            h("button", { type: "submit", class: current.has_sign_in ? "" : "primary" }, "Log in"),
             h("p", { class: `problem${told?.isBad ? "" : " gone"}`, role: "alert" }, told?.text ?? ""),
         ),
     );
-}
-
-function leave(): void {
-    ask("logout", { method: "POST" }).then(begin, (problem: Error) => frame.tell(problem.message, true));
 }
 
 /** Opens the page for the current URL. */

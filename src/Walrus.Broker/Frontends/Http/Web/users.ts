@@ -22,7 +22,7 @@ function findWarning(grant: Grant, { users, grants }: Access): string | null {
         return "Nothing changed: the grant exists";
     }
 
-    if (user === undefined && grant.user !== "*" && !grant.user.includes("=")) {
+    if (user === undefined && grant.user !== "*" && !/=|^Group:/u.test(grant.user)) {
         return `The user ${grant.user} does not exist. The grant applies to a certificate, a token or a later user with that name`;
     }
 
@@ -103,7 +103,7 @@ export class UsersPage implements Page {
         const remove = (grant: Grant): Piece =>
             this.#confirm(`Remove the grant of ${grant.user} on ${grant.resource} ${nameOf(grant)}?`, "Remove", { drop_grants: [grant] });
         return table(grants, grant => JSON.stringify(grant), [
-            ["User", "strong", grant => grant.user],
+            ["User or group", "strong", grant => (grant.is_user ? `User:${grant.user}` : grant.user)],
             ["Permission", "", grant => `${grant.is_denied ? "may not" : "may"} ${grant.operation}`],
             ["Resource", "", grant => `${grant.resource} ${nameOf(grant)}`],
             ["From", "wide", grant => (grant.host === "*" ? "any host" : grant.host)],
@@ -141,7 +141,7 @@ export class UsersPage implements Page {
         return form(
             "New grant",
             [
-                field("User", input("user", { list: "users" }), "* means every user"),
+                field("User or group", input("user", { list: "users" }), "* means every user, and Group:NAME a group of a token"),
                 h(
                     "datalist",
                     { id: "users" },
@@ -166,6 +166,7 @@ export class UsersPage implements Page {
                     is_prefix: isPrefix,
                     host: text("host"),
                     is_denied: values.has("deny"),
+                    ...(text("user").startsWith("User:Group:") ? { is_user: true } : {}),
                 };
                 await change({ grants: [grant] });
                 const warning = findWarning(grant, access);

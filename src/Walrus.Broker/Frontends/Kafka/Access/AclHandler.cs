@@ -14,6 +14,7 @@ namespace Walrus.Broker.Frontends.Kafka.Access;
 internal sealed class AclHandler(KafkaContext context, AccessService updater, AuditLog audit)
 {
     private const string UserKind = "User:";
+    private const string GroupKind = Protocol.GrantDocument.GroupPrefix;
 
     public static bool Takes(object request) =>
         request is DescribeAclsRequest or CreateAclsRequest or DeleteAclsRequest or DescribeScramUsersRequest or AlterScramUsersRequest
@@ -41,6 +42,11 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
     private async Task<CreateAclsResponse> CreateAsync(KafkaCall call, CreateAclsRequest request)
     {
         Grant?[] grants = [.. request.Entries.Select(GrantOf)];
+        if (updater.FindUnenforceable(grants.OfType<Grant>(), context.View.State.Level) is { } problem)
+        {
+            return new CreateAclsResponse([.. grants.Select(_ => (KafkaError.InvalidRequest, (string?)$"No ACL was added: {problem}."))]);
+        }
+
         IEnumerable<Grant> denialsFirst = grants.OfType<Grant>().OrderByDescending(static grant => grant.IsDenied);
         Dictionary<Grant, KafkaError> errors = await ChangeInBatchesAsync(call, denialsFirst, static grant => new AddGrant(grant));
         return new CreateAclsResponse([.. grants.Select(grant =>
@@ -157,26 +163,27 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
         (sbyte)grant.Resource,
         grant.Name,
         (sbyte)grant.Pattern,
-        UserKind + grant.User,
+        (grant.IsGroup ? GroupKind : UserKind) + grant.User,
         grant.Host,
         (sbyte)grant.Operation,
         grant.IsDenied ? AclEntry.Deny : AclEntry.Allow);
 
     private static Grant? GrantOf(AclEntry entry)
     {
-        if (!entry.Principal.StartsWith(UserKind, StringComparison.Ordinal) || entry.Permission is not (AclEntry.Allow or AclEntry.Deny))
+        string kind = entry.Principal.StartsWith(GroupKind, StringComparison.Ordinal) ? GroupKind : UserKind;
+        if (!entry.Principal.StartsWith(kind, StringComparison.Ordinal) || entry.Permission is not (AclEntry.Allow or AclEntry.Deny))
         {
             return null;
         }
 
         Grant grant = new(
-            entry.Principal[UserKind.Length..],
+            entry.Principal[kind.Length..],
             entry.Host,
             (ResourceKind)entry.Resource,
             entry.Name,
             (NamePattern)entry.Pattern,
             (Operation)entry.Operation,
-            entry.Permission == AclEntry.Deny);
+            entry.Permission == AclEntry.Deny) { IsGroup = kind == GroupKind };
         bool isMalformedRange = grant.Host.Contains('/', StringComparison.Ordinal) && !HostPattern.Parse(grant.Host).IsValid;
         return grant.IsValid && !isMalformedRange ? grant : null;
     }

@@ -43,7 +43,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
             case DescribeTopicPartitionsRequest describe:
                 return DescribeAsync(call, describe);
             case FetchRequest:
-                call.FetchSession?.CloseUnlessAuthorizedBy(table, session.User, session.Terms.Subject);
+                call.FetchSession?.CloseUnlessAuthorizedBy(table, session.User, session.Terms);
                 break;
         }
 

@@ -32,10 +32,14 @@ internal sealed class KafkaLogin(Authenticator authenticator)
 
         LoginStep step = await authenticator.NextAsync(session, token.ToArray());
         session.SendsBareTokens = session.SendsBareTokens && step.State == LoginState.GoesOn;
-        return step.State == LoginState.Failed
-            ? new KafkaReply(
-                new SaslAuthenticateResponse(
-                    KafkaError.SaslAuthenticationFailed, default, AccessErrors.WrongNameOrPassword)) { EndsConnection = true }
-            : new KafkaReply(new SaslAuthenticateResponse(KafkaError.None, step.Token) { Lasts = session.Rest ?? default });
+        if (step.State != LoginState.Failed)
+        {
+            return new KafkaReply(new SaslAuthenticateResponse(KafkaError.None, step.Token) { Lasts = session.Rest ?? default });
+        }
+
+        // Java clients treat every error code here as fatal, but they retry after a disconnect.
+        SaslAuthenticateResponse? response = session.TokenFailure is { IsTransient: true } ? null
+            : new(KafkaError.SaslAuthenticationFailed, default, session.TokenFailure?.Message ?? AccessErrors.WrongNameOrPassword);
+        return new KafkaReply(response) { EndsConnection = true };
     }
 }

@@ -12,7 +12,7 @@ internal sealed class FetchSessionHolder
     private FetchSession? _session;
     private ITimer? _expiry;
     private long _lastUsedAt;
-    private (AccessTable? Table, string? User, string? Subject) _authorizedBy;
+    private (AccessTable? Table, string? User, string? Subject, IReadOnlySet<string>? Groups) _authorizedBy;
 
     /// <summary>Outlives the sessions, because a consumer closes its session when all its partitions are redirected.</summary>
     public RecentRedirects Redirects { get; } = new();
@@ -40,13 +40,18 @@ internal sealed class FetchSessionHolder
     /// Closes the session if the grants or the login have changed. This forces the client to send a full Fetch, whose topics are authorized
     /// again. An incremental Fetch cannot be authorized, because it does not list all the topics that it reads.
     /// </summary>
-    public void CloseUnlessAuthorizedBy(AccessTable table, string? user, string? subject)
+    public void CloseUnlessAuthorizedBy(AccessTable table, string? user, LoginTerms terms)
     {
-        if (!ReferenceEquals(_authorizedBy.Table, table) || (_authorizedBy.User, _authorizedBy.Subject) != (user, subject))
+        if (!ReferenceEquals(_authorizedBy.Table, table) || (_authorizedBy.User, _authorizedBy.Subject) != (user, terms.Subject)
+            || !HasSameGroups())
         {
-            _authorizedBy = (table, user, subject);
             Close();
         }
+
+        _authorizedBy = (table, user, terms.Subject, terms.Groups);
+
+        bool HasSameGroups() => ReferenceEquals(_authorizedBy.Groups, terms.Groups)
+            || (terms.Groups is not null && _authorizedBy.Groups?.SetEquals(terms.Groups) == true);
     }
 
     /// <summary>Closes the session. The next incremental Fetch gets FETCH_SESSION_ID_NOT_FOUND.</summary>

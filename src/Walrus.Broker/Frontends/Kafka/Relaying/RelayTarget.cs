@@ -43,7 +43,7 @@ internal sealed class RelayTarget(KafkaDispatcher dispatcher) : IRelayTarget
         ClientSession session = new(origin.Principal?.Host ?? origin.Host, isSecure: false);
         if (origin.Principal is { } principal)
         {
-            session.Enter(principal.User, new LoginTerms { Subject = principal.Subject });
+            session.Enter(principal.User, new LoginTerms { Subject = principal.Subject, Groups = principal.TokenGroups });
         }
 
         return RequestHeader.TryRead(frame, out RequestHeader header, out KafkaReader from)

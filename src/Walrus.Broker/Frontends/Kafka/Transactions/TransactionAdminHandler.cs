@@ -91,7 +91,7 @@ internal sealed class TransactionAdminHandler(KafkaContext context) : IKafkaHand
 
         // The cost of matching must not reveal hidden IDs.
         bool IsVisible(TransactionState state) => user is null || context.View.State.Access.Rules
-            .Allows(user.User, user.Subject, user.Host, Operation.Describe, ResourceKind.TransactionalId, state.Id);
+            .Allows(new(user.User, user.Subject, user.Host, user.TokenGroups), Operation.Describe, ResourceKind.TransactionalId, state.Id);
     }
 
     /// <summary>

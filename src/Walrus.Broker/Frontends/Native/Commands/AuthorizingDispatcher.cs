@@ -62,7 +62,10 @@ internal sealed class AuthorizingDispatcher(CommandDispatcher commands, Security
         {
             LoginState.GoesOn => Reply.Entry(Encoding.ASCII.GetBytes($"{LoginWords.Continue} {Convert.ToBase64String(step.Token)}")),
             LoginState.Done => step.Token.Length == 0 ? Reply.Ok : Reply.Entry(Encoding.ASCII.GetBytes(Convert.ToBase64String(step.Token))),
-            _ => Reply.Error(AccessErrors.WrongNameOrPassword),
+
+            // Released clients treat every error here as fatal, but they retry after a disconnect.
+            _ when session.TokenFailure is { IsTransient: true } => Reply.Disconnect,
+            _ => Reply.Error(session.TokenFailure?.Message ?? AccessErrors.WrongNameOrPassword),
         };
     }
 }

@@ -34,16 +34,22 @@ internal readonly struct Reply
         Json,
         Empty,
         Error,
+        Disconnect,
     }
 
     public static Reply Ok => new(Form.Ok);
 
     public static Reply Empty => new(Form.Empty);
 
+    /// <summary>Closes the connection instead of responding.</summary>
+    public static Reply Disconnect => new(Form.Disconnect);
+
+    public bool IsDisconnect => _form == Form.Disconnect;
+
     public ReplyOutcome Outcome => _form switch
     {
         Form.Empty => ReplyOutcome.Empty,
-        Form.Error => ReplyOutcome.Error,
+        Form.Error or Form.Disconnect => ReplyOutcome.Error,
         _ => ReplyOutcome.Ok,
     };
 

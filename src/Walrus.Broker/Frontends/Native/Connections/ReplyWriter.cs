@@ -32,7 +32,7 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
     /// <summary>The first unexpected exception from a handler. The connection must close, because a response is missing.</summary>
     public Exception? Defect { get; private set; }
 
-    /// <summary>Called after an unexpected exception, to stop the read loop.</summary>
+    /// <summary>Called when a response is missing, to stop the read loop.</summary>
     public Action? OnDefect { get; init; }
 
     /// <summary>Stops waiting for a client that does not read, and drops the unsent responses. Thread-safe.</summary>
@@ -96,7 +96,11 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
 
         _uncounted++;
         services.Probe.Took(pending.RequestCost.Kind, services.Time.GetElapsedTime(pending.StartedAt));
-        if (!_isBroken)
+        if (reply.IsDisconnect)
+        {
+            Break(defect: null);
+        }
+        else if (!_isBroken)
         {
             long before = output.UnflushedBytes;
             reply.WriteTo(output);
@@ -110,9 +114,9 @@ internal sealed class ReplyWriter(PipeWriter output, RequestWindow window, Conne
     }
 
     /// <summary>
-    /// Stops writing after a handler's exception. Clients match responses to requests by order, so no response may follow a missing one.
+    /// Stops writing and reading. Clients match responses to requests by order, so no response may follow a missing one.
     /// </summary>
-    private void Break(Exception defect)
+    private void Break(Exception? defect)
     {
         _isBroken = true;
         Defect ??= defect;

@@ -1,0 +1,33 @@
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Http;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Walrus.Broker.Configuration;
+
+/// <summary>Configures the console's sign-in at the token issuer.</summary>
+/// <param name="ClientId">The console's OAuth client.</param>
+/// <param name="ReadSecret">Returns the client's current secret, or null for a public client.</param>
+/// <param name="PublicUrl">The console's URL in a browser. Null takes it from each request.</param>
+/// <param name="Flow">The executable supplies it, so that embedding applications need no OpenID Connect packages.</param>
+internal sealed record ConsoleSignInOptions(string ClientId, Func<string?> ReadSecret, Uri? PublicUrl, ICodeFlow Flow);
+
+/// <summary>The authorization code flow with PKCE. Its state is in the browser, so any node can complete it.</summary>
+internal interface ICodeFlow
+{
+    /// <summary>Redirects the browser to the provider.</summary>
+    Task ChallengeAsync(HttpContext context, CodeFlowSettings settings, string returnPath);
+
+    /// <summary>Validates the callback's state, redeems its code, and validates the ID token and its nonce.</summary>
+    Task<CodeFlowResult> CompleteAsync(HttpContext context, CodeFlowSettings settings);
+}
+
+internal sealed record CodeFlowSettings(
+    ConsoleSignInOptions Client,
+    IReadOnlyList<string> Scopes,
+    Uri Callback,
+    OAuthResponse Discovery,
+    IReadOnlyList<SecurityKey> Keys,
+    IDataProtectionProvider Protection);
+
+/// <summary>Has either a problem or an access token.</summary>
+internal sealed record CodeFlowResult(string? Problem, string AccessToken = "", string? RefreshToken = null, string ReturnPath = "/");

@@ -1,0 +1,41 @@
+using Walrus.Broker.Configuration;
+using Walrus.Security;
+
+namespace Walrus.Broker.Security;
+
+/// <summary>Decides whether a valid token may log in, given the cluster's users and grants.</summary>
+internal static class TokenPolicy
+{
+    /// <summary>What makes a group deny unavoidable.</summary>
+    public const string GroupDenyFix = "start every node with --token-groups-claim, and with --token-client or --token-scope";
+
+    /// <summary>Returns the reason for rejecting the token, or a warning about accepting it, or neither.</summary>
+    public static (string? Problem, string? Warning) Check(ValidatedToken token, AccessTable table, FormatLevel level, TokenOptions options)
+    {
+        if (table.Rules.HasGroupDeny && !token.HasAllGroups)
+        {
+            return ($"a grant denies a group, but this node cannot tell all groups of the token; {GroupDenyFix}", null);
+        }
+
+        User? local = table.Users.GetValueOrDefault(token.User) is { Credentials.IsEmpty: false } user ? user : null;
+        TokenRisks risks = (token.Risks | (local is null ? TokenRisks.None : TokenRisks.PasswordUsers)) & ~options.AllowedRisks;
+        string? problem =
+            risks.HasFlag(TokenRisks.IdTokens) ? "the token is an ID token; send an access token, or set --token-allow id-tokens"
+            : risks.HasFlag(TokenRisks.UnverifiedEmail)
+                ? $"the token's email {TokenClaims.Quote(token.User)} is not verified; verify it, or set --token-allow unverified-email"
+            : risks.HasFlag(TokenRisks.PasswordUsers) && !IsAssignedByProvider(options.UserClaim)
+                ? $"the token's claim {options.UserClaim} names the local user {token.User}, who has a password; "
+                    + "use another name, or set --token-allow password-users"
+            : null;
+        if (problem is not null)
+        {
+            return level >= FormatLevel.Four ? (problem, null) : (null, $"format level 4 will reject it: {problem}");
+        }
+
+        return (null, risks.HasFlag(TokenRisks.PasswordUsers) && local!.IsAdministrator
+            ? $"it names the local administrator {token.User}; if you intend that, set --token-allow password-users"
+            : null);
+    }
+
+    private static bool IsAssignedByProvider(string claim) => claim is "sub" or "oid" or "azp" or "appid" or "client_id";
+}

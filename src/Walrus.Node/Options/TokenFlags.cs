@@ -1,0 +1,136 @@
+using System.CommandLine;
+using Walrus.Broker.Configuration;
+using Walrus.Node.SignIn;
+
+namespace Walrus.Node.Options;
+
+/// <summary>The flags of token logins and single sign-on.</summary>
+internal sealed class TokenFlags
+{
+    private static readonly Dictionary<string, TokenRisks> Risks = new(StringComparer.Ordinal)
+    {
+        ["password-users"] = TokenRisks.PasswordUsers,
+        ["id-tokens"] = TokenRisks.IdTokens,
+        ["unverified-email"] = TokenRisks.UnverifiedEmail,
+    };
+
+    private readonly Option<Uri?> _issuer = Flags.Flag<Uri?>(
+        "--token-issuer", "URL", "Enables OAuth bearer tokens (JWT) from this issuer. Signing keys are found by OpenID Connect discovery.",
+        null, "an address such as https://login.example; http is allowed only for localhost", TrySecureUrl);
+
+    private readonly Option<string?> _audience =
+        Text("--token-audience", "NAME", "Required audience (aud claim) of bearer tokens.", fallback: "walrus");
+
+    private readonly Option<string?> _userClaim =
+        Text("--token-user-claim", "CLAIM", "Bearer token claim that contains the user name.", "the name of a claim", "sub");
+
+    private readonly Option<string?> _keys =
+        Text("--token-keys", "PATH", "JSON Web Key Set file with the signing keys of --token-issuer. Replaces discovery.", "a path");
+
+    private readonly Option<string[]> _groupsClaims =
+        List("--token-groups-claim", "CLAIM", "Token claims with the groups for Group: grants, such as roles or realm_access.roles.");
+
+    private readonly Option<string[]> _clients =
+        List("--token-client", "ID", "Accepts tokens only from these OAuth clients, the console and the CLI (default: from all).");
+
+    private readonly Option<string?> _scope = Text("--token-scope", "SCOPE", "Accepts only tokens with this scope.");
+
+    private readonly Option<string[]> _allow =
+        List("--token-allow", "KIND", $"Accepts tokens that are rejected by default: {string.Join(", ", Risks.Keys)}.");
+
+    private readonly Option<string[]> _signInScopes =
+        List("--sign-in-scope", "SCOPE", "Scopes that the console and walrus-cli login request besides openid.");
+
+    private readonly Option<string?> _cliClient =
+        Text("--cli-client-id", "ID", "Enables walrus-cli login, with this public OAuth client of --token-issuer.");
+
+    private readonly Option<string?> _consoleClient =
+        Text("--console-client-id", "ID", "Enables single sign-on in the console, with this OAuth client of --token-issuer.");
+
+    private readonly Option<string?> _consoleSecret =
+        Text("--console-client-secret-file", "PATH", "File with the secret of --console-client-id. Changes need no restart.", "a path");
+
+    private readonly Option<Uri?> _consoleUrl = Flags.Flag<Uri?>(
+        "--console-url", "URL", "The console's URL in a browser, for single sign-on (default: the request's host).",
+        null, "an address without a path, such as https://walrus.example",
+        static (string text, out Uri? url) => TrySecureUrl(text, out url) && url!.PathAndQuery == "/");
+
+    /// <summary>The flags without which a node is less protected.</summary>
+    public Option[] Security => [_issuer, _audience, _userClaim, _keys, _groupsClaims, _clients, _scope];
+
+    public Option[] All => [.. Security, _allow, _signInScopes, _cliClient, _consoleClient, _consoleSecret, _consoleUrl];
+
+    /// <summary>Adds the settings, or returns a usage error.</summary>
+    public OptionsOutcome Apply(ParseResult parsed, NodeOptions options)
+    {
+        (string? file, string? secret) = (parsed.GetValue(_consoleSecret), null);
+        if ((FindProblem(parsed) ?? (file is null ? null : SecretFile.Read(_consoleSecret.Name, file, out secret))) is { } problem)
+        {
+            return new OptionsOutcome.UsageError(problem);
+        }
+
+        if (parsed.GetValue(_issuer) is not { } issuer)
+        {
+            return new OptionsOutcome.Run(options);
+        }
+
+        (string? console, string? cli) = (parsed.GetValue(_consoleClient), parsed.GetValue(_cliClient));
+        return new OptionsOutcome.Run(options with
+        {
+            Tokens = new(issuer, parsed.GetValue(_audience)!, parsed.GetValue(_userClaim)!, parsed.GetValue(_keys))
+            {
+                GroupsClaims = Values(_groupsClaims),
+                Clients = Values(_clients) is [_, ..] clients ? [.. clients.Concat([console, cli]).OfType<string>()] : [],
+                RequiredScope = parsed.GetValue(_scope),
+                AllowedRisks = Values(_allow).Aggregate(TokenRisks.None, static (all, kind) => all | Risks[kind]),
+                SignInScopes =
+                    ["openid", .. string.Join(' ', Values(_signInScopes)).Split(' ').Except(["openid", ""], StringComparer.Ordinal)],
+                CliClientId = cli,
+            },
+            ConsoleSignIn = console is null ? null : new(console, ReadSecret, parsed.GetValue(_consoleUrl), new OpenIdConnectFlow()),
+        });
+
+        string[] Values(Option<string[]> flag) => parsed.GetValue(flag) ?? [];
+
+        // The previous secret stays in use while the file is being replaced.
+        string? ReadSecret() =>
+            secret = file is not null && SecretFile.Read(_consoleSecret.Name, file, out string? current) is null ? current : secret;
+    }
+
+    private string? FindProblem(ParseResult parsed)
+    {
+        return FindWithout(_issuer, _groupsClaims, _clients, _scope, _allow, _signInScopes, _cliClient, _consoleClient)
+            ?? FindWithout(_consoleClient, _consoleSecret, _consoleUrl)
+            ?? (IsSet(_consoleClient) && IsSet(_keys) ? "--console-client-id needs discovery: omit --token-keys."
+                : parsed.GetValue(_allow)?.FirstOrDefault(static kind => !Risks.ContainsKey(kind)) is { } unknown
+                    ? $"--token-allow: '{unknown}' is not one of {string.Join(", ", Risks.Keys)}."
+                : null);
+
+        bool IsSet(Option flag) => parsed.GetResult(flag) is { Implicit: false };
+
+        string? FindWithout(Option required, params Option[] flags) =>
+            !IsSet(required) && flags.FirstOrDefault(IsSet) is { } flag ? $"{flag.Name} requires {required.Name}." : null;
+    }
+
+    private static Option<string?> Text(string name, string value, string description, string rule = "a name", string? fallback = null) =>
+        Flags.Flag(name, value, description, fallback, rule, Flags.TryNotEmpty);
+
+    private static Option<string[]> List(string name, string value, string description) => new(name)
+    {
+        HelpName = $"{value},...",
+        Description = $"{description} Can be repeated.",
+        CustomParser = result =>
+        {
+            string[] items = [.. result.Tokens.SelectMany(static token => token.Value.Split(',', StringSplitOptions.TrimEntries))];
+            if (items.Contains(""))
+            {
+                result.AddError($"{name}: a value is empty.");
+            }
+
+            return items;
+        },
+    };
+
+    private static bool TrySecureUrl(string text, out Uri? url) => Uri.TryCreate(text, UriKind.Absolute, out url)
+        && (url.Scheme == Uri.UriSchemeHttps || (url.Scheme == Uri.UriSchemeHttp && url.IsLoopback));
+}

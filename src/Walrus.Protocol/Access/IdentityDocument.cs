@@ -1,0 +1,16 @@
+namespace Walrus.Protocol;
+
+/// <summary>The response to <c>WHOAMI</c>.</summary>
+/// <param name="User">The name that grants must use, or null without a login.</param>
+/// <param name="DisplayName">A readable name from the token, if it differs.</param>
+/// <param name="Groups">The token's groups, as <c>Group:</c> grants must name them.</param>
+/// <param name="ReadsGroups">Whether the node reads groups from tokens.</param>
+/// <param name="DeviceLogin">How <c>walrus-cli login</c> gets a token, or null if the node does not offer that.</param>
+public sealed record IdentityDocument(
+    string? User, string? DisplayName, IReadOnlyList<string> Groups, bool ReadsGroups, DeviceLoginDocument? DeviceLogin);
+
+/// <summary>The settings for the device authorization flow (RFC 8628).</summary>
+/// <param name="Issuer">The OpenID Connect issuer.</param>
+/// <param name="ClientId">The ID of a public client.</param>
+/// <param name="Scopes">The scopes to request.</param>
+public sealed record DeviceLoginDocument(string Issuer, string ClientId, IReadOnlyList<string> Scopes);

@@ -1,0 +1,119 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Security;
+using Walrus.Cluster;
+using Walrus.Security;
+
+namespace Walrus.Node.Tests.Access;
+
+/// <summary>Locally minted tokens with the claims of Keycloak and Entra ID.</summary>
+public sealed class TokenShapeTests : IAsyncLifetime
+{
+    private const string Keycloak = """
+        'aud':['walrus','account'],'sub':'7f3a','typ':'Bearer','azp':'app','scope':'openid walrus','preferred_username':'operator1',
+        'groups':['/Data Team','/platform/ops'],'realm_access':{'roles':['viewer']},
+        'resource_access':{'walrus':{'roles':['wrong']},'walrus.prod':{'roles':['operator']}}
+        """;
+
+    private const string EntraTwo =
+        "'ver':'2.0','oid':'7f3a','sub':'x','azp':'app','scp':'walrus','preferred_username':'operator1','roles':['Walrus.Operator']";
+
+    private const string EntraOne = "'ver':'1.0','oid':'7f3a','sub':'x','appid':'app','scp':'walrus','upn':'operator1','groups':['91c2']";
+
+    private static readonly User Admin =
+        new("admin") { IsAdministrator = true, Credentials = [ScramCredential.Of(ScramMechanism.Sha256, "x", "0123456789abcdef"u8)] };
+
+    private TestIssuer _issuer = null!;
+    private ClusterMetadata _state = ClusterMetadata.Empty with
+    {
+        Level = FormatLevel.Four,
+        Access = AccessTable.Empty with { Users = AccessTable.Empty.Users.Add(Admin.Name, Admin) },
+    };
+
+    private TokenOptions Strict => _issuer.Options with { GroupsClaims = ["groups"], Clients = ["app"], RequiredScope = "walrus" };
+
+    public async Task InitializeAsync() => _issuer = await TestIssuer.StartAsync();
+
+    public async Task DisposeAsync() => await _issuer.DisposeAsync();
+
+    [Theory]
+    [InlineData(Keycloak, "sub", "groups", "/Data Team,/platform/ops")]
+    [InlineData(Keycloak, "sub", "realm_access.roles,resource_access.walrus.prod.roles", "operator,viewer")]
+    [InlineData(EntraOne, "oid", "groups", "91c2")]
+    [InlineData(EntraTwo + ",'hasgroups':true", "oid", "roles", "Walrus.Operator")]
+    [InlineData(EntraTwo + ",'https://acme.example/team':'a b'", "oid", "https://acme.example/team,absent", "a b")]
+    public async Task Token_OfAProvider_HasItsUserAndGroups(string claims, string userClaim, string groupsClaims, string groups)
+    {
+        TokenOptions options = Strict with { UserClaim = userClaim, GroupsClaims = groupsClaims.Split(',') };
+
+        ValidatedToken token = (await CheckAsync(claims, options)).Token.ShouldNotBeNull();
+
+        (token.User, token.DisplayName).ShouldBe(("7f3a", "operator1"));
+        token.Groups.ShouldBe(groups.Split(','), ignoreOrder: true);
+    }
+
+    [Theory]
+    [InlineData(EntraTwo + ",'_claim_names':{'groups':'src1'}", "too many groups")]
+    [InlineData(EntraTwo + ",'hasgroups':true", "too many groups")]
+    [InlineData(EntraTwo + ",'groups':{'a':1}", "not a string or an array")]
+    [InlineData(EntraOne + ",'iss':'https://sts.windows.net/t/','aud':'api://walrus'", "requestedAccessTokenVersion")]
+    [InlineData("'sub':'a','aud':'account'", "audience is 'account', but --token-audience requires 'walrus'")]
+    [InlineData("'sub':'a','azp':'wiki'", "client is 'wiki', but --token-client allows only 'app'")]
+    [InlineData("'sub':'a','azp':'app','scope':'walrus.read'", "scopes are 'walrus.read', but --token-scope requires 'walrus'")]
+    public async Task Token_WithAWrongClaim_IsRejectedWithTheReason(string claims, string reason) =>
+        (await CheckAsync(claims, Strict)).Failure.ShouldNotBeNull().Reason.ShouldContain(reason);
+
+    [Theory]
+    [InlineData("preferred_username", "'preferred_username':'admin'", "PasswordUsers")]
+    [InlineData("sub", "'sub':'a','typ':'ID'", "IdTokens")]
+    [InlineData("email", "'email':'a@acme.example','email_verified':false", "UnverifiedEmail")]
+    public async Task RiskyToken_FromLevelFour_NeedsTheFlag(string userClaim, string claims, string risk)
+    {
+        TokenOptions options = _issuer.Options with { UserClaim = userClaim };
+        TokenRisks allowed = Enum.Parse<TokenRisks>(risk);
+
+        (await CheckAsync(claims, options with { AllowedRisks = ~allowed })).Failure!.Reason.ShouldContain("--token-allow");
+        (await CheckAsync(claims, options with { AllowedRisks = allowed })).Failure.ShouldBeNull();
+        _state = _state with { Level = FormatLevel.Three };
+        ValidatedToken token = (await CheckAsync(claims, options)).Token.ShouldNotBeNull();
+        TokenPolicy.Check(token, _state.Access, _state.Level, options).Warning.ShouldStartWith("format level 4 will reject it");
+    }
+
+    [Fact]
+    public async Task Token_WithoutGroupsFromAnyClient_CannotAvoidAGroupDeny()
+    {
+        Grant deny = new("interns", "*", ResourceKind.Topic, "*", NamePattern.Literal, Operation.All, true) { IsGroup = true };
+        _state = _state with { Access = _state.Access with { Grants = [deny] } };
+
+        (await CheckAsync(EntraTwo, Strict)).Failure.ShouldBeNull();
+        (await CheckAsync(EntraTwo, _issuer.Options with { GroupsClaims = ["groups"] })).Failure!.Reason.ShouldContain("--token-client");
+        (await CheckAsync(EntraOne, _issuer.Options)).Failure!.Reason.ShouldContain("--token-groups-claim");
+    }
+
+    [Fact]
+    public async Task Token_WithClaimsOfRandomTypes_HasEitherAUserOrAReason()
+    {
+        string[] names = ["sub", "groups", "azp", "scp", "typ", "name", "_claim_names", "aud", "iss", "exp", "nbf"];
+        string[] values = ["null", "''", "'app'", "-1", "1e99", "253402300799", "true", "[]", "[null,{}]", "{'groups':[1]}"];
+        Random random = new(1);
+        Authenticator authenticator = Create(_issuer.Options with { GroupsClaims = ["groups", "name.groups", ".", "a."] });
+        for (int run = 0; run < 200; run++)
+        {
+            IEnumerable<string> claims = random.GetItems(names, 2).Union(["sub"])
+                .Select((name, index) => $"'{name}':{(index < 2 ? values[random.Next(values.Length)] : "'a'")}");
+
+            (ValidatedToken? token, LoginFailure? failure) = await authenticator.CheckAsync(_issuer.Sign(string.Join(',', claims)));
+
+            (token is null).ShouldBe(failure is not null);
+        }
+    }
+
+    private ValueTask<(ValidatedToken? Token, LoginFailure? Failure)> CheckAsync(string claims, TokenOptions options) =>
+        Create(options).CheckAsync(_issuer.Sign(claims));
+
+    private Authenticator Create(TokenOptions options) => new(
+        () => _state,
+        Broker.Hosting.TokenKeys.Prepare(options, TimeProvider.System)(NullLoggerFactory.Instance),
+        new AuditLog(NullLoggerFactory.Instance),
+        TimeProvider.System);
+}
