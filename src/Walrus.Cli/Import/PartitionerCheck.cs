@@ -20,7 +20,7 @@ internal static class PartitionerCheck
             session.Warn(
                 $"'{topic}' has the default partitioner, crc32c. Kafka clients put most keys in other partitions, where a tombstone or "
                     + $"a new value does not replace them. Match your producers with `topics configure {topic} partitioner=NAME`: "
-                    + "murmur2 for Java, crc32 for librdkafka, or crc32c for Walrus.Client");
+                    + "murmur2 for Java, crc32 for librdkafka and IRecordProducer, or crc32c for WalrusProducer and this CLI");
         }
     }
 }

@@ -24,6 +24,20 @@ internal sealed class HostedConsumer(
         }
     }
 
+    /// <summary>A handler that cannot be created would send every record to the dead letters.</summary>
+    public static async Task CheckHandlerAsync<THandler>(IServiceScopeFactory scopes)
+        where THandler : notnull
+    {
+        try
+        {
+            await CallAsync<THandler>(scopes, static _ => Task.CompletedTask).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            throw new QueueSetupException($"The handler {typeof(THandler)} cannot be created: {failure.Message}", failure);
+        }
+    }
+
     /// <inheritdoc/>
     public override Task StartAsync(CancellationToken cancellationToken)
     {

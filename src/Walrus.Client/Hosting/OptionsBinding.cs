@@ -35,6 +35,11 @@ internal static class OptionsBinding
     /// <summary>Skips subsections, so that the queues' sections can be inside the connection's.</summary>
     private static void Bind(IConfiguration section, Setters setters)
     {
+        if (section.GetSection(nameof(WalrusOptions.Security)) is var security && security.Exists())
+        {
+            throw new InvalidOperationException($"The configuration section {security.Path} is not read. Use the connection string.");
+        }
+
         foreach (IConfigurationSection key in section.GetChildren().Where(static key => !string.IsNullOrEmpty(key.Value)))
         {
             Action<IConfigurationSection> set = setters.GetValueOrDefault(key.Key) ?? throw new InvalidOperationException(

@@ -33,7 +33,7 @@ public sealed class WalrusBuilder
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(group);
-        HandledQueue queue = new(new TopicName(topic), new CursorName(group));
+        HandledQueue queue = new(new TopicName(topic), QueueConsumer.ParseGroup(group));
         if (Services.Any(service => service.ServiceType == typeof(HandledQueue) && queue.Equals(service.ImplementationInstance)))
         {
             throw new InvalidOperationException(
@@ -52,7 +52,11 @@ public sealed class WalrusBuilder
                 provider.GetRequiredService<WalrusClient>(),
                 connection.Queues.SettingsOf<TValue>(topic, group, options),
                 connection.Log,
-                (settings, stopping) => connection.Queues.RunAsync<TValue>(settings, options, HandleAsync, stopping));
+                async (settings, stopping) =>
+                {
+                    await HostedConsumer.CheckHandlerAsync<THandler>(scopes).ConfigureAwait(false);
+                    await connection.Queues.RunAsync<TValue>(settings, options, HandleAsync, stopping).ConfigureAwait(false);
+                });
 
             Task HandleAsync(QueueRecord<TValue> record, CancellationToken abort) =>
                 HostedConsumer.CallAsync<THandler>(scopes, handler => handler.HandleAsync(record, abort));
@@ -72,6 +76,11 @@ public sealed class WalrusBuilder
         ArgumentNullException.ThrowIfNull(configuration);
         return AddQueueHandler<TValue, THandler>(topic, group, options =>
         {
+            if (configuration is IConfigurationSection section && !section.Exists())
+            {
+                throw new InvalidOperationException($"The configuration section {section.Path} is missing or empty. Check its name.");
+            }
+
             OptionsBinding.Bind(configuration, options);
             configure?.Invoke(options);
         });

@@ -121,7 +121,7 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
     [LoggerMessage(
         22,
         LogLevel.Error,
-        "The record at partition {Partition}, offset {Offset} of topic {Topic} failed in group {Group} and was moved to the "
+        "The record at partition {Partition}, offset {Offset} of topic {Topic} failed in group {Group} and goes to the "
             + "dead-letter topic {DeadLetters}")]
     private partial void LogDead(string topic, string group, int partition, long offset, string deadLetters);
 

@@ -29,13 +29,17 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
         return RunAsync(SettingsOf<T>(topic, group, options), options, handler, cancellationToken);
     }
 
+    public static CursorName ParseGroup(string group) => CursorName.TryParse(group, out CursorName name)
+        ? name
+        : throw new ArgumentException($"'{group}' is not a valid group name. Use letters, digits, '.', '_' and '-'.", nameof(group));
+
     /// <summary>Validates the names, and checks that the type has a serializer.</summary>
     public ConsumerSettings SettingsOf<T>(string topic, string group, QueueOptions options)
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(group);
         _ = serializers.For<T>();
-        return new(new TopicName(topic).Value, new CursorName(group).Value, options.Concurrency, options.LockDuration)
+        return new(new TopicName(topic).Value, ParseGroup(group).Value, options.Concurrency, options.LockDuration)
         {
             MaxPrefetch = options.MaxPrefetch,
             ShutdownTimeout = options.ShutdownTimeout,
@@ -106,6 +110,7 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
         Delivery delivery, HandlerDecision decision, CancellationToken cancellationToken)
     {
         RecordContext context = new(delivery.Topic, new(delivery.Data.Headers));
+        _ = context.Headers.Remove(DeadLetter.OnlyGroupHeader); // Copied to another topic, it would make that topic's groups skip a record.
         RecordPosition at = new(delivery.Partition, delivery.Offset);
         try
         {

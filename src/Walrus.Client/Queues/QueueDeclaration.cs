@@ -10,6 +10,7 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
     private const string Order = "walrus.share.order";
     private const string Backoff = "walrus.share.backoff.ms";
     private const string DeadLetterTopic = "errors.deadletterqueue.topic.name";
+    private const string AcceptsLetters = "errors.deadletterqueue.group.enable";
 
     /// <summary>Throws a <see cref="WalrusException"/> if the consumer must not start.</summary>
     public async Task ApplyAsync(string topic, string group, QueueOptions options, CancellationToken cancellationToken)
@@ -17,18 +18,19 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         _ = await client.FindTopicAsync(topic, createsTopics, cancellationToken).ConfigureAwait(false);
         IReadOnlyDictionary<string, string> existing = await ReadConfigsAsync(group, cancellationToken).ConfigureAwait(false);
         Dictionary<string, string?> missing = FindMissing(group, options, existing);
-        if ((missing.GetValueOrDefault(DeadLetterTopic) ?? existing.GetValueOrDefault(DeadLetterTopic)) == topic)
+        string? dead = missing.GetValueOrDefault(DeadLetterTopic) ?? existing.GetValueOrDefault(DeadLetterTopic);
+        if (dead == topic)
         {
             throw new QueueSetupException($"Group {group} cannot consume its own dead-letter topic {topic}. Use another group.");
         }
 
+        if (dead is { Length: > 0 })
+        {
+            await PrepareDeadLetterTopicAsync(group, dead, cancellationToken).ConfigureAwait(false);
+        }
+
         try
         {
-            if (createsTopics && missing.GetValueOrDefault(DeadLetterTopic) is { } dead)
-            {
-                await CreateDeadLetterTopicAsync(dead, cancellationToken).ConfigureAwait(false);
-            }
-
             existing = missing.Count == 0
                 ? existing
                 : await client.ConfigureGroupAsync(group, missing, cancellationToken).ConfigureAwait(false);
@@ -37,10 +39,12 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         {
             if (missing.ContainsKey(DeadLetterTopic) || missing.ContainsKey(Order))
             {
-                throw new QueueSetupException(
-                    $"Group {group} cannot be configured: {rejected.Message}. An operator can do it with `walrus-cli groups config {group} "
-                        + $"{string.Join(' ', missing.Select(static config => $"{config.Key}={config.Value}"))}`.",
-                    rejected);
+                string configs = string.Join(' ', missing.Select(static config => $"{config.Key}={config.Value}"));
+                string fix = rejected.Code == ServerErrorCode.AccessDenied
+                    ? $" An operator can do it with `walrus-cli groups config {group} {configs}`."
+                    : rejected.Message.Contains(Order, StringComparison.Ordinal) ? " OrderByKey needs a cluster at format level 4."
+                    : "";
+                throw new QueueSetupException($"Group {group} cannot be configured: {rejected.Message}.{fix}", rejected);
             }
         }
 
@@ -94,17 +98,54 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         }
     }
 
-    private async Task CreateDeadLetterTopicAsync(string topic, CancellationToken cancellationToken)
+    /// <summary>
+    /// A reader of the dead letters may have created their topic first, as an ordinary one. It is adopted only while it is empty, so that a
+    /// wrong name puts no letters among other records.
+    /// </summary>
+    private async Task PrepareDeadLetterTopicAsync(string group, string topic, CancellationToken cancellationToken)
+    {
+        SettingsPatch accepting = new SettingsPatch().WithConfig(AcceptsLetters, "true");
+        try
+        {
+            DescriptionDocument found = await FindOrCreateAsync(topic, accepting, cancellationToken).ConfigureAwait(false);
+            string? accepts = found.Configs?.GetValueOrDefault(AcceptsLetters);
+            if (createsTopics && accepts is null && found.Partitions.All(static partition => partition.End == 0))
+            {
+                await client.ConfigureAsync(topic, accepting, cancellationToken).ConfigureAwait(false);
+            }
+            else if (!string.Equals(accepts, "true", StringComparison.OrdinalIgnoreCase))
+            {
+                throw new QueueSetupException(
+                    $"Topic {topic} does not accept the dead letters of group {group}. "
+                        + $"Run `walrus-cli topics configure {topic} {AcceptsLetters}=true`, or choose another topic.");
+            }
+        }
+        catch (UnknownTopicException missing)
+        {
+            throw new QueueSetupException(
+                $"The dead-letter topic {topic} of group {group} does not exist. "
+                    + $"Run `walrus-cli topics create {topic} {AcceptsLetters}=true`.",
+                missing);
+        }
+        catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
+        {
+            // A consumer needs no grant on this topic. The broker checks it when the group is configured.
+        }
+    }
+
+    private async Task<DescriptionDocument> FindOrCreateAsync(string topic, SettingsPatch settings, CancellationToken cancellationToken)
     {
         try
         {
-            SettingsPatch settings = new SettingsPatch().WithConfig("errors.deadletterqueue.group.enable", "true");
-            await client.CreateTopicAsync(topic, partitions: 1, settings, cancellationToken).ConfigureAwait(false);
+            await (createsTopics ? client.CreateTopicAsync(topic, partitions: 1, settings, cancellationToken) : Task.CompletedTask)
+                .ConfigureAwait(false);
         }
         catch (ServerErrorException rejected) when (rejected.Code is ServerErrorCode.TopicAlreadyExists or ServerErrorCode.AccessDenied)
         {
-            // The broker checks the topic when the group is configured.
+            // The description shows whether the topic exists.
         }
+
+        return await client.DescribeAsync(topic, cancellationToken).ConfigureAwait(false);
     }
 
     [LoggerMessage(

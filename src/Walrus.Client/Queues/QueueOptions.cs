@@ -7,6 +7,8 @@ namespace Walrus.Client;
 /// </remarks>
 public sealed class QueueOptions
 {
+    private static readonly TimeSpan MaxBackoffDefault = TimeSpan.FromMinutes(15);
+
     /// <summary>The number of handlers that run at once in this consumer, from 1 to 10,000. Default: 1.</summary>
     public int Concurrency { get; set; } = 1;
 
@@ -57,7 +59,7 @@ public sealed class QueueOptions
         Require<int>(MaxPrefetch, 0, Limits.GroupInFlightMax, nameof(MaxPrefetch));
         Require(DeliveryLimit, QueuePolicy.DeliveryLimitMin, 1_000, nameof(DeliveryLimit));
         Require(MaxBackoff, TimeSpan.Zero, Limits.GroupVisibilityMax, nameof(MaxBackoff));
-        Require(Backoff, TimeSpan.Zero, MaxBackoff ?? Limits.GroupVisibilityMax, nameof(Backoff));
+        Require(Backoff, TimeSpan.Zero, MaxBackoff ?? MaxBackoffDefault, $"{nameof(Backoff)}, which {nameof(MaxBackoff)} limits,");
         Require<TimeSpan>(LockDuration, TimeSpan.FromSeconds(1), Limits.GroupVisibilityMax, nameof(LockDuration));
         Require<TimeSpan>(ShutdownTimeout, TimeSpan.Zero, Limits.GroupVisibilityMax, nameof(ShutdownTimeout));
         if (DeadLetterTopic is not null && (!TopicName.TryParse(DeadLetterTopic, out TopicName name) || name.IsReserved))

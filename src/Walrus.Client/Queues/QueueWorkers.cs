@@ -11,7 +11,9 @@ internal sealed class QueueWorkers(
     public static void Fail(Delivery delivery, HandlerDecision decision, Exception failure, ILogger log)
     {
         log.HandlerFailed(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset, delivery.Count, failure);
-        decision.TryMake(DeliveryOutcome.Fail, failure.Message, failure.GetType().FullName);
+        string cause = failure.GetBaseException().Message;
+        string message = failure.Message.Contains(cause, StringComparison.Ordinal) ? failure.Message : $"{failure.Message} ({cause})";
+        decision.TryMake(DeliveryOutcome.Fail, message, failure.GetType().FullName);
     }
 
     /// <summary>Runs until cancellation, and ends only after all handlers have.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -24,6 +25,7 @@ internal sealed class RecordSerializers
         Add<byte[]>(static bytes => bytes, static data => data.ToArray());
         Add<ReadOnlyMemory<byte>>(static bytes => bytes, static data => data);
         Add<Memory<byte>>(static bytes => bytes, static data => data.ToArray());
+        Add<ArraySegment<byte>>(static bytes => bytes, static data => data.ToArray());
     }
 
     /// <summary>Throws if reflection is disabled and no JSON context has the type.</summary>
@@ -47,7 +49,9 @@ internal sealed class RecordSerializers
     }
 
     private static BuiltIn<T> CreateJson<T>(JsonSerializerOptions json) =>
-        json.TryGetTypeInfo(typeof(T), out JsonTypeInfo? found) && found is JsonTypeInfo<T> type
+        default(T) is ITuple && !json.IncludeFields
+            ? throw new InvalidOperationException($"The tuple {typeof(T)} would be stored as {{}}. Use a record, or set IncludeFields.")
+        : json.TryGetTypeInfo(typeof(T), out JsonTypeInfo? found) && found is JsonTypeInfo<T> type
             ? new BuiltIn<T>(
                 value => JsonSerializer.SerializeToUtf8Bytes(value, type),
                 data => JsonSerializer.Deserialize(WithoutByteOrderMark(data.Span), type) ?? throw new JsonException("The JSON is null."))

@@ -90,6 +90,7 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
             ProducerRecord<T> record = records[index];
             ArgumentNullException.ThrowIfNull(record);
             RecordHeaders headers = new(record.Headers);
+            _ = headers.Remove(DeadLetter.OnlyGroupHeader); // A copy of a retried record is for every group.
             if (record.DeliverAt is { } due)
             {
                 headers[ScheduleNames.DeliverAtHeader] = ScheduleNames.FormatTime(due);

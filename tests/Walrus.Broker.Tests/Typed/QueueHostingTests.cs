@@ -47,6 +47,9 @@ public sealed class QueueHostingTests : TypedClientFixture
     [InlineData("Walrus:Jobs:Concurrency=0", "jobs/workers: Concurrency")]
     [InlineData("Walrus:Jobs:DeliveryLimit=1", "DeliveryLimit")]
     [InlineData("Walrus:Jobs:Backoff=5", "00:00:30")]
+    [InlineData("Walrus:Jobs:Backoff=00:30:00", "MaxBackoff")]
+    [InlineData("Walrus:Security:User=shop", "Walrus:Security")]
+    [InlineData("Section=Walrus:Typo", "Walrus:Typo")]
     [InlineData("Walrus:Jobs:OrderByKeys=true", "Walrus:Jobs:OrderByKeys")]
     [InlineData("Walrus:Jobs:OrderByKey=yes", "true or false")]
     public async Task Host_WithAnInvalidOption_DoesNotStart(string setting, string term)
@@ -62,7 +65,7 @@ public sealed class QueueHostingTests : TypedClientFixture
     [Fact]
     public async Task Handler_WithAnUnusableDeadLetterTopic_IsUnhealthyUntilThatIsFixed()
     {
-        await Connection.Admin.CreateTopicAsync("workers.dead");
+        await Connection.Admin.PutAsync("workers.dead", "not a letter");
         using IHost host = Build();
         HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
         await host.StartAsync();
@@ -71,6 +74,23 @@ public sealed class QueueHostingTests : TypedClientFixture
 
         await Connection.Admin.DeleteAsync("workers.dead");
         await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Handler_WithAnUnregisteredDependency_IsUnhealthyAndConsumesNothing()
+    {
+        await ProduceAsync(new Job("x"));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddWalrus(Server.Address).AddQueueHandler<Job, Handler>(Topic, Group);
+        builder.Services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus");
+        using IHost host = builder.Build();
+        HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
+
+        await host.StartAsync();
+
+        await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Entries["walrus"].Description!.Contains("cannot be created"));
+        (await Connection.Admin.ListGroupsAsync()).ShouldBeEmpty();
         await host.StopAsync();
     }
 
@@ -85,9 +105,10 @@ public sealed class QueueHostingTests : TypedClientFixture
     private IHost Build(params string[] settings)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddCommandLine([$"Walrus:ConnectionString={Server.Address}", .. settings]);
+        builder.Configuration.AddCommandLine([$"Walrus:ConnectionString={Server.Address}", "Walrus:Jobs:Concurrency=1", .. settings]);
+        string section = builder.Configuration["Section"] ?? "Walrus:Jobs";
         builder.Services.AddSingleton(new ConcurrentDictionary<Handler, bool>()).AddWalrus(builder.Configuration.GetSection("Walrus"))
-            .AddQueueHandler<Job, Handler>(Topic, Group, builder.Configuration.GetSection("Walrus:Jobs"));
+            .AddQueueHandler<Job, Handler>(Topic, Group, builder.Configuration.GetSection(section));
         builder.Services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus");
         return builder.Build();
     }
