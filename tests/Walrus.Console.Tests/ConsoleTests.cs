@@ -18,6 +18,9 @@ public sealed class ConsoleTests(Scene scene)
             ("/topics", "тема"),
             ("/topics?name=orders", "a majority of replicas"),
             ("/groups", "billing"),
+            ("/groups?name=billing", "Reset offsets"),
+            ("/nodes?id=2", "embedded in an application"),
+            ("/mirrors", "0 mirrored topics"),
             ("/transactions", "No open transactions"),
             ("/users", "New grant"),
             ("/messages?topic=orders&from=start&offset=0", "Copy link"),
@@ -44,6 +47,7 @@ public sealed class ConsoleTests(Scene scene)
                 if (status?.cluster?.nodes) {
                     const hung = { is_live: false, condition: "disk_hung", problem: "has a hung disk", rack: "east" };
                     Object.assign(status.cluster.nodes[2], hung);
+                    status.cluster.nodes[0].rack = "west";
                     status.cluster.zones = [{ rack: "west", can_be_lost: false, reasons: ["no majority"] }];
                     status.cluster.balancing = { moved_replicas: 12, moved_bytes: 12, pending_replicas: 28, pending_bytes: 28 };
                 }
@@ -55,7 +59,8 @@ public sealed class ConsoleTests(Scene scene)
 
         await visitor.SeesAsync("node-3 is unhealthy");
         (await visitor.TextAsync()).ShouldMention(
-            "node-3 has a hung disk", "Zone west cannot be lost: no majority", "12 replicas moved, 28 to go", "rack east");
+            "node-3 has a hung disk", "Losing zone west would cause an outage", "No majority",
+            "12 replicas moved, 28 to go", "rack east");
         (await visitor.FindBarriersAsync()).ShouldBeEmpty();
     }
 
@@ -69,10 +74,13 @@ public sealed class ConsoleTests(Scene scene)
         scene.Cluster.Kill(3);
         await visitor.SeesAsync("unreachable");
         await visitor.SeesNoMoreAsync("All segments are fully replicated");
-        await visitor.SeesAsync("node-3 is unreachable"); // Among what has happened.
+        await visitor.UntilAsync("() => document.querySelector('h1').innerText === 'node-3 is unreachable'");
         await visitor.SeesAsync("under-replicated partition");
         await scene.Client.PutAsync("payments", "while one is away");
-        await visitor.SeesAsync("payments");
+        await visitor.ClickAsync("a", "Affected topics");
+        await visitor.SeesAsync("matching topics");
+        await visitor.SeesAsync("orders");
+        await visitor.ClickAsync("a", "Cluster");
 
         await scene.Cluster.RestartAsync(3);
         await visitor.SeesAsync("All segments are fully replicated");
@@ -167,7 +175,7 @@ public sealed class ConsoleTests(Scene scene)
         Skip.If(Browser.Missing is not null, Browser.Missing);
         await scene.Client.TakeBatchAsync("orders", "slow", 1);
         await using Visitor visitor = await scene.VisitAsync("/");
-        await visitor.SeesAsync("orders");
+        await visitor.SeesAsync("Busiest topics");
         await visitor.TabToAsync("Groups");
         await visitor.PressAsync("Enter");
         await visitor.SeesAsync("slow");

@@ -124,7 +124,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await producer.ProduceAsync("catches", new() { Value = "open" });
         await using Visitor visitor = await VisitAsync("/groups");
 
-        await visitor.ClickAsync("button", "scales");
+        await visitor.ClickAsync("td a", "scales");
         await visitor.ClickAsync("button", "Reset offsets…");
         await visitor.FillAsync(("place", "shift"), ("shift", "1"));
         await ReviewAsync(visitor, "shift", "Shift by");
@@ -146,7 +146,8 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await Wait.UntilAsync(async () => (await Client.GroupAsync("catches", "scales")).Partitions[0].Position == 1);
         await using Visitor visitor = await VisitAsync("/groups");
 
-        await visitor.ClickAsync("button", "scales");
+        await visitor.ClickAsync("td a", "scales");
+        await ReviewAsync(visitor, "letters", "rejected by a consumer");
         await visitor.ClickAsync("button", "Retry dead letters…");
         await ReviewAsync(visitor, "retry", "Their records are appended to catches again");
         await visitor.SubmitAsync("Republish");
@@ -164,8 +165,9 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await Client.ReceiveBatchAsync("catches", "scales", 3, TimeSpan.FromHours(1));
         await using Visitor visitor = await VisitAsync("/groups");
 
-        await visitor.ClickAsync("button", "scales");
+        await visitor.ClickAsync("td a", "scales");
 
+        await visitor.SeesAsync("boat");
         await ReviewAsync(visitor, "ordered", "2 behind offset 0 (delivery count 1)");
     }
 

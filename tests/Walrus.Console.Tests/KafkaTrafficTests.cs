@@ -128,6 +128,7 @@ public sealed class KafkaTrafficTests(Scene scene)
             ("from=start&contains=t-19.&in=header", "1 found"),
             ("from=start&contains=t-19.&in=value", "30 read, 0 found"),
             ($"from=t{Minute(10)}&until={Minute(14)}", "5 found"),
+            ("from=start&contains=order+2&header=absent", "30 read, 0 found"),
             ("from=start&contains=1029&in=key", "1 found"),
         })
         {
@@ -144,7 +145,7 @@ public sealed class KafkaTrafficTests(Scene scene)
         using (IConsumer<byte[]?, byte[]?> member = shop.Join())
         {
             await visitor.GoAsync($"/groups?find={shop.Group}");
-            await visitor.ClickAsync("button.row", shop.Group);
+            await visitor.ClickAsync("td a", shop.Group);
             await visitor.SeesAsync("till-7");
             await visitor.SeesAsync("0, 1, 2");
             await visitor.ClickAsync("button", "Reset offsets");

@@ -34,7 +34,7 @@ public sealed class LoginTests(Scene scene)
         });
         await Task.WhenAll(Enumerable.Range(0, Topics).Select(number => client.RegisterAsync($"topic-{number:0000}")));
 
-        await using Visitor visitor = await scene.VisitAsync(new Uri($"http://{node.Http}"), "/");
+        await using Visitor visitor = await scene.VisitAsync(new Uri($"http://{node.Http}"), "/topics");
         await visitor.SeesAsync("Password");
         (await visitor.FindBarriersAsync()).ShouldBeEmpty();
         await visitor.Page.TypeAsync("input[name=user]", "admin");

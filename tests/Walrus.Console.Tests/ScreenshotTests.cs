@@ -28,7 +28,7 @@ public sealed class ScreenshotTests(Scene scene)
         await scene.Client.TakeBatchAsync("orders", "search", 1);
         foreach ((string name, string path, string[] signs) in new (string, string, string[])[]
         {
-            ("console-cluster", "/", ["All segments are fully replicated", "orders"]),
+            ("console-cluster", "/", ["All segments are fully replicated", "Busiest topics"]),
             ("console-messages", "/messages?topic=orders&from=0&offset=3", ["Copy link"]),
             ("console-groups", "/groups", ["search"]),
         })

@@ -44,6 +44,7 @@ public sealed class AdminRequestTests
         (RequestKind.MirrorConfigs, """{"group":"g","configs":{"a":"1","b":null},"dry_run":true}"""),
         (RequestKind.PreviewRetention, """{"topic":"a","bytes":7}"""),
         (RequestKind.WhoAmI, "{}"),
+        (RequestKind.NodeReport, """{"node":1,"full":true}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

@@ -240,6 +240,9 @@ internal sealed record NodeOptions
 
     /// <summary>Non-fatal configuration problems, to be logged once logging is initialized.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
+
+    /// <summary>The flags that these options came from, for display.</summary>
+    public IReadOnlyList<Protocol.NodeSettingDocument> Settings { get; init; } = [];
 }
 
 /// <summary>The paths of a node's PEM files: its certificate chain, its private key and the trusted CA certificates.</summary>

@@ -287,9 +287,11 @@ internal sealed partial class NodeHost : IAsyncDisposable
         // Create the Kafka services now, because another node may relay a request before any client connects.
         _ = _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>().Value;
         _ended = EndAsync(_cluster.Part!);
+        _watching = _app.Services.GetRequiredService<NodeReporter>().RunAsync(_app.Lifetime.ApplicationStopping);
         if (Http is not null && options.Console != ConsoleMode.Off)
         {
-            _watching = _app.Services.GetRequiredService<ClusterMonitor>().RunAsync(_app.Lifetime.ApplicationStopping);
+            ClusterMonitor monitor = _app.Services.GetRequiredService<ClusterMonitor>();
+            _watching = Task.WhenAll(_watching, monitor.RunAsync(_app.Lifetime.ApplicationStopping));
         }
 
         Log.Ready(_log, Client, Raft, Http?.ToString() ?? "no address (--no-http)");

@@ -53,6 +53,7 @@ internal static class NodeServices
         services.AddSingleton<ConsoleEndpoints>();
         services.AddSingleton<RegistryEndpoints>();
         services.AddSingleton<ClusterMonitor>();
+        services.AddSingleton<NodeReporter>();
         services.AddSingleton(new ConnectionSlots(options.ConnectionsMax));
         services.AddSingleton(FileDescriptors.OfThisProcess());
         services.AddSingleton(provider => new ClientTls(options, time, provider.GetRequiredService<ILogger<NodeCertificates>>()));

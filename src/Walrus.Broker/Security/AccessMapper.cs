@@ -130,7 +130,7 @@ internal static class AccessMapper
         return user.IsValid ? null : $"invalid user: {patch.Name}";
     }
 
-    private static GrantDocument Of(Grant grant)
+    public static GrantDocument Of(Grant grant)
     {
         GrantDocument document = new(
             GrantDocument.GroupPrefix + grant.User,

@@ -54,6 +54,7 @@ internal readonly record struct RequestRight(
         [RequestKind.Trim] = new(Operation.Delete, ResourceKind.Topic, "delete entries of"),
         [RequestKind.Configure] = new(Operation.AlterConfigs, ResourceKind.Topic, "configure"),
         [RequestKind.Defaults] = new(Operation.DescribeConfigs, ResourceKind.Cluster, "see the defaults of the cluster"),
+        [RequestKind.NodeReport] = new(Operation.DescribeConfigs, ResourceKind.Cluster, "see the settings of the nodes"),
         [RequestKind.SetDefaults] = new(Operation.AlterConfigs, ResourceKind.Cluster, "change the defaults of the cluster"),
         [RequestKind.Cluster] = new(Operation.Describe, ResourceKind.Cluster, "describe the cluster"),
         [RequestKind.Metrics] = new(Operation.Describe, ResourceKind.Cluster, "describe the cluster"),

@@ -57,6 +57,9 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             RecordDeletionRequest delete =>
                 Encode(await services.RecordDeletion.DeleteAsync(topic, delete), ProtocolJson.Default.OffsetsDocument),
             IdentityRequest => Encode<IdentityDocument>(services.Access.Identify(session), ProtocolJson.Default.IdentityDocument),
+            NodeReportRequest report => Encode(
+                authorizer.Authorize(session, RequestKind.Cluster) ?? await services.Status.ReportAsync(report),
+                NodeReportJson.Default.NodeReportDocument),
             RotateSecretRequest => Encode(await services.Secret.RotateAsync(), ProtocolJson.Default.SecretRotationDocument),
             GroupConfigsRequest get => Encode(await services.Queues.Configs.FindAsync(get.Group)),
             ConfigureGroupRequest set => Encode(await ConfigureAsync(session, set)),

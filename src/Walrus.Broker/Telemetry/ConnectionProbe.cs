@@ -43,6 +43,9 @@ internal sealed class ConnectionProbe
             "walrus.node.protocol.errors", "{errors}", "Native protocol errors by kind: invalid frame lengths and stalled requests.");
     }
 
+    /// <summary>The latency of produce requests of both protocols, for the console.</summary>
+    public LatencyBuckets Produce { get; } = new();
+
     public void Opened()
     {
         _active.Add(1);
@@ -73,8 +76,14 @@ internal sealed class ConnectionProbe
             new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
 
     /// <summary>Records the latency of a native request.</summary>
-    public void Took(RequestKind kind, TimeSpan took) =>
+    public void Took(RequestKind kind, TimeSpan took)
+    {
         _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("command", CommandTags[(int)kind]));
+        if (kind is RequestKind.Put or RequestKind.Produce or RequestKind.Append)
+        {
+            Produce.Add(took);
+        }
+    }
 
     /// <summary>Records a Kafka request. It has failed if any of its items has.</summary>
     public void AnsweredKafka(ApiKey key, bool hasFailed, TimeSpan took)
@@ -83,5 +92,9 @@ internal sealed class ConnectionProbe
         ReplyOutcome outcome = hasFailed ? ReplyOutcome.Error : ReplyOutcome.Ok;
         _requests.Add(1, command, new KeyValuePair<string, object?>("outcome", OutcomeTags[(int)outcome]));
         _duration.Record(took.TotalSeconds, command);
+        if (key == ApiKey.Produce)
+        {
+            Produce.Add(took);
+        }
     }
 }

@@ -43,7 +43,10 @@ internal static class ClusterCommand
             level, (session, result, cancellationToken) => LevelAsync(session, (int?)result.GetValue(target), cancellationToken));
         var rotate = new Command("rotate-secret", "Replace the secret with which the nodes authenticate each other");
         runner.BindConnected(rotate, (session, _, cancellationToken) => RotateSecretAsync(session, cancellationToken));
-        return new Command("cluster", "Show cluster status, and manage defaults and the format level") { status, defaults, level, rotate };
+        return new Command("cluster", "Show cluster status, and manage defaults and the format level")
+        {
+            status, defaults, level, rotate, DiagnoseCommand.Create(runner),
+        };
     }
 
     private static async Task<ExitCode> RotateSecretAsync(CommandSession session, CancellationToken cancellationToken)

@@ -150,7 +150,7 @@ internal static class GroupTables
         var warning = $"[yellow]Partition {full} is at the lock limit, so the later records of all keys wait too. Finish the records "
             + "above, or raise share.partition.max.record.locks.[/]";
         return $"\n{Quantity.Count(partitions.Sum(static at => at.Records))} waiting for an earlier record with the same key:\n"
-            + $"{render.Render(table)}{(full.Length > 0 ? "\n" + render.Markup(warning) : "")}";
+            + $"{render.Render(table)}{(full.Length > 0 ? "\n" + render.Markup(warning) + "\n" : "")}";
     }
 
     private static string DescribeLag(GroupDetailDocument group)

@@ -32,7 +32,7 @@ internal static class CommandLine
             StringWriter text = new();
             parsed.InvocationConfiguration.Output = text;
             help.Invoke(parsed);
-            return new OptionsOutcome.Print(flags.All.Aggregate(text.ToString().TrimEnd(), SpellDefault));
+            return new OptionsOutcome.Print(flags.All.Aggregate(text.ToString().TrimEnd(), FlagText.SpellDefault));
         }
 
         if (parsed.Errors.Count > 0)
@@ -74,6 +74,7 @@ internal static class CommandLine
             {
                 AdminUser = parsed.GetValue(flags.AdminUser)!,
                 AdminPassword = password,
+                Settings = [.. flags.All.Except([flags.Version]).Select(flag => FlagText.Describe(flag, parsed))],
                 RecoversAccess = parsed.GetValue(flags.RecoverAccess),
             });
         outcome = outcome is OptionsOutcome.Run valid ? flags.Tokens.Apply(parsed, valid.Options) : outcome;
@@ -139,23 +140,6 @@ internal static class CommandLine
         LogFile = parsed.GetValue(flags.LogFile),
         LogFormat = parsed.GetValue(flags.LogFormat),
     };
-
-    /// <summary>
-    /// The generated help prints a flag's default with ToString(). This rewrites the default in the syntax that the flag accepts.
-    /// </summary>
-    private static string SpellDefault(string help, Option flag)
-    {
-        object? value = flag.HasDefaultValue ? flag.GetDefaultValue() : null;
-        string? spelling = value switch
-        {
-            Enum choice => choice.ToString().ToLowerInvariant(),
-            TimeSpan time when time.Ticks % TimeSpan.TicksPerDay == 0 => $"{time.Days}d",
-            TimeSpan { Milliseconds: > 0 } time => $"{(long)time.TotalMilliseconds}ms",
-            TimeSpan time => $"{(long)time.TotalSeconds}s",
-            _ => null,
-        };
-        return spelling is null ? help : help.Replace($" {value}]", $" {spelling}]", StringComparison.Ordinal);
-    }
 
     private static string OneLine(string message) => message.ReplaceLineEndings(" ").Trim();
 }

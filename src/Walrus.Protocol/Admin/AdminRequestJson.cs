@@ -24,6 +24,7 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(CompactTopicRequest))]
 [JsonSerializable(typeof(TransactionListRequest))]
 [JsonSerializable(typeof(IdentityRequest))]
+[JsonSerializable(typeof(NodeReportRequest))]
 [JsonSerializable(typeof(RotateSecretRequest))]
 [JsonSerializable(typeof(AbortTransactionRequest))]
 [JsonSerializable(typeof(SubjectListRequest))]

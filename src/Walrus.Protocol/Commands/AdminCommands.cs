@@ -46,6 +46,7 @@ public static class AdminCommands
         (RequestKind.MirrorConfigs, "MIRROR-CONFIGS", typeof(MirrorConfigsRequest)),
         (RequestKind.PreviewRetention, "PREVIEW-RETENTION", typeof(RetentionPreviewRequest)),
         (RequestKind.WhoAmI, "WHOAMI", typeof(IdentityRequest)),
+        (RequestKind.NodeReport, "NODE-REPORT", typeof(NodeReportRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

@@ -237,4 +237,7 @@ public enum RequestKind
 
     /// <summary><c>WHOAMI</c>: see <see cref="IdentityRequest"/>.</summary>
     WhoAmI,
+
+    /// <summary><c>NODE-REPORT json</c>: returns a node's version, settings, events and metrics.</summary>
+    NodeReport,
 }

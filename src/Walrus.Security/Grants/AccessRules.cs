@@ -116,7 +116,8 @@ public sealed class AccessRules
             || (client.Subject is { } subject && _subjects[grant.User] is { } named
                 && (named == subject || (grant.IsDenied && SubjectName.Contains(subject, named))));
 
-    private IEnumerable<Grant> About(ResourceKind resource, string name) =>
+    /// <summary>Returns the grants whose resource name or prefix matches.</summary>
+    public IEnumerable<Grant> About(ResourceKind resource, string name) =>
         _prefixLengths.Where(length => length <= name.Length)
             .SelectMany(length => _prefixed.GetValueOrDefault((resource, name[..length]), []))
             .Concat(_literal.GetValueOrDefault((resource, name), []))

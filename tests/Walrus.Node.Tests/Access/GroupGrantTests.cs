@@ -21,6 +21,7 @@ public sealed class GroupGrantTests : IAsyncLifetime
     [
         "GET cluster", "GET events", "GET access", "GET topics/orders", "GET topics/orders/entries", "GET groups/g", "GET /metrics",
         "GET /subjects/orders-value/versions", "POST /subjects/orders-value/versions {'schema':'x'}", "POST topics {'name':'orders'}",
+        "GET trends", "GET nodes/1", "GET groups/g/configs", "GET tables/users", "GET tables/grants",
         "PATCH topics/orders {}", "POST topics/orders/entries {'value':''}", "POST topics/orders/groups/g {'place':'start'}",
         "POST nodes/9 {'draining':true}", "POST admin/compact {'topic':'orders'}", "PATCH access {}",
         "POST users {'name':'u','password':''}", "DELETE topics/orders/groups/g {}", "DELETE topics/absent {}",

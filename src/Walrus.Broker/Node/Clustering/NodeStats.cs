@@ -28,6 +28,9 @@ internal sealed record NodeStats
 
     public string? Version { get; init; }
 
+    /// <summary>The produce requests since the start, counted by latency bucket. Null from older builds.</summary>
+    public IReadOnlyList<long>? ProduceLatencies { get; init; }
+
     /// <summary>The round of disk balancing that the node is running, or null.</summary>
     public BalanceProgress? Balancing { get; init; }
 }

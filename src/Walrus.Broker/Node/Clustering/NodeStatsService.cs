@@ -1,52 +1,83 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
 using Walrus.Peers;
+using Walrus.Protocol;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Node.Clustering;
+
+/// <summary>How much of a <see cref="NodeReportDocument"/> is requested. Each scope includes the earlier ones.</summary>
+internal enum ReportScope : byte
+{
+    Warnings = 0,
+    Settings = 1,
+    Full = 2,
+}
 
 /// <summary>Serves and queries <see cref="NodeStats"/> over peer connections. Never waits for the disk, which may hang.</summary>
 internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimeProvider time) : IPeerRequestHandler
 {
     private static readonly MessageKind Kind = new(1);
+    private static readonly MessageKind ReportKind = new(17);
+    private static readonly TimeSpan FullReportTimeout = TimeSpan.FromSeconds(8);
 
     private readonly long _began = time.GetTimestamp();
     private PeerNetwork? _network;
 
-    public void RegisterWith(PeerServices services) => services.OnRequest(ClusterChannels.Figures, Kind, this);
+    public Func<long[]>? ProduceLatencies { get; set; }
+
+    /// <summary>Describes this node. Null until the node has started.</summary>
+    public Func<ReportScope, Task<NodeReportDocument>>? Report { get; set; }
+
+    public void RegisterWith(PeerServices services)
+    {
+        services.OnRequest(ClusterChannels.Figures, Kind, this);
+        services.OnRequest(ClusterChannels.Figures, ReportKind, this);
+    }
 
     public void Join(PeerNetwork network) => Volatile.Write(ref _network, network);
 
     /// <summary>Queries a node's statistics. Returns null on timeout, or if the node's version does not support the request.</summary>
-    public async Task<NodeStats?> AskAsync(NodeId node)
-    {
-        if (node == view.Own.Node)
-        {
-            return Own();
-        }
+    public async Task<NodeStats?> AskAsync(NodeId node) =>
+        node == view.Own.Node ? Own() : await QueryAsync(node, Kind, [], Limits.FiguresPatience, NodeStatsJson.Default.NodeStats);
 
+    /// <summary>Queries a node's report. Returns null like <see cref="AskAsync"/>.</summary>
+    public async Task<NodeReportDocument?> ReportAsync(NodeId node, ReportScope scope)
+    {
+        TimeSpan timeout = scope == ReportScope.Full ? FullReportTimeout : Limits.FiguresPatience;
+        return node != view.Own.Node ? await QueryAsync(node, ReportKind, [(byte)scope], timeout, NodeReportJson.Default.NodeReportDocument)
+            : Report is { } report ? await report(scope)
+            : null;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) => PeerReply.Answer(
+        request.Payload.Span is [var scope]
+            ? JsonSerializer.SerializeToUtf8Bytes(
+                (await ReportAsync(view.Own.Node, (ReportScope)scope))!, NodeReportJson.Default.NodeReportDocument)
+            : JsonSerializer.SerializeToUtf8Bytes(Own(), NodeStatsJson.Default.NodeStats));
+
+    private async Task<T?> QueryAsync<T>(NodeId node, MessageKind kind, byte[] payload, TimeSpan timeout, JsonTypeInfo<T> type)
+        where T : class
+    {
         if (Volatile.Read(ref _network)?.Find(node) is not { } link)
         {
             return null;
         }
 
-        using PeerResponse response =
-            await link.RequestAsync(ClusterChannels.Figures, Kind, PeerPayload.Empty, Limits.FiguresPatience, CancellationToken.None);
+        using PeerResponse response = await link.RequestAsync(ClusterChannels.Figures, kind, payload, timeout, CancellationToken.None);
         try
         {
-            return response.IsAnswered ? JsonSerializer.Deserialize(response.Payload.Span, NodeStatsJson.Default.NodeStats) : null;
+            return response.IsAnswered ? JsonSerializer.Deserialize(response.Payload.Span, type) : null;
         }
         catch (JsonException)
         {
             return null; // An incompatible newer format is treated like a missing response.
         }
     }
-
-    /// <inheritdoc/>
-    public ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) =>
-        new(PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(Own(), NodeStatsJson.Default.NodeStats)));
 
     private NodeStats Own()
     {
@@ -76,6 +107,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimePr
             DiskSize = disk?.TotalBytes,
             Uptime = (long)time.GetElapsedTime(_began).TotalMilliseconds,
             Version = NodeVersion.Text,
+            ProduceLatencies = ProduceLatencies?.Invoke(),
             Balancing = data.Balancer.Progress,
         };
     }

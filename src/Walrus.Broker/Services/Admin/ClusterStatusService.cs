@@ -1,5 +1,6 @@
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Membership;
+using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Consensus;
 using Walrus.Consensus.Runtime;
@@ -26,6 +27,8 @@ internal sealed class ClusterStatusService(
     public async Task<ClusterDocument> DescribeAsync()
     {
         Task<ClusterBalancingDocument?> balancing = GetBalancingAsync();
+        Task<NodeReportDocument?[]> capacity =
+            Task.WhenAll(view.State.Nodes.Keys.Where(view.IsLive).Select(node => Stats.ReportAsync(node, ReportScope.Warnings)));
         IEnumerable<Task<(NodeId Node, ReplicaRepairReport? Report)>> asked = view.State.Nodes.Values
             .Where(node => node.Status != NodeStatus.Removed && view.IsLive(node.Id))
             .Select(node => AskAsync(node.Id));
@@ -38,13 +41,20 @@ internal sealed class ClusterStatusService(
             }
         }
 
+        string[] warnings = [.. Warnings?.Invoke() ?? [], .. (await capacity).SelectMany(static node => node?.Warnings ?? [])];
         return Describe(view, group.Status, reports, levelOf) with
         {
-            Warnings = Warnings?.Invoke() is [_, ..] warnings ? warnings : null,
+            Warnings = warnings.Length > 0 ? warnings : null,
             Tier = Tier?.Describe(),
             Balancing = await balancing,
         };
     }
+
+    public async Task<Result<NodeReportDocument>> ReportAsync(NodeReportRequest request) =>
+        view.State.Nodes.Values.FirstOrDefault(node => node.Id.Value == request.Node) is not { } member
+            ? new BrokerError(BrokerErrorCode.NotFound, $"unknown node {request.Node}")
+            : await Stats.ReportAsync(member.Id, request.Full ? ReportScope.Full : ReportScope.Settings) is { } found ? found
+            : BrokerError.Unavailable($"node {request.Node} ({member.Name}) does not respond, or runs an older release");
 
     /// <summary>Builds the status document from the nodes' reports. Visits every segment.</summary>
     internal static ClusterDocument Describe(

@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Walrus.Broker.Frontends.Http.Monitoring;
 using Walrus.Broker.Services;
 using Walrus.Protocol;
 
@@ -15,6 +16,9 @@ internal sealed record ErrorDocument(string Error);
 internal sealed record SessionDocument(
     long Node, string Name, string Cluster, string Version, string? User, bool NeedsLogin, bool MayChange)
 {
+    /// <summary>Whether clients without a login have full access.</summary>
+    public bool IsOpen { get; init; }
+
     public bool HasSignIn { get; init; }
 
     public string? DisplayName { get; init; }
@@ -68,6 +72,17 @@ internal sealed record ApiTopic
 
     /// <summary>The size of one replica of all segments, in bytes. Null if a segment's size is unknown.</summary>
     public required long? Bytes { get; init; }
+
+    /// <summary>Null if records are not deleted for their age.</summary>
+    public required long? RetentionMs { get; init; }
+
+    /// <summary>The size limit of each partition, or null.</summary>
+    public required long? RetentionBytes { get; init; }
+
+    public required string CleanupPolicy { get; init; }
+
+    /// <summary>Any of mirror, protected, tiered, schedule and compacted.</summary>
+    public required IReadOnlyList<string> Traits { get; init; }
 
     /// <summary>The number of partitions that have a segment with too few reachable replicas.</summary>
     public required int UnderReplicated { get; init; }
@@ -171,10 +186,21 @@ internal sealed record DrainDocument(bool Draining);
 
 /// <summary>The response to <c>GET groups</c>.</summary>
 /// <param name="Groups">One page of the groups that the client may describe, highest lag first.</param>
-/// <param name="Total">The number of matching groups.</param>
+/// <param name="Total">The number of matching rows, of which a group has one for each topic.</param>
 /// <param name="Times">The timestamps of the points in <see cref="ApiGroup.History"/>, in Unix milliseconds.</param>
 /// <param name="Complete">False if a coordinator did not respond, so groups may be missing.</param>
-internal sealed record ApiGroups(IReadOnlyList<ApiGroup> Groups, int Total, IReadOnlyList<long> Times, bool Complete);
+internal sealed record ApiGroups(IReadOnlyList<ApiGroup> Groups, int Total, IReadOnlyList<long> Times, bool Complete)
+{
+    /// <summary>The number of groups in all matching rows.</summary>
+    public int GroupCount { get; init; }
+
+    public int GroupsBehind { get; init; }
+
+    public long Lag { get; init; }
+}
+
+/// <summary>The response to <c>GET trends</c>, oldest point first.</summary>
+internal sealed record ApiTrends(IReadOnlyList<TrendPoint> Points);
 
 /// <summary>
 /// A consumer group's progress in one topic. <c>Members</c> is null for native groups. <c>Lag</c> counts records, and <c>Behind</c>
@@ -214,6 +240,13 @@ internal sealed record ApiEvent(long At, string Kind, string Text, long? Node, s
 [JsonSerializable(typeof(DrainDocument))]
 [JsonSerializable(typeof(ApiGroups))]
 [JsonSerializable(typeof(ApiEvents))]
+[JsonSerializable(typeof(ApiTable<UserDocument>))]
+[JsonSerializable(typeof(ApiTable<GrantDocument>))]
+[JsonSerializable(typeof(ApiTable<ApiMirror>))]
+[JsonSerializable(typeof(ApiTable<ApiSchedule>))]
+[JsonSerializable(typeof(ApiTable<SubjectDocument>))]
+[JsonSerializable(typeof(ApiTable<TransactionDocument>))]
+[JsonSerializable(typeof(ApiTrends))]
 [JsonSerializable(typeof(JsonObject))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {

@@ -70,10 +70,20 @@ internal sealed class ApiHandler(
             case ["groups", var group]:
                 TopicName only = call.Parameter("topic") is { } named ? Named(named) : default;
                 return await _mutations.ExecuteAsync(call, new GroupDetailsRequest(group), only);
+            case ["groups", var group, "configs"]:
+                return await _mutations.ExecuteAsync(call, new GroupConfigsRequest(group), default);
+            case ["nodes", var id] when long.TryParse(id, System.Globalization.CultureInfo.InvariantCulture, out long node):
+                return await _mutations.ExecuteAsync(call, new NodeReportRequest(node), default);
+            case ["trends"]:
+                Check(call, RequestKind.Cluster);
+                return ApiResponse.Of(new ApiTrends(monitor.Trends.Points), ApiJson.Plain.ApiTrends);
+            case ["tables", var name]:
+                Check(call, RequestKind.Topics);
+                return await new ApiTables(call, runtime.View.State, services, monitor, security.Authorizer).HandleAsync(name);
             case ["transactions"]:
                 return await _mutations.ExecuteAsync(call, new TransactionListRequest(All: call.Parameter("all") == "true"), default);
             case ["subjects"]:
-                return await _mutations.ExecuteAsync(call, new SubjectListRequest(), default);
+                return await _mutations.ExecuteAsync(call, new SubjectListRequest(call.Parameter("subject")), default);
             case ["schemas", var id] when int.TryParse(id, System.Globalization.CultureInfo.InvariantCulture, out int number):
                 return await _mutations.ExecuteAsync(call, new SchemaRequest(number), default);
             case ["schema-diff"]:
@@ -108,6 +118,7 @@ internal sealed class ApiHandler(
             needsLogin,
             options.Console != ConsoleMode.ReadOnly)
         {
+            IsOpen = state.Access.Mode == AccessMode.Open,
             HasSignIn = options.ConsoleSignIn is not null,
             DisplayName = session.Terms.DisplayName,
             Groups = services.Access.Identify(session).Groups,
@@ -139,38 +150,8 @@ internal sealed class ApiHandler(
     /// </summary>
     private static long? Rounded(long? bytes) => bytes >> 24 << 24;
 
-    private ApiGroups ListGroups(ApiCall call, ClusterSample sample)
-    {
-        string? topic = call.Parameter("topic");
-        string? find = call.Parameter("find");
-        int points = call.Number("points", 0, 0, Limits.LagPointsMax);
-        GroupSample[] all =
-        [
-            .. Visible(call, sample).Where(group => (topic is null || NameOf(group) == topic)
-                && (find is null
-                    || group.Key.Name.Contains(find, StringComparison.OrdinalIgnoreCase)
-                    || NameOf(group).Contains(find, StringComparison.OrdinalIgnoreCase))),
-        ];
-        return monitor.ReadHistory(history => new ApiGroups(
-            [.. all.Take(call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax)).Select(group => new ApiGroup(
-                NameOf(group),
-                group.Key.Name,
-                group.Key.IsKafka,
-                group.Members,
-                group.Lag,
-                history.BehindOf(group, sample) is { } behind ? (long)behind.TotalMilliseconds : null,
-                group.Partitions.Sum(static partition => partition.InFlight),
-                points == 0 ? [] : history.Of(group.Key, points),
-                [
-                    .. group.Partitions.Select(static at =>
-                        new GroupPartitionDocument(at.Partition, at.Position, at.End, at.Lag, at.InFlight, at.End - at.Position - at.Lag)),
-                ]))],
-            all.Length,
-            points == 0 ? [] : history.Times(points),
-            sample.HasAllGroups));
-
-        string NameOf(GroupSample group) => sample.State.FindTopic(group.Key.Topic)!.Name.Value;
-    }
+    private ApiGroups ListGroups(ApiCall call, ClusterSample sample) =>
+        monitor.ReadHistory(history => new GroupFormatter(sample, history).Page(call, Visible(call, sample)));
 
     private IEnumerable<GroupSample> Visible(ApiCall call, ClusterSample sample) => sample.Groups.Where(group =>
         security.Authorizer.Shows(call.Session, sample.State.FindTopic(group.Key.Topic)!.Name)

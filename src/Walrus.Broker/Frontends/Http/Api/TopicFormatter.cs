@@ -10,28 +10,45 @@ namespace Walrus.Broker.Frontends.Http.Api;
 /// </summary>
 internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample, Func<TopicId, int> groups)
 {
+    private static readonly (string Name, Func<TopicMetadata, bool> Applies)[] Traits =
+    [
+        ("mirror", static topic => topic.IsMirror),
+        ("protected", static topic => topic.Configuration.Extra.IsProtected),
+        ("tiered", static topic => TierPolicy.SettingsOf(topic) is not null),
+        ("schedule", static topic => topic.IsSchedule),
+        ("compacted", static topic => topic.Configuration.Extra.IsCompacted),
+    ];
+
     private readonly int _activeNodes = Math.Max(1, state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive));
 
     /// <summary>Handles <c>GET topics</c>, for the topics that pass <paramref name="shows"/>.</summary>
     public ApiTopics Page(ApiCall call, Func<TopicName, bool> shows)
     {
-        (string? find, string? after) = (call.Parameter("find"), call.Parameter("after"));
-        IEnumerable<TopicMetadata> matches = state.Topics.Values
-            .Where(topic => !topic.IsInternal && (find is null || topic.Name.Value.Contains(find, StringComparison.OrdinalIgnoreCase)))
-            .Where(topic => shows(topic.Name))
-            .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal);
-        TopicMetadata[] all = call.Parameter("order") switch
+        string? after = call.Parameter("after");
+        if (after is not null && (call.Parameter("order") is not (null or "name") || call.Parameter("reverse") == "true"))
         {
-            null or "name" => [.. matches],
-            "activity" when after is null => [.. matches.OrderByDescending(ActivityOf)],
-            _ => throw new ApiException(400,
-                "the parameter 'order' must be 'name' or 'activity', and 'activity' cannot be combined with 'after'"),
-        };
-        TopicMetadata[] rest = after is null ? all : [.. all.SkipWhile(topic => string.CompareOrdinal(topic.Name.Value, after) <= 0)];
+            throw new ApiException(400, "the parameter 'after' works only in the order of names: use 'offset'");
+        }
+
+        TopicMetadata[] all = state.Topics.Values
+            .Find(call, static topic => topic.Name.Value)
+            .Where(topic => !topic.IsInternal && shows(topic.Name))
+            .Only(call, [.. Traits, ("under-replicated", topic => UnderReplicated(topic) > 0)])
+            .Sort(
+                call,
+                ("name", static topic => topic.Name.Value),
+                ("activity", topic => ActivityOf(topic)),
+                ("partitions", static topic => topic.Partitions.Length),
+                ("records", topic => RecordsOf(topic)),
+                ("size", topic => BytesOf(topic)),
+                ("rate", topic => sample.RateOf(topic.Id)),
+                ("retention", topic => (RetentionOf(topic).AgeMax ?? TimeSpan.MaxValue, RetentionOf(topic).BytesMax ?? long.MaxValue)),
+                ("cleanup", CleanupOf),
+                ("groups", topic => groups(topic.Id)));
+        TopicMetadata[] page = all.SkipWhile(topic => after is not null && string.CompareOrdinal(topic.Name.Value, after) <= 0).Page(call);
         int partitionsMax = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);
-        ApiTopic[] page =
-            [.. rest.Take(call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax)).Select(topic => Of(topic, partitionsMax))];
-        return new ApiTopics(page, all.Length, rest.Length > page.Length && page.Length > 0 ? page[^1].Name : null);
+        string? next = page is [.., var last] && last.Id != all[^1].Id ? last.Name.Value : null;
+        return new ApiTopics([.. page.Select(topic => Of(topic, partitionsMax))], all.Length, next);
     }
 
     /// <summary>
@@ -64,15 +81,29 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
             partition.Segments.Any(segment => !segment.IsRemote && segment.Replicas.Nodes.Count(sample.Nodes.ContainsKey) < wanted));
     }
 
+    private static string CleanupOf(TopicMetadata topic) => topic.Configuration.Extra.Find(ExtraTopicSettings.CleanupPolicy) ?? "delete";
+
+    private RetentionBounds RetentionOf(TopicMetadata topic) =>
+        topic.Configuration.Extra.KeepsEverything ? RetentionBounds.Keep : state.SettingsOf(topic).Retention;
+
+    private long RecordsOf(TopicMetadata topic) =>
+        topic.Partitions.Select((partition, number) => RecordsOf(topic.PartitionId(number), partition)).Sum();
+
+    private long? BytesOf(TopicMetadata topic) => topic.Partitions
+        .Select((partition, number) => sample.BytesOf(topic.PartitionId(number), partition)).Aggregate(static (sum, bytes) => sum + bytes);
+
     private ApiTopic Of(TopicMetadata topic, int partitionsMax) => new()
     {
         Name = topic.Name.Value,
         Id = topic.Id.Value,
         PartitionCount = topic.Partitions.Length,
-        Entries = topic.Partitions.Select((partition, number) => RecordsOf(topic.PartitionId(number), partition)).Sum(),
+        Entries = RecordsOf(topic),
         SealedBytes = topic.Partitions.Sum(static partition => partition.Segments.Sum(static segment => segment.Facts.Bytes ?? 0)),
-        Bytes = topic.Partitions.Select((partition, number) => sample.BytesOf(topic.PartitionId(number), partition))
-            .Aggregate(static (sum, bytes) => sum + bytes),
+        Bytes = BytesOf(topic),
+        RetentionMs = (long?)RetentionOf(topic).AgeMax?.TotalMilliseconds,
+        RetentionBytes = RetentionOf(topic).BytesMax,
+        CleanupPolicy = CleanupOf(topic),
+        Traits = [.. Traits.Where(trait => trait.Applies(topic)).Select(static trait => trait.Name)],
         UnderReplicated = UnderReplicated(topic),
         Rate = sample.RateOf(topic.Id) is { } rate ? Math.Round(rate, 1) : null,
         Groups = groups(topic.Id),

@@ -18,6 +18,8 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
     private ClusterSample? _last;
     private long _lookedAt;
 
+    public TrendHistory Trends { get; } = new();
+
     /// <summary>Returns a recent sample. The node must have joined its cluster.</summary>
     public Task<ClusterSample> GetSampleAsync()
     {
@@ -66,6 +68,7 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
             do
             {
                 ClusterSample sample = await GetSampleAsync();
+                Trends.Add(sample);
                 lock (_history)
                 {
                     _history.Add(sample);

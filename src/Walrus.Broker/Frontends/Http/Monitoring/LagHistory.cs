@@ -64,6 +64,11 @@ internal sealed class LagHistory
         return null;
     }
 
+    /// <summary>Whether the group has still not consumed what its topic had <paramref name="age"/> ago.</summary>
+    public bool IsBehindBy(GroupSample group, ClusterSample now, TimeSpan age) =>
+        _count - 1 - (long)(age / Limits.LagInterval) is >= 0 and var number
+        && group.Lag > 0 && _sums.GetValueOrDefault(group.Key.Topic)?.At(number) > now.SumOf(group.Key.Topic) - group.Lag;
+
     /// <summary>Returns evenly spaced sample indexes, so that a chart gets fewer points. The newest sample is always included.</summary>
     private IEnumerable<long> Numbers(int pointsMax)
     {

@@ -11,6 +11,7 @@ export interface Session {
     user: string | null;
     needs_login: boolean;
     may_change: boolean;
+    is_open: boolean;
     has_sign_in: boolean;
     display_name: string | null;
     groups: string[];
@@ -66,6 +67,7 @@ export interface Cluster {
         segments: number;
         under_replicated_segments: number;
         repair: Repair | null;
+        warnings?: string[];
         tier?: Tier;
         zones?: Zone[];
         misplaced_segments?: number;
@@ -113,6 +115,10 @@ export interface Topic {
     partition_count: number;
     entries: number;
     bytes: number | null;
+    retention_ms: number | null;
+    retention_bytes: Id | null;
+    cleanup_policy: string;
+    traits: string[];
     under_replicated: number;
     rate: number | null;
     groups: number;
@@ -171,13 +177,18 @@ export interface Group {
     history: (number | null)[];
     partitions: GroupPartition[];
 }
+export type GroupInTopic = Pick<Group, "group" | "topic" | "kafka">;
 export interface Groups {
     groups: Group[];
     total: number;
+    group_count: number;
+    groups_behind: number;
+    lag: number;
     times: number[];
     complete: boolean;
 }
 export interface GroupOffset {
+    topic: string;
     partition: number;
     offset: number | null;
     end: number | null;
@@ -223,9 +234,6 @@ export interface Transaction {
     age_ms: number | null;
     topics: { topic: string; partitions: number[] }[];
 }
-export interface Transactions {
-    transactions: Transaction[];
-}
 export interface Subject {
     subject: string;
     type: string | null;
@@ -265,9 +273,18 @@ export interface Access {
 export interface Events {
     events: { at: number; kind: string; text: string; node: Id | null; topic: string | null; count: number }[];
 }
+export interface Table<T> {
+    rows: T[];
+    total: number;
+}
 export interface Failure {
     error: string;
 }
+
+/** A live document, which is undefined until it arrives. */
+export type Loading<T> = T | Failure | undefined;
+
+export const isLoaded = <T extends object>(document: Loading<T>): document is T => document !== undefined && !("error" in document);
 
 /** A failed API request. The status is 0 if the node is unreachable. */
 export class Refusal extends Error {

@@ -2,12 +2,16 @@ import { accountButtons, signInButton } from "./account.js";
 import { Live, Refusal, ask, type Session } from "./api.js";
 import { ClusterPage } from "./cluster.js";
 import { h, show, type Child, type Piece } from "./dom.js";
+import { GroupPage } from "./group.js";
 import { GroupsPage } from "./groups.js";
 import { MessagesPage } from "./messages.js";
+import { MirrorsPage } from "./mirrors.js";
+import { NodePage } from "./nodes.js";
 import { field, link, type Frame, type Page } from "./page.js";
 import { SchemaPage, SubjectsPage } from "./schemas.js";
 import { SubjectPage } from "./subject.js";
-import { TopicPage, TopicsPage } from "./topics.js";
+import { TopicPage } from "./topic.js";
+import { TopicsPage } from "./topics.js";
 import { TransactionsPage } from "./transactions.js";
 import { UsersPage } from "./users.js";
 
@@ -18,6 +22,7 @@ const pages: [string, string][] = [
     ["/groups", "Groups"],
     ["/transactions", "Transactions"],
     ["/registry", "Schemas"],
+    ["/mirrors", "Mirrors"],
     ["/users", "Users"],
 ];
 
@@ -178,8 +183,10 @@ function open(isNew: boolean): void {
     const query = new URLSearchParams(location.search);
     const create: Record<string, () => Page> = {
         "/messages": () => new MessagesPage(frame, query),
-        "/groups": () => new GroupsPage(frame, query),
-        "/topics": () => (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame, query)),
+        "/groups": () => (query.has("name") ? new GroupPage(frame, query.get("name")!) : new GroupsPage(frame)),
+        "/nodes": () => new NodePage(frame, query.get("id")),
+        "/mirrors": () => new MirrorsPage(frame),
+        "/topics": () => (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame)),
         "/transactions": () => new TransactionsPage(frame, query.get("id")),
         "/registry": () =>
             query.has("id")

@@ -14,7 +14,11 @@ export interface Query {
     partition: number | null;
     from: string;
     contains: string;
-    /** The field to search: `key`, `header`, `value`, or empty for all. `exact-` and a parameter of the API compares exactly. */
+    /** The field to search: `key`, `header`, `value`, or empty for all. */
+    in: string;
+    /** These three match exactly. All filters must match. */
+    key: string;
+    header: string;
     field: string;
     until: number | null;
 }
@@ -46,7 +50,8 @@ export class Browser {
     ) {}
 
     get isSearch(): boolean {
-        return this.query.contains !== "" || this.query.until !== null;
+        const { contains, key, header, field, until } = this.query;
+        return contains + key + header + field !== "" || until !== null;
     }
 
     get partitions(): number {
@@ -176,9 +181,9 @@ export class Browser {
     }
 
     #read(partition: number, from: string, more: Record<string, number>, signal?: AbortSignal): Promise<Entries> {
-        const { topic, contains, field, until } = this.query;
+        const { topic, contains, key, header, field, until } = this.query;
         const place = from.startsWith("t") ? { time: from.slice(1) } : { from };
-        const search = field.startsWith("exact-") ? { [field.slice("exact-".length)]: contains } : { contains, in: field };
+        const search = { contains, in: this.query.in, key, header, field };
         const since = until !== null && this.query.from.startsWith("t") ? this.query.from.slice(1) : null;
         const form = { value_bytes: previewBytes, protobuf: "standard" };
         return ask<Entries>(

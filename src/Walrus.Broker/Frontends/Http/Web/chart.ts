@@ -1,23 +1,23 @@
 import { h, type Piece } from "./dom.js";
-import { number } from "./format.js";
 
 export interface Line {
     name: string;
     values: (number | null)[];
 }
 
-const height = 250;
-const left = 58;
+const compact = new Intl.NumberFormat("en-US", { notation: "compact", maximumFractionDigits: 1 });
+const left = 48;
 const bottom = 26;
 const top = 10;
 
 /** A time series chart with a grid. The lines use the CSS classes line-0, line-1 and so on. */
-export function chart(label: string, times: number[], lines: Line[]): Piece {
-    const width = innerWidth < 700 ? 370 : 1120; // Close to the displayed width, so that labels are not scaled much.
+export function chart(label: string, times: number[], lines: Line[], isSmall = false): Piece {
+    // Close to the displayed size, so that labels are not scaled much.
+    const [width, height] = isSmall ? [280, 110] : [innerWidth < 700 ? 370 : 1120, 200];
     const first = times[0] ?? 0;
     const last = times.at(-1) ?? 1;
     const most = Math.max(1, ...lines.flatMap(line => line.values.map(value => value ?? 0)));
-    const step = niceStep(most / 4);
+    const step = niceStep(most / (isSmall ? 2 : 4));
     const ceiling = Math.ceil(most / step) * step;
     const x = (at: number): number => left + (width - left - 8) * (last === first ? 1 : (at - first) / (last - first));
     const y = (value: number): number => top + (height - top - bottom) * (1 - value / ceiling);
@@ -33,7 +33,7 @@ export function chart(label: string, times: number[], lines: Line[]): Piece {
         { class: "chart", viewBox: `0 0 ${width} ${height}`, role: "img", "aria-label": label },
         rows.map(value => [
             h("line", { class: "grid", x1: left, x2: width - 8, y1: y(value), y2: y(value) }),
-            h("text", { x: left - 10, y: y(value) + 4, "text-anchor": "end" }, number(value)),
+            h("text", { x: left - 10, y: y(value) + 4, "text-anchor": "end" }, compact.format(value)),
         ]),
         columns
             .filter(at => x(at) < width - 24)
@@ -83,7 +83,8 @@ function route(times: number[], values: (number | null)[], x: (at: number) => nu
     let isDrawing = false;
     values.forEach((value, index) => {
         if (value !== null) {
-            path += `${isDrawing ? "L" : "M"}${x(times[index]!).toFixed(1)} ${y(value).toFixed(1)}`;
+            const point = `${x(times[index]!).toFixed(1)} ${y(value).toFixed(1)}`;
+            path += isDrawing ? `L${point}` : `M${point}h0`; // The empty line makes a lone value visible.
         }
 
         isDrawing = value !== null;

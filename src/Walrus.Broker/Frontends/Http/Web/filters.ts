@@ -8,34 +8,27 @@ const valueOf = (event: Event): string => (event.target as HTMLInputElement).val
 const timeOf = (event: Event): number | null => new Date(valueOf(event)).getTime() || null;
 const initialFrom = (place: string): string => ({ offset: "0", time: `t${Date.now() - 3_600_000}` })[place] ?? place;
 
-/** The labels of the search box for the exact searches. */
-const exactModes: Record<string, string> = {
-    "exact-key": "Key equals",
-    "exact-header": "Header, as name=value",
-    "exact-field": "Field, as customer.id=7",
-};
-
 /** Reads the message filters from a URL. */
 export function queryOf(url: URLSearchParams): Query {
     const from = url.get("from") ?? "newest";
+    const text = (name: string): string => url.get(name) ?? "";
+    const exact = /^exact-(key|header|field)$/u.exec(text("in"))?.[1]; // The form of earlier releases' links.
     return {
         topic: url.get("topic") ?? "",
         partition: url.get("partition") ? Number(url.get("partition")) : null,
         from: /^(start|t?\d+)$/u.test(from) ? from : "newest",
-        contains: url.get("contains") ?? "",
-        field: url.get("in") ?? "",
+        contains: text("contains"),
+        in: text("in"),
+        key: text("key"),
+        header: text("header"),
+        field: text("field"),
+        ...(exact === undefined ? {} : { contains: "", in: "", [exact]: text("contains") }),
         until: url.get("until") ? Number(url.get("until")) : null,
     };
 }
 
-/** The controls of the message filters. `change` applies a change at once, and `type` after a pause in typing. */
-export function filters(
-    query: Query,
-    topics: Topic[],
-    partitions: number,
-    change: (part: Partial<Query>) => void,
-    type: (contains: string) => void,
-): Child {
+/** The controls that choose which records to read. */
+export function filters(query: Query, topics: Topic[], partitions: number, change: (part: Partial<Query>) => void): Child {
     const place = /^\d/u.test(query.from) ? "offset" : query.from.startsWith("t") ? "time" : query.from;
     const numbers = Array.from({ length: Math.max(partitions, (query.partition ?? 0) + 1) }, (_, index) => String(index));
     const time = (key: string, value: number | null, onchange: (event: Event) => void): Piece =>
@@ -105,26 +98,23 @@ export function filters(
                 time("until", query.until, event => change({ until: timeOf(event) })),
             ),
         ],
-        h(
-            "label",
-            { class: "field search", key: "contains" },
-            h("span", null, exactModes[query.field] ?? "Contains"),
-            h("input", { type: "search", value: query.contains, spellcheck: "false", oninput: (event: Event) => type(valueOf(event)) }),
-        ),
-        field(
-            "In",
-            select(
-                { value: query.field, onchange: (event: Event) => change({ field: valueOf(event) }) },
-                {
-                    "": "any field",
-                    key: "key",
-                    header: "headers",
-                    value: "value",
-                    "exact-key": "exact key",
-                    "exact-header": "exact header",
-                    "exact-field": "exact field of the value",
-                },
-            ),
-        ),
     ];
+}
+
+/** The search boxes, which all must match. */
+export function searchFilters(query: Query, type: (part: Partial<Query>) => void): Piece {
+    const box = (label: string, name: "contains" | "key" | "header" | "field", placeholder = ""): Piece => {
+        const oninput = (event: Event): void => type({ [name]: valueOf(event) });
+        return field(label, h("input", { type: "search", value: query[name], placeholder, spellcheck: "false", oninput }));
+    };
+    const parts = { "": "any field", key: "key", header: "headers", value: "value" };
+    return h(
+        "div",
+        { class: "searches", key: "searches" },
+        box("Contains", "contains"),
+        field("In", select({ value: query.in, onchange: (event: Event) => type({ in: valueOf(event) }) }, parts)),
+        box("Key equals", "key"),
+        box("Header", "header", "name=value"),
+        box("Field of the value", "field", "customer.id=7"),
+    );
 }

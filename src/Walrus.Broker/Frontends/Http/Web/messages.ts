@@ -1,9 +1,9 @@
 import { ask, path, type Entries, type Failure, type Topic, type Topics } from "./api.js";
 import { Browser, keyOf, type Query, type Row } from "./browse.js";
 import { h, type Child, type Piece } from "./dom.js";
-import { filters, queryOf } from "./filters.js";
+import { filters, queryOf, searchFilters } from "./filters.js";
 import { count, number, time } from "./format.js";
-import type { Frame, Page } from "./page.js";
+import { recordLink, type Frame, type Page } from "./page.js";
 import { integer, recordView, shownBytes, type Form } from "./record.js";
 import { preview, sendForm } from "./send.js";
 
@@ -53,13 +53,14 @@ export class MessagesPage implements Page {
         }
 
         this.#known = topic && "partitions" in topic && topic.name === this.#query.topic ? topic : null;
+        const found = [this.#status(), this.#headings(), this.#list(), this.#more()];
         return [
             h("h1", { class: "hidden" }, "Records"),
             this.#controls(all),
             h(
                 "div",
                 { class: `reader${this.#chosen === null ? "" : " chosen"}` },
-                h("section", { class: "card found", "aria-label": "Records" }, this.#status(), this.#list(), this.#more()),
+                h("section", { class: "card found", "aria-label": "Records" }, found),
                 this.#chosen && this.#detail(this.#chosen),
             ),
         ];
@@ -76,20 +77,15 @@ export class MessagesPage implements Page {
                     this.#change({});
                 },
             },
-            filters(
-                this.#query,
-                topics,
-                this.#known?.partition_count ?? 1,
-                part => this.#change(part),
-                contains => {
-                    this.#query = { ...this.#query, contains };
-                    clearTimeout(this.#typing);
-                    const from = contains !== "" && this.#query.from === "newest" ? "start" : this.#query.from;
-                    this.#typing = window.setTimeout(() => this.#change({ from }), 400);
-                },
-            ),
+            filters(this.#query, topics, this.#known?.partition_count ?? 1, part => this.#change(part)),
             h("button", { type: "button", "aria-pressed": String(this.#isLive), class: "live", onclick: () => this.#follow() }, "Live"),
             this.frame.session.may_change && h("button", { type: "button", onclick: () => this.#send(null) }, "New record"),
+            searchFilters(this.#query, part => {
+                this.#query = { ...this.#query, ...part };
+                clearTimeout(this.#typing);
+                const from = Object.values(part).some(Boolean) && this.#query.from === "newest" ? "start" : this.#query.from;
+                this.#typing = window.setTimeout(() => this.#change({ from }), 400);
+            }),
         );
     }
 
@@ -122,6 +118,11 @@ export class MessagesPage implements Page {
         );
     }
 
+    #headings(): Piece {
+        const headings = { when: "Time", offset: this.#browser.partitions > 1 ? "Part. · Offset" : "Offset", key: "Key", value: "Value" };
+        return h("div", { class: "entry headings" }, ...Object.entries(headings).map(([name, text]) => h("span", { class: name }, text)));
+    }
+
     #list(): Piece {
         const older = (): void => void this.#run(signal => this.#browser.older(signal));
         return h(
@@ -141,14 +142,14 @@ export class MessagesPage implements Page {
                             "aria-current": this.#chosen && keyOf(row) === keyOf(this.#chosen) ? "true" : null,
                             onclick: () => void this.#choose(row.partition, row.offset),
                         },
-                        h("time", null, time(row.time)),
+                        h("time", { class: "when" }, time(row.time)),
                         h(
                             "span",
                             { class: "offset", title: `Partition ${row.partition}, offset ${row.offset}` },
                             this.#browser.partitions > 1 && h("small", null, `${row.partition} · `),
                             number(row.offset),
                         ),
-                        row.key && h("span", { class: "key" }, integer(row.key) ?? preview(row.key)),
+                        h("span", { class: "key" }, row.key && (integer(row.key) ?? preview(row.key))),
                         h("span", { class: "value" }, row.tombstone ? h("em", null, "tombstone") : preview(row.value)),
                     ),
                 ),
@@ -166,8 +167,6 @@ export class MessagesPage implements Page {
     }
 
     #detail(row: Row): Piece {
-        const { partition, offset } = row;
-        const place = { topic: this.#query.topic, partition, from: Math.max(0, offset - 10), offset };
         return recordView(row, this.#form, {
             close: () => this.#close(row),
             showAs: form => {
@@ -175,7 +174,7 @@ export class MessagesPage implements Page {
                 this.frame.refresh();
             },
             copy: (text, what) => void this.#copy(text, what),
-            link: `${location.origin}/${path(["messages"], place)}`,
+            link: location.origin + recordLink(this.#query.topic, row.partition, row.offset),
             sendAgain: this.frame.session.may_change ? () => this.#send(row) : null,
         });
     }
@@ -183,8 +182,7 @@ export class MessagesPage implements Page {
     /** Changes the filters and reloads the list. */
     #change(part: Partial<Query>): void {
         this.#query = { ...this.#query, ...part };
-        const { field, ...others } = this.#query;
-        history.replaceState(null, "", `/${path(["messages"], { ...others, in: field })}`);
+        history.replaceState(null, "", `/${path(["messages"], { ...this.#query })}`);
         this.#chosen = null;
         this.#wanted = "";
         this.#reload();

@@ -1,13 +1,13 @@
-import { admin, type Group, type Offsets, type Topic } from "./api.js";
+import { admin, type GroupInTopic, type Offsets, type Topic } from "./api.js";
 import { h, type Piece } from "./dom.js";
 import { localTime, number } from "./format.js";
 import { field, form, select, type Frame } from "./page.js";
 import { scrolling, table } from "./table.js";
 
-const kindOf = (group: Group): string => (group.kafka ? "kafka" : "native");
+const kindOf = (group: GroupInTopic): string => (group.kafka ? "kafka" : "native");
 
 /** The dialog that resets a group's offsets in one topic. It shows a preview before it changes anything. */
-export function resetForm(frame: Frame, group: Group, partitions: number[]): Piece {
+export function resetForm(frame: Frame, group: GroupInTopic, partitions: number[]): Piece {
     const places = {
         end: "the end: skip what is left",
         start: "the start: read everything again",
@@ -58,7 +58,7 @@ export function resetForm(frame: Frame, group: Group, partitions: number[]): Pie
     );
 }
 
-function previewForm(frame: Frame, group: Group, request: object, preview: Offsets, warning: string): Piece {
+function previewForm(frame: Frame, group: GroupInTopic, request: object, preview: Offsets, warning: string): Piece {
     return form(
         `Reset the offsets of ${group.group}?`,
         [

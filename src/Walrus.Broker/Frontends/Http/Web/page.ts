@@ -1,5 +1,5 @@
 import { h, type Child, type Piece } from "./dom.js";
-import { path, type Id, type Node, type Partition, type Segment, type Session } from "./api.js";
+import { path, type Failure, type Id, type Node, type Partition, type Segment, type Session } from "./api.js";
 import { count, number } from "./format.js";
 
 /** The services that the application shell provides to a page. */
@@ -30,6 +30,28 @@ export const link = (to: string, props: Record<string, unknown> | null, ...conte
 
 export const topicLink = (topic: string): string => `/topics?name=${encodeURIComponent(topic)}`;
 
+export const groupLink = (group: string): string => `/groups?name=${encodeURIComponent(group)}`;
+
+export const nodeLink = (node: Id): string => `/nodes?id=${node}`;
+
+export const recordLink = (topic: string, partition: number, offset: number): string =>
+    `/${path(["messages"], { topic, partition, from: Math.max(0, offset - 10), offset })}`;
+
+export const note = (...content: Child[]): Piece => h("p", { class: "wait" }, content);
+
+/** Stands in for a document that has not arrived, or has failed. */
+export const pending = (document: Failure | undefined): Piece => note(document?.error ?? "Loading…");
+
+export const section = (title: string, ...content: Child[]): Piece =>
+    h("section", { class: "part", key: title }, h("h2", null, title), content);
+
+export const factList = (facts: [name: Child, value: Child][]): Piece =>
+    h(
+        "dl",
+        { class: "card" },
+        facts.map(([name, value]) => h("div", null, h("dt", null, name), h("dd", null, value))),
+    );
+
 export const messagesLink = (topic: string, partition: number | null = null, from: number | null = null): string =>
     `/${path(["messages"], { topic, partition, from })}`;
 
@@ -38,8 +60,8 @@ export const colour = (node: Id): string => `node-${(BigInt(node) - 1n) % 8n}`;
 
 export const badge = (node: Id): Piece => h("span", { class: `badge ${colour(node)}`, "aria-hidden": "true" }, node);
 
-/** Draws a partition's segments, sized by record count. Segments without a replica on the `chosen` node are dimmed. */
-export function ribbon(topic: string, partition: Partition, nodes: Node[], chosen: Id | null, go: (to: string) => void): Piece {
+/** Draws a partition's segments, sized by record count. */
+export function ribbon(topic: string, partition: Partition, nodes: Node[], go: (to: string) => void): Piece {
     const name = (id: Id): string => nodes.find(node => node.id === id)?.name ?? `node ${id}`;
     const segments = partition.segments.filter(segment => segment.status !== "sealed" || segment.entries > 0);
     const all = segments.reduce((sum, segment) => sum + segment.entries, 0);
@@ -61,15 +83,11 @@ export function ribbon(topic: string, partition: Partition, nodes: Node[], chose
     );
 
     function part(segment: Segment): Piece {
-        const isDim = chosen !== null && segment.leader !== chosen && !segment.replicas.includes(chosen);
-        const isHeld = chosen !== null && segment.leader !== chosen && !isDim;
         return h(
             "span",
             {
                 key: segment.segment,
-                class:
-                    `segment ${colour(segment.leader)} ${segment.status}` +
-                    `${all === 0 ? " empty" : ""}${isDim ? " dim" : isHeld ? " held" : ""}`,
+                class: `segment ${colour(segment.leader)} ${segment.status}${all === 0 ? " empty" : ""}`,
                 style: { "flex-grow": String(Math.max(segment.entries, all / 60, 1)) },
                 title:
                     `Segment ${segment.segment}, ${segment.status}: ${count(segment.entries, "record")} ` +

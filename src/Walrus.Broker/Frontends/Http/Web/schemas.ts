@@ -1,11 +1,10 @@
-import { path, type Failure, type FoundSchema, type Subject, type Subjects } from "./api.js";
-import { h, type Child } from "./dom.js";
+import { isLoaded, path, type FoundSchema, type Loading, type Subject, type Subjects, type Table } from "./api.js";
+import { h, type Child, type Piece } from "./dom.js";
 import { count, json } from "./format.js";
-import { field, link, type Frame, type Page } from "./page.js";
+import { ListView } from "./list.js";
+import { link, note, pending, type Frame, type Page } from "./page.js";
 import { levelForm, registerForm, subjectLink, textOf } from "./register.js";
-import { scrolling, table } from "./table.js";
 
-const rowsMax = 200;
 const versionsMax = 20;
 
 /** A link to a schema's text. */
@@ -14,52 +13,52 @@ export const schemaLink = (id: number, text: string): Child => link(`/registry?i
 /** Lists the subjects of the schema registry with their versions. */
 export class SubjectsPage implements Page {
     readonly title = "Schemas";
-    #filter = "";
+    readonly #list: ListView;
 
-    constructor(private readonly frame: Frame) {}
-
-    documents(): string[] {
-        return [path(["subjects"])];
+    constructor(private readonly frame: Frame) {
+        this.#list = new ListView(frame, "name");
     }
 
-    view([list]: [Subjects | Failure | undefined]): Child {
-        if (list === undefined || "error" in list) {
-            return h("p", { class: "wait" }, list?.error ?? "Loading subjects…");
+    documents(): string[] {
+        // The second request is only for the registry's defaults.
+        return [path(["tables", "subjects"], this.#list.query), path(["subjects"], { subject: "-" })];
+    }
+
+    view([list, registry]: [Loading<Table<Subject>>, Loading<Subjects>]): Child {
+        if (!isLoaded(list)) {
+            return pending(list);
         }
 
-        const live = list.subjects.filter(subject => subject.versions.some(version => !version.deleted));
-        const rows = live.filter(subject => subject.subject.toLowerCase().includes(this.#filter.toLowerCase()));
-        const filter = (event: Event): void => {
-            this.#filter = (event.target as HTMLInputElement).value;
-            this.frame.refresh();
-        };
+        if (!isLoaded(registry)) {
+            return pending(registry);
+        }
+
+        const isEmpty = list.total === 0 && !this.#list.isFiltered;
+        const actions = [
+            h("button", { onclick: () => this.frame.ask(levelForm(this.frame, null, registry.defaults)) }, "Default compatibility…"),
+            h("button", { class: "primary", onclick: () => this.frame.ask(registerForm(this.frame, "", null)) }, "New schema"),
+        ];
         return [
             h(
                 "div",
                 { class: "verdict" },
-                h("h1", null, live.length === 0 ? "No schemas" : count(live.length, "subject")),
-                h("p", null, rows.length > rowsMax && `Showing the first ${rowsMax}`),
-                live.length > 0 && field("Filter", h("input", { type: "search", oninput: filter })),
-                this.frame.session.may_change && [
-                    h("button", { onclick: () => this.frame.ask(levelForm(this.frame, null, list.defaults)) }, "Default compatibility…"),
-                    h("button", { class: "primary", onclick: () => this.frame.ask(registerForm(this.frame, "", null)) }, "New schema"),
-                ],
+                h("h1", null, isEmpty ? "No schemas" : count(list.total, this.#list.isFiltered ? "matching subject" : "subject")),
+                this.#list.toolbar("Find by name", null, this.frame.session.may_change && actions),
             ),
-            live.length === 0
-                ? h("p", { class: "wait" }, `Use ${location.origin} as the schema registry URL of your serializers.`)
-                : scrolling("Subjects", this.#table(rows.slice(0, rowsMax), list.defaults.compatibility ?? "BACKWARD")),
+            isEmpty && note(`Use ${location.origin} as the schema registry URL of your serializers.`),
+            this.#table(list, registry.defaults.compatibility ?? "BACKWARD"),
         ];
     }
 
-    #table(rows: Subject[], level: string): ReturnType<typeof table> {
+    #table({ rows, total }: Table<Subject>, level: string): Child {
         const versions = (subject: Subject): Child =>
             subject.versions
                 .filter(version => !version.deleted)
                 .slice(-versionsMax)
                 .map(version => [schemaLink(version.id, `v${version.version}`), " "]);
-        return table(rows, row => row.subject, [
-            ["Subject", "", row => link(subjectLink(row.subject), null, row.subject)],
-            ["Type", "", row => row.type ?? ""],
+        return this.#list.table("Subjects", rows, total, row => row.subject, [
+            ["Subject", "name", row => link(subjectLink(row.subject), null, row.subject), "name"],
+            ["Type", "", row => row.type ?? "", "type"],
             ["Compatibility", "wide", row => row.settings.compatibility ?? level],
             ["Latest versions", "", versions],
         ]);
@@ -78,25 +77,32 @@ export class SchemaPage implements Page {
         return [path(["schemas", this.id])];
     }
 
-    view([found]: [FoundSchema | Failure | undefined]): Child {
-        if (found === undefined || "error" in found || found.schema === null) {
-            const problem = found && ("error" in found ? found.error : `There is no schema ${this.id}.`);
-            return h("p", { class: "wait" }, problem ?? "Loading the schema…");
-        }
-
-        const { type, references } = found.schema;
-        const text = textOf(found.schema);
-        const tokens = type === "PROTOBUF" ? null : json(text);
-        return h(
-            "article",
-            { class: "card detail" },
-            h("header", null, h("h1", null, this.title), h("span", { class: "facts" }, type)),
-            references.map(one => h("p", null, `${one.name}: `, schemaLink(one.id, `${one.subject} v${one.version}`))),
-            h(
-                "pre",
-                { tabindex: "0", "aria-label": "Schema" },
-                tokens?.map(token => (token.kind === "" ? token.text : h("span", { class: token.kind }, token.text))) ?? text,
-            ),
-        );
+    view([found]: [Loading<FoundSchema>]): Child {
+        return schemaView(h("h1", null, this.title), found);
     }
+}
+
+export function schemaView(heading: Piece, found: Loading<FoundSchema>): Child {
+    if (!isLoaded(found)) {
+        return pending(found);
+    }
+
+    if (found.schema === null) {
+        return note("There is no such schema.");
+    }
+
+    const { type, references } = found.schema;
+    const text = textOf(found.schema);
+    const tokens = type === "PROTOBUF" ? null : json(text);
+    return h(
+        "article",
+        { class: "card detail schema" },
+        h("header", null, heading, h("span", { class: "facts" }, type)),
+        references.map(one => h("p", null, `${one.name}: `, schemaLink(one.id, `${one.subject} v${one.version}`))),
+        h(
+            "pre",
+            { tabindex: "0", "aria-label": "Schema" },
+            tokens?.map(token => (token.kind === "" ? token.text : h("span", { class: token.kind }, token.text))) ?? text,
+        ),
+    );
 }

@@ -45,6 +45,11 @@ function show({ name, value }: Pick<Setting, "name" | "value">): string {
     return value === unlimitedOf(name) ? "unlimited" : unit ? `${BigInt(value) / unit[1]} ${unit[0]}` : value;
 }
 
+export const retentionOf = ({ retention_ms: age, retention_bytes: size }: Topic): string =>
+    [age !== null && show({ name: "retention.ms", value: `${age}` }), size !== null && show({ name: "retention.bytes", value: `${size}` })]
+        .filter(Boolean)
+        .join(", ") || "unlimited";
+
 /** Converts text such as "7 d" to the setting's plain value. The broker validates the result. */
 function parse(name: string, text: string): string | number {
     const [, digits, word] = /^(\d+)\s*([a-z]+)$/iu.exec(text) ?? [];

@@ -1,8 +1,8 @@
-import { admin, ask, path, type Failure, type FoundSchema, type Subject, type Subjects } from "./api.js";
+import { admin, ask, path, type Failure, type FoundSchema, type Loading, type Subject, type Subjects } from "./api.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { field, form, select, type Frame, type Page } from "./page.js";
 import { levelForm, registerForm } from "./register.js";
-import { schemaLink } from "./schemas.js";
+import { schemaLink, schemaView } from "./schemas.js";
 import { scrolling, table } from "./table.js";
 
 type Version = Subject["versions"][number];
@@ -18,6 +18,7 @@ export class SubjectPage implements Page {
     readonly title: string;
     #from: number | null = null;
     #to: number | null = null;
+    #latestId: number | undefined;
 
     constructor(
         private readonly frame: Frame,
@@ -27,10 +28,14 @@ export class SubjectPage implements Page {
     }
 
     documents(): string[] {
-        return ["subjects", path(["schema-diff"], { subject: this.name, from: this.#from, to: this.#to })];
+        return [
+            path(["subjects"], { subject: this.name }),
+            path(["schema-diff"], { subject: this.name, from: this.#from, to: this.#to }),
+            ...(this.#latestId === undefined ? [] : [path(["schemas", this.#latestId])]),
+        ];
     }
 
-    view([list, diff]: [Subjects | Failure | undefined, Diff | Failure | undefined]): Child {
+    view([list, diff, schema]: [Loading<Subjects>, Loading<Diff>, Loading<FoundSchema>]): Child {
         if (list === undefined || "error" in list) {
             return h("p", { class: "wait" }, list?.error ?? "Loading the subject…");
         }
@@ -42,6 +47,11 @@ export class SubjectPage implements Page {
 
         const level = subject.settings.compatibility ?? `${list.defaults.compatibility ?? "BACKWARD"} (default)`;
         const latest = subject.versions.filter(version => !version.deleted).at(-1);
+        if (latest?.id !== this.#latestId) {
+            this.#latestId = latest?.id;
+            queueMicrotask(this.frame.refresh);
+        }
+
         const mayChange = this.frame.session.may_change;
         const actions = [
             h("button", { class: "primary", onclick: () => void this.#register(latest) }, "New version"),
@@ -56,6 +66,7 @@ export class SubjectPage implements Page {
                 h("p", null, [subject.type, level].filter(Boolean).join(", ")),
                 mayChange && h("div", { class: "actions" }, actions),
             ),
+            latest && schemaView(h("h2", null, `Version ${latest.version}`), schema),
             scrolling(
                 "Versions",
                 table([...subject.versions].reverse(), row => row.version, [

@@ -1,13 +1,18 @@
 import { h, type Child, type Piece } from "./dom.js";
 
-/** A column's heading, its CSS classes and its cell. */
-export type Column<T> = [heading: string, classes: string, cell: (row: T) => Child];
+/** A column's heading, its CSS classes, its cell, and the API's name of its order if it has one. */
+export type Column<T> = [heading: string, classes: string, cell: (row: T) => Child, order?: string];
 
-export const table = <T>(rows: readonly T[], keyOf: (row: T) => string | number, columns: Column<T>[]): Piece =>
+export const table = <T>(
+    rows: readonly T[],
+    keyOf: (row: T) => string | number,
+    columns: Column<T>[],
+    head = ([heading, classes]: Column<T>): Piece => h("th", { class: classes }, heading),
+): Piece =>
     h(
         "table",
         null,
-        h("thead", null, h("tr", null, ...columns.map(([heading, classes]) => h("th", { class: classes }, heading)))),
+        h("thead", null, h("tr", null, columns.map(head))),
         h(
             "tbody",
             null,

@@ -1,60 +1,53 @@
-import { admin, path, type Failure, type Transaction, type Transactions } from "./api.js";
+import { admin, isLoaded, path, type Loading, type Table, type Transaction } from "./api.js";
 import { h, type Child } from "./dom.js";
 import { count, duration } from "./format.js";
-import { form, link, type Frame, type Page } from "./page.js";
-import { scrolling, table } from "./table.js";
-
-const rowsMax = 200;
+import { ListView } from "./list.js";
+import { form, link, note, pending, type Frame, type Page } from "./page.js";
 
 export const transactionLink = (id: string): Child => link(`/${path(["transactions"], { id })}`, null, id);
 
 /** Lists Kafka transactions, oldest first, or only that of one transactional ID. */
 export class TransactionsPage implements Page {
     readonly title = "Transactions";
-    #showsAll = false;
+    readonly #list: ListView;
 
     constructor(
         private readonly frame: Frame,
         private readonly only: string | null,
-    ) {}
-
-    documents(): string[] {
-        return [path(["transactions"], { all: this.#showsAll ? "true" : null })];
+    ) {
+        this.#list = new ListView(frame, "age");
     }
 
-    view([list]: [Transactions | Failure | undefined]): Child {
-        if (list === undefined || "error" in list) {
-            return h("p", { class: "wait" }, list?.error ?? "Loading transactions…");
+    documents(): string[] {
+        return [path(["tables", "transactions"], { ...this.#list.query, all: this.#list.get("all"), id: this.only })];
+    }
+
+    view([list]: [Loading<Table<Transaction>>]): Child {
+        if (!isLoaded(list)) {
+            return pending(list);
         }
 
-        const rows = list.transactions
-            .filter(row => this.only === null || row.transactional_id === this.only)
-            .sort((left, right) => (right.age_ms ?? -1) - (left.age_ms ?? -1));
-        const open = rows.filter(row => row.age_ms !== null).length;
-        const toggle = (): void => {
-            this.#showsAll = !this.#showsAll;
-            this.frame.refresh();
-        };
+        const showsAll = this.#list.get("all") === "true";
+        const noun = `${this.#list.isFiltered ? "matching " : ""}${showsAll ? "transactional ID" : "open transaction"}`;
+        const toggle = (): void => this.#list.set({ all: showsAll ? "" : "true" });
         return [
             h(
                 "div",
                 { class: "verdict" },
-                h("h1", null, open === 0 ? "No open transactions" : count(open, "open transaction")),
-                h("p", null, rows.length > rowsMax && `Showing the first ${rowsMax} of ${count(rows.length, "transactional ID")}`),
+                h("h1", null, list.total === 0 ? `No ${noun}s` : count(list.total, noun)),
                 this.only !== null && h("p", null, `Only ${this.only}. `, link("/transactions", null, "Show all")),
-                h("button", { onclick: toggle }, this.#showsAll ? "Hide idle producers" : "Show idle producers"),
+                this.#list.toolbar("Find by ID", null, h("button", { onclick: toggle }, `${showsAll ? "Hide" : "Show"} idle producers`)),
             ),
-            rows.length === 0
-                ? h("p", { class: "wait" }, "A Kafka producer with a transactional ID appears here while its transaction is open.")
-                : scrolling("Transactions", this.#table(rows.slice(0, rowsMax))),
+            list.total === 0 && note("A Kafka producer with a transactional ID appears here while its transaction is open."),
+            this.#table(list),
         ];
     }
 
-    #table(rows: Transaction[]): ReturnType<typeof table> {
-        return table(rows, row => row.transactional_id, [
-            ["Transactional ID", "", row => row.transactional_id],
-            ["State", "", row => row.state],
-            ["Age", "number", row => (row.age_ms === null ? "" : duration(row.age_ms))],
+    #table({ rows, total }: Table<Transaction>): Child {
+        return this.#list.table("Transactions", rows, total, row => row.transactional_id, [
+            ["Transactional ID", "name", row => row.transactional_id, "id"],
+            ["State", "", row => row.state, "state"],
+            ["Age", "number", row => (row.age_ms === null ? "" : duration(row.age_ms)), "age"],
             ["Timeout", "number wide", row => duration(row.timeout_ms)],
             ["Producer", "number wide", row => `${row.producer_id}, epoch ${row.epoch}`],
             ["Partitions", "wide", row => row.topics.map(topic => `${topic.topic} (${topic.partitions.length})`).join(", ")],

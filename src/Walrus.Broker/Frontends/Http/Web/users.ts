@@ -1,8 +1,9 @@
-import { ask, type Access, type Failure, type Grant, type User } from "./api.js";
+import { ask, isLoaded, path, type Access, type Grant, type Loading, type Session, type Table, type User } from "./api.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count } from "./format.js";
-import { field, form, select, type Frame, type Page } from "./page.js";
-import { scrolling, table } from "./table.js";
+import { ListView } from "./list.js";
+import { field, form, link, pending, select, type Frame, type Page } from "./page.js";
+import type { Column } from "./table.js";
 
 const operations = ["read", "write", "create", "delete", "alter", "describe", "describe-configs", "alter-configs", "all"];
 const resources = ["topic", "group", "cluster", "transactional-id"];
@@ -37,41 +38,60 @@ function findWarning(grant: Grant, { users, grants }: Access): string | null {
     return grant.name !== "*" && /[*?,' ]/u.test(grant.name) ? `${grant.name} is matched literally: only a trailing * is a wildcard` : null;
 }
 
+export const grantColumns: Column<Grant>[] = [
+    ["User or group", "name", grant => (grant.is_user ? `User:${grant.user}` : grant.user), "user"],
+    ["Permission", "", grant => `${grant.is_denied ? "may not" : "may"} ${grant.operation}`, "operation"],
+    ["Resource", "name", grant => `${grant.resource} ${nameOf(grant)}`, "resource"],
+    ["From", "wide", grant => (grant.host === "*" ? "any host" : grant.host)],
+];
+
 /** Lists and changes users and grants. */
 export class UsersPage implements Page {
     readonly title = "Users";
+    readonly #userList: ListView;
+    readonly #grantList: ListView;
 
-    constructor(private readonly frame: Frame) {}
-
-    documents(): string[] {
-        return ["access"];
+    constructor(private readonly frame: Frame) {
+        this.#userList = new ListView(frame, "name", "users_");
+        this.#grantList = new ListView(frame, "user");
     }
 
-    view([access]: [Access | Failure | undefined]): Child {
-        if (access === undefined || "error" in access) {
-            return h("p", { class: "wait" }, access?.error ?? "Loading users…");
+    documents(): string[] {
+        const grants = { ...this.#grantList.query, topic: this.#grantList.get("topic") };
+        return ["session", path(["tables", "users"], this.#userList.query), path(["tables", "grants"], grants)];
+    }
+
+    view([session, users, grants]: [Session, Loading<Table<User>>, Loading<Table<Grant>>]): Child {
+        if (!isLoaded(users)) {
+            return pending(users);
         }
 
-        const mode =
-            access.mode === "open"
-                ? "Clients that do not log in have full access. “walrus-cli access required” ends that."
-                : "Clients must log in.";
+        if (!isLoaded(grants)) {
+            return pending(grants);
+        }
+
+        const topic = this.#grantList.get("topic");
+        const newUser = this.#button("New user", "primary", () => this.#password(null));
+        const newGrant = this.#button("New grant", "", () => this.#grant(users.rows));
         return [
             h(
                 "div",
-                { class: "verdict" },
-                h("h1", null, count(access.users.length, "user")),
-                h("p", { class: access.mode === "open" ? "fair" : "" }, mode),
-                this.#button("New user", "primary", () => this.#password(null)),
+                { class: "verdict", key: "users" },
+                h("h1", null, count(users.total, this.#userList.isFiltered ? "matching user" : "user")),
+                session.is_open
+                    ? h("p", { class: "fair" }, "Clients that do not log in have full access. “walrus-cli access required” ends that.")
+                    : h("p", null, "Clients must log in."),
+                this.#userList.toolbar("Find users", null, newUser),
             ),
-            access.users.length > 0 && scrolling("Users", this.#users(access.users)),
+            this.#users(users),
             h(
                 "div",
-                { class: "verdict" },
-                h("h2", null, count(access.grants.length, "grant")),
-                this.#button("New grant", "", () => this.#grant(access)),
+                { class: "verdict", key: "grants" },
+                h("h2", null, count(grants.total, this.#grantList.isFiltered ? "matching grant" : "grant")),
+                topic !== "" && h("p", null, `Only for ${topic}. `, link("/users", null, "Show all")),
+                this.#grantList.toolbar("Find grants", null, newGrant),
             ),
-            access.grants.length > 0 && scrolling("Grants", this.#grants(access.grants)),
+            this.#grants(grants),
         ];
     }
 
@@ -79,10 +99,10 @@ export class UsersPage implements Page {
         return this.frame.session.may_change && h("button", { class: classes, onclick: () => this.frame.ask(dialog()) }, text);
     }
 
-    #users(users: User[]): Piece {
-        return table(users, user => user.name, [
-            ["User", "strong", user => user.name],
-            ["Role", "", user => (user.is_administrator ? "administrator" : "user")],
+    #users({ rows, total }: Table<User>): Child {
+        return this.#userList.table("Users", rows, total, user => user.name, [
+            ["User", "name", user => user.name, "name"],
+            ["Role", "", user => (user.is_administrator ? "administrator" : "user"), "role"],
             ["Logs in with", "wide", user => (user.mechanisms.length > 0 ? "password" : "certificate or token")],
             ["Produce quota", "number wide", user => quota(user.sent_bytes_max)],
             ["Fetch quota", "number wide", user => quota(user.received_bytes_max)],
@@ -99,14 +119,11 @@ export class UsersPage implements Page {
         ]);
     }
 
-    #grants(grants: Grant[]): Piece {
+    #grants({ rows, total }: Table<Grant>): Child {
         const remove = (grant: Grant): Piece =>
             this.#confirm(`Remove the grant of ${grant.user} on ${grant.resource} ${nameOf(grant)}?`, "Remove", { drop_grants: [grant] });
-        return table(grants, grant => JSON.stringify(grant), [
-            ["User or group", "strong", grant => (grant.is_user ? `User:${grant.user}` : grant.user)],
-            ["Permission", "", grant => `${grant.is_denied ? "may not" : "may"} ${grant.operation}`],
-            ["Resource", "", grant => `${grant.resource} ${nameOf(grant)}`],
-            ["From", "wide", grant => (grant.host === "*" ? "any host" : grant.host)],
+        return this.#grantList.table("Grants", rows, total, grant => JSON.stringify(grant), [
+            ...grantColumns,
             ["Actions", "number", grant => this.#button("Remove…", "danger quiet", () => remove(grant))],
         ]);
     }
@@ -136,8 +153,7 @@ export class UsersPage implements Page {
         );
     }
 
-    #grant(access: Access): Piece {
-        const { users } = access;
+    #grant(users: User[]): Piece {
         return form(
             "New grant",
             [
@@ -168,6 +184,7 @@ export class UsersPage implements Page {
                     is_denied: values.has("deny"),
                     ...(text("user").startsWith("User:Group:") ? { is_user: true } : {}),
                 };
+                const access = await ask<Access>("access");
                 await change({ grants: [grant] });
                 const warning = findWarning(grant, access);
                 if (warning !== null) {

@@ -1,0 +1,139 @@
+import { admin, ask, isLoaded, path, type GroupDetail, type GroupDetails, type GroupInTopic, type Groups, type Loading } from "./api.js";
+import { h, type Child, type Piece } from "./dom.js";
+import { count, number } from "./format.js";
+import { lagChart } from "./groups.js";
+import { DeadLetters } from "./letters.js";
+import { deleteForm, resetForm } from "./offsets.js";
+import { factList, link, messagesLink, note, pending, section, topicLink, type Frame, type Page } from "./page.js";
+import { BlockedKeys, queueFacts, retryForm } from "./queues.js";
+import { scrolling, table } from "./table.js";
+import { transactionLink } from "./transactions.js";
+
+interface Configs {
+    configs: Record<string, string>;
+}
+
+const optional = (value: number | null | undefined): string => (value === null || value === undefined ? "—" : number(value));
+const topicsOf = (offsets: GroupDetail["offsets"]): string[] => [...new Set(offsets.map(at => at.topic))];
+
+/** Shows the Kafka group and the native groups that have one name. */
+export class GroupPage implements Page {
+    readonly title: string;
+    readonly #letters: DeadLetters;
+    readonly #keys: BlockedKeys;
+
+    constructor(
+        private readonly frame: Frame,
+        private readonly name: string,
+    ) {
+        this.title = name;
+        this.#letters = new DeadLetters(frame, name);
+        this.#keys = new BlockedKeys(frame);
+    }
+
+    documents(): string[] {
+        const group = this.name;
+        return [path(["groups"], { group, points: 120, limit: 500 }), path(["groups", group]), path(["groups", group, "configs"])];
+    }
+
+    view([lags, details, settings]: [Loading<Groups>, Loading<GroupDetails>, Loading<Configs>]): Child {
+        const known = isLoaded(lags) && lags.total > 0 ? lags : undefined;
+        const configs = isLoaded(settings) ? settings.configs : {};
+        const letters = configs["errors.deadletterqueue.topic.name"];
+        const entries = Object.entries(configs);
+        const list = entries.length > 0 ? factList(entries) : note("This queue has the default settings.");
+        return [
+            h("div", { class: "verdict" }, h("h1", null, this.name), known && h("p", null, `${count(known.lag, "record")} to go`)),
+            known && lagChart(known),
+            isLoaded(details) ? details.groups.map(detail => this.#group(detail, known)) : pending(details),
+            isLoaded(details) && details.groups.length === 0 && note("There is no such group."),
+            letters && section("Dead letters", this.#letters.view(letters)),
+            (entries.length > 0 || (isLoaded(details) && details.groups.some(detail => detail.queue))) &&
+                section("Queue settings", isLoaded(settings) ? list : pending(settings)),
+        ];
+    }
+
+    #group(detail: GroupDetail, lags: Groups | undefined): Piece {
+        const kafka = detail.kind === "kafka";
+        const topics = topicsOf(detail.offsets);
+        const assignmentOf = (id: string): Child => {
+            const own = detail.offsets.filter(at => at.member_id === id);
+            const partitionsIn = (topic: string): number[] => own.filter(at => at.topic === topic).map(at => at.partition);
+            return own.length === 0 ? "—" : topicsOf(own).map(topic => h("div", null, `${topic}: ${partitionsIn(topic).join(", ")}`));
+        };
+        const remove = async (): Promise<void> => {
+            await (kafka
+                ? admin("delete-group", { group: this.name })
+                : ask(path(["topics", topics[0]!, "groups", this.name]), { method: "DELETE" }));
+            this.frame.go(`/${path(["groups"], { find: this.name })}`);
+        };
+        const members = table(detail.members, member => member.member_id, [
+            ["Client", "name", member => member.client_id],
+            ["Member", "name wide", member => member.instance_id ?? member.member_id],
+            ["Host", "", member => member.host],
+            ["Assigned partitions", "name", member => assignmentOf(member.member_id)],
+        ]);
+        const facts = [detail.state, kafka && count(detail.members.length, "member"), detail.assignor && `${detail.assignor} assignor`];
+        const question = `Delete the group ${this.name}${kafka ? "" : ` of ${topics[0]}`}?`;
+        return h(
+            "section",
+            { class: "part", key: `group ${kafka ? "" : topics[0]}` },
+            h(
+                "div",
+                { class: "verdict" },
+                h("h2", null, kafka ? "Kafka group" : detail.queue ? "Queue" : "Native group"),
+                h("p", null, facts.filter(Boolean).join(", ")),
+                detail.queue && queueFacts(detail.queue),
+                this.#button("Delete group…", "danger quiet", () => deleteForm(this.frame, question, remove)),
+            ),
+            detail.members.length > 0 && scrolling("Members", members),
+            topics.map(topic => this.#topic({ group: this.name, topic, kafka }, detail, lags)),
+        );
+    }
+
+    #topic(place: GroupInTopic, detail: GroupDetail, lags: Groups | undefined): Child {
+        const { group, topic, kafka } = place;
+        const offsets = detail.offsets.filter(at => at.topic === topic);
+        const partitions = offsets.map(at => at.partition);
+        const sampled = lags?.groups.find(one => one.topic === topic && !one.kafka)?.partitions;
+        const clientOf = (id: string | null): string => detail.members.find(member => member.member_id === id)?.client_id ?? "—";
+        const deleteOffsets = (): Piece =>
+            deleteForm(this.frame, `Delete the offsets of ${group} in ${topic}?`, () => admin("delete-offsets", { group, topic }));
+        return [
+            h(
+                "div",
+                { class: "verdict" },
+                h("h3", null, link(topicLink(topic), null, topic)),
+                h(
+                    "div",
+                    { class: "actions" },
+                    detail.queue?.has_dead_letter_topic && this.#button("Retry dead letters…", "", () => retryForm(this.frame, place)),
+                    this.#button("Reset offsets…", "", () => resetForm(this.frame, place, partitions)),
+                    kafka && this.#button("Delete offsets…", "danger quiet", deleteOffsets),
+                ),
+            ),
+            offsets.map(
+                ({ partition, blocked_by: id }) =>
+                    id !== undefined &&
+                    h("p", { class: "fair" }, `Partition ${partition} is blocked by the open transaction of `, transactionLink(id), "."),
+            ),
+            scrolling(
+                `Offsets in ${topic}`,
+                table(offsets, at => at.partition, [
+                    ["Partition", "number", at => at.partition],
+                    ["Offset", "number", at => link(messagesLink(topic, at.partition, at.offset), null, optional(at.offset))],
+                    ["End", "number wide", at => optional(at.end)],
+                    ["Lag", "number strong", at => optional(at.lag)],
+                    kafka
+                        ? ["Client", "name", at => clientOf(at.member_id)]
+                        : ["In flight", "number", at => optional(sampled?.[at.partition]?.in_flight)],
+                ]),
+            ),
+            this.#keys.view(topic, detail.queue?.waiting ?? []),
+        ];
+    }
+
+    #button(text: string, classes: string, dialog: () => Piece): Child {
+        return this.frame.session.may_change && h("button", { class: classes, onclick: () => this.frame.ask(dialog()) }, text);
+    }
+}

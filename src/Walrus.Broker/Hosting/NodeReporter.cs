@@ -1,0 +1,90 @@
+using System.Runtime.InteropServices;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Http.Api;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Telemetry;
+using Walrus.Cluster;
+using Walrus.Protocol;
+
+namespace Walrus.Broker.Hosting;
+
+/// <summary>Describes this node for <c>cluster status</c>, <c>cluster diagnose</c> and the console.</summary>
+internal sealed class NodeReporter(
+    ClusterNodeHandle cluster, NodeOptions options, PrometheusExporter exporter, ConnectionProbe connections, TimeProvider time)
+{
+    /// <summary>Keeps a report within a peer frame.</summary>
+    private const int MetricsCharsMax = 4 * 1024 * 1024;
+
+    private static readonly TimeSpan DiskInterval = TimeSpan.FromSeconds(30);
+
+    private volatile string? _diskWarning;
+
+    private ClusterNode Node => cluster.Part!;
+
+    /// <summary>Samples the disk until cancelled. The node must have joined its cluster.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        (Node.Figures.Report, Node.Figures.ProduceLatencies) = (ReportAsync, connections.Produce.Snapshot);
+        (DiskForecast forecast, long start) = (new(), time.GetTimestamp());
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            if (Node.View.Health.DiskOf(options.NodeId) is { } disk)
+            {
+                _diskWarning = forecast.Add(time.GetElapsedTime(start), disk.FreeBytes, MeasureTopics);
+            }
+
+            await Task.Delay(DiskInterval, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<NodeReportDocument> ReportAsync(ReportScope scope)
+    {
+        ClusterMetadata state = Node.View.State;
+        string name = $"node {options.NodeId} ({state.FindNode(options.NodeId)?.Name})";
+        NodeReportDocument report = new(
+            NodeVersion.Text,
+            $"{RuntimeInformation.FrameworkDescription}, {RuntimeInformation.OSDescription}, {RuntimeInformation.ProcessArchitecture}, "
+                + $"{Environment.ProcessorCount} cores, heap limit {GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20} MiB",
+            [.. FindFillingBudgets().Append(_diskWarning).OfType<string>().Select(warning => $"{name} {warning}")],
+            scope == ReportScope.Warnings ? [] : options.Settings);
+        if (scope != ReportScope.Full)
+        {
+            return report;
+        }
+
+        string? metrics = await exporter.ScrapeAsync(CancellationToken.None);
+        return report with
+        {
+            Events =
+            [
+                .. EventFormatter.Of(Node.Timeline.Events, state).Events
+                    .Select(static one => $"{DateTimeOffset.FromUnixTimeMilliseconds(one.At):u} {one.Text}"),
+            ],
+            Metrics = metrics?.Length > MetricsCharsMax
+                ? $"{metrics[..metrics.LastIndexOf('\n', MetricsCharsMax)]}\n# truncated\n"
+                : metrics,
+        };
+    }
+
+    /// <summary>Some budgets reject new state from two thirds. Caches are meant to fill, so they are left out.</summary>
+    private IEnumerable<string> FindFillingBudgets() =>
+        from item in Node.Data.BudgetUsage
+        where item.Budget != Node.Data.Budgets.Schedules && item.Budget != Node.Data.Budgets.FetchSessions.Total
+        let used = item.Measure()
+        where item.Budget.IsHalfFull(used)
+        select $"uses {100 * used / item.Budget.Limit} % of its state budget for {item.Budget.Kind}: "
+            + $"requests for more will be rejected as it fills. {item.Budget.Remedy}";
+
+    private Dictionary<string, long> MeasureTopics()
+    {
+        Dictionary<string, long> sizes = [];
+        foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in Node.View.State.Partitions())
+        {
+            sizes[topic.Name.Value] = sizes.GetValueOrDefault(topic.Name.Value) + partition.Segments
+                .Where(segment => segment.Replicas.Nodes.Contains(options.NodeId))
+                .Sum(segment => segment.KnownBytes ?? Node.Data.Segments.BytesOf(new SegmentId(id, segment.Number)));
+        }
+
+        return sizes;
+    }
+}
