@@ -77,7 +77,7 @@ internal sealed class DifferenceFinder(MirrorContext context)
     {
         if (MirroredConfigs.ScheduleTarget(topic) is { } target && progress.Topics.All(other => other.Topic.Name != target))
         {
-            yield return Difference.Note($"{topic.Name} delivers to {target}: mirror that topic too, or its records stay pending");
+            yield return Difference.Note($"{topic.Name} delivers to {target}, so its records stay pending until that topic is writable");
         }
 
         if (MirroredConfigs.IsDelivering(topic))

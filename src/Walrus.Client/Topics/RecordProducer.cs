@@ -62,8 +62,8 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
         try
         {
             items = await serializing.ConfigureAwait(false);
-            TopicName schedule = Array.Exists(records, static record => record.DeliverAt is not null)
-                ? await schedules.FindAsync(topic, cancellationToken).ConfigureAwait(false)
+            TopicName schedule = records.Max(static record => record.DeliverAt) is { } latest
+                ? await schedules.FindAsync(topic, latest, cancellationToken).ConfigureAwait(false)
                 : topic;
             for (int index = 0; index < items.Length; index++)
             {

@@ -5,31 +5,40 @@ namespace Walrus.Client;
 /// <summary>Caches which schedule topic takes a topic's scheduled records.</summary>
 internal sealed class ScheduleRoutes(WalrusClient client, TimeSpan maxAge)
 {
-    private readonly ConcurrentDictionary<TopicName, (TopicName Schedule, long FoundAt)> _routes = [];
+    private readonly ConcurrentDictionary<TopicName, Route> _routes = [];
 
     /// <summary>Whether records were routed to the topic. If it is deleted, a plain topic in its place would never deliver them.</summary>
     public bool IsSchedule(string topic) => _routes.Any(route => route.Value.Schedule.Value == topic);
 
-    /// <summary>Returns the schedule topic of a topic.</summary>
+    /// <summary>Returns the schedule topic. Checks the time, because the broker would reject other callers' records with it.</summary>
     /// <exception cref="ScheduleNotFoundException">The topic has no schedule.</exception>
-    public async ValueTask<TopicName> FindAsync(TopicName topic, CancellationToken cancellationToken)
+    public async ValueTask<TopicName> FindAsync(TopicName topic, DateTimeOffset deliverAt, CancellationToken cancellationToken)
     {
-        bool isKnown = _routes.TryGetValue(topic, out (TopicName Schedule, long FoundAt) route);
-        if (isKnown && client.Time.GetElapsedTime(route.FoundAt) < maxAge)
+        TimeSpan delay = deliverAt - client.Time.GetUtcNow();
+        Route? route = _routes.GetValueOrDefault(topic);
+        if (route is null || client.Time.GetElapsedTime(route.FoundAt) >= maxAge || delay > route.MaxDelay)
         {
-            return route.Schedule;
+            _routes[topic] = route = await RefreshAsync(topic, route, cancellationToken).ConfigureAwait(false);
         }
 
+        return delay <= route.MaxDelay ? route.Schedule : throw new ArgumentOutOfRangeException(
+            nameof(deliverAt), $"A record of {topic} can be due at most {route.MaxDelay} ahead. Raise maxDelay of CreateScheduleAsync.");
+    }
+
+    private async Task<Route> RefreshAsync(TopicName topic, Route? known, CancellationToken cancellationToken)
+    {
         try
         {
-            route.Schedule = new(await client.FindScheduleAsync(topic.Value, cancellationToken).ConfigureAwait(false));
+            string name = await client.FindScheduleAsync(topic.Value, cancellationToken).ConfigureAwait(false);
+            return (await client.DescribeAsync(name, cancellationToken).ConfigureAwait(false)).Schedule is { } schedule
+                ? new Route(new(name), TimeSpan.FromMilliseconds(schedule.DelayMaxMs), client.Time.GetTimestamp())
+                : throw new ScheduleNotFoundException(topic.Value);
         }
-        catch (WalrusException failure) when (isKnown && failure.IsTransient)
+        catch (WalrusException failure) when (known is not null && failure.IsTransient)
         {
-            // The producer retries through the outage.
+            return known with { FoundAt = client.Time.GetTimestamp() }; // The producer retries through the outage.
         }
-
-        _routes[topic] = (route.Schedule, client.Time.GetTimestamp());
-        return route.Schedule;
     }
+
+    private sealed record Route(TopicName Schedule, TimeSpan MaxDelay, long FoundAt);
 }

@@ -29,11 +29,14 @@ public static class ScheduleNames
     /// <summary>The header of the records in which the broker stores a schedule topic's progress.</summary>
     public const string CheckpointHeader = "walrus-schedule-checkpoint";
 
+    /// <summary>March 1973. A lower number in the header is a delay, or a time in seconds.</summary>
+    internal const long TimeMin = 100_000_000_000;
+
     /// <summary>Returns the default name of a topic's schedule topic.</summary>
     public static string TopicFor(string target) => $"{target}.later";
 
     /// <summary>Returns the text of <see cref="DeliverAtHeader"/>. It rounds up, so that the record is never early.</summary>
     public static string FormatTime(DateTimeOffset due) =>
-        Math.Max(0, due.ToUnixTimeMilliseconds() + Math.Sign(due.UtcTicks % TimeSpan.TicksPerMillisecond))
+        Math.Max(TimeMin, due.ToUnixTimeMilliseconds() + Math.Sign(due.UtcTicks % TimeSpan.TicksPerMillisecond))
             .ToString(CultureInfo.InvariantCulture);
 }

@@ -63,9 +63,9 @@ internal sealed class MirrorSites(WalrusBroker source, WalrusBroker target) : IA
     }
 
     /// <summary>Runs a mirror of all topics until it has caught up, and kills it.</summary>
-    public async Task CatchUpAsync()
+    public async Task CatchUpAsync(string topics = "*")
     {
-        await using ChildProcess run = Start("run", "*");
+        await using ChildProcess run = Start("run", topics);
         await run.Errors.FindAsync(static line => line == "caught up");
     }
 

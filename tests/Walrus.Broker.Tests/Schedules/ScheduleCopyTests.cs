@@ -48,6 +48,28 @@ public sealed class ScheduleCopyTests
         await sites.Target.TestKit.ExpectAsync("delivered", "overdue", "pending");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ForcedPromotion_WithALaggingTarget_DeliversWhatTheTargetLacks(bool isOffsetReused)
+    {
+        await using MirrorSites sites = await MirrorSites.StartAsync();
+        await using WalrusClient source = Queues.Jobs.Connect(sites.Source.Address);
+        await source.CreateScheduleAsync(Orders);
+        await DeliverOneOfTwoAsync(sites.Source.TestKit, source);
+        await sites.CatchUpAsync();
+        await sites.RunAsync(0, "promote", Orders, "--force");
+        await sites.Source.TestKit.DeliverScheduledAsync(Orders);
+        await sites.CatchUpAsync(Later);
+        string[] produced = isOffsetReused ? ["produced"] : [];
+        await Task.WhenAll(produced.Select(value => sites.Target.TestKit.SeedAsync(Orders, value)));
+
+        await sites.RunAsync(0, "promote", Later, "--force");
+
+        await sites.Target.TestKit.DeliverScheduledAsync(Orders);
+        await sites.Target.TestKit.ExpectAsync(["delivered", .. produced, "pending"]);
+    }
+
     private static async Task DeliverOneOfTwoAsync(WalrusTestKit kit, WalrusClient client)
     {
         await kit.ScheduleAsync("pending", hours: 1);

@@ -40,6 +40,46 @@ public sealed class ScheduleRuleTests
     }
 
     [Fact]
+    public async Task DistantRecord_AmongConcurrentCalls_FailsAlone()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);
+        await using WalrusConnection walrus = new(broker.Address);
+        DateTimeOffset[] times = [DateTimeOffset.MaxValue, DateTimeOffset.MinValue];
+
+        Task[] calls =
+            [.. times.Select(at => walrus.Producer.ProduceAsync(Orders, new ProducerRecord<int>("k", at.Year) { DeliverAt = at }))];
+
+        await Should.ThrowAsync<ArgumentOutOfRangeException>(calls[0]);
+        await broker.TestKit.ExpectAsync("1");
+    }
+
+    [Fact]
+    public async Task ScheduledRecord_ForAScheduleRecreatedAsAnOrdinaryTopic_IsRejected()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = [new(Orders), new(Later)] });
+
+        InvalidOperationException rejected = await Should.ThrowAsync<InvalidOperationException>(() => broker.TestKit.ScheduleAsync("a", 1));
+
+        rejected.Message.ShouldContain("topics schedule orders");
+    }
+
+    [Fact]
+    public async Task OpenTransaction_InASchedule_CountsAsOverdue()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);
+        await using WalrusClient client = Queues.Jobs.Connect(broker.Address);
+        using IProducer<Null, string> kafka =
+            new ProducerBuilder<Null, string>(new ProducerConfig { BootstrapServers = broker.Address, TransactionalId = "open" }).Build();
+        kafka.InitTransactions(Wait.Timeout);
+        kafka.BeginTransaction();
+
+        await kafka.ProduceAsync(Later, new() { Value = "undecided" });
+
+        await Wait.UntilAsync(async () => (await client.DescribeAsync(Later)).Schedule is { OverdueMs: > 0, Problem: { } problem }
+            && problem.Contains("open transaction", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Config_ThatWouldLoseOrMisplaceRecords_IsRejected()
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(Options with { Topics = [.. Options.Topics, new("wide", 2)] });

@@ -10,6 +10,9 @@ internal sealed record SchedulerStatus(Offset Start, long Pending, long? NextDue
 {
     /// <summary>The timestamp since which every round has failed, or null.</summary>
     public long? FailingSince { get; init; }
+
+    /// <summary>The timestamp since which one open transaction has hidden the later records, which may be due. Otherwise null.</summary>
+    public long? BlockedSince { get; init; }
 }
 
 /// <summary>
@@ -42,6 +45,8 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
     private long? _firstScanBegan;
     private PartitionRead _lastScan;
     private Offset _checkpointAt;
+    private LastCopy? _lastCopy;
+    private (Offset At, long Since)? _blocked;
     private bool _needsCheckpoint;
     private (long Bytes, long CachedBytes) _memory;
     private long? _loggedAt;
@@ -94,7 +99,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
             return RetryMax;
         }
 
-        if ((await PrepareAsync(topic.Find(partition.Number)!.Start, settings, stop) ?? await SaveAsync(topic)) is { } unprepared)
+        if ((await PrepareAsync(topic, settings, stop) ?? await SaveAsync(topic)) is { } unprepared)
         {
             return unprepared;
         }
@@ -134,18 +139,21 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
     private long Advance(long now) => _flushing is null ? now : ScheduledRecords.TimeMax;
 
     /// <summary>Starts a scan if there is no table, if the delay has changed, or if an operator has deleted pending records.</summary>
-    private async Task<BrokerError?> PrepareAsync(Offset start, ScheduleSettings settings, CancellationToken stop)
+    private async Task<BrokerError?> PrepareAsync(TopicMetadata topic, ScheduleSettings settings, CancellationToken stop)
     {
+        Offset start = topic.Find(partition.Number)!.Start;
         if (_table is not null && _table.DelayMs == settings.DelayMs && start <= _table.Progress.Start)
         {
             return null;
         }
 
-        Result<(ScheduleProgress Progress, Offset At)> found =
-            _table is null ? await _log.FindCheckpointAsync(start, stop) : (_table.Progress, _checkpointAt);
+        Result<Checkpoint> found = _table is null
+            ? await _log.FindCheckpointAsync(topic, context.View.State.FindTopic(settings.Target), stop)
+            : new Checkpoint(_table.Progress, _checkpointAt, _lastCopy);
         if (found.Error is null)
         {
             _table = new ScheduleTable(found.Value.Progress.RaiseTo(start), settings.DelayMs);
+            _lastCopy = found.Value.LastCopy;
             (_checkpointAt, _lastScan, _firstScanBegan) = (found.Value.At, default, context.Time.GetTimestamp());
         }
 
@@ -200,16 +208,19 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
             return BrokerError.Unavailable("the partition's leader is changing");
         }
 
-        Result<int> appended = await context.Append(
-            target, partition.Number.Value, due.Select(record => ScheduledRecords.CopyOf(record, topic.Uuid, partition.Number)));
+        Result<AppendedBatch> appended = await context.Append(target, partition.Number.Value, due.Select(CopyOf));
         if (appended.Error is { } error)
         {
             return error with { Message = $"cannot deliver the batch of offset {first.Offset} to {target.Name}: {error.Message}" };
         }
 
-        table.Complete(appended.Value);
+        (Offset offset, int count) = appended.Value;
+        _lastCopy = LastCopy.Of(CopyOf(due.ElementAt(count - 1)) with { Offset = new Offset(offset.Value + count - 1) });
+        table.Complete(count);
         _needsCheckpoint = true;
         return await SaveAsync(topic);
+
+        Entry CopyOf(Entry record) => ScheduledRecords.CopyOf(record, topic.Uuid, partition.Number);
     }
 
     private async Task<BrokerError?> SaveAsync(TopicMetadata topic)
@@ -219,7 +230,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
             return null;
         }
 
-        if ((await context.Append(topic, partition.Number.Value, [_table!.Progress.ToCheckpoint()])).Error is { } error)
+        if ((await context.Append(topic, partition.Number.Value, [_table!.Progress.ToCheckpoint(_lastCopy)])).Error is { } error)
         {
             return error with { Message = $"cannot store which records are delivered: {error.Message}" };
         }
@@ -234,6 +245,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
         context.Memory.Update(_memory, memory);
         _memory = memory;
         string? problem = error?.Message ?? (_lastScan.Undecided is { } open ? $"offsets from {open} wait for an open transaction" : null);
+        _blocked = _lastScan.Undecided is not { } at ? null : _blocked?.At == at ? _blocked : (at, context.Time.GetTimestamp());
         _status = new SchedulerStatus(
             _table?.Progress.Start ?? Offset.Zero,
             _table?.Pending ?? 0,
@@ -241,6 +253,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
             IsComplete: IsScanned && _lastScan.Undecided is null,
             problem is null ? null : $"partition {partition.Number}: {problem}")
         {
+            BlockedSince = _blocked?.Since,
             FailingSince = error is null ? null : _status.FailingSince ?? context.Time.GetTimestamp(),
         };
 

@@ -6,8 +6,10 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Node.Schedules;
 
-/// <summary>Appends the first records of a sequence as one batch, and returns their number once the batch is acknowledged.</summary>
-internal delegate Task<Result<int>> BatchSink(TopicMetadata topic, int partition, IEnumerable<Entry> records);
+internal readonly record struct AppendedBatch(Offset First, int Count);
+
+/// <summary>Appends the first records of a sequence as one batch, and returns once the batch is acknowledged.</summary>
+internal delegate Task<Result<AppendedBatch>> BatchSink(TopicMetadata topic, int partition, IEnumerable<Entry> records);
 
 /// <summary>What the schedulers of one node share.</summary>
 internal sealed record ScheduleContext(IClusterView View, ScheduleClock Clock, ScheduleMemory Memory, TimeProvider Time, ILogger Log)

@@ -39,7 +39,8 @@ internal sealed class ScheduleHost
     public ScheduleDocument Describe(PartitionScheduler scheduler)
     {
         SchedulerStatus status = scheduler.Status;
-        long failingMs = status.FailingSince is { } since ? (long)_context!.Time.GetElapsedTime(since).TotalMilliseconds : 0;
+        long? stalled = status.FailingSince ?? status.BlockedSince;
+        long failingMs = stalled is { } since ? (long)_context!.Time.GetElapsedTime(since).TotalMilliseconds : 0;
         long overdueMs = Math.Max(failingMs, _context!.Clock.Now - status.NextDue ?? 0);
         return new ScheduleDocument("", status.Pending, status.NextDue, overdueMs, status.IsComplete, status.Problem);
     }

@@ -4,6 +4,8 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Node.Schedules;
 
+internal sealed record Checkpoint(ScheduleProgress Progress, Offset At, LastCopy? LastCopy);
+
 /// <summary>Reads one partition of a schedule topic.</summary>
 internal sealed class ScheduleLog(ScheduleContext context, PartitionId partition)
 {
@@ -16,15 +18,58 @@ internal sealed class ScheduleLog(ScheduleContext context, PartitionId partition
     public Task<Result<PartitionRead>> ReadAsync(Offset from, Action<IReadOnlyList<Entry>, Offset> take, CancellationToken stop) =>
         ReadAsync(context.Committed, from, take, stop);
 
-    /// <summary>Returns the newest checkpoint and its offset. Searches backwards in growing steps.</summary>
-    public async Task<Result<(ScheduleProgress Progress, Offset At)>> FindCheckpointAsync(Offset start, CancellationToken stop)
+    /// <summary>Returns the newest checkpoint whose records are in the target.</summary>
+    public async Task<Result<Checkpoint>> FindCheckpointAsync(TopicMetadata topic, TopicMetadata? target, CancellationToken stop)
     {
         if (await context.Ends.FindAsync(partition, stop) is not { } end)
         {
             return BrokerError.EndUnavailable;
         }
 
-        (ScheduleProgress Progress, Offset At)? newest = null;
+        // A mirror copies both topics independently, so after a forced promotion, the source's checkpoints can be ahead of the target.
+        bool areMirrored = topic.Configuration.Extra.Mirror is not null && target?.Configuration.Extra.Mirror is not null;
+        while (true)
+        {
+            Result<Checkpoint> found = await FindBeforeAsync(topic.Find(partition.Number)!.Start, end, stop);
+            if (!areMirrored || found is not { Error: null, Value.LastCopy: { } copy }
+                || copy.Origin.StartsWith($"{topic.Uuid.Value}/", StringComparison.Ordinal))
+            {
+                return found;
+            }
+
+            Result<bool> isCopied = await HasCopyAsync(target!, copy, stop);
+            if (isCopied is not { Error: null, Value: false })
+            {
+                return isCopied.Error ?? found;
+            }
+
+            end = found.Value.At;
+        }
+    }
+
+    private async Task<Result<bool>> HasCopyAsync(TopicMetadata target, LastCopy copy, CancellationToken stop)
+    {
+        PartitionId id = new(target.Id, partition.Number);
+        if (target.IsMirror || target.Find(id.Number) is not { } log || await context.Ends.FindAsync(id, stop) is not { } end)
+        {
+            return BrokerError.Unavailable($"the target {target.Name} is unavailable, or is not promoted yet");
+        }
+
+        if (copy.Offset < log.Start || copy.Offset >= end)
+        {
+            return copy.Offset < end;
+        }
+
+        LastCopy? first = null;
+        Result<PartitionRead> read = await new ScheduleLog(context, id)
+            .ReadAsync(context.Uncommitted, copy.Offset, (records, _) => first = records.Select(LastCopy.Of).FirstOrDefault(), stop);
+        return read.Map(_ => first == copy || (first?.Offset != copy.Offset && target.Configuration.Extra.IsCompacted));
+    }
+
+    /// <summary>Searches backwards in growing steps.</summary>
+    private async Task<Result<Checkpoint>> FindBeforeAsync(Offset start, Offset end, CancellationToken stop)
+    {
+        Checkpoint? newest = null;
         for (long step = 64, until = end.Value; until > start.Value && newest is null; until -= step, step *= 2)
         {
             for (Offset next = new(Math.Max(start.Value, until - step)); next.Value < until;)
@@ -39,13 +84,13 @@ internal sealed class ScheduleLog(ScheduleContext context, PartitionId partition
             }
         }
 
-        return newest ?? (ScheduleProgress.None, start);
+        return newest ?? new Checkpoint(ScheduleProgress.None, start, LastCopy: null);
 
         void Take(IReadOnlyList<Entry> records, Offset _)
         {
-            foreach (Entry record in records)
+            foreach (Entry record in records.TakeWhile(record => record.Offset < end))
             {
-                newest = ScheduleProgress.TryRead(record) is { } progress ? (progress, record.Offset) : newest;
+                newest = ScheduleProgress.TryRead(record) is { } progress ? new(progress, record.Offset, LastCopy.In(record)) : newest;
             }
         }
     }

@@ -66,12 +66,12 @@ internal sealed record ScheduleProgress(Offset Start, ImmutableArray<ScheduleSte
         static long Parse(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long value) ? value : -1;
     }
 
-    public Entry ToCheckpoint()
+    public Entry ToCheckpoint(LastCopy? last = null)
     {
         IEnumerable<long> steps =
             Steps.SelectMany(static step => (long[])[step.End.Value, step.Watermark.Time, step.Watermark.Offset.Value, step.DelayMs]);
         byte[] text = Encoding.ASCII.GetBytes(string.Join(' ', steps.Prepend(Start.Value).Prepend(Version)));
-        return new Entry(default, default, text) { Headers = [new(ScheduleNames.CheckpointHeader, ReadOnlyMemory<byte>.Empty)] };
+        return new Entry(default, default, text) { Headers = [new(ScheduleNames.CheckpointHeader, last?.Encode() ?? [])] };
     }
 
     public bool IsPending(Entry record)

@@ -32,7 +32,8 @@ internal sealed class ScheduleQueries(IClusterView view, ScheduleHost host, INod
         }
 
         ScheduleDocument all = view.State.Level < FormatLevel.Four ? Unknown(null) : await QueryLeadersAsync(topic, flushes: false);
-        return all with { Target = settings.Target.Value, Problem = settings.FindObstacle(view.State, topic) ?? all.Problem };
+        string? problem = settings.FindObstacle(view.State, topic) ?? all.Problem;
+        return all with { Target = settings.Target.Value, DelayMaxMs = settings.DelayMaxMs, Problem = problem };
     }
 
     /// <summary>Delivers all pending records of a schedule topic now. Returns why that may have failed, or null.</summary>

@@ -10,8 +10,7 @@ namespace Walrus.Broker.Node.Schedules;
 /// <summary>Reads and writes the headers of scheduled records. Times are Unix milliseconds.</summary>
 internal static class ScheduledRecords
 {
-    /// <summary>March 1973. A lower number is a delay, or a time in seconds.</summary>
-    public const long TimeMin = 100_000_000_000;
+    public const long TimeMin = ScheduleNames.TimeMin;
 
     /// <summary>The end of the year 9999.</summary>
     public const long TimeMax = 253_402_300_799_999;

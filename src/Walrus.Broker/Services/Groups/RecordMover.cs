@@ -1,3 +1,4 @@
+using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Protocol;
@@ -49,11 +50,11 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
 
     /// <summary>Appends a record with the current time, so that its retention starts again.</summary>
     /// <remarks>The topic's size limit does not apply, because decompression and added headers enlarge an accepted record.</remarks>
-    public Task<BrokerError?> AppendAsync(TopicMetadata topic, int partition, Entry entry) =>
-        AppendBatchAsync(topic, partition, [entry.ToRecord()]);
+    public async Task<BrokerError?> AppendAsync(TopicMetadata topic, int partition, Entry entry) =>
+        (await AppendBatchAsync(topic, partition, [entry.ToRecord()])).Error;
 
-    /// <summary>Like <see cref="AppendAsync"/>, for the first records that fit in one batch. Returns their number, at least 1.</summary>
-    public async Task<Result<int>> AppendSomeAsync(TopicMetadata topic, int partition, IEnumerable<Entry> entries)
+    /// <summary>Like <see cref="AppendAsync"/>, for the first records that fit in one batch, and at least one.</summary>
+    public async Task<Result<AppendedBatch>> AppendSomeAsync(TopicMetadata topic, int partition, IEnumerable<Entry> entries)
     {
         await WaitForCapacityAsync();
         long free = Math.Min(BatchBytes, topic.Configuration.Extra.MessageBytesMax ?? BatchBytes) - RecordBatchWriter.OverheadBytes;
@@ -62,16 +63,22 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
             .. entries.Select(DeadLetterFormat.ToRecord)
                 .TakeWhile((record, index) => (free -= RecordBatchWriter.RecordBytesMax(record)) >= 0 || index == 0),
         ];
-        return await AppendBatchAsync(topic, partition, records) is { } error ? error : records.Length;
+        return await AppendBatchAsync(topic, partition, records);
     }
 
-    private async Task<BrokerError?> AppendBatchAsync(TopicMetadata topic, int partition, BatchRecord[] records)
+    private async Task<Result<AppendedBatch>> AppendBatchAsync(TopicMetadata topic, int partition, BatchRecord[] records)
     {
         EntryTimestamp now = EntryTimestamp.From(time.GetUtcNow());
         byte[] bytes = RecordBatchWriter.Write(Array.ConvertAll(records, record => record with { Timestamp = now }));
         Result<PreparedBatch> batch = produce.PrepareCopy(topic, partition % topic.Partitions.Length, bytes);
-        return batch.Error ?? (await produce.AppendBatchAsync(batch.Value) is { Outcome: not RoutingOutcome.Acknowledged } failed
-            ? ProduceService.ErrorOf(topic.Name, failed)
-            : null);
+        if (batch.Error is { } error)
+        {
+            return error;
+        }
+
+        RoutedAppend append = await produce.AppendBatchAsync(batch.Value);
+        return append.Outcome == RoutingOutcome.Acknowledged
+            ? new AppendedBatch(append.Offset, records.Length)
+            : ProduceService.ErrorOf(topic.Name, append);
     }
 }

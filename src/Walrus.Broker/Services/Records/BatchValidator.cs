@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
+using Walrus.Protocol;
 using Walrus.Storage;
 
 namespace Walrus.Broker.Services;
@@ -16,15 +18,18 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
     private const string BehindMax = "message.timestamp.before.max.ms";
     private const long AheadMillisecondsDefault = 3_600_000;
 
+    private static readonly string ScheduleSuffix = ScheduleNames.TopicFor("");
+
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
     public BatchValidation Validate(
-        TopicConfiguration topic,
+        TopicMetadata metadata,
         ReadOnlyMemory<byte> batch,
         int defaultBytesMax,
         BatchKind alsoAllowed,
         SchemaIdCheck? schemaIds,
         ScheduleCheck? schedule)
     {
+        TopicConfiguration topic = metadata.Configuration;
         TopicConfiguration target = schedule?.Target?.Configuration ?? topic;
         int bytesMax = Math.Min(topic.Extra.MessageBytesMax ?? int.MaxValue, target.Extra.MessageBytesMax ?? defaultBytesMax);
         if (batch.Length > bytesMax)
@@ -47,7 +52,9 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
             Visitor = schemaIds is null ? null : schemaIds.Add,
         };
         rules = schedule is null ? rules : WithSchedule(rules, RulesOf(target, now), schedule);
-        BatchValidation validation = Validate(batch, rules, schemaIds);
+        BatchValidation validation = schedule is null && metadata.Name.Value.EndsWith(ScheduleSuffix, StringComparison.Ordinal)
+            ? ValidateUnscheduled(metadata.Name, batch, rules, schemaIds)
+            : Validate(batch, rules, schemaIds);
         if (schedule?.Problem is { } problem)
         {
             return new BatchValidation(IntakeFault.Entries, problem) { RejectedRecords = schedule.Rejected };
@@ -81,6 +88,23 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
         return result.Fault == IntakeFault.None
             ? new BatchValidation(IntakeFault.None, null) { Batch = result.Batch, AppendTime = rules.AppendTime, SchemaIds = schemaIds }
             : new BatchValidation(result.Fault, Describe(result.Fault)) { RejectedRecords = [.. result.Refused] };
+    }
+
+    /// <summary>A producer creates a missing schedule topic as an ordinary one, which would never deliver its records.</summary>
+    private BatchValidation ValidateUnscheduled(TopicName topic, ReadOnlyMemory<byte> batch, IntakeRules rules, SchemaIdCheck? schemaIds)
+    {
+        bool isScheduled = false;
+        BatchValidation validation = Validate(batch, rules with { Visitor = Visit }, schemaIds);
+        return !isScheduled ? validation : new(
+            IntakeFault.Entries,
+            $"a record has the header {ScheduleNames.DeliverAtHeader}, but {topic} is not a schedule topic: "
+                + $"delete it, and run `walrus-cli topics schedule {topic.Value[..^ScheduleSuffix.Length]}`");
+
+        bool Visit(in EntryView record)
+        {
+            isScheduled |= record.ToEntry().FindHeader(ScheduleNames.DeliverAtHeader) is not null;
+            return !isScheduled && rules.Visitor?.Invoke(record) != false;
+        }
     }
 
     private static IntakeRules WithSchedule(IntakeRules own, in IntakeRules ofTarget, ScheduleCheck schedule) => own with

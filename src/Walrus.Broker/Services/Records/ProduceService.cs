@@ -97,7 +97,7 @@ internal sealed class ProduceService(
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
     public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, bool isFromKafka) =>
         _validator.Validate(
-            topic.Configuration,
+            topic,
             batch,
             defaultBytesMax,
             view.State.Level < FormatLevel.Two ? BatchKind.Plain : isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder,

@@ -56,9 +56,10 @@ internal sealed class ScheduleCheck(ScheduleSettings settings, ClusterMetadata s
             ? $"a record has no timestamp in Unix milliseconds to start its delay from: set one, or the header {Header}"
             : null,
         var header => ScheduledRecords.TimeIn(header) is not { } time
-            ? $"the header {Header} is not a valid time: set Unix milliseconds as decimal text, such as {now}"
+            ? $"the header {Header} is not a time from 1973 to 9999: set Unix milliseconds as decimal text, such as {now}"
             : time - now > settings.DelayMaxMs
-                ? $"the header {Header} is {time - now} ms ahead, but {ScheduleNames.DelayMax} is {settings.DelayMaxMs}: raise that config"
+                ? $"the header {Header} is {time - now} ms ahead, but {ScheduleNames.DelayMax} is {settings.DelayMaxMs}: "
+                    + $"raise it with `walrus-cli topics schedule {settings.Target} --max-delay TIME`"
                 : null,
     };
 }

@@ -109,6 +109,7 @@ internal static class MistakeList
         [nameof(ServesStaleCompactedReplicas)] = CompactionPlan.FirstSeed + 64,
         [nameof(TrustsUploads)] = TierPlan.FirstSeed + 5,
         [nameof(SkipsKeysAfterFailover)] = CombinedPlan.FirstSeed + 146,
+        [nameof(SchedulesByItsOwnClock)] = CombinedPlan.FirstSeed + 300,
     };
 
     /// <summary>The seeds to try, the best first.</summary>

@@ -32,7 +32,9 @@ internal sealed class CheckpointsBeforeTheCopy() : ScheduleMistake(ScheduleOracl
     public override ScheduleContext Change(ScheduleContext right) => right with
     {
         Append = async (topic, partition, records) =>
-            right.Append(topic, partition, [records.First()]) is var append && topic.IsSchedule ? await append : 1,
+            right.Append(topic, partition, [records.First()]) is var append && topic.IsSchedule
+                ? await append
+                : new AppendedBatch(Offset.Zero, 1),
     };
 }
 
@@ -40,7 +42,8 @@ internal sealed class RepeatsScheduledBatches() : ScheduleMistake(ScheduleOracle
 {
     public override ScheduleContext Change(ScheduleContext right) => right with
     {
-        Append = async (topic, partition, records) => (await right.Append(topic, partition, records)).Map(static _ => 1),
+        Append = async (topic, partition, records) =>
+            (await right.Append(topic, partition, records)).Map(static batch => batch with { Count = 1 }),
     };
 }
 

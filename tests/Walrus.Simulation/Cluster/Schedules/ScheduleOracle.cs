@@ -47,8 +47,8 @@ internal sealed class ScheduleOracle(ClusterWorld world)
         {
             Entry[] all = [.. records];
             Array.ForEach(all, topic.IsSchedule ? CheckCheckpoint : CheckCopy);
-            Result<int> appended = await context.Append(topic, partition, all);
-            _copied.UnionWith(all.Take(appended.Error is null ? appended.Value : 0).Select(IdOf));
+            Result<AppendedBatch> appended = await context.Append(topic, partition, all);
+            _copied.UnionWith(all.Take(appended.Error is null ? appended.Value.Count : 0).Select(IdOf));
             return appended;
         },
     };
