@@ -274,13 +274,13 @@ internal sealed partial class NodeHost : IAsyncDisposable
             () => new[] { _links.CertificateExpires, clients.Expires }.Min();
         await _app.StartAsync(cancellationToken);
 
-        // The node does not wait for the issuer's keys, because passwords and replication must work without them.
-        _ = _app.Services.GetRequiredService<Lazy<SecurityContext>>().Value.Tokens?.Keys.GetAsync(reload: false).AsTask();
-
         // Joining waits indefinitely for a quorum, so a shutdown signal must cancel it.
         using CancellationTokenSource stop =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _app.Lifetime.ApplicationStopping);
         LogEngine engine = await _store.OpenAsync(stop.Token);
+
+        // The node does not wait for the issuer's keys, because passwords and replication must work without them.
+        _ = _app.Services.GetRequiredService<Lazy<SecurityContext>>().Value.Tokens?.Keys.GetAsync(reload: false).AsTask();
         Advertisement advertised = Advertisement.Of(
             options, _links.EndPoint.Port, Client.Port, Named.Select(static listener => listener.Port), Dns.GetHostName());
         await _cluster.EnterAsync(new NodeDependencies(engine, _store.Directory, _links, advertised, options, time, logging), stop.Token);

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Http.Api;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Security;
 using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
 using Walrus.Protocol;
@@ -10,7 +11,12 @@ namespace Walrus.Broker.Hosting;
 
 /// <summary>Describes this node for <c>cluster status</c>, <c>cluster diagnose</c> and the console.</summary>
 internal sealed class NodeReporter(
-    ClusterNodeHandle cluster, NodeOptions options, PrometheusExporter exporter, ConnectionProbe connections, TimeProvider time)
+    ClusterNodeHandle cluster,
+    NodeOptions options,
+    PrometheusExporter exporter,
+    ConnectionProbe connections,
+    Lazy<SecurityContext> security,
+    TimeProvider time)
 {
     /// <summary>Keeps a report within a peer frame.</summary>
     private const int MetricsCharsMax = 4 * 1024 * 1024;
@@ -45,7 +51,7 @@ internal sealed class NodeReporter(
             NodeVersion.Text,
             $"{RuntimeInformation.FrameworkDescription}, {RuntimeInformation.OSDescription}, {RuntimeInformation.ProcessArchitecture}, "
                 + $"{Environment.ProcessorCount} cores, heap limit {GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20} MiB",
-            [.. FindFillingBudgets().Append(_diskWarning).OfType<string>().Select(warning => $"{name} {warning}")],
+            [.. FindWarnings().OfType<string>().Select(warning => $"{name} {warning}")],
             scope == ReportScope.Warnings ? [] : options.Settings);
         if (scope != ReportScope.Full)
         {
@@ -65,6 +71,16 @@ internal sealed class NodeReporter(
                 : metrics,
         };
     }
+
+    private string?[] FindWarnings() =>
+    [
+        _diskWarning,
+        .. FindFillingBudgets(),
+        (security.Value.Tokens?.Keys as IssuerKeys)?.CheckHealth(),
+        Node.View.State.Level < FormatLevel.Four && security.Value.Authenticator.FutureRejection is { } reason
+            ? $"has accepted a token that format level 4 rejects: {reason}"
+            : null,
+    ];
 
     /// <summary>Some budgets reject new state from two thirds. Caches are meant to fill, so they are left out.</summary>
     private IEnumerable<string> FindFillingBudgets() =>

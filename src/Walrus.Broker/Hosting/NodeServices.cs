@@ -59,7 +59,8 @@ internal static class NodeServices
         services.AddSingleton(provider => new ClientTls(options, time, provider.GetRequiredService<ILogger<NodeCertificates>>()));
         services.AddSingleton(new WindowLimits { EntryBytesMax = options.FrameBytesMax });
         services.AddSingleton(provider => new FrameIdleMonitor(provider.GetRequiredService<TimeProvider>(), options.FrameIdleMax));
-        Func<ILoggerFactory, JwtValidator?> tokens = TokenKeys.Prepare(options.Tokens, time);
+        string keyCache = Path.Combine(NamespaceKey.Directory(options.DataDirectory, options.InstanceKey), "issuer-keys");
+        Func<ILoggerFactory, JwtValidator?> tokens = TokenKeys.Prepare(options.Tokens, time, keyCache);
         services.AddSingleton(provider => new Lazy<SecurityContext>(() =>
         {
             ClusterNodeHandle cluster = provider.GetRequiredService<ClusterNodeHandle>();

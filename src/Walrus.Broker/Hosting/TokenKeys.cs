@@ -15,12 +15,12 @@ internal sealed partial class TokenKeys(string file, TokenKeySet initial, ILogge
 
     /// <summary>Checks the key file at startup, and returns a factory for the token validator.</summary>
     /// <exception cref="NodeStartException">The file cannot be read, or holds no keys.</exception>
-    public static Func<ILoggerFactory, JwtValidator?> Prepare(TokenOptions? options, TimeProvider time)
+    public static Func<ILoggerFactory, JwtValidator?> Prepare(TokenOptions? options, TimeProvider time, string? cacheFile = null)
     {
         if (options?.KeysFile is not { } file)
         {
             return loggers => options is null ? null
-                : new JwtValidator(options, new IssuerKeys(options.Issuer, time, loggers.CreateLogger<IssuerKeys>()));
+                : new JwtValidator(options, new IssuerKeys(options.Issuer, time, loggers.CreateLogger<IssuerKeys>(), cacheFile));
         }
 
         try

@@ -79,7 +79,8 @@ internal static class AccessMapper
             }
             else
             {
-                problem ??= $"invalid grant: {grant.User} {grant.Operation} {grant.Resource} {grant.Name}";
+                problem ??= $"invalid grant: {grant.User} {grant.Operation} {grant.Resource} {grant.Name}"
+                    + (grant.User is "Group:" or "Group:*" ? "; name a group, or use * for every user" : "");
             }
         }
 

@@ -28,6 +28,9 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
             .. tokens is null ? [] : new[] { OAuthBearerMessage.Mechanism },
         ];
 
+    /// <summary>The last reason why format level 4 would have rejected a token that this node accepted, or null.</summary>
+    public string? FutureRejection { get; private set; }
+
     /// <summary>Whether a mechanism sends a secret in clear text.</summary>
     public static bool NeedsTls(string mechanism) => mechanism is Plain or OAuthBearerMessage.Mechanism;
 
@@ -117,6 +120,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         if (warning is not null && _warnings.Count < WarningsMax && _warnings.TryAdd(warning, true))
         {
             audit.TokenAccepted(warning);
+            FutureRejection = TokenPolicy.Check(valid.Value, state().Access, FormatLevel.Four, tokens.Options).Problem ?? FutureRejection;
         }
 
         return problem is null ? (valid, null) : (null, new LoginFailure(problem));

@@ -10,7 +10,7 @@ namespace Walrus.Broker.Security;
 /// <remarks>
 /// Microsoft's discovery package is not used, because all IdentityModel packages of an application would then need the same version.
 /// </remarks>
-internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<IssuerKeys> log) : ITokenKeys
+internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<IssuerKeys> log, string? cacheFile = null) : ITokenKeys
 {
     /// <summary>How long a key is still accepted after the issuer has withdrawn it.</summary>
     internal static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
@@ -19,6 +19,7 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
     internal static readonly TimeSpan FetchInterval = TimeSpan.FromSeconds(1);
 
     private readonly OAuthClient _client = new(issuer);
+    private readonly IssuerKeyCache? _cache = cacheFile is null ? null : new(cacheFile, issuer, log);
     private readonly Lock _lock = new();
     private TokenKeySet _keys = new([]);
     private long? _fetchedAt;
@@ -26,6 +27,19 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
     private bool _isFetchQueued;
 
     private TimeSpan Age => _fetchedAt is { } at ? time.GetElapsedTime(at) : MaxAge;
+
+    /// <summary>Returns why the last fetch failed, or null. It then starts another, so that the answer does not stay outdated.</summary>
+    public string? CheckHealth()
+    {
+        if (_keys is not { Problem: not null } set)
+        {
+            return null;
+        }
+
+        _ = GetAsync(reload: true).AsTask();
+        return $"cannot fetch the keys of the token issuer: {(set.Keys.Count > 0 ? "it uses its previous keys" : "no token can log in")}. "
+            + $"Check {issuer.Host}, and see event 1705 in the node's log";
+    }
 
     /// <inheritdoc/>
     public ValueTask<TokenKeySet> GetAsync(bool reload)
@@ -77,6 +91,7 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
             OAuthResponse set = await _client.CallAsync(discovery, "jwks_uri");
             if (set.Problem is null && new JsonWebKeySet(set.Body.ToString()).GetSigningKeys() is { Count: > 0 } keys)
             {
+                _cache?.Save(set.Body.ToString());
                 return new TokenKeySet([.. keys], discovery);
             }
 
@@ -87,8 +102,9 @@ internal sealed partial class IssuerKeys(Uri issuer, TimeProvider time, ILogger<
             problem = failure.GetBaseException().Message;
         }
 
-        LogFailed(log, issuer, problem, _keys.Keys.Count > 0 ? "The previous keys stay in use" : "Clients with tokens must retry");
-        return _keys with { Problem = problem };
+        IReadOnlyList<SecurityKey> previous = _keys.Keys.Count > 0 ? _keys.Keys : _cache?.Load() ?? [];
+        LogFailed(log, issuer, problem, previous.Count > 0 ? "The previous keys stay in use" : "Clients with tokens must retry");
+        return _keys with { Keys = previous, Problem = problem };
     }
 
     [LoggerMessage(1705, LogLevel.Warning, "The signing keys of {Issuer} could not be fetched: {Problem}. {Effect}.")]

@@ -163,6 +163,11 @@ internal static class ClusterCommand
             await ListCompactedTopicsAsync(session, cancellationToken);
         }
 
+        foreach (var warning in cluster.Warnings?.Where(static text => text.Contains("level 4 rejects", StringComparison.Ordinal)) ?? [])
+        {
+            session.Warn(warning);
+        }
+
         if (target < cluster.Level)
         {
             session.NoteUnchanged($"the cluster is already at format level {cluster.Level}, above {target}. A level cannot be lowered");

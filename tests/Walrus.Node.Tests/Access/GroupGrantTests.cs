@@ -196,6 +196,8 @@ public sealed class GroupGrantTests : IAsyncLifetime
         await Should.ThrowAsync<ConnectionFailedException>(native.ConnectAsync());
         (await SendAsync(node, TokenOf())).Status.ShouldBe(HttpStatusCode.ServiceUnavailable);
         (await node.StatusAsync(SecuredNode.Basic("admin"))).ShouldBe(HttpStatusCode.OK);
+        await using WalrusClient admin = node.ClientOf("admin");
+        (await admin.ClusterAsync()).Warnings.ShouldHaveSingleItem().ShouldContain("no token can log in");
         _issuer.IsDown = false;
         (await native.GetIdentityAsync()).User.ShouldBe("shop");
     }

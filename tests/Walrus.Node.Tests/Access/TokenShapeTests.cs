@@ -3,6 +3,7 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Security;
+using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Access;
 
@@ -108,12 +109,27 @@ public sealed class TokenShapeTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Keys_AfterARestartInAnOutage_ComeFromTheCacheOfTheSameIssuer()
+    {
+        using TempDirectory folder = new();
+        (await RestartAsync(_issuer.Options)).ShouldBeNull();
+
+        _issuer.IsDown = true;
+
+        (await RestartAsync(_issuer.Options)).ShouldBeNull();
+        (await RestartAsync(_issuer.Options with { Issuer = new(_issuer.Options.Issuer, "other") }))!.IsTransient.ShouldBeTrue();
+
+        async Task<LoginFailure?> RestartAsync(TokenOptions options) =>
+            (await Create(options, folder.File("keys")).CheckAsync(_issuer.Make("shop"))).Failure;
+    }
+
     private ValueTask<(ValidatedToken? Token, LoginFailure? Failure)> CheckAsync(string claims, TokenOptions options) =>
         Create(options).CheckAsync(_issuer.Sign(claims));
 
-    private Authenticator Create(TokenOptions options) => new(
+    private Authenticator Create(TokenOptions options, string? cacheFile = null) => new(
         () => _state,
-        Broker.Hosting.TokenKeys.Prepare(options, TimeProvider.System)(NullLoggerFactory.Instance),
+        Broker.Hosting.TokenKeys.Prepare(options, TimeProvider.System, cacheFile)(NullLoggerFactory.Instance),
         new AuditLog(NullLoggerFactory.Instance),
         TimeProvider.System);
 }

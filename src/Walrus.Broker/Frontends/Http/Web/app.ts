@@ -39,6 +39,7 @@ let dialog: Piece | null = null;
 let dialogProblem = "";
 let isDrawn = true;
 let opened = 0;
+let resuming = 0;
 
 const frame: Frame = {
     get session(): Session {
@@ -246,6 +247,12 @@ function follow(): void {
               );
 }
 
+/** Continues a single sign-on session once the provider is back. */
+function resume(): void {
+    const again = (): void => void (resuming = window.setTimeout(resume, 5000));
+    ask<Session>("session").then(now => (!now.needs_login ? begin() : now.problem !== null && again()), again);
+}
+
 async function begin(): Promise<void> {
     try {
         const next = await ask<Session>("session");
@@ -256,6 +263,8 @@ async function begin(): Promise<void> {
             live?.close();
             live = null;
             page = null;
+            clearTimeout(resuming);
+            resuming = next.problem === null ? 0 : window.setTimeout(resume, 5000);
         } else if (isOther || page === null) {
             open(false);
         }

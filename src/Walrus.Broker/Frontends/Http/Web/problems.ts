@@ -55,7 +55,7 @@ export function* clusterProblems({ cluster, isolation }: Cluster, nodes: Node[])
             ? problem("fair", "The cluster has a security warning", sentence(warning), [["Users", "/users"]])
             : problem("fair", `Node ${id} ${title}`, sentence(detail!), [
                   ["Node settings", nodeLink(id)],
-                  ["Largest topics", "/topics?order=size"],
+                  ...(title!.includes("disk") ? [["Largest topics", "/topics?order=size"] satisfies Link] : []),
               ]);
     }
 
