@@ -56,15 +56,21 @@ public sealed partial class WalrusClient
     internal async Task<string> FindScheduleAsync(string topic, CancellationToken cancellationToken)
     {
         string byDefault = ScheduleNames.TopicFor(topic);
+        WalrusException? denial = null;
         return await TargetOfAsync(topic).ConfigureAwait(false) is not null ? topic
             : TopicName.TryParse(byDefault, out _) && await TargetOfAsync(byDefault).ConfigureAwait(false) == topic ? byDefault
-            : throw new ScheduleNotFoundException(topic);
+            : throw denial ?? new ScheduleNotFoundException(topic);
 
         async Task<string?> TargetOfAsync(string name)
         {
             try
             {
                 return (await StateAsync(name, cancellationToken).ConfigureAwait(false)).ScheduleTarget;
+            }
+            catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
+            {
+                denial = denied; // A grant on the schedule topic is enough.
+                return null;
             }
             catch (UnknownTopicException) when (name == byDefault)
             {

@@ -15,6 +15,18 @@ internal static class AccessRestore
         ? cluster.Access
         : cluster.Access with { Grants = cluster.Access.Grants?.Select(static grant => grant.ForUser(grant.User)).ToArray() };
 
+    /// <summary>Grants are restored last, so a rejection would otherwise come after all records.</summary>
+    public static async Task CheckAsync(RetryingClient target, IReadOnlyList<GrantDocument> grants, CancellationToken cancellationToken)
+    {
+        if (grants.FirstOrDefault(static grant => grant is { IsGroup: true, IsDenied: true }) is { } deny
+            && !(await target.RetryAsync(client => client.GetIdentityAsync(cancellationToken), cancellationToken)).CanDenyGroups)
+        {
+            throw new BackupException(
+                $"the backup has a deny for {deny.User}, which this cluster cannot enforce: start its nodes with --token-groups-claim, "
+                    + "and with --token-client or --token-scope; nothing was changed");
+        }
+    }
+
     public static async Task RunAsync(WalrusClient client, AccessPatch saved, Action<string> note, CancellationToken cancellationToken)
     {
         var there = await client.AccessAsync(cancellationToken);

@@ -68,6 +68,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
                     + $"{live.Level}: upgrade it and run `cluster level 4`, or name the other topics; nothing was changed");
         }
 
+        await AccessRestore.CheckAsync(retrying, grants, cancellationToken);
         using var compressor = live.Level >= FormatLevel.Four.Value ? new BatchCompressor(CompressionLevel) : null;
         var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)

@@ -5,9 +5,11 @@ namespace Walrus.Protocol;
 /// <param name="DisplayName">A readable name from the token, if it differs.</param>
 /// <param name="Groups">The token's groups, as <c>Group:</c> grants must name them.</param>
 /// <param name="ReadsGroups">Whether the node reads groups from tokens.</param>
+/// <param name="CanDenyGroups">Whether the node accepts a deny grant for a group.</param>
 /// <param name="DeviceLogin">How <c>walrus-cli login</c> gets a token, or null if the node does not offer that.</param>
 public sealed record IdentityDocument(
-    string? User, string? DisplayName, IReadOnlyList<string> Groups, bool ReadsGroups, DeviceLoginDocument? DeviceLogin);
+    string? User, string? DisplayName, IReadOnlyList<string> Groups, bool ReadsGroups, bool CanDenyGroups,
+    DeviceLoginDocument? DeviceLogin);
 
 /// <summary>The settings for the device authorization flow (RFC 8628).</summary>
 /// <param name="Issuer">The OpenID Connect issuer.</param>

@@ -104,7 +104,11 @@ public sealed class AccessRules
     public bool AllowsAny(Principal client, Operation operation, ResourceKind resource) =>
         _table.Users.GetValueOrDefault(client.User) is { IsAdministrator: true }
         || _table.Grants.Any(grant => grant.Resource == resource && !grant.IsDenied && Includes(grant.Operation, operation)
-            && Names(grant, client) && Allows(client, operation, resource, grant.Name == Grant.Any ? "" : grant.Name));
+            && Names(grant, client) && Allows(client, operation, resource, ExampleOf(grant)));
+
+    /// <summary>Returns a name that the grant matches. For a prefix, no literal deny can have that name.</summary>
+    private static string ExampleOf(Grant grant) =>
+        grant.Pattern == NamePattern.Prefix ? grant.Name + '\0' : grant.Name == Grant.Any ? "" : grant.Name;
 
     /// <summary>
     /// Whether a grant applies to this user or certificate subject. An allow grant must match the whole subject. A deny grant matches if

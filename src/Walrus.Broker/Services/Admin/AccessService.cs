@@ -19,6 +19,7 @@ internal sealed class AccessService(
         session.Terms.DisplayName,
         [.. session.Terms.Groups?.Order(StringComparer.Ordinal).AsEnumerable() ?? []],
         tokens?.GroupsClaims.Count > 0,
+        tokens is not { SeesAllGroups: false },
         tokens?.CliClientId is { } client ? new(tokens.Issuer.OriginalString, client, tokens.SignInScopes) : null);
 
     /// <summary>Returns why the cluster cannot enforce these grants, or null.</summary>

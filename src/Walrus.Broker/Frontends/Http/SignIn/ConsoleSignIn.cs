@@ -77,6 +77,11 @@ internal sealed class ConsoleSignIn(ConsoleSignInOptions client, SecurityContext
 
             Cookie.Write(context, ticket);
         }
+        else if (ticket?.IsValid(Rules, time.GetUtcNow()) == false)
+        {
+            session.TokenFailure = new("the token has expired or the group grants have changed, and the provider sent no refresh token; "
+                + "sign in again, and have --sign-in-scope offline_access set on the nodes");
+        }
 
         context.Features.Set(ticket);
         return ticket?.IsValid(Rules, time.GetUtcNow()) == true
