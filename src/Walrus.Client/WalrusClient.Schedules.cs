@@ -24,6 +24,11 @@ public sealed partial class WalrusClient
     {
         DescriptionDocument target = await DescribeAsync(topic, cancellationToken).ConfigureAwait(false);
         scheduleTopic ??= ScheduleNames.TopicFor(topic);
+        if (scheduleTopic == topic)
+        {
+            throw new ServerErrorException($"invalid settings: {topic} cannot be its own schedule topic: choose another name");
+        }
+
         SettingsPatch delays = delay is { } fixedDelay ? new SettingsPatch().WithConfig(ScheduleNames.Delay, Text(fixedDelay)) : new();
         delays = maxDelay is { } max ? delays.WithConfig(ScheduleNames.DelayMax, Text(max)) : delays;
 
@@ -38,7 +43,7 @@ public sealed partial class WalrusClient
         {
             if ((await StateAsync(scheduleTopic, cancellationToken).ConfigureAwait(false)).ScheduleTarget != topic)
             {
-                throw new ServerErrorException($"{exists.Message}, but it is not a schedule of {topic}: delete it, or choose another name");
+                throw new ServerErrorException($"{exists.Message}, but it is not a schedule of {topic}: choose another name, or delete it");
             }
 
             await (delays.Configs is null ? Task.CompletedTask : ConfigureAsync(scheduleTopic, delays, cancellationToken))

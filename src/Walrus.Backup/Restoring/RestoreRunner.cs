@@ -51,24 +51,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         // gaps, so that older clusters accept them.
         var maySkip = request.Backup.Cluster.Level >= 2;
         var live = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
-        if (live.Level < 3 && request.Topics is null && HasQueues(request.Backup.Positions))
-        {
-            throw new BackupException(
-                $"the backup has work queues, which need format level 3, but the cluster is at level {live.Level}: upgrade it and run "
-                    + "`cluster level 3`, or name the topics to restore them without queue state; nothing was changed");
-        }
-
-        var configs = (request.Topics is null ? request.Backup.Positions.GroupConfigs : null) ?? [];
-        var grants = (request.Topics is null ? AccessRestore.Read(request.Backup.Cluster).Grants : null) ?? [];
-        if (live.Level < 4 && (topics.Any(one => one.Saved.IsSchedule) || configs.Any(one => one.Configs.ContainsKey(QueueOrder))
-            || grants.Any(one => one.IsGroup)))
-        {
-            throw new BackupException(
-                "the backup has schedule topics, ordered queues or group grants, which need format level 4, but the cluster is at level "
-                    + $"{live.Level}: upgrade it and run `cluster level 4`, or name the other topics; nothing was changed");
-        }
-
-        await AccessRestore.CheckAsync(retrying, grants, cancellationToken);
+        await CheckSupportAsync(request, topics, live.Level, cancellationToken);
         using var compressor = live.Level >= FormatLevel.Four.Value ? new BatchCompressor(CompressionLevel) : null;
         var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)
@@ -89,6 +72,28 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             topic => CopyAsync(topic, NameOf(topic, request), targets[topic.Saved.Name], live.Level >= 3, cancellationToken),
             cancellationToken);
         return topics;
+    }
+
+    private async Task CheckSupportAsync(RestoreRequest request, BackupTopic[] topics, int level, CancellationToken cancellationToken)
+    {
+        if (level < 3 && request.Topics is null && HasQueues(request.Backup.Positions))
+        {
+            throw new BackupException(
+                $"the backup has work queues, which need format level 3, but the cluster is at level {level}: upgrade it and run "
+                    + "`cluster level 3`, or name the topics to restore them without queue state; nothing was changed");
+        }
+
+        var configs = (request.Topics is null ? request.Backup.Positions.GroupConfigs : null) ?? [];
+        var grants = (request.Topics is null ? AccessRestore.Read(request.Backup.Cluster).Grants : null) ?? [];
+        if (level < 4 && (topics.Any(one => one.Saved.IsSchedule) || configs.Any(one => one.Configs.ContainsKey(QueueOrder))
+            || grants.Any(one => one.IsGroup)))
+        {
+            throw new BackupException(
+                "the backup has schedule topics, ordered queues or group grants, which need format level 4, but the cluster is at level "
+                    + $"{level}: upgrade it and run `cluster level 4`, or name the other topics; nothing was changed");
+        }
+
+        await AccessRestore.CheckAsync(retrying, grants, cancellationToken);
     }
 
     /// <summary>Restores schemas, then topics, then consumer offsets, then cluster-wide settings.</summary>

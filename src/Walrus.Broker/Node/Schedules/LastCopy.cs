@@ -5,16 +5,21 @@ using Walrus.Storage;
 
 namespace Walrus.Broker.Node.Schedules;
 
-/// <summary>The last record that was delivered before a checkpoint: its offset in the target, and its origin header.</summary>
-internal sealed record LastCopy(Offset Offset, string Origin)
+/// <summary>The last record that was delivered before a checkpoint: its topic, its offset there, and its origin header.</summary>
+internal sealed record LastCopy(Guid Target, Offset Offset, string Origin)
 {
     /// <summary>Returns null if nothing was delivered before the checkpoint.</summary>
-    public static LastCopy? In(Entry checkpoint) => TextOf(checkpoint, ScheduleNames.CheckpointHeader).Split(' ') is [var at, var origin]
-        && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out long offset) ? new(new Offset(offset), origin) : null;
+    public static LastCopy? In(Entry checkpoint) =>
+        TextOf(checkpoint, ScheduleNames.CheckpointHeader).Split(' ') is [var id, var at, var origin] && Guid.TryParse(id, out Guid target)
+        && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out long offset) ? new(target, new(offset), origin) : null;
 
-    public static LastCopy Of(Entry copy) => new(copy.Offset, TextOf(copy, ScheduleNames.ScheduledFromHeader));
+    public static LastCopy Of(Guid target, Entry copy) => new(target, copy.Offset, TextOf(copy, ScheduleNames.ScheduledFromHeader));
 
-    public byte[] Encode() => Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Offset.Value} {Origin}"));
+    /// <summary>Whether an operator has since given the same schedule topic another target, which needs none of the old records.</summary>
+    public bool IsOfFormerTarget(Guid schedule, Guid target) =>
+        target != Target && Origin.StartsWith($"{schedule}/", StringComparison.Ordinal);
+
+    public byte[] Encode() => Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Target} {Offset.Value} {Origin}"));
 
     private static string TextOf(Entry record, string header) =>
         Encoding.ASCII.GetString((record.FindHeader(header)?.Value).GetValueOrDefault().Span);

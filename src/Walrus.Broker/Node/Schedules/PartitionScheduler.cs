@@ -47,6 +47,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
     private Offset _checkpointAt;
     private LastCopy? _lastCopy;
     private (Offset At, long Since)? _blocked;
+    private bool _matchesTarget;
     private bool _needsCheckpoint;
     private (long Bytes, long CachedBytes) _memory;
     private long? _loggedAt;
@@ -99,7 +100,8 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
             return RetryMax;
         }
 
-        if ((await PrepareAsync(topic, settings, stop) ?? await SaveAsync(topic)) is { } unprepared)
+        TopicMetadata? target = settings.FindObstacle(state, topic) is null ? state.FindTopic(settings.Target) : null;
+        if ((await PrepareAsync(topic, target, settings, stop) ?? await SaveAsync(topic)) is { } unprepared)
         {
             return unprepared;
         }
@@ -110,7 +112,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
         }
 
         ScheduleTable table = _table!;
-        bool mayDeliver = settings.FindObstacle(state, topic) is null;
+        bool mayDeliver = target is not null;
         ScheduleWindow window = new(Advance(now), mayDeliver ? context.Memory.ShareOf(table.CachedBytes) : 0);
 
         // A paused topic gets no checkpoints, because a restore or a mirror may rely on its end offset.
@@ -119,7 +121,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
         // Cached records are delivered even while others cannot be read.
         BrokerError? unread = await ReadAsync(table, window, stop);
         bool isWarm = _firstScanBegan is not { } began || context.Time.GetElapsedTime(began) > FirstScanMax;
-        if (((mayDeliver && isWarm ? await DeliverAsync(table, topic, state.FindTopic(settings.Target)!) : null) ?? unread) is { } error)
+        if (((mayDeliver && isWarm ? await DeliverAsync(table, topic, target!) : null) ?? unread) is { } error)
         {
             return error;
         }
@@ -139,16 +141,23 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
     private long Advance(long now) => _flushing is null ? now : ScheduledRecords.TimeMax;
 
     /// <summary>Starts a scan if there is no table, if the delay has changed, or if an operator has deleted pending records.</summary>
-    private async Task<BrokerError?> PrepareAsync(TopicMetadata topic, ScheduleSettings settings, CancellationToken stop)
+    private async Task<BrokerError?> PrepareAsync(TopicMetadata topic, TopicMetadata? target, ScheduleSettings settings, CancellationToken stop)
     {
         Offset start = topic.Find(partition.Number)!.Start;
+        if (target is not null && !_matchesTarget)
+        {
+            // A table that was built without a usable target has only counted records.
+            (_table, _matchesTarget) = (null, true);
+        }
+
         if (_table is not null && _table.DelayMs == settings.DelayMs && start <= _table.Progress.Start)
         {
             return null;
         }
 
+        _matchesTarget &= _table is not null || target is not null;
         Result<Checkpoint> found = _table is null
-            ? await _log.FindCheckpointAsync(topic, context.View.State.FindTopic(settings.Target), stop)
+            ? await _log.FindCheckpointAsync(topic, target, stop)
             : new Checkpoint(_table.Progress, _checkpointAt, _lastCopy);
         if (found.Error is null)
         {
@@ -215,7 +224,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
         }
 
         (Offset offset, int count) = appended.Value;
-        _lastCopy = LastCopy.Of(CopyOf(due.ElementAt(count - 1)) with { Offset = new Offset(offset.Value + count - 1) });
+        _lastCopy = LastCopy.Of(target.Uuid.Value, CopyOf(due.ElementAt(count - 1)) with { Offset = new Offset(offset.Value + count - 1) });
         table.Complete(count);
         _needsCheckpoint = true;
         return await SaveAsync(topic);
@@ -247,7 +256,7 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
         string? problem = error?.Message ?? (_lastScan.Undecided is { } open ? $"offsets from {open} wait for an open transaction" : null);
         _blocked = _lastScan.Undecided is not { } at ? null : _blocked?.At == at ? _blocked : (at, context.Time.GetTimestamp());
         _status = new SchedulerStatus(
-            _table?.Progress.Start ?? Offset.Zero,
+            _matchesTarget && _table is not null ? _table.Progress.Start : Offset.Zero,
             _table?.Pending ?? 0,
             _table?.Earliest is { } next && next != DueKey.None ? next.Time : null,
             IsComplete: IsScanned && _lastScan.Undecided is null,

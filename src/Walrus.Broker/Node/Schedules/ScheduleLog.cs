@@ -18,7 +18,10 @@ internal sealed class ScheduleLog(ScheduleContext context, PartitionId partition
     public Task<Result<PartitionRead>> ReadAsync(Offset from, Action<IReadOnlyList<Entry>, Offset> take, CancellationToken stop) =>
         ReadAsync(context.Committed, from, take, stop);
 
-    /// <summary>Returns the newest checkpoint whose records are in the target.</summary>
+    /// <summary>
+    /// Returns the newest checkpoint whose records are in <paramref name="target"/>, or without a target the newest of all. A forced
+    /// promotion or a rebuild from object storage can leave the target behind the checkpoints.
+    /// </summary>
     public async Task<Result<Checkpoint>> FindCheckpointAsync(TopicMetadata topic, TopicMetadata? target, CancellationToken stop)
     {
         if (await context.Ends.FindAsync(partition, stop) is not { } end)
@@ -26,18 +29,16 @@ internal sealed class ScheduleLog(ScheduleContext context, PartitionId partition
             return BrokerError.EndUnavailable;
         }
 
-        // A mirror copies both topics independently, so after a forced promotion, the source's checkpoints can be ahead of the target.
-        bool areMirrored = topic.Configuration.Extra.Mirror is not null && target?.Configuration.Extra.Mirror is not null;
         while (true)
         {
             Result<Checkpoint> found = await FindBeforeAsync(topic.Find(partition.Number)!.Start, end, stop);
-            if (!areMirrored || found is not { Error: null, Value.LastCopy: { } copy }
-                || copy.Origin.StartsWith($"{topic.Uuid.Value}/", StringComparison.Ordinal))
+            if (target is null || found is not { Error: null, Value.LastCopy: { } copy }
+                || copy.IsOfFormerTarget(topic.Uuid.Value, target.Uuid.Value))
             {
                 return found;
             }
 
-            Result<bool> isCopied = await HasCopyAsync(target!, copy, stop);
+            Result<bool> isCopied = await HasCopyAsync(target, copy, stop);
             if (isCopied is not { Error: null, Value: false })
             {
                 return isCopied.Error ?? found;
@@ -50,9 +51,9 @@ internal sealed class ScheduleLog(ScheduleContext context, PartitionId partition
     private async Task<Result<bool>> HasCopyAsync(TopicMetadata target, LastCopy copy, CancellationToken stop)
     {
         PartitionId id = new(target.Id, partition.Number);
-        if (target.IsMirror || target.Find(id.Number) is not { } log || await context.Ends.FindAsync(id, stop) is not { } end)
+        if (target.Find(id.Number) is not { } log || await context.Ends.FindAsync(id, stop) is not { } end)
         {
-            return BrokerError.Unavailable($"the target {target.Name} is unavailable, or is not promoted yet");
+            return BrokerError.Unavailable($"the target {target.Name} is unavailable");
         }
 
         if (copy.Offset < log.Start || copy.Offset >= end)
@@ -61,8 +62,8 @@ internal sealed class ScheduleLog(ScheduleContext context, PartitionId partition
         }
 
         LastCopy? first = null;
-        Result<PartitionRead> read = await new ScheduleLog(context, id)
-            .ReadAsync(context.Uncommitted, copy.Offset, (records, _) => first = records.Select(LastCopy.Of).FirstOrDefault(), stop);
+        Result<PartitionRead> read = await new ScheduleLog(context, id).ReadAsync(
+            context.Uncommitted, copy.Offset, (found, _) => first = found is [var one, ..] ? LastCopy.Of(copy.Target, one) : null, stop);
         return read.Map(_ => first == copy || (first?.Offset != copy.Offset && target.Configuration.Extra.IsCompacted));
     }
 
