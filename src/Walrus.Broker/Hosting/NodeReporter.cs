@@ -73,14 +73,7 @@ internal sealed class NodeReporter(
     }
 
     private string?[] FindWarnings() =>
-    [
-        _diskWarning,
-        .. FindFillingBudgets(),
-        (security.Value.Tokens?.Keys as IssuerKeys)?.CheckHealth(),
-        Node.View.State.Level < FormatLevel.Four && security.Value.Authenticator.FutureRejection is { } reason
-            ? $"has accepted a token that format level 4 rejects: {reason}"
-            : null,
-    ];
+        [_diskWarning, .. FindFillingBudgets(), .. security.Value.Authenticator.TokenWarnings?.Describe(Node.View.State) ?? []];
 
     /// <summary>Some budgets reject new state from two thirds. Caches are meant to fill, so they are left out.</summary>
     private IEnumerable<string> FindFillingBudgets() =>

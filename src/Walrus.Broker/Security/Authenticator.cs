@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Walrus.Cluster;
@@ -15,9 +14,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
 
     private const string Certificate = "certificate";
     private const int NonceBytes = 18;
-    private const int WarningsMax = 1_000;
 
-    private readonly ConcurrentDictionary<string, bool> _warnings = [];
     private readonly PasswordVerifier _passwords = new(static (credential, password) => credential.Matches(password));
 
     /// <summary>The enabled SASL mechanisms.</summary>
@@ -28,8 +25,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
             .. tokens is null ? [] : new[] { OAuthBearerMessage.Mechanism },
         ];
 
-    /// <summary>The last reason why format level 4 would have rejected a token that this node accepted, or null.</summary>
-    public string? FutureRejection { get; private set; }
+    public TokenWarnings? TokenWarnings { get; } = tokens is null ? null : new(tokens, audit);
 
     /// <summary>Whether a mechanism sends a secret in clear text.</summary>
     public static bool NeedsTls(string mechanism) => mechanism is Plain or OAuthBearerMessage.Mechanism;
@@ -117,13 +113,13 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         }
 
         (string? problem, string? warning) = TokenPolicy.Check(valid.Value, state().Access, state().Level, tokens!.Options);
-        if (warning is not null && _warnings.Count < WarningsMax && _warnings.TryAdd(warning, true))
+        if (problem is not null)
         {
-            audit.TokenAccepted(warning);
-            FutureRejection = TokenPolicy.Check(valid.Value, state().Access, FormatLevel.Four, tokens.Options).Problem ?? FutureRejection;
+            return (null, new LoginFailure(problem));
         }
 
-        return problem is null ? (valid, null) : (null, new LoginFailure(problem));
+        TokenWarnings!.Add(valid.Value, warning, state());
+        return (valid, null);
     }
 
     /// <summary>

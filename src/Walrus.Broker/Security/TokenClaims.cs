@@ -11,8 +11,8 @@ internal readonly record struct ValidatedToken(string User, DateTimeOffset Ends,
 {
     public string? DisplayName { get; init; }
 
-    /// <summary>False if the user may have groups that the token does not show.</summary>
-    public bool HasAllGroups { get; init; }
+    /// <summary>The configured groups claims that the token lacks.</summary>
+    public IReadOnlyList<string> AbsentClaims { get; init; } = [];
 
     public TokenRisks Risks { get; init; }
 }
@@ -45,7 +45,7 @@ internal static class TokenClaims
         ValidatedToken token = new(user, ends, values.Select(static value => value.ToString()).ToHashSet(StringComparer.Ordinal))
         {
             DisplayName = name is null || name == user ? null : Printable(name),
-            HasAllGroups = options.SeesAllGroups || (found.Length > 0 && found.All(static claim => claim is not null)),
+            AbsentClaims = [.. options.GroupsClaims.Where((_, index) => found[index] is null)],
             Risks = (Text(claims, "typ") == "ID" ? TokenRisks.IdTokens : TokenRisks.None)
                 | (isUnverified ? TokenRisks.UnverifiedEmail : TokenRisks.None),
         };
@@ -57,7 +57,8 @@ internal static class TokenClaims
         string.Join(", ", values) is { Length: > 0 } text ? $"'{Printable(text)}'" : "none";
 
     private static string Printable(string text) =>
-        string.Concat(text.Take(QuotedCharsMax).Select(static letter => char.IsControl(letter) ? '?' : letter));
+        string.Concat(text.Take(QuotedCharsMax).Select(static letter => char.IsControl(letter) ? '?' : letter))
+        + (text.Length > QuotedCharsMax ? "..." : "");
 
     private static string? FindWrongClient(JsonElement claims, TokenOptions options)
     {

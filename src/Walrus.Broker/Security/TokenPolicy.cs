@@ -12,7 +12,7 @@ internal static class TokenPolicy
     /// <summary>Returns the reason for rejecting the token, or a warning about accepting it, or neither.</summary>
     public static (string? Problem, string? Warning) Check(ValidatedToken token, AccessTable table, FormatLevel level, TokenOptions options)
     {
-        if (table.Rules.HasGroupDeny && !token.HasAllGroups)
+        if (table.Rules.HasGroupDeny && !options.SeesAllGroups && (options.GroupsClaims.Count == 0 || token.AbsentClaims.Count > 0))
         {
             return ($"a grant denies a group, but this node cannot tell all groups of the token; {GroupDenyFix}", null);
         }

@@ -153,6 +153,19 @@ public sealed class GroupGrantTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task GroupDeny_WhileNoTokenHasTheGroupsClaim_IsReportedInTheStatus()
+    {
+        await using WalrusClient admin = _node.ClientOf("admin");
+        await _node.ChangeAsync(new() { Grants = [Ops with { IsDenied = true }] });
+
+        await SendAsync(_node, _issuer.Sign("'sub':'shop','azp':'app','roles':['ops']"));
+
+        (await admin.ClusterAsync()).Warnings.ShouldHaveSingleItem().ShouldContain("no token with the claim groups");
+        await SendAsync(_node, TokenOf("ops"));
+        (await admin.ClusterAsync()).Warnings.ShouldBeNull();
+    }
+
+    [Fact]
     public async Task Token_BeyondALimitOrUnsigned_GetsTheReasonOnEveryFrontEnd()
     {
         string large = TokenOf(new string('x', 30_000));

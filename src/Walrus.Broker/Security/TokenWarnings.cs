@@ -1,0 +1,44 @@
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Security;
+
+/// <summary>Finds the token settings that do not have their intended effect, for the cluster status. Thread-safe.</summary>
+internal sealed class TokenWarnings(JwtValidator tokens, AuditLog audit)
+{
+    private const int LoggedMax = 1_000;
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<string> _logged = [];
+    private volatile string[]? _neverSeen;
+    private volatile string? _futureRejection;
+
+    /// <summary>Notes an accepted token. Each distinct warning is logged once.</summary>
+    public void Add(ValidatedToken token, string? warning, ClusterMetadata state)
+    {
+        lock (_lock)
+        {
+            _neverSeen = [.. token.AbsentClaims.Intersect(_neverSeen ?? token.AbsentClaims, StringComparer.Ordinal)];
+            warning ??= DescribeNeverSeen(state) is { } absent ? $"this node {absent}" : null;
+            if (warning is not null && _logged.Count < LoggedMax && _logged.Add(warning))
+            {
+                audit.TokenAccepted(warning);
+                _futureRejection ??= TokenPolicy.Check(token, state.Access, FormatLevel.Four, tokens.Options).Problem;
+            }
+        }
+    }
+
+    /// <summary>Returns phrases that follow the node's name, and null for each check that passes.</summary>
+    public string?[] Describe(ClusterMetadata state) =>
+    [
+        (tokens.Keys as IssuerKeys)?.CheckHealth(),
+        DescribeNeverSeen(state),
+        state.Access.Rules.HasGroupDeny && !tokens.Options.SeesAllGroups
+            ? $"rejects tokens without groups, because a grant denies a group: {TokenPolicy.GroupDenyFix}"
+            : null,
+        state.Level < FormatLevel.Four && _futureRejection is { } why ? $"has accepted a token that format level 4 rejects: {why}" : null,
+    ];
+
+    private string? DescribeNeverSeen(ClusterMetadata state) => _neverSeen is [var claim, ..] && state.Access.Rules.HasGroupDeny
+        ? $"has seen no token with the claim {claim}: if --token-groups-claim is misspelt, group denies have no effect"
+        : null;
+}
