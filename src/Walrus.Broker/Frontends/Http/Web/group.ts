@@ -46,7 +46,7 @@ export class GroupPage implements Page {
             h("div", { class: "verdict" }, h("h1", null, this.name), known && h("p", null, `${count(known.lag, "record")} to go`)),
             known && lagChart(known),
             isLoaded(details) ? details.groups.map(detail => this.#group(detail, known)) : pending(details),
-            isLoaded(details) && details.groups.length === 0 && note("There is no such group."),
+            isLoaded(details) && details.groups.length === 0 && note("No consumer has used this group."),
             letters && section("Dead letters", this.#letters.view(letters)),
             (entries.length > 0 || (isLoaded(details) && details.groups.some(detail => detail.queue))) &&
                 section("Queue settings", isLoaded(settings) ? list : pending(settings)),
