@@ -116,7 +116,8 @@ public sealed class BatchIntake : IDisposable
         using RecordBuffer room = new();
         return _decompressor.TryDecompressUnchecked(span, header, room, out Span<byte> plain, GuessBytes) switch
         {
-            DecompressFault.None => Take(bytes, header, plain, rules),
+            DecompressFault.None when header.Compression != CompressionCode.Lz4
+                || Lz4Codec.HasValidChecksums(span[BatchHeader.Bytes..], plain[BatchHeader.Bytes..]) => Take(bytes, header, plain, rules),
             DecompressFault.TooLarge => new IntakeResult(IntakeFault.TooLarge, default, []),
             _ => new IntakeResult(IntakeFault.Compression, default, []),
         };

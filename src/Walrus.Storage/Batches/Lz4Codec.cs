@@ -9,7 +9,7 @@ namespace Walrus.Storage.Batches;
 
 /// <summary>
 /// The LZ4 frame format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md). Writes independent blocks, as Kafka requires.
-/// Ignores frame checksums because the batch has a CRC.
+/// Decompression ignores frame checksums, because the batch has a CRC.
 /// </summary>
 internal sealed class Lz4Codec : ICodec
 {
@@ -130,6 +130,26 @@ internal sealed class Lz4Codec : ICodec
         }
 
         return DecompressStatus.Damaged;
+    }
+
+    /// <summary>Checks a frame that has decompressed to <paramref name="content"/>. A wrong checksum would stop librdkafka.</summary>
+    public static bool HasValidChecksums(ReadOnlySpan<byte> frame, ReadOnlySpan<byte> content)
+    {
+        byte flags = frame[sizeof(uint)];
+        int at = sizeof(uint) + 2 + ((flags & HasContentSize) != 0 ? sizeof(ulong) : 0);
+        bool isValid = frame[at] == (byte)(XxHash32.HashToUInt32(frame[sizeof(uint)..at]) >> 8);
+        ReadOnlySpan<byte> rest = frame[(at + 1)..];
+        while ((flags & BlockChecksums) != 0 && BinaryPrimitives.ReadUInt32LittleEndian(rest) is not 0 and var head)
+        {
+            int end = sizeof(uint) + (int)(head & ~PlainBlock);
+            isValid &= Matches(rest[sizeof(uint)..end], rest[end..]);
+            rest = rest[(end + sizeof(uint))..];
+        }
+
+        return isValid && ((flags & ContentChecksum) == 0 || Matches(content, frame[^sizeof(uint)..]));
+
+        static bool Matches(ReadOnlySpan<byte> data, ReadOnlySpan<byte> checksum) =>
+            XxHash32.HashToUInt32(data) == BinaryPrimitives.ReadUInt32LittleEndian(checksum);
     }
 
     /// <summary>Decompresses one LZ4 block, which may refer to up to <see cref="WindowBytes"/> of the preceding output.</summary>
