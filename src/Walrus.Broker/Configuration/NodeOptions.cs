@@ -242,7 +242,7 @@ internal sealed record NodeOptions
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The flags that these options came from, for display.</summary>
-    public IReadOnlyList<Protocol.NodeSettingDocument> Settings { get; init; } = [];
+    public IReadOnlyList<(string Name, string? Value, bool IsSet)> Settings { get; init; } = [];
 }
 
 /// <summary>The paths of a node's PEM files: its certificate chain, its private key and the trusted CA certificates.</summary>

@@ -23,6 +23,9 @@ internal sealed class NodeReporter(
 
     private static readonly TimeSpan DiskInterval = TimeSpan.FromSeconds(30);
 
+    private readonly NodeSettingDocument[] _settings =
+        [.. options.Settings.Select(static flag => new NodeSettingDocument(flag.Name, flag.Value, flag.IsSet))];
+
     private volatile string? _diskWarning;
 
     private ClusterNode Node => cluster.Part!;
@@ -52,7 +55,7 @@ internal sealed class NodeReporter(
             $"{RuntimeInformation.FrameworkDescription}, {RuntimeInformation.OSDescription}, {RuntimeInformation.ProcessArchitecture}, "
                 + $"{Environment.ProcessorCount} cores, heap limit {GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20} MiB",
             [.. FindWarnings().OfType<string>().Select(warning => $"{name} {warning}")],
-            scope == ReportScope.Warnings ? [] : options.Settings);
+            scope == ReportScope.Warnings ? [] : _settings);
         if (scope != ReportScope.Full)
         {
             return report;
@@ -73,7 +76,11 @@ internal sealed class NodeReporter(
     }
 
     private string?[] FindWarnings() =>
-        [_diskWarning, .. FindFillingBudgets(), .. security.Value.Authenticator.TokenWarnings?.Describe(Node.View.State) ?? []];
+    [
+        Node.View.Health.Disks.GetValueOrDefault(options.NodeId).IsFull ? null : _diskWarning,
+        .. FindFillingBudgets(),
+        .. security.Value.Authenticator.TokenWarnings?.Describe(Node.View.State) ?? [],
+    ];
 
     /// <summary>Some budgets reject new state from two thirds. Caches are meant to fill, so they are left out.</summary>
     private IEnumerable<string> FindFillingBudgets() =>

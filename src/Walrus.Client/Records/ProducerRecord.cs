@@ -25,7 +25,7 @@ public sealed class ProducerRecord<T>(string? key, T value)
     public DateTimeOffset? Timestamp { get; init; }
 
     /// <summary>
-    /// When the broker appends the record to the topic, or null for now. The topic needs <see cref="WalrusClient.CreateScheduleAsync"/>.
+    /// When the broker appends the record. Null appends it at once. The topic needs <see cref="WalrusClient.CreateScheduleAsync"/>.
     /// The produce call then returns the record's position in the schedule topic.
     /// </summary>
     public DateTimeOffset? DeliverAt { get; init; }

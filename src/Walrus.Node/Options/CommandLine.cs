@@ -14,18 +14,7 @@ internal static class CommandLine
     public static OptionsOutcome Parse(IReadOnlyList<string> args, IReadOnlyDictionary<string, string> environment, string version)
     {
         Flags flags = new();
-        RootCommand root = new("walrus: a durable log broker. One process, one data directory.");
-        foreach (Option builtIn in root.Options.Where(option => option is VersionOption).ToArray())
-        {
-            // Remove the built-in --version option: it prints the entry assembly's version, which is wrong in a test host.
-            root.Options.Remove(builtIn);
-        }
-
-        foreach (Option option in flags.All)
-        {
-            root.Options.Add(option);
-        }
-
+        RootCommand root = CreateRoot(flags);
         ParseResult parsed = ParseArguments(args);
         if (parsed.Action is HelpAction help)
         {
@@ -82,6 +71,23 @@ internal static class CommandLine
 
         ParseResult ParseArguments(IReadOnlyList<string> words) =>
             root.Parse(words, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+    }
+
+    private static RootCommand CreateRoot(Flags flags)
+    {
+        RootCommand root = new("walrus: a durable log broker. One process, one data directory.");
+        foreach (Option builtIn in root.Options.Where(option => option is VersionOption).ToArray())
+        {
+            // Remove the built-in --version option: it prints the entry assembly's version, which is wrong in a test host.
+            root.Options.Remove(builtIn);
+        }
+
+        foreach (Option option in flags.All)
+        {
+            root.Options.Add(option);
+        }
+
+        return root;
     }
 
     /// <summary>Returns an error for an invalid combination of flags, otherwise null.</summary>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Walrus.Protocol;
 
 namespace Walrus.Node.Options;
 
@@ -11,15 +10,15 @@ internal static class FlagText
         DefaultOf(flag) is { } value ? help.Replace($" {value}]", $" {Spell(value)}]", StringComparison.Ordinal) : help;
 
     /// <summary>Secrets are in files and variables, never in flags. A URL could still have one, so only its location is kept.</summary>
-    public static NodeSettingDocument Describe(Option flag, ParseResult parsed)
+    public static (string Name, string? Value, bool IsSet) Describe(Option flag, ParseResult parsed)
     {
         if (parsed.GetResult(flag) is not { Implicit: false } given)
         {
-            return new(flag.Name, DefaultOf(flag) is { } value and not false ? Spell(value) : null, IsSet: false);
+            return (flag.Name, DefaultOf(flag) is { } value and not false ? Spell(value) : null, IsSet: false);
         }
 
         IEnumerable<string> values = given.Tokens.Select(static token => WithoutCredentials(token.Value)).DefaultIfEmpty("true");
-        return new(flag.Name, flag.ValueType.IsArray ? string.Join(',', values) : values.Last(), IsSet: true);
+        return (flag.Name, flag.ValueType.IsArray ? string.Join(',', values) : values.Last(), IsSet: true);
     }
 
     private static object? DefaultOf(Option flag) => flag.HasDefaultValue ? flag.GetDefaultValue() : null;

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.CommandLine;
 using Walrus.Broker.Configuration;
 using Walrus.Node.SignIn;
@@ -7,12 +8,14 @@ namespace Walrus.Node.Options;
 /// <summary>The flags of token logins and single sign-on.</summary>
 internal sealed class TokenFlags
 {
-    private static readonly Dictionary<string, TokenRisks> Risks = new(StringComparer.Ordinal)
+    private const string RiskNames = "password-users, id-tokens, unverified-email";
+
+    private static readonly FrozenDictionary<string, TokenRisks> Risks = new Dictionary<string, TokenRisks>(StringComparer.Ordinal)
     {
         ["password-users"] = TokenRisks.PasswordUsers,
         ["id-tokens"] = TokenRisks.IdTokens,
         ["unverified-email"] = TokenRisks.UnverifiedEmail,
-    };
+    }.ToFrozenDictionary(StringComparer.Ordinal);
 
     private readonly Option<Uri?> _issuer = Flags.Flag<Uri?>(
         "--token-issuer", "URL", "Enables OAuth bearer tokens (JWT) from this issuer. Signing keys are found by OpenID Connect discovery.",
@@ -36,7 +39,7 @@ internal sealed class TokenFlags
     private readonly Option<string?> _scope = Text("--token-scope", "SCOPE", "Accepts only tokens with this scope.");
 
     private readonly Option<string[]> _allow =
-        List("--token-allow", "KIND", $"Accepts tokens that are rejected by default: {string.Join(", ", Risks.Keys)}.");
+        List("--token-allow", "KIND", $"Accepts tokens that are rejected by default: {RiskNames}.");
 
     private readonly Option<string[]> _signInScopes =
         List("--sign-in-scope", "SCOPE", "Scopes that the console and walrus-cli login request besides openid.");
@@ -103,7 +106,7 @@ internal sealed class TokenFlags
             ?? FindWithout(_consoleClient, _consoleSecret, _consoleUrl)
             ?? (IsSet(_consoleClient) && IsSet(_keys) ? "--console-client-id needs discovery: omit --token-keys."
                 : parsed.GetValue(_allow)?.FirstOrDefault(static kind => !Risks.ContainsKey(kind)) is { } unknown
-                    ? $"--token-allow: '{unknown}' is not one of {string.Join(", ", Risks.Keys)}."
+                    ? $"--token-allow: '{unknown}' is not one of {RiskNames}."
                 : null);
 
         bool IsSet(Option flag) => parsed.GetResult(flag) is { Implicit: false };

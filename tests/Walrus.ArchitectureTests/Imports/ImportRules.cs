@@ -50,7 +50,10 @@ internal static class ImportRules
                 "Walrus.Primitives", "Walrus.Storage", "Walrus.Peers", "Walrus.Cluster", "Walrus.Broker", "Walrus.ObjectStorage",
                 "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure", "Walrus.Security", "Walrus.Cluster.Metadata",
             ],
-            ["Microsoft.Extensions.Hosting.WindowsServices", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "System.CommandLine"]),
+            [
+                "Microsoft.Extensions.Hosting.WindowsServices", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "System.CommandLine",
+                "Microsoft.AspNetCore.Authentication.OpenIdConnect", "Microsoft.IdentityModel.Protocols.OpenIdConnect",
+            ]),
         ["Walrus.Client"] = new(
             ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security"],
             ["Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Diagnostics.HealthChecks.Abstractions",

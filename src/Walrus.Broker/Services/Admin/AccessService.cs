@@ -10,7 +10,11 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Changes users and grants for all front ends. A change is a compare-and-set on the table's version.</summary>
 internal sealed class AccessService(
-    IClusterView view, MetadataUpdater metadata, Func<CancellationToken, ValueTask<bool>> catchUp, StateBudgets budgets, TokenOptions? tokens)
+    IClusterView view,
+    MetadataUpdater metadata,
+    Func<CancellationToken, ValueTask<bool>> catchUp,
+    StateBudgets budgets,
+    TokenOptions? tokens)
 {
     private readonly ConditionalUpdater _updater = new(view, metadata, catchUp, MetadataError.AccessChanged);
 

@@ -39,7 +39,10 @@ internal sealed record LoginDocument(string User, string Password);
 /// <param name="Figures">Statistics of the nodes that responded.</param>
 /// <param name="Rate">Records per second across all topics. Null until two samples exist.</param>
 /// <param name="Isolation">Why the responding node has no majority, or null if it has one.</param>
-internal sealed record ApiCluster(ClusterDocument Cluster, IReadOnlyList<NodeStatsDocument> Figures, double? Rate, string? Isolation);
+internal sealed record ApiCluster(ClusterDocument Cluster, IReadOnlyList<NodeStatsDocument> Figures, double? Rate, string? Isolation)
+{
+    public long OfflinePartitions { get; init; }
+}
 
 internal sealed record NodeStatsDocument(long Node, long? DiskFree, long? DiskSize, long Uptime, string? Version);
 

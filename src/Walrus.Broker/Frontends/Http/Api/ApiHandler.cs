@@ -142,7 +142,7 @@ internal sealed class ApiHandler(
                         node.Value.Version)),
             ],
             rates.Length == 0 ? null : Math.Round(rates.Sum(), 1),
-            runtime.Isolation);
+            runtime.Isolation) { OfflinePartitions = runtime.OfflinePartitions };
     }
 
     /// <summary>

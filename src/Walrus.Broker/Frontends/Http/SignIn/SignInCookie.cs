@@ -30,7 +30,8 @@ internal sealed record SignInTicket(
     /// <summary>Becomes true shortly before the ticket expires, so that it does not expire within a request.</summary>
     public bool NeedsRefresh(AccessRules rules, DateTimeOffset now) => !IsValid(rules, now + Limits.TokenClockSkew);
 
-    public ValidatedToken ToToken() => new(User, TokenEnds < SessionEnds ? TokenEnds : SessionEnds, Groups.ToHashSet(StringComparer.Ordinal))
+    public ValidatedToken ToToken() => new(
+        User, TokenEnds < SessionEnds ? TokenEnds : SessionEnds, Groups.ToHashSet(StringComparer.Ordinal))
     {
         DisplayName = DisplayName,
     };

@@ -75,6 +75,7 @@ export interface Cluster {
     };
     figures: { node: Id; disk_free: number | null; disk_size: number | null; uptime: number; version: string | null }[];
     rate: number | null;
+    offline_partitions: number;
     isolation: string | null;
 }
 export interface Segment {

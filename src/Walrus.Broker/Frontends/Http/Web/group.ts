@@ -41,7 +41,7 @@ export class GroupPage implements Page {
         const configs = isLoaded(settings) ? settings.configs : {};
         const letters = configs["errors.deadletterqueue.topic.name"];
         const entries = Object.entries(configs);
-        const list = entries.length > 0 ? factList(entries) : note("This queue has the default settings.");
+        const list = [entries.length > 0 && factList(entries), note("Settings that are not listed have their defaults.")];
         return [
             h("div", { class: "verdict" }, h("h1", null, this.name), known && h("p", null, `${count(known.lag, "record")} to go`)),
             known && lagChart(known),

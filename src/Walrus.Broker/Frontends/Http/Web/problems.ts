@@ -22,11 +22,12 @@ const subject = (nodes: Node[]): string => `${nodes.map(node => node.name).join(
 const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/u, "")}.`;
 
 /** Lists the cluster's problems, with causes before their effects. */
-export function* clusterProblems({ cluster, isolation }: Cluster, nodes: Node[]): Generator<Problem> {
+export function* clusterProblems({ cluster, isolation, offline_partitions: offline }: Cluster, nodes: Node[]): Generator<Problem> {
     const silent = nodes.filter(node => !node.is_live && node.problem === undefined);
     if (isolation !== null || cluster.raft.leader === null) {
         const title = isolation === null ? "The cluster has no metadata leader" : "This node cannot reach a majority";
-        const detail = "Partitions cannot fail over, and this page may be outdated. Start the missing nodes, or check the network.";
+        const effect = isolation === null ? "Partitions cannot fail over" : "Replicated partitions cannot be written through this node";
+        const detail = `${effect}, and this page may be outdated. Start the missing nodes, or check the network.`;
         yield problem("bad", title, detail, linksTo(silent.length > 0 ? silent : nodes));
     }
 
@@ -39,8 +40,15 @@ export function* clusterProblems({ cluster, isolation }: Cluster, nodes: Node[])
     if (silent.length > 0) {
         const detail =
             lost.map(zone => `No node in zone ${zone.rack} responds. `).join("") +
-            "Check the machine and its network, and start the node. Remove a node that will not return with “walrus-cli node remove”.";
+            "Check the machine and its network, and start the node." +
+            (isolation === null && offline === 0 ? " Remove a node that will not return with “walrus-cli node remove”." : "");
         yield problem("bad", `${subject(silent)} unreachable`, detail, linksTo(silent));
+    }
+
+    if (offline > 0) {
+        const title = `${count(offline, "partition is", "partitions are")} offline`;
+        const detail = "Too few of their replicas are reachable for a failover. Start the missing nodes.";
+        yield problem("bad", title, detail, [["Affected topics", "/topics?only=under-replicated"]]);
     }
 
     yield* replicaProblems(cluster, nodes);
@@ -56,10 +64,11 @@ export function* clusterProblems({ cluster, isolation }: Cluster, nodes: Node[])
             : problem("fair", `Node ${id} ${title}`, sentence(detail!), [
                   ["Node settings", nodeLink(id)],
                   ...(title!.includes("disk") ? [["Largest topics", "/topics?order=size"] satisfies Link] : []),
+                  ...(title!.endsWith("for topics") ? [["Most partitions", "/topics?order=partitions"] satisfies Link] : []),
               ]);
     }
 
-    for (const zone of zones.filter(one => !one.can_be_lost && !lost.includes(one))) {
+    for (const zone of zones.filter(one => isolation === null && !one.can_be_lost && !lost.includes(one))) {
         const fix = nodes.every(node => node.is_live) ? "Use three zones and three replicas." : "Do not restart its nodes now.";
         const title = `Losing zone ${zone.rack} would cause an outage`;
         yield problem("fair", title, `${sentence(zone.reasons.join("; "))} ${fix}`, linksTo(zone.members));
