@@ -83,7 +83,7 @@ internal sealed class JwtValidator(TokenOptions options, ITokenKeys keys)
     {
         _ when !IssuersOf(set).Contains(token.Issuer, StringComparer.Ordinal) =>
             $"the token's issuer is {Quote(token.Issuer)}, but --token-issuer is '{options.Issuer.OriginalString}'"
-                + (token.Issuer.StartsWith("https://sts.windows.net/", StringComparison.Ordinal)
+                + (token.Issuer?.StartsWith("https://sts.windows.net/", StringComparison.Ordinal) == true
                     ? "; it is a version 1 token of Entra ID: set requestedAccessTokenVersion to 2 in the API's manifest"
                     : ""),
         SecurityTokenInvalidAudienceException =>
