@@ -59,8 +59,7 @@ public sealed class ConsoleTests(Scene scene)
 
         await visitor.SeesAsync("node-3 is unhealthy");
         (await visitor.TextAsync()).ShouldMention(
-            "node-3 has a hung disk", "Losing zone west would cause an outage", "No majority",
-            "12 replicas moved, 28 to go", "rack east");
+            "12 replicas moved, 28 to go", "node-3 has a hung disk", "Losing zone west would cause an outage", "No majority", "rack east");
         (await visitor.FindBarriersAsync()).ShouldBeEmpty();
     }
 

@@ -153,8 +153,11 @@ internal sealed class Visitor : IAsyncDisposable
         for (int count = 0; count < 60; count++)
         {
             await Page.Keyboard.PressAsync(Key.Tab);
-            if ((await Page.EvaluateExpressionAsync<string>("document.activeElement.innerText || document.activeElement.value || ''"))
-                .Contains(text, StringComparison.Ordinal))
+
+            // A table that scrolls takes the focus too, but is not a control.
+            string label = await Page.EvaluateExpressionAsync<string>(
+                "(({ role, innerText, value }) => role === 'group' ? '' : innerText || value || '')(document.activeElement)");
+            if (label.Contains(text, StringComparison.Ordinal))
             {
                 return;
             }

@@ -82,6 +82,7 @@ public sealed class DeliveryTests
         await using Workbench bench = await Workbench.StartAsync(Options);
         await bench.Kit.ScheduleAsync("waits", hours: 1);
         await bench.Client.UntilPendingAsync(1);
+        await bench.Client.CreateTopicAsync("probe");
         bench.Cluster.FillDisk(1);
         await Wait.UntilAsync(async () => await Record.ExceptionAsync(() => bench.Client.PutAsync("probe", "x").AsTask()) is not null);
 

@@ -65,6 +65,7 @@ public sealed class QueueHostingTests : TypedClientFixture
     [Fact]
     public async Task Handler_WithAnUnusableDeadLetterTopic_IsUnhealthyUntilThatIsFixed()
     {
+        await Connection.Admin.CreateTopicAsync("workers.dead");
         await Connection.Admin.PutAsync("workers.dead", "not a letter");
         using IHost host = Build();
         HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();

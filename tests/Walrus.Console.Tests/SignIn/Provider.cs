@@ -87,7 +87,7 @@ internal sealed class Provider : IAsyncDisposable
         OpenIddictApplicationDescriptor client =
             new() { ClientId = id, ClientSecret = secret, ClientType = secret is null ? "public" : "confidential" };
         client.RedirectUris.UnionWith(consoles.Select(static console => new Uri(console, "sign-in/callback")));
-        client.PostLogoutRedirectUris.UnionWith(consoles);
+        client.PostLogoutRedirectUris.UnionWith(consoles.Select(static console => new Uri(console.AbsoluteUri)));
         await (await clients.FindByClientIdAsync(id) is { } known
             ? clients.UpdateAsync(known, client).AsTask()
             : clients.CreateAsync(client).AsTask());

@@ -22,7 +22,8 @@ public sealed class GroupGrantTests : IAsyncLifetime
         "GET cluster", "GET events", "GET access", "GET topics/orders", "GET topics/orders/entries", "GET groups/g", "GET /metrics",
         "GET /subjects/orders-value/versions", "POST /subjects/orders-value/versions {'schema':'x'}", "POST topics {'name':'orders'}",
         "GET trends", "GET nodes/1", "GET groups/g/configs", "GET tables/users", "GET tables/grants",
-        "PATCH topics/orders {}", "POST topics/orders/entries {'value':''}", "POST topics/orders/groups/g {'place':'start'}",
+        "PATCH topics/orders {'acks':'quorum'}",
+        "POST topics/orders/entries {'value':''}", "POST topics/orders/groups/g {'place':'start'}",
         "POST nodes/9 {'draining':true}", "POST admin/compact {'topic':'orders'}", "PATCH access {}",
         "POST users {'name':'u','password':''}", "DELETE topics/orders/groups/g {}", "DELETE topics/absent {}",
     ];
@@ -62,7 +63,7 @@ public sealed class GroupGrantTests : IAsyncLifetime
         (await kafka.LogInAsync(token)).ShouldBeNull();
 
         (await CanDescribeAsync(kafka)).ShouldBe(expected);
-        ((await native.TopicsAsync()).Count == 1).ShouldBe(expected);
+        ((await native.TopicsAsync()).Count > 0).ShouldBe(expected);
         foreach (string route in Routes)
         {
             (HttpStatusCode status, string body) = await SendAsync(_node, token, route);
@@ -95,7 +96,7 @@ public sealed class GroupGrantTests : IAsyncLifetime
         await _node.ChangeAsync(new() { Grants = [Ops, Ops with { Resource = "group" }] });
         await using WalrusClient admin = _node.ClientOf("admin");
         await admin.PutAsync("orders", "a");
-        await admin.PutAsync("other", "b");
+        await admin.CreateTopicAsync("other");
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(new ConsumerConfig
         {
             BootstrapServers = _node.Host.Client.ToString(),

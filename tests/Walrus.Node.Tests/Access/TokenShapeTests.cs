@@ -121,7 +121,7 @@ public sealed class TokenShapeTests : IAsyncLifetime
         (await RestartAsync(_issuer.Options with { Issuer = new(_issuer.Options.Issuer, "other") }))!.IsTransient.ShouldBeTrue();
 
         async Task<LoginFailure?> RestartAsync(TokenOptions options) =>
-            (await Create(options, folder.File("keys")).CheckAsync(_issuer.Make("shop"))).Failure;
+            (await Create(options, folder.File("keys")).CheckAsync(_issuer.Make("shop", issuer: options.Issuer.OriginalString))).Failure;
     }
 
     private ValueTask<(ValidatedToken? Token, LoginFailure? Failure)> CheckAsync(string claims, TokenOptions options) =>

@@ -1,7 +1,10 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Walrus.Client;
+using Walrus.Node.Tests.Access;
 using Walrus.ObjectStorage;
+using Walrus.Protocol;
 using Walrus.Testing;
 using Walrus.Testing.Programs;
 
@@ -131,8 +134,18 @@ public sealed partial class MetricsEndpointTests
     }
 
     /// <summary>The server and the embedded broker always have an object store.</summary>
-    private static Task<NodeFixture> StartWithTierAsync(TempDirectory tier) =>
-        NodeFixture.StartAsync(new() { Tier = new(new FolderObjectStore(tier.Path), Guid.NewGuid) });
+    private static async Task<NodeFixture> StartWithTierAsync(TempDirectory tier)
+    {
+        NodeFixture node = await NodeFixture.StartAsync(new() { Tier = new(new FolderObjectStore(tier.Path), Guid.NewGuid) });
+
+        // The schedule metrics have one series for each schedule topic.
+        await using WalrusClient client = node.ClientOf(new ClientSecurity());
+        await client.CreateTopicAsync("jobs");
+        await client.CreateTopicAsync("jobs.later", 1, new SettingsPatch().WithConfig(ScheduleNames.Target, "jobs"));
+        await Wait.UntilAsync(async () =>
+            await node.HttpGetAsync("/metrics") is (_, var body) && body.Contains("walrus_schedule_pending", StringComparison.Ordinal));
+        return node;
+    }
 
     [GeneratedRegex("walrus_[a-z_]+", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex MetricName();
