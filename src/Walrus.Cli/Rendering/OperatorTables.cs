@@ -152,7 +152,7 @@ internal static class OperatorTables
         {
             yield return zone.CanBeLost
                 ? $"zone {zone.Rack.EscapeMarkup()} [green]can be lost[/]"
-                : $"zone {zone.Rack.EscapeMarkup()} [yellow]cannot be lost[/]: {string.Join("; ", zone.Reasons).EscapeMarkup()}";
+                : $"losing zone {zone.Rack.EscapeMarkup()} [yellow]causes an outage[/]: {string.Join("; ", zone.Reasons).EscapeMarkup()}";
         }
 
         if (cluster.MisplacedSegments is { } misplaced and > 0)

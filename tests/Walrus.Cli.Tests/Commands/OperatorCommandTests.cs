@@ -107,7 +107,7 @@ public sealed class OperatorCommandTests
         var (exit, text, notes) = await Run(broker, "cluster", "status");
 
         (exit, notes).ShouldBe((code, error));
-        text.ShouldMention("12 of 40 replicas", "zone [east] cannot be lost: one; two", "zone west can be lost", "zones: 7", condition);
+        text.ShouldMention("12 of 40 replicas", "zone [east] causes an outage: one; two", "zone west can be lost", "zones: 7", condition);
         text.TrimEnd().ShouldEndWith("[east]");
     }
 
