@@ -18,6 +18,12 @@ internal sealed class ApiHandler(
 {
     private readonly EntryReader _entries = new(services.Log.Fetch, monitor, time);
     private readonly ApiMutations _mutations = new(services, runtime.View, security.Authorizer, security.Audit, time);
+    private int _changeCount;
+
+    /// <summary>The number of completed requests that may have changed something.</summary>
+    public int ChangeCount => Volatile.Read(ref _changeCount);
+
+    public int TopicCount => runtime.View.State.Topics.Count;
 
     /// <summary>Handles a request. Failures are returned as error responses.</summary>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
@@ -28,13 +34,20 @@ internal sealed class ApiHandler(
             bool isQuery = call.Method is "GET" or "HEAD";
             return !isQuery && options.Console == ConsoleMode.ReadOnly
                 ? ApiResponse.Error(403, "this console is read-only: the node runs with --console read-only")
-                : await (isQuery ? RespondAsync(call) : _mutations.HandleAsync(call))
+                : await (isQuery ? RespondAsync(call) : ChangeAsync(call))
                     ?? ApiResponse.Error(404, "unknown API route: see the HTTP API reference");
         }
         catch (ApiException rejected)
         {
             return ApiResponse.Error(rejected.Status, rejected.Message);
         }
+    }
+
+    private async Task<ApiResponse?> ChangeAsync(ApiCall call)
+    {
+        ApiResponse? response = await _mutations.HandleAsync(call);
+        _ = Interlocked.Increment(ref _changeCount);
+        return response;
     }
 
     private async Task<ApiResponse?> RespondAsync(ApiCall call)

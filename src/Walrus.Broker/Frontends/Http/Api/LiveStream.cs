@@ -4,13 +4,13 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Walrus.Broker.Frontends.Http.Api;
 
 /// <summary>
-/// Handles <c>GET live?of=…</c>: polls the listed API documents every second and sends changes as server-sent events. An event's name is
+/// Handles <c>GET live?of=…</c>: polls the listed API documents and sends changes as server-sent events. An event's name is
 /// the document's index in the request.
 /// </summary>
 internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeProvider time)
 {
     /// <summary>
-    /// The number of polls without a change after which an SSE comment line is sent, so that proxies do not close the idle stream.
+    /// The number of ticks without a change after which an SSE comment line is sent, so that proxies do not close the idle stream.
     /// </summary>
     private const int SilentTurnsMax = 15;
 
@@ -28,12 +28,14 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(call.Left, call.Stopping);
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers["X-Accel-Buffering"] = "no";
+        PollPacer pacer = new(api.ChangeCount);
         try
         {
             await context.Response.WriteAsync("retry: 1000\n\n", either.Token);
             for (int silent = 0; !hasLoginEnded(); silent++)
             {
-                for (int index = 0; index < calls.Length; index++)
+                bool isDue = pacer.Tick(api.TopicCount, api.ChangeCount);
+                for (int index = 0; isDue && index < calls.Length; index++)
                 {
                     if (isRejected[index])
                     {
