@@ -88,7 +88,7 @@ public sealed class DeliveryTests
 
         Task delivering = bench.Kit.DeliverScheduledAsync(Orders, Wait.Timeout);
 
-        await Wait.UntilAsync(async () => (await bench.Client.DescribeAsync(Later)).Schedule!.Problem?.Contains("disk") == true);
+        await Wait.UntilAsync(async () => (await bench.Client.DescribeAsync(Later)).Schedule!.Problem?.Contains("No space left") == true);
         bench.Cluster.EmptyDisk(1);
         await delivering;
         await bench.Kit.ExpectAsync("waits");

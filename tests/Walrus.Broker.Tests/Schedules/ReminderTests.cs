@@ -1,3 +1,4 @@
+// <readme>
 using Confluent.Kafka;
 using Walrus.Client;
 
@@ -30,3 +31,4 @@ public sealed class ReminderTests
         Assert.Equal(["due", "overdue"], delivered.Select(record => record.Value));
     }
 }
+// </readme>

@@ -141,7 +141,8 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
     private long Advance(long now) => _flushing is null ? now : ScheduledRecords.TimeMax;
 
     /// <summary>Starts a scan if there is no table, if the delay has changed, or if an operator has deleted pending records.</summary>
-    private async Task<BrokerError?> PrepareAsync(TopicMetadata topic, TopicMetadata? target, ScheduleSettings settings, CancellationToken stop)
+    private async Task<BrokerError?> PrepareAsync(
+        TopicMetadata topic, TopicMetadata? target, ScheduleSettings settings, CancellationToken stop)
     {
         Offset start = topic.Find(partition.Number)!.Start;
         if (target is not null && !_matchesTarget)
