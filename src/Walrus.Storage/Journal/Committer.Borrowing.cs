@@ -2,7 +2,7 @@ namespace Walrus.Storage.Journal;
 
 /// <content>
 /// Commits a small group on the thread that submitted it, when that thread has nothing else to do. The write and the flush are separate
-/// steps, so that the thread can replicate the records in between. Whoever takes the journal write lock next finishes a written group.
+/// steps, so that the thread can replicate the records in between. The next holder of the journal write lock completes the commit.
 /// </content>
 internal sealed partial class Committer
 {
