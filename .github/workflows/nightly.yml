@@ -27,7 +27,7 @@ jobs:
       matrix:
         part: [tests, models, cluster, releases, outages, faults, kafka, buckets, aot, platforms, simulation, raft]
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 240
     env:
       KAFKA_LIBS: /opt/kafka-libs
     # Tests mount loop devices and create network namespaces. Debian has Chromium as an ordinary package.
@@ -58,3 +58,8 @@ jobs:
           path: /opt/kafka-libs
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run test-all ${{ matrix.part }}
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: results-${{ matrix.part }}
+          path: out/test-all
