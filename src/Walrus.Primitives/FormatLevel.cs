@@ -9,17 +9,17 @@ namespace Walrus;
 public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
 {
     /// <summary>
-    /// Version 0 of the on-disk and inter-node formats (release 5ac2a0a). Nodes of that release do not report their format level.
+    /// Version 0 of the on-disk and inter-node formats (release 0.1.0). Nodes of that release do not report their format level.
     /// </summary>
     public static FormatLevel First => default;
 
-    /// <summary>Version 1 of the on-disk and inter-node formats, introduced by release 20a7ae65.</summary>
+    /// <summary>Version 1 of the on-disk and inter-node formats, introduced by release 0.1.1267.</summary>
     public static FormatLevel One => new(1);
 
-    /// <summary>Version 2 of the on-disk and inter-node formats, introduced by release f129492a.</summary>
+    /// <summary>Version 2 of the on-disk and inter-node formats, introduced by release 0.1.1536.</summary>
     public static FormatLevel Two => new(2);
 
-    /// <summary>Version 3 of the on-disk and inter-node formats, introduced by release 814c3bdd.</summary>
+    /// <summary>Version 3 of the on-disk and inter-node formats, introduced by release 0.1.1873.</summary>
     public static FormatLevel Three => new(3);
 
     /// <summary>Version 4 of the on-disk and inter-node formats.</summary>

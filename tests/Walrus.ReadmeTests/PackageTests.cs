@@ -225,7 +225,7 @@ public sealed class PackageTests : IDisposable
                 <NuGetAudit>false</NuGetAudit>
               </PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="{package}" Version="0.1.*" />
+                <PackageReference Include="{package}" Version="0.*" />
               </ItemGroup>
             </Project>
             """);

@@ -2,7 +2,7 @@ using static Walrus.Schemas.Tests.ProtobufSamples;
 
 namespace Walrus.Schemas.Tests;
 
-/// <summary>Inputs that release f129492a accepted, and the texts that it stored for them.</summary>
+/// <summary>Inputs that release 0.1.1536 accepted, and the texts that it stored for them.</summary>
 public sealed class ProtobufStoredSchemaTests
 {
     [Fact]

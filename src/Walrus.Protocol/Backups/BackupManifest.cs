@@ -20,7 +20,7 @@ internal sealed record BackupManifest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RegistryCopy? Registry { get; init; }
 
-    /// <summary>What the backup lacks or cannot guarantee. Null in backups of releases up to f129492a.</summary>
+    /// <summary>What the backup lacks or cannot guarantee. Null in backups of releases up to 0.1.1536.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
 

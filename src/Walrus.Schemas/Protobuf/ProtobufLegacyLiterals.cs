@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Schemas;
 
-/// <summary>Rewrites the numbers and strings of <c>.proto</c> text to the values that release f129492a read.</summary>
+/// <summary>Rewrites the numbers and strings of <c>.proto</c> text to the values that release 0.1.1536 read.</summary>
 internal static partial class ProtobufLegacyLiterals
 {
     [GeneratedRegex("(?<=^-?)0+(?=[1-9][0-9]*$)", RegexOptions.None, Timeout.Infinite)]

@@ -4,7 +4,7 @@ using System.Text;
 namespace Walrus.Schemas;
 
 /// <summary>
-/// Reproduces what release f129492a lost when it stored a schema, so that the client's original text still finds that version. The result
+/// Reproduces what release 0.1.1536 lost when it stored a schema, so that the client's original text still finds that version. The result
 /// is only compared, and never stored or served.
 /// </summary>
 internal static class ProtobufLegacyText

@@ -30,7 +30,7 @@ internal sealed class ProtobufResolver(ProtoSymbol root, List<ProtoFile> files, 
 
     /// <summary>
     /// Searches from the innermost scope outwards, as protoc does. Where protoc would fail, it also tries the packages of the imports, and
-    /// then ignores case: release f129492a accepted such names.
+    /// then ignores case: release 0.1.1536 accepted such names.
     /// </summary>
     private ProtoDeclaration? Find(string name, ProtoSymbol scope, Func<ProtoDeclaration, bool> fits)
     {

@@ -37,13 +37,13 @@ internal sealed class ProtobufSchema(string text, string identity, ProtoFile? fi
         }
         catch (SchemaException) when (linker.ImportDefect is { } defect && !budget.IsExhausted)
         {
-            // Release f129492a stored such schemas, and a backup that contains one must still be restored.
+            // Release 0.1.1536 stored such schemas, and a backup that contains one must still be restored.
             SchemaException.Require(!isDescriptor, defect);
             return new ProtobufSchema(text, text, file: null, findLegacy: null) { Defect = defect };
         }
         catch (SchemaException failure) when (!isDescriptor && !budget.IsExhausted)
         {
-            // Release f129492a accepted the field numbers 008 and 010 side by side, for example. Such a text must find its version.
+            // Release 0.1.1536 accepted the field numbers 008 and 010 side by side, for example. Such a text must find its version.
             if (CompileWithLegacyLiterals(text, dependencies, budget) is not { } legacy)
             {
                 throw;

@@ -111,7 +111,7 @@ internal sealed class ProtobufValidator(ProtoFile file)
         }
     }
 
-    /// <summary>Release f129492a did not fully check maps, groups and enum values, and the schemas that it stored must parse.</summary>
+    /// <summary>Release 0.1.1536 did not fully check maps, groups and enum values, and the schemas that it stored must parse.</summary>
     private void Report(ProtoDeclaration declaration, string problem)
     {
         if (declaration is not (ProtoEnumValue or ProtoField { Map: not null } or ProtoField { Type: ProtoType.Group }))

@@ -34,7 +34,7 @@ public sealed class ProducerCodecTests
             "04" + "01" + "01" + "00" + "00" + "06" + "02" + "00050A" + "050105" + "000000" + "03" + "0003" + "0002" + "0501");
     }
 
-    /// <summary>What commit 5ac2a0a wrote, and its nodes read.</summary>
+    /// <summary>What release 0.1.0 wrote, and its nodes read.</summary>
     [Fact]
     public void Table_OfLevel0_IsTheDocumentedBytesAndIsRead()
     {

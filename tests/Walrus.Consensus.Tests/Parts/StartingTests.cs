@@ -97,7 +97,7 @@ public sealed class StartingTests
         Should.Throw<BrokenInvariantException>(node.Advance);
     }
 
-    /// <summary>Builds up to commit 5ac2a0a refuse this kind of entry: their logs end before a command that they would pass over.</summary>
+    /// <summary>Builds up to release 0.1.0 refuse this kind of entry: their logs end before a command that they would pass over.</summary>
     [Fact]
     public void Propose_ACommandThatOlderBuildsMustNotPassOver_BecomesABarrier()
     {

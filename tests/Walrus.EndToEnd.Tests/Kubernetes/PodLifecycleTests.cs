@@ -62,8 +62,8 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
     public async Task Manifest_AppliedOverTheReleasedOne_ServesRecordsAndTheRegistry()
     {
         await StartAsync();
-        await using ChildProcess git =
-            ChildProcess.Start("git", ["-c", "safe.directory=*", "show", $"f129492a:{ChartTests.Manifest}"], RepositoryFile.PathOf(""));
+        string released = $"{Releases.OlderBuild.CommitOf("0.1.1536")}:{ChartTests.Manifest}";
+        await using ChildProcess git = ChildProcess.Start("git", ["-c", "safe.directory=*", "show", released], RepositoryFile.PathOf(""));
         await _api.SendAsync((await git.FinishAsync()).Output, "apply");
 
         await _api.SendAsync(RepositoryFile.Read(ChartTests.Manifest), "apply");

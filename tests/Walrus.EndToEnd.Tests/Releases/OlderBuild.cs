@@ -5,10 +5,10 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Releases;
 
 /// <summary>
-/// Builds a released broker from this repository's history in a temporary folder. The variable <c>WALRUS_RELEASE_commit</c> may name a
-/// <c>walrus</c> that is already built.
+/// Builds a released broker from this repository's history in a temporary folder. A variable such as <c>WALRUS_RELEASE_0_1_1873</c> may
+/// name a <c>walrus</c> that is already built.
 /// </summary>
-public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
+public abstract class OlderBuild(string version) : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan BuildMax = TimeSpan.FromMinutes(15);
 
@@ -17,9 +17,12 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
     /// <summary>The broker's executable. The CLI is beside it.</summary>
     public string Program { get; private set; } = "";
 
+    public static string CommitOf(string version) => File.ReadLines(RepositoryFile.PathOf("eng/released-versions"))
+        .Select(static line => line.Split(' ')).Single(fields => fields[0] == version)[1];
+
     public async Task InitializeAsync()
     {
-        if (Environment.GetEnvironmentVariable($"WALRUS_RELEASE_{commit}") is { Length: > 0 } built)
+        if (Environment.GetEnvironmentVariable($"WALRUS_RELEASE_{version.Replace('.', '_')}") is { Length: > 0 } built)
         {
             Program = built;
             return;
@@ -31,13 +34,18 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
         Program = Path.Combine(output, "walrus");
     }
 
-    /// <summary>Builds one of the release's projects.</summary>
-    public async Task PublishAsync(string project, string output)
+    /// <summary>Builds one of the release's projects. <paramref name="source"/> replaces its Program.cs.</summary>
+    public async Task PublishAsync(string project, string output, string? source = null)
     {
         string tree = _directory.File("tree");
         if (!Directory.Exists(tree))
         {
-            await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, commit);
+            await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, CommitOf(version));
+        }
+
+        if (source is not null)
+        {
+            await File.WriteAllTextAsync(Path.Combine(tree, project, "Program.cs"), source);
         }
 
         await RunAsync(
@@ -78,10 +86,10 @@ public abstract class OlderBuild(string commit) : IAsyncLifetime, IDisposable
     }
 }
 
-public sealed class LevelZeroBuild() : OlderBuild("5ac2a0a");
+public sealed class LevelZeroBuild() : OlderBuild("0.1.0");
 
-public sealed class LevelOneBuild() : OlderBuild("20a7ae65");
+public sealed class LevelOneBuild() : OlderBuild("0.1.1267");
 
-public sealed class LevelTwoBuild() : OlderBuild("f129492a");
+public sealed class LevelTwoBuild() : OlderBuild("0.1.1536");
 
-public sealed class LevelThreeBuild() : OlderBuild("814c3bdd");
+public sealed class LevelThreeBuild() : OlderBuild("0.1.1873");

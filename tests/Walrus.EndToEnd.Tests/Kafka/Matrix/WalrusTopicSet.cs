@@ -14,7 +14,7 @@ namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 public sealed class WalrusTopicSet : IAsyncLifetime
 {
     /// <summary>The last release whose placeholders are commit markers without a value.</summary>
-    private const string Release = "814c3bdd";
+    private const string Release = "0.1.1873";
 
     private static readonly string[] Flags = ["--kafka-rebalance-delay-ms", "0", "--failure-timeout", "10s"];
 
