@@ -30,7 +30,7 @@ COMPILE = $(COMPILER) msbuild -restore -maxcpucount -nologo -verbosity:quiet -pr
 CLUSTER_TESTS := $(addprefix cluster-test-,logs rollover resilience recovery stress multi-topic topics kills)
 
 .PHONY: help build compile test test-quick test-all analyze run bench bench-cluster pack standalone simulate simulate-cluster spec screenshots \
-    soak accept-api accept-docs accept-manifest clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
+    release audit soak accept-api accept-docs accept-manifest clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
 
 help: ## This list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-24s %s\n", $$1, $$2 }' '$(ROOT)/Makefile'
@@ -52,7 +52,7 @@ test: ## Builds, analyzes and runs all tests except the long ones; ARGS go to do
 test-quick: ## Runs the in-process tests
 	@WALRUS_RUN=quick '$(ROOT)/eng/run-tests' $(ARGS)
 
-test-all: ## Runs the long tests too (several hours); ARGS selects parts
+test-all: ## Runs the long tests that have not passed on these sources (several hours); ARGS selects parts
 	@DOTNET='$(DOTNET)' '$(ROOT)/eng/test-all' $(ARGS)
 
 soak: ## Runs every feature on five nodes with faults, as root; ARGS are the minutes (90) and a seed
@@ -78,6 +78,12 @@ pack: ## Writes the NuGet packages of the libraries and tools to out/packages (R
 
 standalone: ## Builds self-contained executables and Debian packages in out/standalone; ARGS selects platforms
 	@'$(ROOT)/eng/standalone' '$(OUT)/standalone' $(ARGS)
+
+release: ## Writes all packages, archives and the chart to out/release, with SBOMs and checksums; ARGS selects platforms
+	@'$(ROOT)/eng/release' $(ARGS)
+
+audit: ## Fails if a NuGet dependency has a known vulnerability
+	@$(DOTNET) restore '$(ROOT)/Walrus.slnx' --force $(QUIET) -p:NuGetAudit=true -p:NuGetAuditMode=all -p:NuGetAuditLevel=low
 
 SEEDS ?= 10000
 MINUTES ?= 0
