@@ -19,14 +19,25 @@ internal static class MarkedText
         return lines[(open + 1)..close];
     }
 
-    /// <summary>The lines of a sample between // &lt;readme&gt; and // &lt;/readme&gt;.</summary>
+    /// <summary>
+    /// The lines of a sample between // &lt;readme&gt; and // &lt;/readme&gt;, without the marks' indentation. A blank line separates
+    /// several regions.
+    /// </summary>
     /// <exception cref="FormatException">A mark is missing.</exception>
     public static IReadOnlyList<string> Region(string sample)
     {
         string[] lines = Lines(sample);
-        int open = Find(lines, 0, line => line == "// <readme>", "// <readme>");
-        int close = Find(lines, open, line => line == "// </readme>", "// </readme>");
-        return lines[(open + 1)..close];
+        List<string> shown = [];
+        for (int open = Find(lines, 0, Opens, "// <readme>"); open >= 0; open = Array.FindIndex(lines, open + 1, Opens))
+        {
+            int close = Find(lines, open, line => line.Trim() == "// </readme>", "// </readme>");
+            int indent = lines[open].IndexOf('/', StringComparison.Ordinal);
+            shown.AddRange(lines[(open + 1)..close].Select(line => line[Math.Min(indent, line.Length)..]).Prepend(""));
+        }
+
+        return shown[1..];
+
+        static bool Opens(string line) => line.Trim() == "// <readme>";
     }
 
     private static string[] Lines(string text) => text.ReplaceLineEndings("\n").Split('\n');

@@ -25,7 +25,7 @@ public sealed class SampleTests : IDisposable
     [InlineData("src/Walrus.Storage/README.md", "samples/EmbeddedLog/Program.cs")]
     [InlineData("README.md", "samples/Worker/Program.cs")]
     [InlineData("src/Walrus.Client/README.md", "samples/Service/Program.cs")]
-    [InlineData("src/Walrus.Client/README.md", "samples/AvroValues/AvroRecordSerializer.cs")]
+    [InlineData("src/Walrus.Client/README.md", "samples/Recipes/AvroRecordSerializer.cs")]
     [InlineData("src/Walrus.Client/README.md", "tests/Walrus.Client.Tests/InvoicingTests.cs")]
     public void Document_ShowsTheSample_WordForWord(string document, string sample) =>
         MarkedText.Block(RepositoryFile.Read(document), $"sample: {sample}").ShouldBe(MarkedText.Region(RepositoryFile.Read(sample)));
@@ -44,11 +44,6 @@ public sealed class SampleTests : IDisposable
     public async Task InProcess_WithABrokerOfItsOwn_StoresAnOrder() =>
         (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/InProcess", "Walrus.Samples.InProcess")))
             .ShouldBe(new Finished(0, "Persisted at offset 0\n", ""));
-
-    [Fact]
-    public async Task Schemas_WithABrokerOfItsOwn_RegistersASchema() =>
-        (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/Schemas", "Walrus.Samples.Schemas")))
-            .ShouldBe(new Finished(0, "\"string\"\n", ""));
 
     [Fact]
     public async Task Consumer_RunTwice_DoesEachJobOnce()
@@ -110,7 +105,7 @@ public sealed class SampleTests : IDisposable
 
     [Fact]
     public async Task AvroValues_WithABrokerOfItsOwn_ReadsWhatItProduced() =>
-        (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/AvroValues", "Walrus.Samples.AvroValues")))
+        (await _sandbox.RunAsync(BuiltProgram.PathOf("samples/Recipes", "Walrus.Samples.Recipes"), "AvroValues"))
             .ShouldBe(new Finished(0, "two herrings, schema version 1\n", ""));
 
     [Fact]

@@ -3,7 +3,7 @@ using Confluent.SchemaRegistry;
 using Confluent.SchemaRegistry.Serdes;
 using Walrus.Client;
 
-namespace Walrus.Samples.AvroValues;
+namespace Walrus.Samples.Recipes;
 
 // <readme>
 internal sealed class AvroRecordSerializer<T>(ISchemaRegistryClient registry) : IRecordSerializer<T>
