@@ -27,6 +27,12 @@ onePodPerMachine: true
 nodeSelector: {}
 tolerations: []
 serviceAccountName: ""
+# Such as azure.workload.identity/use: "true"
+podLabels: {}
+podAnnotations: {}
+
+# An upgrade fails while a pod is down, because it could stop a second one. Set this for an upgrade that repairs the pod.
+upgradeWhileDegraded: false
 
 zones:
   # Spreads the pods over the zones, and uses each pod's zone as its rack. Needs Kubernetes 1.35.

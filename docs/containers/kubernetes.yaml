@@ -74,7 +74,9 @@ spec:
     metadata:
       # The usual annotation-based scrape job copies pod labels. `job` makes the series match the alert rules.
       labels: {app: walrus, job: walrus}
-      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8081"}
+      annotations:
+        prometheus.io/port: "8081"
+        prometheus.io/scrape: "true"
     spec:
       terminationGracePeriodSeconds: 45
       enableServiceLinks: false

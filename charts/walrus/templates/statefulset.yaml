@@ -15,9 +15,13 @@ spec:
   template:
     metadata:
       # The usual annotation-based scrape job copies pod labels. `job` makes the series match the alert rules.
-      labels: {app: {{ $name }}, job: walrus}
-      {{- if not .Values.serviceMonitor.enabled }}
-      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "8081"}
+      labels: {app: {{ $name }}, job: walrus{{ range $key, $value := .Values.podLabels }}, {{ quote $key }}: {{ quote $value }}{{ end }}}
+      {{- $scrape := .Values.serviceMonitor.enabled | ternary dict (dict "prometheus.io/scrape" "true" "prometheus.io/port" "8081") }}
+      {{- with mergeOverwrite $scrape (.Values.podAnnotations | default dict) }}
+      annotations:
+        {{- range $key, $value := . }}
+        {{ $key }}: {{ quote $value }}
+        {{- end }}
       {{- end }}
     spec:
       terminationGracePeriodSeconds: 45

@@ -28,6 +28,7 @@ public sealed class ChartTests
     [InlineData("external.domain=example.test", "auth.secretName")]
     [InlineData("tier.secretName=keys", "tier.url")]
     [InlineData("serviceMonitor.enabled=true,auth.secretName=admin", "tls.secretName")]
+    [InlineData("podLabels.app=shop", "podLabels")]
     [InlineData("nodeIds.2=1", "nodeIds")]
     public async Task Values_ThatCannotWork_AreRejectedByName(string values, string named)
     {

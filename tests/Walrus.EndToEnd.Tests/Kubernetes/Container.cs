@@ -8,7 +8,7 @@ namespace Walrus.EndToEnd.Tests.Kubernetes;
 /// Runs a command as a container runtime would: as another user, in a network namespace, and with a read-only root that has only the
 /// system's programs, this build and the given mounts. Host names resolve only through a mounted /etc/hosts.
 /// </summary>
-internal sealed class Container(string network, int user)
+internal sealed class Container(string network, int user, int? group = null)
 {
     public Dictionary<string, string> Environment { get; } = new(StringComparer.Ordinal)
     {
@@ -35,7 +35,7 @@ internal sealed class Container(string network, int user)
             for path in /usr /lib /lib64 /dev /proc; do mount --mkdir --rbind $path .$path; done
             {{string.Join('\n', Mounts.Select(static mount => $"mount --mkdir --bind '{mount.Value}' '.{mount.Key}'"))}}
             mount -o remount,ro .
-            exec chroot --userspec {{user}}:{{user}} . env -i "$@"
+            exec chroot --userspec {{user}}:{{group ?? user}} . env -i "$@"
             """;
         return ChildProcess.Start(
             "ip",

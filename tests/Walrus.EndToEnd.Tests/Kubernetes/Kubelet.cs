@@ -42,6 +42,8 @@ internal sealed class Kubelet(ApiServer api, NodeNetwork network) : IAsyncDispos
         {
             await Wait.UntilAsync(() => ProbeAsync(_pods[ordinal], "readinessProbe"), $"pod {ordinal} is ready", () => Logs);
             (await ProbeAsync(_pods[ordinal], "livenessProbe")).ShouldBeTrue();
+            await api.RunAsync("kubectl", "patch", "pod", $"walrus-{ordinal}", "--subresource=status",
+                "--patch=status: {conditions: [{type: Ready, status: 'True'}]}");
         }
     }
 

@@ -20,6 +20,7 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
     // No object store listens in a pod. The nodes must accept the flags and the credentials file, and work without it.
     private const string AllFeatures = "zones.enabled=true,tls.secretName=tls,auth.secretName=admin,storage.className=fast,"
         + $"external.domain={Kubelet.ExternalDomain},serviceMonitor.enabled=true,serviceMonitor.secretName=admin,"
+        + @"podLabels.azure\.workload\.identity/use=true,podAnnotations.team=shop,"
         + "tier.url=s3://bucket/walrus,tier.endpoint=http://127.0.0.1:9000,tier.secretName=tier";
 
     /// <summary>Lets the API server store a ServiceMonitor. It does not validate the fields.</summary>
@@ -87,6 +88,8 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
         await Pods.StartAsync(0, 1, 2);
         await WaitForNodesAsync("1 zone-0", "2 zone-1", "3 zone-2");
         await CheckEndpointsAsync();
+        JsonNode pod = (await _api.GetAsync("pod/walrus-0"))["metadata"]!;
+        $"{pod["labels"]!["azure.workload.identity/use"]} {pod["annotations"]!["team"]}".ShouldBe("true shop");
         await RunAsync($"{Cli} {OnFirstPod} topics create orders segment_entries=500");
 
         Task operations = OperateAsync();
@@ -109,10 +112,14 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
         await WaitForNodesAsync(three);
         await Pods.DeleteAsync(0);
         Pods.DeleteVolume(0);
+        Finished degraded = await _api.TryRunAsync("helm", "upgrade", "walrus", ChartTests.Chart, "--reuse-values");
+        degraded.ExitCode.ShouldBe(1);
+        degraded.Errors.ShouldMention("walrus-0 is not ready");
+        await UpgradeAsync("upgradeWhileDegraded=true");
         await Pods.StartAsync(0);
         await WaitForNodesAsync(three);
 
-        await UpgradeAsync("replicas=4");
+        await UpgradeAsync("replicas=4,upgradeWhileDegraded=false");
         await Pods.StartAsync(3);
         await WaitForNodesAsync([.. three, "4 zone-0"]);
 
