@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Walrus.Peers;
 
 namespace Walrus.Broker.Configuration;
 
@@ -31,7 +32,7 @@ internal static class ListenEndPoint
         }
         catch (SocketException problem)
         {
-            throw new NodeStartException($"{flag}: '{address.Host}' cannot be resolved: {problem.Message}.", problem);
+            throw new NodeStartException($"{flag}: '{address.Host}' cannot be resolved: {SocketErrorText.Of(problem)}.", problem);
         }
     }
 }

@@ -36,6 +36,7 @@ internal sealed class BrokerServices
             Warnings = () => [.. node.SecurityWarnings.Current.Append(Secret.Warning).OfType<string>()],
             Tier = new TierStatus(view, data.Tier, data.Tiering?.Ownership, data.Budgets.Segments, time),
             Stats = node.Figures,
+            Mismatches = node.Mismatches,
         };
         Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);

@@ -40,6 +40,14 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
             HandshakeFrame first = await HandshakeIo.ReceiveAsync(Transport.Pipes.Input, either.Token);
             Verdict received = first.ReadIntroduction(FrameKind.Hello);
             Verdict verdict = received.Other is null ? received : await AdmitAsync(received.Other, first.Payload, either.Token);
+            if (verdict.Rejection == HandshakeError.WrongCluster && received.Other?.Expected == context.Options.Identity.Node)
+            {
+                foreach (IPeerObserver observer in context.Services.Observers)
+                {
+                    observer.ExpectedByOtherCluster(received.Other.Identity);
+                }
+            }
+
             if (verdict.Other is not { } hello)
             {
                 return await RejectAsync(verdict, either.Token);

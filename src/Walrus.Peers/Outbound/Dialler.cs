@@ -28,7 +28,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         }
         catch (Exception broken) when (broken is SocketException or IOException)
         {
-            return (null, new Verdict(HandshakeError.Unreachable, $"{address}: {broken.Message}"));
+            return (null, new Verdict(HandshakeError.Unreachable, $"{address}: {SocketErrorText.Of(broken)}"));
         }
 
         SecuredTransport transport = default;

@@ -27,4 +27,12 @@ public interface IPeerObserver
     void Rejected(NodeId peer, PeerLane lane, HandshakeError rejection, bool isOurs, string text)
     {
     }
+
+    /// <summary>
+    /// Called when an inbound connection is rejected because it expects this node's ID in another cluster. The caller's identity is not
+    /// authenticated. Calls may be concurrent.
+    /// </summary>
+    void ExpectedByOtherCluster(PeerIdentity caller)
+    {
+    }
 }

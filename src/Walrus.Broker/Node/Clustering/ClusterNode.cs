@@ -38,6 +38,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         _log = context.Logging.CreateLogger<ClusterNode>();
         _loops = new TaskSupervisor(context.Logging.CreateLogger<TaskSupervisor>());
         _eviction = new EvictionMonitor(own);
+        Mismatches = new ClusterMismatches(own.Node, context.Advertised.Peer, context.Time);
         _health = new HealthMonitor(own, () => _feed.State, context.Engine, context.Options.Timeouts, context.Time, context.Logging);
         View = new ClusterView(own, _feed, _health)
         {
@@ -77,6 +78,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
     public Timeline Timeline { get; }
 
     public SecurityWarnings SecurityWarnings { get; }
+
+    public ClusterMismatches Mismatches { get; }
 
     public RecentNodes Recent { get; }
 
@@ -319,7 +322,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Figures.RegisterWith(services);
         Data.RegisterWith(services);
         _health.RegisterWith(services);
-        services.Observe(_eviction).OnGuestRequest(
+        services.Observe(_eviction).Observe(Mismatches).OnGuestRequest(
             ClusterChannels.Joining,
             JoinClient.Kind,
             new JoinService(

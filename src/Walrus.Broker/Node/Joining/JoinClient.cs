@@ -93,7 +93,8 @@ internal sealed partial class JoinClient(
             {
                 throw new NodeStartException(
                     $"--join: {member} belongs to cluster {identity.Cluster}, but the data directory {directory} belongs to cluster {own}. "
-                        + $"Omit --join to stay in the current cluster, or start with an empty directory to join the other.");
+                        + $"If {member} has lost its data, keep this directory: stop that node, or omit --join. "
+                        + "Only to abandon this node's data and join the other cluster, start with an empty directory.");
             }
 
             asked.Add(new FoundMember(identity.Node, identity.Advertised));

@@ -213,7 +213,7 @@ internal sealed partial class JoinService(
         }
         catch (SocketException problem)
         {
-            return problem.Message;
+            return SocketErrorText.Of(problem);
         }
     }
 

@@ -23,6 +23,8 @@ internal sealed class ClusterStatusService(
 
     public required NodeStatsService Stats { get; init; }
 
+    public required ClusterMismatches Mismatches { get; init; }
+
     /// <summary>Queries every reachable node for its missing replicas, and builds the status document.</summary>
     public async Task<ClusterDocument> DescribeAsync()
     {
@@ -42,8 +44,10 @@ internal sealed class ClusterStatusService(
         }
 
         string[] warnings = [.. Warnings?.Invoke() ?? [], .. (await capacity).SelectMany(static node => node?.Warnings ?? [])];
-        return Describe(view, group.Status, reports, levelOf) with
+        ClusterDocument cluster = Describe(view, group.Status, reports, levelOf);
+        return cluster with
         {
+            Nodes = [.. cluster.Nodes.Select(WithMismatch)],
             Warnings = warnings.Length > 0 ? warnings : null,
             Tier = Tier?.Describe(),
             Balancing = await balancing,
@@ -119,6 +123,11 @@ internal sealed class ClusterStatusService(
             MaxVoters = zones.Zones.IsEmpty ? null : VoterPolicy.TargetCount(state.Nodes),
         };
     }
+
+    private ClusterNodeDocument WithMismatch(ClusterNodeDocument node) =>
+        node is { Status: not "removed", Problem: null } && Mismatches.ProblemOf(new NodeId(node.Id)) is { } problem
+            ? node with { Condition = ClusterMismatches.Condition, Problem = problem }
+            : node;
 
     private static ClusterZoneDocument Describe(ZoneLoss zone) =>
         new(zone.Rack, [.. zone.Nodes.Select(static node => node.Value)], zone.CanBeLost, [.. zone.Reasons()]);
