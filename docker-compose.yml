@@ -1,34 +1,34 @@
 # A three-node cluster. Clients on the host use 127.0.0.1:9091-9093; containers use node1:9091, node2:9092 and node3:9093.
-# Health and metrics are at 127.0.0.1:9191-9193. The peer ports are not published.
+# The console, the schema registry and the metrics are at the ports 9191-9193. The peer ports are not published.
 # Set WALRUS_ADMIN_PASSWORD before the first start to require logins. docs/security.md covers an existing cluster.
 #   docker compose up --build --detach --wait
-#   docker compose exec node1 walrus-cli --addr node1:9091
+#   docker compose exec node1 walrus-cli cluster status
 #   docker compose --profile hot-join up --detach --wait node4      adds a fourth node, at 127.0.0.1:9094
 x-node: &node
-  build: .
+  # node1 builds the image for all nodes.
   image: walrus
+  pull_policy: never
   restart: unless-stopped
-  environment: [WALRUS_ADMIN_PASSWORD]
+  environment:
+    WALRUS_ADMIN_PASSWORD:
+    # Requests from the host arrive from Docker's network, like those of other containers. These settings serve them, and accept
+    # their passwords without TLS. Remove them before you publish a port on another address than 127.0.0.1.
+    WALRUS_CONSOLE: "on"
+    WALRUS_SCHEMA_REGISTRY: "on"
+    WALRUS_HTTP_TRUSTED_PROXY: 0.0.0.0/0
   # Shutdown drains requests for up to 20 s and closes the store in up to 10 s.
   stop_grace_period: 45s
-  healthcheck: &ready
-    interval: 2s
-    timeout: 3s
-    start_period: 60s
-    retries: 5
 
 services:
   node1:
     <<: *node
+    build: .
     command: >-
       --node-id 1 --client-port 9091 --http-port 9191 --raft-port 6001 --raft-advertise-host node1 --client-advertise-host node1
       --listener host://0.0.0.0:19092 --advertised-listener host://127.0.0.1:9091
       --initial-peer node1:6001 --initial-peer node2:6002 --initial-peer node3:6003
     ports: ["127.0.0.1:9091:19092", "127.0.0.1:9191:9191"]
     volumes: ["node1:/data"]
-    healthcheck:
-      <<: *ready
-      test: ["CMD", "bash", "/opt/walrus/ready", "9191"]
 
   node2:
     <<: *node
@@ -38,9 +38,6 @@ services:
       --initial-peer node1:6001 --initial-peer node2:6002 --initial-peer node3:6003
     ports: ["127.0.0.1:9092:19092", "127.0.0.1:9192:9192"]
     volumes: ["node2:/data"]
-    healthcheck:
-      <<: *ready
-      test: ["CMD", "bash", "/opt/walrus/ready", "9192"]
 
   node3:
     <<: *node
@@ -50,9 +47,6 @@ services:
       --initial-peer node1:6001 --initial-peer node2:6002 --initial-peer node3:6003
     ports: ["127.0.0.1:9093:19092", "127.0.0.1:9193:9193"]
     volumes: ["node3:/data"]
-    healthcheck:
-      <<: *ready
-      test: ["CMD", "bash", "/opt/walrus/ready", "9193"]
 
   node4:
     <<: *node
@@ -63,9 +57,6 @@ services:
       --join node1:6001
     ports: ["127.0.0.1:9094:19092", "127.0.0.1:9194:9194"]
     volumes: ["node4:/data"]
-    healthcheck:
-      <<: *ready
-      test: ["CMD", "bash", "/opt/walrus/ready", "9194"]
 
 volumes:
   node1:

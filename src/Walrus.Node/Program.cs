@@ -54,13 +54,15 @@ static async Task<int> HostAsync(NodeOptions options, Action<string> report, Can
     try
     {
         await using NodeHost host = await NodeHost.StartAsync(options, TimeProvider.System, stop);
+        Task stopping = host.WaitForStopRequestAsync().WaitAsync(stop);
+        Task status = StatusFile.RunAsync(host, options, stopping, TimeProvider.System);
         string ready = $"walrus ready client={host.Client} raft={host.Raft}";
         Console.Out.WriteLine(host.Http is { } http ? $"{ready} http={http}" : ready);
         string? manager = System.Environment.GetEnvironmentVariable("NOTIFY_SOCKET");
         SystemdNotice.Tell(SystemdNotice.Ready, manager);
-        await host.WaitForStopRequestAsync().WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await stopping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         SystemdNotice.Tell(SystemdNotice.Stopping, manager);
-        return await StopAsync(host, report) ? Success : Failure;
+        return await StopAsync(host, status, report) ? Success : Failure;
     }
     catch (OperationCanceledException)
     {
@@ -68,18 +70,20 @@ static async Task<int> HostAsync(NodeOptions options, Action<string> report, Can
     }
     catch (Exception problem) when (StartFailure.Describe(problem) is { } line)
     {
-        report(line);
+        report(line + PermissionAdvice.For(problem, options.DataDirectory));
         return Failure;
     }
 }
 
 // Components wait for their last writes, which a hung disk never completes. Disposing the host would wait too.
-static async Task<bool> StopAsync(NodeHost host, Action<string> report)
+static async Task<bool> StopAsync(NodeHost host, Task status, Action<string> report)
 {
     TimeSpan timeout = Limits.ShutdownDrainMax + Limits.HandOverMax + Limits.ShutdownCloseMax;
     try
     {
-        return await Task.Run(host.StopAsync).WaitAsync(timeout, TimeProvider.System);
+        Task<bool> stopped = Task.Run(host.StopAsync);
+        await Task.WhenAll(stopped, status).WaitAsync(timeout, TimeProvider.System);
+        return await stopped;
     }
     catch (TimeoutException)
     {

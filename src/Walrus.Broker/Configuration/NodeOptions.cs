@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry.Metrics;
 using Walrus.Broker.Faults;
@@ -30,6 +31,12 @@ internal sealed record NodeOptions
 
     /// <summary>The host names that <see cref="Http"/> accepts without authentication, besides the node's own names.</summary>
     public ImmutableArray<string> HttpAllowedHosts { get; init; } = [];
+
+    /// <summary>The addresses from which <see cref="Http"/> accepts credentials without TLS.</summary>
+    public ImmutableArray<IPNetwork> HttpTrustedProxies { get; init; } = [];
+
+    /// <summary>The file in which the executable publishes the node's readiness and address, or null.</summary>
+    public string? StatusFile { get; init; }
 
     /// <summary>Whether <see cref="Http"/> serves the web console.</summary>
     public ConsoleMode Console { get; init; } = ConsoleMode.On;

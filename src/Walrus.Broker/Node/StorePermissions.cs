@@ -9,20 +9,20 @@ internal static partial class StorePermissions
     private const UnixFileMode GroupAndOthers = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Logs a warning for each directory whose mode cannot be changed.</summary>
+    /// <summary>Logs a warning for each directory whose mode cannot be changed, except a root with another owner.</summary>
     public static void Restrict(string store, ILogger log)
     {
         if (!OperatingSystem.IsWindows())
         {
             // The subdirectories protect the data if the root is shared or has another owner, as a mounted volume often does.
-            RestrictDirectory(store, log);
+            RestrictDirectory(store, log, isRoot: true);
             RestrictDirectory(Path.Combine(store, "journal"), log);
             RestrictDirectory(Path.Combine(store, "packs"), log);
         }
     }
 
     [UnsupportedOSPlatform("windows")]
-    private static void RestrictDirectory(string directory, ILogger log)
+    private static void RestrictDirectory(string directory, ILogger log, bool isRoot = false)
     {
         try
         {
@@ -33,6 +33,10 @@ internal static partial class StorePermissions
                 File.SetUnixFileMode(directory, mode & ~GroupAndOthers);
                 LogRestricted(log, directory);
             }
+        }
+        catch (UnauthorizedAccessException) when (isRoot)
+        {
+            // A pod cannot become the owner of its volume, and the root holds only the lock file.
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

@@ -7,7 +7,7 @@ namespace Walrus.Broker.Security;
 /// <summary>A connection's client: its address, its login and its cached authorization decisions. Serves one request at a time.</summary>
 /// <param name="host">The client's address, as grants name it.</param>
 /// <param name="isLocal">The client connected over the loopback.</param>
-/// <param name="isSecure">The connection uses TLS or the loopback.</param>
+/// <param name="isSecure">The connection uses TLS, the loopback or a trusted proxy.</param>
 internal sealed class ClientSession(string host, bool isSecure, bool isLocal = false)
 {
     private const int DecisionsMax = 1024;
@@ -32,7 +32,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
 
     public string Host => host;
 
-    /// <summary>Whether a clear-text password is allowed, because the connection uses TLS or the loopback.</summary>
+    /// <summary>Whether a clear-text password is allowed, because the connection uses TLS, the loopback or a trusted proxy.</summary>
     public bool IsSecure => isSecure;
 
     /// <summary>True when the client is on this machine.</summary>

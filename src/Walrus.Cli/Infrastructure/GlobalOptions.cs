@@ -50,7 +50,7 @@ internal sealed class GlobalOptions
         _address = new Option<ServerList?>("--addr")
         {
             Description = "Comma-separated broker addresses, a connection string or a saved name (default: WALRUS_ADDR, "
-                + "the saved `default`, or 127.0.0.1:8080)",
+                + "the saved `default`, the node of WALRUS_STATUS_FILE, or 127.0.0.1:8080)",
             HelpName = "HOST:PORT,...",
             Recursive = true,
             CustomParser = result =>
@@ -100,7 +100,7 @@ internal sealed class GlobalOptions
 
     private ServerList Usual() => _addresses.TryFind(text: null, out var servers, out var error)
         ? servers
-        : throw new CliException(ExitCode.Usage, $"invalid address in WALRUS_ADDR or in the saved address `default`: {error}");
+        : throw new CliException(ExitCode.Usage, $"invalid address in WALRUS_ADDR, the saved `default` or WALRUS_STATUS_FILE: {error}");
 
     /// <summary>An option that takes a duration above zero; null when it is not given.</summary>
     public static Option<TimeSpan?> DurationOption(string name, string description, bool recursive = false) => new(name)

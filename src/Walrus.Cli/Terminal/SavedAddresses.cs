@@ -5,9 +5,9 @@ namespace Walrus.Cli.Terminal;
 
 /// <summary>
 /// Named broker addresses, stored as one <c>name address</c> per line. <c>WALRUS_ADDR</c> overrides the address named
-/// <see cref="Default"/>.
+/// <see cref="Default"/>. Without either, the status file of a node in the same container has the default.
 /// </summary>
-internal sealed class SavedAddresses(string? path, string? fromEnvironment)
+internal sealed class SavedAddresses(string? path, string? fromEnvironment, string? statusFile = null)
 {
     public const string Default = "default";
 
@@ -23,34 +23,18 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
         : null;
 
     /// <summary>The saved names and their addresses, in the order in which they were saved. Empty if the file cannot be read.</summary>
-    public IReadOnlyList<KeyValuePair<string, string>> All
-    {
-        get
-        {
-            try
-            {
-                return path is null || !File.Exists(path)
-                    ? []
-                    :
-                    [
-                        .. File.ReadLines(path)
-                        .Select(static line =>
-                            line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
-                        .Where(static words => words.Length == 2)
-                        .Select(static words => KeyValuePair.Create(words[0], words[1])),
-                    ];
-            }
-            catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-            {
-                return [];
-            }
-        }
-    }
+    public IReadOnlyList<KeyValuePair<string, string>> All =>
+    [
+        .. ReadLines(path)
+            .Select(static line => line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+            .Where(static words => words.Length == 2)
+            .Select(static words => KeyValuePair.Create(words[0], words[1])),
+    ];
 
     /// <summary>Resolves an address list, connection string or saved name. Null selects the default address.</summary>
     public bool TryFind(string? text, out ServerList servers, out string? error)
     {
-        text ??= fromEnvironment ?? Find(Default) ?? default(ServerAddress).ToString();
+        text ??= fromEnvironment ?? Find(Default) ?? FindLocalNode() ?? default(ServerAddress).ToString();
         if (text.Length > 0 && !text.Contains(':', StringComparison.Ordinal) && Find(text) is { } saved)
         {
             text = saved;
@@ -87,4 +71,22 @@ internal sealed class SavedAddresses(string? path, string? fromEnvironment)
     }
 
     public string? Find(string name) => All.Where(saved => saved.Key == name).Select(static saved => saved.Value).FirstOrDefault();
+
+    private string? FindLocalNode()
+    {
+        const string Key = "address=";
+        return ReadLines(statusFile).FirstOrDefault(static line => line.StartsWith(Key, StringComparison.Ordinal))?[Key.Length..];
+    }
+
+    private static string[] ReadLines(string? file)
+    {
+        try
+        {
+            return File.Exists(file) ? File.ReadAllLines(file) : [];
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
 }

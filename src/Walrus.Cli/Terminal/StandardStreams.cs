@@ -55,7 +55,8 @@ internal static class StandardStreams
 
     public static SavedAddresses Addresses() => new(
         SavedAddresses.PathFrom(Environment.GetEnvironmentVariable("XDG_CONFIG_HOME"), Home),
-        Environment.GetEnvironmentVariable("WALRUS_ADDR") is { Length: > 0 } address ? address : null);
+        Environment.GetEnvironmentVariable("WALRUS_ADDR") is { Length: > 0 } address ? address : null,
+        Environment.GetEnvironmentVariable("WALRUS_STATUS_FILE"));
 
     // The console stream ignores a closed pipe, so `export | head` would never stop early. FileStream reports a closed pipe, but it tracks
     // its own file position, which breaks a redirection to a file that other writers share. So use FileStream only for unseekable output.

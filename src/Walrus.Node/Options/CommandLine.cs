@@ -18,10 +18,7 @@ internal static class CommandLine
         ParseResult parsed = ParseArguments(args);
         if (parsed.Action is HelpAction help)
         {
-            StringWriter text = new();
-            parsed.InvocationConfiguration.Output = text;
-            help.Invoke(parsed);
-            return new OptionsOutcome.Print(flags.All.Aggregate(text.ToString().TrimEnd(), FlagText.SpellDefault));
+            return PrintHelp(help, parsed, flags);
         }
 
         if (parsed.Errors.Count > 0)
@@ -41,7 +38,9 @@ internal static class CommandLine
             return new OptionsOutcome.UsageError(OneLine(invalid));
         }
 
-        parsed = ParseArguments([.. external, .. args]);
+        ParseResult given = parsed;
+        bool isContainer = given.GetValue(flags.Container) || external.Contains(flags.Container.Name);
+        parsed = ParseArguments([.. isContainer ? ContainerDefaults.Arguments(flags) : [], .. external, .. args]);
         string[] unset = [.. flags.Security.Where(flag => parsed.GetResult(flag) is not { Implicit: false }).Select(flag => flag.Name)];
         NodeOptions defaults = new()
         {
@@ -56,10 +55,15 @@ internal static class CommandLine
             defaults = defaults with { Warnings = [.. defaults.Warnings, warning] };
         }
 
-        defaults = flags.Background.Apply(parsed, defaults);
-        OptionsOutcome outcome = problem is not null
-            ? new OptionsOutcome.UsageError(problem)
-            : flags.Listeners.Apply(parsed, Combine(parsed, flags, EnvironmentSettings.Apply(defaults, environment)) with
+        if (problem is not null)
+        {
+            return new OptionsOutcome.UsageError(problem);
+        }
+
+        NodeOptions options = Combine(parsed, flags, EnvironmentSettings.Apply(flags.Background.Apply(parsed, defaults), environment));
+        OptionsOutcome outcome = isContainer && ContainerDefaults.FindAbandonedStore(given, flags, options) is { } abandoned
+            ? new OptionsOutcome.UsageError(abandoned)
+            : flags.Listeners.Apply(parsed, options with
             {
                 AdminUser = parsed.GetValue(flags.AdminUser)!,
                 AdminPassword = password,
@@ -71,6 +75,14 @@ internal static class CommandLine
 
         ParseResult ParseArguments(IReadOnlyList<string> words) =>
             root.Parse(words, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
+    }
+
+    private static OptionsOutcome.Print PrintHelp(HelpAction help, ParseResult parsed, Flags flags)
+    {
+        StringWriter text = new();
+        parsed.InvocationConfiguration.Output = text;
+        help.Invoke(parsed);
+        return new OptionsOutcome.Print(flags.All.Aggregate(text.ToString().TrimEnd(), FlagText.SpellDefault));
     }
 
     private static RootCommand CreateRoot(Flags flags)
@@ -104,6 +116,8 @@ internal static class CommandLine
         Client = new ListenAddress(parsed.GetValue(flags.ClientHost)!, parsed.GetValue(flags.ClientPort)),
         Http = parsed.GetValue(flags.NoHttp) ? null : new ListenAddress(parsed.GetValue(flags.HttpHost)!, parsed.GetValue(flags.HttpPort)),
         HttpAllowedHosts = [.. parsed.GetValue(flags.HttpAllowedHosts) ?? []],
+        HttpTrustedProxies = [.. parsed.GetValue(flags.HttpTrustedProxies) ?? []],
+        StatusFile = parsed.GetValue(flags.StatusFile),
         Console = parsed.GetValue(flags.Console) ?? ConsoleMode.On,
         IsConsoleSet = parsed.GetValue(flags.Console) is not null,
         SchemaRegistry = parsed.GetValue(flags.SchemaRegistry) ?? ConsoleMode.On,

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Net;
 using Walrus.Broker.Configuration;
 using Walrus.Cluster;
 using Walrus.Peers;
@@ -217,6 +218,21 @@ internal sealed class Flags
         CustomParser = ParseAllowedHosts,
     };
 
+    public Option<IPNetwork[]> HttpTrustedProxies { get; } = new("--http-trusted-proxy")
+    {
+        HelpName = "CIDR,...",
+        Description = "Accepts HTTP logins without TLS from these addresses, such as a proxy that terminates TLS. Can be repeated.",
+        CustomParser = ParseNetworks,
+    };
+
+    public Option<bool> Container { get; } = new("--container")
+    {
+        Description = "Changes the defaults to those of the image: data in /data, and all ports bound to 0.0.0.0.",
+    };
+
+    public Option<string?> StatusFile { get; } = OptionalPath(
+        "--status-file", "Writes the node's readiness and address to this file every second, for the image's health check and walrus-cli.");
+
     public Option<bool> NoHttp { get; } =
         new("--no-http") { Description = "Disables the web console, the schema registry, health checks and metrics." };
 
@@ -326,9 +342,9 @@ internal sealed class Flags
 
     public IEnumerable<Option> All =>
     [
-        ConfigFile,
-        NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, HttpAllowedHosts, NoHttp, Console, SchemaRegistry,
-        Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
+        ConfigFile, Container, StatusFile,
+        NodeId, DataDirectory, ClientHost, ClientPort, HttpHost, HttpPort, HttpAllowedHosts, HttpTrustedProxies, NoHttp,
+        Console, SchemaRegistry, Fsync, FrameBytesMax, ConnectionsMax, FrameIdle,
         JournalFileBytes, JournalFiles, PackCompression, JournalBackend, LogFile, LogFormat, NodeName, Rack, RaftHost, RaftPort,
         RaftAdvertiseHost, ClientAdvertiseHost, ClientAdvertise, Kafka, KafkaPort, KafkaCreateTopics, KafkaPartitions, KafkaRebalanceDelay,
         KafkaTransactionTimeoutMax, DisabledWorkarounds,
@@ -407,10 +423,33 @@ internal sealed class Flags
         return isAddress;
     }
 
+    private static IEnumerable<string> SplitList(ArgumentResult result) => result.Tokens
+        .SelectMany(static token => token.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+
+    private static IPNetwork[] ParseNetworks(ArgumentResult result)
+    {
+        List<IPNetwork> networks = [];
+        foreach (string text in SplitList(result))
+        {
+            bool isV6 = text.Contains(':', StringComparison.Ordinal);
+            string range = text.Contains('/', StringComparison.Ordinal) ? text : $"{text}/{(isV6 ? 128 : 32)}";
+
+            // The parser reads "1" as 0.0.0.1, and "010" as octal.
+            if (!IPNetwork.TryParse(range, out IPNetwork network) || (!isV6 && network.ToString() != range))
+            {
+                result.AddError($"--http-trusted-proxy: '{text}' is not an IP address or the start of a range, such as 10.0.0.0/8.");
+                return [];
+            }
+
+            networks.Add(network);
+        }
+
+        return [.. networks];
+    }
+
     private static string[] ParseAllowedHosts(ArgumentResult result)
     {
-        const StringSplitOptions tidy = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
-        string[] hosts = [.. result.Tokens.SelectMany(static token => token.Value.Split(',', tidy))];
+        string[] hosts = [.. SplitList(result)];
         if (hosts.FirstOrDefault(static host => !FlagParsers.TryHost(host, out _)) is { } invalid)
         {
             result.AddError($"--http-allowed-host: '{invalid}' is not a host name; omit the scheme and the port.");
@@ -456,8 +495,8 @@ internal sealed class Flags
         (string text, out long number) => FlagParsers.TryNumber(text, min, max, out number));
 
     /// <summary>
-    /// Defines a flag with a value. If the flag is repeated, the last value wins, so that a container's arguments can override the flags in
-    /// its entry point.
+    /// Defines a flag with a value. If the flag is repeated, the last value wins, so that a user's arguments can override those of the
+    /// chart or the systemd unit.
     /// </summary>
     internal static Option<T> Flag<T>(
         string name, string value, string description, T fallback, string rule, TryParse<T> parse, params string[] aliases) =>

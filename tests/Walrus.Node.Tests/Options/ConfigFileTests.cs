@@ -27,6 +27,19 @@ public sealed class ConfigFileTests : IDisposable
         options.PackCompression.ShouldBe(Storage.PackCompression.None);
     }
 
+    [Fact]
+    public void ContainerDefaults_BesideOtherSources_YieldToAllOfThem()
+    {
+        OptionsOutcome outcome = Parse(
+            "http-host = file"u8.ToArray(),
+            new() { ["WALRUS_RAFT_HOST"] = "variable", ["WALRUS_DATA_DIR"] = "" },
+            "--client-host=flag",
+            "--container");
+
+        NodeOptions options = outcome.ShouldBeOfType<OptionsOutcome.Run>().Options;
+        $"{options.Client.Host} {options.Raft.Host} {options.Http?.Host} {options.DataDirectory}".ShouldBe("flag variable file /data");
+    }
+
     [Theory]
     [InlineData("utf-8", "\n")]
     [InlineData("utf-8", "\r\n")]

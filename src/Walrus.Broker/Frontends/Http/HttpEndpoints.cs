@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Node;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Telemetry;
@@ -16,13 +17,15 @@ internal sealed class HttpEndpoints(
     PrometheusExporter exporter,
     Lazy<HttpLogin> login,
     RegistryEndpoints registry,
-    ConsoleEndpoints console)
+    ConsoleEndpoints console,
+    NodeOptions options)
 {
     private const string PlainText = "text/plain; charset=utf-8";
     private const string PrometheusText = "text/plain; version=0.0.4; charset=utf-8";
 
     public Task HandleAsync(HttpContext context)
     {
+        ProxiedRequest.Mark(context, options.HttpTrustedProxies);
         NodeHealth health = lifecycle.Health;
         string path = context.Request.Path.Value ?? string.Empty;
         if (path is not ("/healthz" or "/readyz" or "/metrics"))

@@ -39,7 +39,7 @@ internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, 
 
         ConsoleRequest request = new()
         {
-            IsLocal = IsLocal(context.Connection),
+            IsLocal = IsLocal(context.Connection) && ProxiedRequest.Of(context) is null,
             IsFree = cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess,
 
             // Registry clients send DELETE without a content type, so DELETE is exempt from the content type check. This is safe because

@@ -8,7 +8,7 @@ using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Http;
 
-/// <summary>Authenticates HTTP requests. Credentials are accepted only over TLS or a loopback connection.</summary>
+/// <summary>Authenticates HTTP requests. Credentials are accepted only over TLS, the loopback or a trusted proxy.</summary>
 internal sealed class HttpLogin(SecurityContext security, SubjectRules? certificateRules, TimeProvider time)
 {
     private const string Basic = "Basic ";
@@ -54,7 +54,7 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
 
         return session.IsSecure
             ? "log in as a user with the describe permission on the cluster"
-            : "the metrics need a login, which this node accepts only over TLS: use https, and start the node with --certs-dir";
+            : "the metrics need a login, which this node accepts only over TLS: use https, with --certs-dir or --http-trusted-proxy";
     }
 
     /// <summary>Authenticates a request by its Authorization header, else its cookie, else its client certificate.</summary>
@@ -122,8 +122,11 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
     public static void Forget(HttpContext context) =>
         context.Response.Cookies.Append(CookieName, "", LoginCookie.OptionsFor(context, TimeSpan.Zero));
 
-    public static ClientSession Anonymous(HttpContext context) =>
-        ClientSession.Of(context.Connection.RemoteIpAddress, context.Request.IsHttps);
+    public static ClientSession Anonymous(HttpContext context)
+    {
+        ClientSession direct = ClientSession.Of(context.Connection.RemoteIpAddress, context.Request.IsHttps);
+        return ProxiedRequest.Of(context) is { } proxied ? new ClientSession(direct.Host, proxied.IsSecure, isLocal: false) : direct;
+    }
 
     private static ImmutableArray<byte>? KeyOf(AccessTable table, string user) =>
         table.Users.GetValueOrDefault(user)?.NewestCredential?.ServerKey;

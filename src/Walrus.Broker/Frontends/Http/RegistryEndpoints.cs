@@ -48,7 +48,9 @@ internal sealed class RegistryEndpoints(
             security.Value.Audit.NotLoggedIn(session, "the schema registry");
             context.Response.Headers.WWWAuthenticate = "Basic realm=\"walrus\"";
             return RegistryDocuments.Error(
-                (int)RegistryError.Unauthenticated, "log in with HTTP Basic or Bearer authentication, over HTTPS or from localhost");
+                (int)RegistryError.Unauthenticated,
+                "log in with HTTP Basic or Bearer authentication, over HTTPS or from localhost"
+                    + (session.IsSecure ? "" : ". Behind a proxy, start the node with --http-trusted-proxy"));
         }
 
         bool hasBody = HttpMethods.IsPost(context.Request.Method) || HttpMethods.IsPut(context.Request.Method);

@@ -14,7 +14,7 @@ namespace Walrus.Broker.Frontends.Http.Api;
 internal sealed class ApiMutations(BrokerServices services, IClusterView view, Authorizer authorizer, AuditLog audit, TimeProvider time)
 {
     public const string PasswordNeedsTls =
-        "Passwords are accepted only over TLS or from localhost: start the node with --certs-dir (docs/security.md)";
+        "Passwords are accepted only over TLS or from localhost: use HTTPS, and start the node with --certs-dir or --http-trusted-proxy";
 
     private readonly AdminRequestRouter _admin = new(services, authorizer);
 

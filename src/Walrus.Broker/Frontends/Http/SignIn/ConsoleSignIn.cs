@@ -35,7 +35,7 @@ internal sealed class ConsoleSignIn(ConsoleSignInOptions client, SecurityContext
         {
             return new(session.IsSecure
                 ? "single sign-on needs format level 2; run `walrus-cli cluster level`"
-                : "single sign-on needs HTTPS; start the node with --certs-dir");
+                : "single sign-on needs HTTPS; start the node with --certs-dir or --http-trusted-proxy");
         }
 
         // A reload finds an outage before the browser leaves, and a new signing key before the ID token is checked.
