@@ -94,11 +94,13 @@ Holds(n) == chain[known[n]].leader = n
 
 EntriesOf(moves) == {moves[i].entry : i \in 1..Len(moves)}
 
+StoredPosition(n) == ReadUpTo(known[n])
+
 \* A node that leads the last segment that it knows of reads what there is. (One that loads again and again in a segment that is over, until it learns so, does no more than the first time.)
 Load(n) ==
     /\ Holds(n)
     /\ owner[n].seg # known[n] \/ (owner[n].state \in {"None", "Broken"} /\ known[n] = Len(chain))
-    /\ LET position == ReadUpTo(known[n]) IN
+    /\ LET position == StoredPosition(n) IN
        owner' = [owner EXCEPT ![n] = [state |-> "Loading", seg |-> known[n], position |-> position, next |-> position, written |-> FALSE, load |-> @.load + 1, moves |-> IF @.state = "Broken" THEN <<>> ELSE @.moves]]
     /\ unknown' = IF owner[n].state = "Broken" THEN unknown \cup EntriesOf(owner[n].moves) ELSE unknown
     /\ UNCHANGED <<chain, end, known, handedOut, changes, failures>>
@@ -146,12 +148,14 @@ Breaks(n, s) ==
     /\ owner' = [owner EXCEPT ![n].moves = NotOfOwner(@, s),
                               ![n].state = IF owner[n].seg = s /\ @ # "None" THEN "Broken" ELSE @]
 
+InOwnSegment(move) == move.seg = move.own
+
 \* The oldest move is acknowledged: it holds if it lies in its owner's segment and nothing before it failed; then its caller gets the entry.
 Finish(n) ==
     /\ Len(owner[n].moves) > 0
     /\ LET move == owner[n].moves[1]
            isPresent == move.own = owner[n].seg
-           holds == move.seg = move.own /\ ~(isPresent /\ owner[n].state = "Broken")
+           holds == InOwnSegment(move) /\ ~(isPresent /\ owner[n].state = "Broken")
        IN
        /\ move.index <= chain[move.seg].acked
        /\ IF holds

@@ -13,8 +13,11 @@ EXTENDS Integers, Sequences, FiniteSets
 CONSTANTS
     Nodes,          \* the nodes; all of them hold every segment
     FirstLeader,    \* who leads the first segment
+    Coordinators,   \* the nodes that may coordinate a seal
+    Mortal,         \* the nodes that may lose power
+    Returning,      \* those of them that restart
     NoNode,         \* no node
-    MaxSegments,    \* segments that are opened
+    MaxSegments,    \* segments that are written and sealed; one more is only opened in the metadata
     MaxEntries,     \* entries that clients write
     MaxCrashes,     \* power cuts
     MaxSeals,       \* seals that are begun although the leader may be well
@@ -57,6 +60,8 @@ budgetVars == <<entries, crashes, seals, rollovers>>
 vars == <<history, nodeVars, copyVars, roleVars, coord, msgs, ghostVars, budgetVars>>
 
 Segs == 1..MaxSegments
+Listed == 1..(MaxSegments + 1)
+Successors(s) == IF s < MaxSegments THEN Nodes ELSE {FirstLeader}
 AckQuorum == (Cardinality(Nodes) \div 2) + 1
 SealQuorum == Cardinality(Nodes) - AckQuorum + 1
 
@@ -77,10 +82,10 @@ IsPrefix(a, b) == Len(a) <= Len(b) /\ a = SubSeq(b, 1, Len(a))
 \* What node n shows of segment s when the variables are as given.
 Shows(lg, se, co, n, s) == IF se[n][s] >= 0 THEN Min(Len(lg[n][s]), se[n][s]) ELSE Min(co[n][s], Len(lg[n][s]))
 
-\* The onlooker: to be used with the primed variables of an action.
-Look(u, lg, se, co) ==
-    /\ shown' = [s \in Segs |-> MaxOf({shown[s]} \cup {Shows(lg, se, co, n, s) : n \in {m \in Nodes : u[m]}})]
-    /\ seen' = seen \cup UNION {UNION {{<<s, i, lg[n][s][i]>> : i \in 1..Shows(lg, se, co, n, s)} : s \in Segs} : n \in {m \in Nodes : u[m]}}
+\* Records what node n shows after its step, given the primed variables.
+Look(n, lg, se, co) ==
+    /\ shown' = [s \in Segs |-> Max(shown[s], Shows(lg, se, co, n, s))]
+    /\ seen' = seen \cup UNION {{<<s, i, lg[n][s][i]>> : i \in 1..Shows(lg, se, co, n, s)} : s \in Segs}
 
 \* The ack quorum's highest durable end: fl of the leader, du of the others.
 Reached(n, s, fl, du, len) ==
@@ -91,9 +96,25 @@ AckedOf(n, s, co, fl) == {<<s, i, log[n][s][i]>> : i \in 1..Min(co, fl)}
 Answer(n, s, fl) ==
     [type |-> "Answer", from |-> n, life |-> life[n], to |-> follow[n][s].leader, seg |-> s, epoch |-> follow[n][s].epoch, durable |-> fl]
 
+\* The epoch in which a segment was opened: there is one.
+OpenEpoch(s) == history[CHOOSE v \in 1..Len(history) : history[v].segs[s].status = "Open"].segs[s].epoch
+
+\* A leader sends each entry and each watermark to all followers in the step that creates it. A later send, a batch and a retransmission
+\* are late, consecutive and repeated deliveries of these messages.
+TakeMessage(n, s, base, batch, watermark) ==
+    [type |-> "Append", from |-> n, life |-> life[n], seg |-> s, epoch |-> OpenEpoch(s), base |-> base, entries |-> batch, committed |-> watermark]
+Watermarks(n, s, co) == {TakeMessage(n, s, 0, <<>>, i) : i \in 1..co}
+
+\* Rules that DataPlaneModels replaces to inject a bug.
+IsFenced(n, s) == promised[n][s] > 0
+DurableEnd(n, s) == flushed[n][s]
+RecoveredFences(n) == noted[n]
+MayFollow(n, meta) == meta.lives[n] = life[n]
+HasEnded(n, incarnation) == ~up[n] \/ life[n] # incarnation
+
 -----------------------------------------------------------------------------
 Init ==
-    /\ history = << [segs |-> [s \in Segs |-> IF s = 1 THEN [NoSegment EXCEPT !.status = "Open", !.leader = FirstLeader, !.life = 1, !.epoch = 1] ELSE NoSegment],
+    /\ history = << [segs |-> [s \in Listed |-> IF s = 1 THEN [NoSegment EXCEPT !.status = "Open", !.leader = FirstLeader, !.life = 1, !.epoch = 1] ELSE NoSegment],
                      lives |-> [n \in Nodes |-> 1]] >>
     /\ up = [n \in Nodes |-> TRUE]
     /\ life = [n \in Nodes |-> 1]
@@ -132,7 +153,8 @@ AppendAsync(n, s) ==
     /\ log' = [log EXCEPT ![n][s] = Append(@, entries + 1)]
     /\ wrote' = [wrote EXCEPT ![s] = Append(@, entries + 1)]
     /\ writers' = [writers EXCEPT ![s] = @ \cup {<<n, life[n]>>}]
-    /\ UNCHANGED <<history, nodeVars, has, flushed, loaded, promised, noted, sealedEnd, roleVars, coord, msgs, acked, shown, seen, crashes, seals, rollovers>>
+    /\ msgs' = msgs \cup {TakeMessage(n, s, Len(log[n][s]), <<entries + 1>>, 0)}
+    /\ UNCHANGED <<history, nodeVars, has, flushed, loaded, promised, noted, sealedEnd, roleVars, coord, acked, shown, seen, crashes, seals, rollovers>>
 
 \* One flush of the node's journal. A leader counts itself; followers answer.
 Flushed(n) ==
@@ -143,36 +165,26 @@ Flushed(n) ==
            IF led[n][s] = "Led" THEN Max(@[s], Reached(n, s, Len(log[n][s]), durableOf[n][s], Len(log[n][s]))) ELSE @[s]]]
     /\ acked' = acked \cup UNION {AckedOf(n, s, committed'[n][s], Len(log[n][s])) : s \in {t \in Segs : led[n][t] = "Led"}}
     /\ msgs' = msgs \cup {Answer(n, s, Len(log[n][s])) : s \in {t \in Segs : follow[n][t].epoch > 0 /\ flushed[n][t] < Len(log[n][t])}}
-    /\ Look(up, log, sealedEnd, committed')
+                    \cup UNION {Watermarks(n, s, committed'[n][s]) : s \in {t \in Segs : led[n][t] = "Led"}}
+    /\ Look(n, log, sealedEnd, committed')
     /\ UNCHANGED <<history, nodeVars, has, log, loaded, promised, noted, sealedEnd, follow, led, closed, durableOf, heard, coord, wrote, writers, budgetVars>>
 
-\* The epoch in which a segment was opened: there is one.
-OpenEpoch(s) == history[CHOOSE v \in 1..Len(history) : history[v].segs[s].status = "Open"].segs[s].epoch
-
-\* A leader sends a follower what it lacks by what it said, and what is committed.
-TakeMessage(n, s, m) ==
-    /\ up[n] /\ led[n][s] = "Led" /\ m # n
-    /\ LET base == durableOf[n][s][m]
-           sent == [type |-> "Append", from |-> n, life |-> life[n], to |-> m, seg |-> s, epoch |-> OpenEpoch(s),
-                    base |-> base, entries |-> SubSeq(log[n][s], base + 1, Len(log[n][s])), committed |-> committed[n][s]]
-       IN sent \notin msgs /\ msgs' = msgs \cup {sent}
-    /\ UNCHANGED <<history, nodeVars, copyVars, roleVars, coord, ghostVars, budgetVars>>
-
 \* A follower takes what its leader sends, unless it has promised a coordinator.
+\* A response that reports nothing, or whose leadership has ended, counts as lost.
 Take(n, m) ==
-    /\ m \in msgs /\ m.type = "Append" /\ m.to = n /\ up[n]
+    /\ m.type = "Append" /\ m.from # n /\ up[n]
     /\ LET s == m.seg IN
        /\ follow[n][s] = [leader |-> m.from, life |-> m.life, epoch |-> m.epoch]
-       /\ promised[n][s] = 0 /\ sealedEnd[n][s] < 0
+       /\ ~IsFenced(n, s) /\ sealedEnd[n][s] < 0
        /\ log' = [log EXCEPT ![n][s] = IF m.base = Len(@) THEN @ \o m.entries ELSE @]
        /\ committed' = [committed EXCEPT ![n][s] = Max(@, m.committed)]
-       /\ msgs' = msgs \cup {Answer(n, s, flushed[n][s])}
-    /\ Look(up, log', sealedEnd, committed')
+       /\ msgs' = IF DurableEnd(n, s) > 0 /\ led[m.from][s] = "Led" THEN msgs \cup {Answer(n, s, DurableEnd(n, s))} ELSE msgs
+    /\ Look(n, log', sealedEnd, committed')
     /\ UNCHANGED <<history, nodeVars, has, flushed, loaded, promised, noted, sealedEnd, follow, led, closed, durableOf, heard, coord, acked, wrote, writers, budgetVars>>
 
 \* A leader hears what a follower holds. A word of an earlier life counts for nothing once a later one was heard, or is known of.
 Answered(n, m) ==
-    /\ m \in msgs /\ m.type = "Answer" /\ m.to = n /\ up[n]
+    /\ m.type = "Answer" /\ m.to = n /\ up[n]
     /\ LET s == m.seg
            f == m.from
            isNew == m.life > heard[n][s][f]
@@ -186,8 +198,9 @@ Answered(n, m) ==
        /\ durableOf' = [durableOf EXCEPT ![n][s][f] = Max(known, m.durable)]
        /\ committed' = [committed EXCEPT ![n][s] = Max(@, Reached(n, s, flushed[n][s], durableOf'[n][s], Len(log[n][s])))]
        /\ acked' = acked \cup AckedOf(n, s, committed'[n][s], flushed[n][s])
-    /\ Look(up, log, sealedEnd, committed')
-    /\ UNCHANGED <<history, nodeVars, copyVars, follow, led, closed, coord, msgs, wrote, writers, budgetVars>>
+       /\ msgs' = msgs \cup Watermarks(n, s, committed'[n][s])
+    /\ Look(n, log, sealedEnd, committed')
+    /\ UNCHANGED <<history, nodeVars, copyVars, follow, led, closed, coord, wrote, writers, budgetVars>>
 
 -----------------------------------------------------------------------------
 \* A node that started is taken note of.
@@ -199,7 +212,7 @@ NodeRegistered(n) ==
 \* A node learns a later state of the metadata, and becomes what it says. After its start that may be an older one than it had known before:
 \* by one that does not have its start yet it follows no leader.
 Reconcile(n, v) ==
-    /\ up[n] /\ v \in (applied[n] + 1)..Len(history)
+    /\ up[n]
     /\ applied' = [applied EXCEPT ![n] = v]
     /\ LET meta == history[v]
            open(s) == meta.segs[s].status = "Open"
@@ -217,18 +230,18 @@ Reconcile(n, v) ==
               ELSE IF ~mine(s) /\ @[s] = "Led" THEN "Ended"
               ELSE @[s]]]
        /\ follow' = [follow EXCEPT ![n] = [s \in Segs |->
-              IF open(s) /\ meta.lives[n] = life[n] /\ ~(meta.segs[s].leader = n /\ meta.segs[s].life = life[n]) /\ @[s].epoch = 0 /\ sealedEnd[n][s] < 0
+              IF open(s) /\ MayFollow(n, meta) /\ ~(meta.segs[s].leader = n /\ meta.segs[s].life = life[n]) /\ @[s].epoch = 0 /\ sealedEnd[n][s] < 0
               THEN [leader |-> meta.segs[s].leader, life |-> meta.segs[s].life, epoch |-> meta.segs[s].epoch]
               ELSE @[s]]]
-    /\ Look(up, log', sealedEnd', committed)
+    /\ Look(n, log', sealedEnd', committed)
     /\ UNCHANGED <<history, up, life, loaded, promised, noted, closed, committed, durableOf, heard, coord, msgs, acked, wrote, writers, budgetVars>>
 
 -----------------------------------------------------------------------------
 \* Whether a seal has to be begun whatever the budget: the leader's life is over, or the last coordinator's.
 MustSeal(s) ==
     LET seg == Agreed.segs[s] IN
-    \/ seg.status = "Open" /\ (~up[seg.leader] \/ life[seg.leader] # seg.life)
-    \/ seg.status = "Sealing" /\ (~up[seg.coord] \/ life[seg.coord] # seg.coordLife)
+    \/ seg.status = "Open" /\ HasEnded(seg.leader, seg.life)
+    \/ seg.status = "Sealing" /\ HasEnded(seg.coord, seg.coordLife)
 
 \* A coordinator takes the segment in a new epoch, and asks the replicas.
 SealBegan(n) ==
@@ -238,9 +251,7 @@ SealBegan(n) ==
            seg == Agreed.segs[s]
            epoch == seg.epoch + 1
        IN
-       /\ s < MaxSegments
        /\ history[applied[n]].segs[s] = seg
-       /\ MustSeal(s) \/ seals < MaxSeals
        /\ seals' = IF MustSeal(s) THEN seals ELSE seals + 1
        /\ history' = Append(history, [Agreed EXCEPT !.segs[s] = [seg EXCEPT !.status = "Sealing", !.epoch = epoch, !.coord = n, !.coordLife = life[n]]])
        /\ coord' = [coord EXCEPT ![n] = [on |-> TRUE, seg |-> s, epoch |-> epoch, ends |-> [m \in Nodes |-> -1]]]
@@ -249,7 +260,7 @@ SealBegan(n) ==
 
 \* A replica promises: from here on it takes nothing of the leader, and leads no more. Not durable yet.
 Promise(n, m) ==
-    /\ m \in msgs /\ m.type = "Ask" /\ m.to = n /\ up[n]
+    /\ m.type = "Ask" /\ m.to = n /\ up[n]
     /\ LET s == m.seg IN
        /\ has[n][s] /\ sealedEnd[n][s] < 0 /\ m.epoch > promised[n][s]
        /\ promised' = [promised EXCEPT ![n][s] = m.epoch]
@@ -266,7 +277,7 @@ PromiseStored(n, s) ==
 
 \* A coordinator hears a length.
 Sealed(n, m) ==
-    /\ m \in msgs /\ m.type = "Sealed" /\ up[n] /\ coord[n].on
+    /\ m.type = "Sealed" /\ up[n] /\ coord[n].on
     /\ m.seg = coord[n].seg /\ m.epoch = coord[n].epoch
     /\ m.end > coord[n].ends[m.from]
     /\ coord' = [coord EXCEPT ![n].ends[m.from] = m.end]
@@ -292,19 +303,19 @@ CopyPart(n, source, target) ==
 
 \* A sealed copy is completed, durably.
 CompleteAsync(n, m) ==
-    /\ m \in msgs /\ m.type = "Part" /\ m.to = n /\ up[n]
+    /\ m.type = "Part" /\ m.to = n /\ up[n]
     /\ LET s == m.seg IN
        /\ promised[n][s] = m.epoch /\ noted[n][s] = m.epoch /\ sealedEnd[n][s] < 0
        /\ m.base = Len(log[n][s])
        /\ log' = [log EXCEPT ![n][s] = @ \o m.entries]
        /\ flushed' = [flushed EXCEPT ![n][s] = Len(log'[n][s])]
        /\ msgs' = msgs \cup {[type |-> "Stored", from |-> n, seg |-> s, epoch |-> m.epoch, end |-> Len(log'[n][s])]}
-    /\ Look(up, log', sealedEnd, committed)
+    /\ Look(n, log', sealedEnd, committed)
     /\ UNCHANGED <<history, nodeVars, has, loaded, promised, noted, sealedEnd, roleVars, coord, acked, wrote, writers, budgetVars>>
 
 \* A coordinator hears that a copy was completed.
 Copied(n, m) ==
-    /\ m \in msgs /\ m.type = "Stored" /\ up[n] /\ coord[n].on
+    /\ m.type = "Stored" /\ up[n] /\ coord[n].on
     /\ m.seg = coord[n].seg /\ m.epoch = coord[n].epoch
     /\ m.end > coord[n].ends[m.from]
     /\ coord' = [coord EXCEPT ![n].ends[m.from] = m.end]
@@ -316,7 +327,7 @@ ProposeEnd(n) ==
     /\ up[n] /\ coord[n].on
     /\ Cardinality(Known(n)) >= SealQuorum
     /\ Cardinality({m \in Known(n) : coord[n].ends[m] = Longest(n)}) >= SealQuorum
-    /\ \E next \in Nodes :
+    /\ \E next \in Successors(coord[n].seg) :
            msgs' = msgs \cup {[type |-> "End", proposer |-> n, life |-> life[n], seg |-> coord[n].seg, epoch |-> coord[n].epoch, end |-> Longest(n), next |-> next]}
     /\ coord' = [coord EXCEPT ![n] = NoCoord]
     /\ UNCHANGED <<history, nodeVars, copyVars, roleVars, ghostVars, budgetVars>>
@@ -330,7 +341,7 @@ GiveUp(n) ==
 
 \* Clean rollover: the leader admits no more appends.
 DrainAsync(n, s) ==
-    /\ up[n] /\ led[n][s] = "Led" /\ ~closed[n][s] /\ s < MaxSegments /\ rollovers < MaxRollovers
+    /\ up[n] /\ led[n][s] = "Led" /\ ~closed[n][s] /\ rollovers < MaxRollovers
     /\ rollovers' = rollovers + 1
     /\ closed' = [closed EXCEPT ![n][s] = TRUE]
     /\ UNCHANGED <<history, nodeVars, copyVars, follow, led, committed, durableOf, heard, coord, msgs, ghostVars, entries, crashes, seals>>
@@ -342,7 +353,7 @@ ProposeDrained(n, s) ==
     /\ up[n] /\ led[n][s] = "Led" /\ closed[n][s]
     /\ committed[n][s] = Len(log[n][s])
     /\ ~HasProposed(n, s)
-    /\ \E next \in Nodes :
+    /\ \E next \in Successors(s) :
            msgs' = msgs \cup {[type |-> "End", proposer |-> n, life |-> life[n], seg |-> s, epoch |-> OpenEpoch(s), end |-> Len(log[n][s]), next |-> next]}
     /\ UNCHANGED <<history, nodeVars, copyVars, roleVars, coord, ghostVars, budgetVars>>
 
@@ -354,11 +365,10 @@ Reopen(n, s) ==
 
 \* The group applies a proposed end: the segment is sealed, and the next one opened.
 SegmentSealed(m) ==
-    /\ m \in msgs /\ m.type = "End"
+    /\ m.type = "End"
     /\ LET s == m.seg
            seg == Agreed.segs[s]
        IN
-       /\ s < MaxSegments
        /\ seg.epoch = m.epoch
        /\ \/ seg.status = "Open" /\ seg.leader = m.proposer /\ seg.life = m.life
           \/ seg.status = "Sealing" /\ seg.coord = m.proposer /\ seg.coordLife = m.life
@@ -370,7 +380,7 @@ SegmentSealed(m) ==
 -----------------------------------------------------------------------------
 \* Power goes: what was not flushed may be lost, promises that are not noted are. Everything in memory is gone.
 Crash(n) ==
-    /\ up[n] /\ crashes < MaxCrashes
+    /\ n \in Mortal /\ up[n] /\ crashes < MaxCrashes
     /\ crashes' = crashes + 1
     /\ \E keeps \in BOOLEAN :
            /\ log' = [log EXCEPT ![n] = [s \in Segs |-> IF keeps THEN @[s] ELSE Cut(@[s], flushed[n][s])]]
@@ -379,7 +389,7 @@ Crash(n) ==
     /\ life' = [life EXCEPT ![n] = @ + 1]
     /\ applied' = [applied EXCEPT ![n] = 0]
     /\ loaded' = [loaded EXCEPT ![n] = has[n]]
-    /\ promised' = [promised EXCEPT ![n] = noted[n]]
+    /\ promised' = [promised EXCEPT ![n] = RecoveredFences(n)]
     /\ sealedEnd' = [sealedEnd EXCEPT ![n] = [s \in Segs |-> -1]]
     /\ follow' = [follow EXCEPT ![n] = [s \in Segs |-> NoFollow]]
     /\ led' = [led EXCEPT ![n] = [s \in Segs |-> "No"]]
@@ -391,46 +401,35 @@ Crash(n) ==
     /\ UNCHANGED <<history, has, noted, msgs, ghostVars, entries, seals, rollovers>>
 
 Restart(n) ==
-    /\ ~up[n]
+    /\ n \in Returning /\ ~up[n]
     /\ up' = [up EXCEPT ![n] = TRUE]
     /\ UNCHANGED <<history, life, applied, copyVars, roleVars, coord, msgs, ghostVars, budgetVars>>
 
 -----------------------------------------------------------------------------
-Replicating ==
-    \/ \E n \in Nodes, s \in Segs : AppendAsync(n, s)
-    \/ \E n \in Nodes : Flushed(n)
-    \/ \E n \in Nodes, s \in Segs, m \in Nodes : TakeMessage(n, s, m)
-    \/ \E n \in Nodes, m \in msgs : Take(n, m) \/ Answered(n, m)
+SealIsDue == HasOpen(Agreed) /\ MustSeal(Last(Agreed))
 
-Sealing ==
-    \/ \E n \in Nodes : SealBegan(n) \/ ProposeEnd(n) \/ GiveUp(n)
-    \/ \E n \in Nodes, m \in msgs : Promise(n, m) \/ Sealed(n, m) \/ CompleteAsync(n, m) \/ Copied(n, m)
-    \/ \E n \in Nodes, s \in Segs : PromiseStored(n, s)
-    \/ \E n \in Nodes, source \in Nodes, target \in Nodes : CopyPart(n, source, target)
+\* Steps that need never happen: new work, faults, and the delivery of replication messages.
+Optional ==
+    \/ \E n \in Nodes, s \in Segs : AppendAsync(n, s) \/ DrainAsync(n, s) \/ Reopen(n, s)
+    \/ \E m \in msgs : Answered(m.to, m) \/ (m.type = "Append" /\ \E n \in Nodes : Take(n, m))
+    \/ \E n \in Nodes : Crash(n)
+    \/ seals < MaxSeals /\ ~SealIsDue /\ \E n \in Coordinators : SealBegan(n)
 
-Rolling ==
-    \/ \E n \in Nodes, s \in Segs : DrainAsync(n, s) \/ ProposeDrained(n, s) \/ Reopen(n, s)
-    \/ \E m \in msgs : SegmentSealed(m)
+\* Steps by which the cluster recovers.
+Recovering ==
+    \/ \E n \in Nodes : Flushed(n) \/ Restart(n) \/ NodeRegistered(n) \/ \E v \in (applied[n] + 1)..Len(history) : Reconcile(n, v)
+    \/ \E n \in Nodes, s \in Segs : PromiseStored(n, s) \/ ProposeDrained(n, s)
+    \/ \E m \in msgs : Promise(m.to, m) \/ CompleteAsync(m.to, m) \/ SegmentSealed(m)
+    \/ \E n \in Coordinators :
+           \/ SealIsDue /\ SealBegan(n)
+           \/ coord[n].on /\ \/ \E m \in msgs : Sealed(n, m) \/ Copied(n, m)
+                             \/ \E source, target \in Known(n) : CopyPart(n, source, target)
+                             \/ ProposeEnd(n) \/ GiveUp(n)
 
-Learning ==
-    \/ \E n \in Nodes : NodeRegistered(n)
-    \/ \E n \in Nodes, v \in 1..Len(history) : Reconcile(n, v)
+Next == Optional \/ Recovering
 
-Failing == \E n \in Nodes : Crash(n) \/ Restart(n)
-
-Next == Replicating \/ Sealing \/ Rolling \/ Learning \/ Failing
-
-MustSealBegan(n) == HasOpen(Agreed) /\ MustSeal(Last(Agreed)) /\ SealBegan(n)
-
-\* What must not be put off for ever: everything but new work and faults.
-Fairness ==
-    /\ \A n \in Nodes : WF_vars(Flushed(n)) /\ WF_vars(Restart(n)) /\ WF_vars(NodeRegistered(n)) /\ WF_vars(ProposeEnd(n)) /\ WF_vars(GiveUp(n))
-    /\ \A n \in Nodes : WF_vars(MustSealBegan(n)) /\ WF_vars(\E v \in 1..Len(history) : v = Len(history) /\ Reconcile(n, v))
-    /\ \A n \in Nodes, s \in Segs : WF_vars(PromiseStored(n, s)) /\ WF_vars(ProposeDrained(n, s))
-    /\ \A n \in Nodes : WF_vars(\E m \in msgs : Promise(n, m)) /\ WF_vars(\E m \in msgs : Sealed(n, m))
-    /\ \A n \in Nodes : WF_vars(\E m \in msgs : CompleteAsync(n, m)) /\ WF_vars(\E m \in msgs : Copied(n, m))
-    /\ \A n \in Nodes : WF_vars(\E source \in Nodes, target \in Nodes : CopyPart(n, source, target))
-    /\ WF_vars(\E m \in msgs : SegmentSealed(m))
+\* The cluster does not stop while a recovery step is possible. This assumes less than weak fairness, and is cheaper to check.
+Fairness == []<>(~ENABLED Recovering) \/ []<><<TRUE>>_vars
 
 Spec == Init /\ [][Next]_vars /\ Fairness
 
@@ -448,8 +447,8 @@ TypeOK ==
 
 \* The metadata contradicts itself nowhere, and what nodes have agrees with it.
 DomainConsistency ==
-    /\ Cardinality({s \in Segs : Agreed.segs[s].status \in {"Open", "Sealing"}}) = 1
-    /\ \A s \in Segs : Agreed.segs[s].status = "Sealed" => s < MaxSegments /\ Agreed.segs[s + 1].status # "None" /\ Agreed.segs[s + 1].epoch > Agreed.segs[s].epoch
+    /\ Cardinality({s \in Listed : Agreed.segs[s].status \in {"Open", "Sealing"}}) = 1
+    /\ \A s \in Segs : Agreed.segs[s].status = "Sealed" => Agreed.segs[s + 1].status # "None" /\ Agreed.segs[s + 1].epoch > Agreed.segs[s].epoch
     /\ \A n \in Nodes, s \in Segs : sealedEnd[n][s] >= 0 => Agreed.segs[s].status = "Sealed" /\ Agreed.segs[s].end = sealedEnd[n][s]
 
 \* A segment is written by one life of one node, the one that the metadata names.
@@ -488,7 +487,11 @@ CommittedNeverGoesBack == \A s \in Segs : Agreed.segs[s].status = "Sealed" => sh
 \* A seal that was begun ends, and the next segment is opened.
 RolloverProgress == \A s \in Segs : (Agreed.segs[s].status = "Sealing") ~> (Agreed.segs[s].status = "Sealed")
 
-\* What was acknowledged is shown to readers.
-ReadProgress == \A s \in Segs, i \in 1..MaxEntries : (\E v \in 1..MaxEntries : <<s, i, v>> \in acked) ~> (shown[s] >= i)
+\* A running node serves the acknowledged entry now, at its position.
+IsReadable(a) == \E n \in Nodes : up[n] /\ Shows(log, sealedEnd, committed, n, a[1]) >= a[2] /\ log[n][a[1]][a[2]] = a[3]
+
+\* A crash can hide an acknowledged entry, because only the leader may have known that it is committed. Every such entry becomes readable
+\* again and stays so, without any further write.
+ReadProgress == <>[](\A a \in acked : IsReadable(a))
 
 =============================================================================
