@@ -20,6 +20,7 @@ internal sealed class SocketPoller
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<long, PolledStream> _streams = new();
     private readonly RunQueue[] _queues = [.. Enumerable.Range(0, Threads).Select(static _ => new RunQueue())];
+    private readonly ContentionGauge _contention = new();
     private readonly Epoll _epoll;
     private long _nextId = Threads; // Lower IDs belong to the threads' timers.
     private int _idle = Threads;
@@ -132,7 +133,9 @@ internal sealed class SocketPoller
             }
 
             // An event must not overtake work that waits in the thread pool.
-            if (ready.IsReadable && !(isAlone && ThreadPool.PendingWorkItemCount == 0 && TryRun(stream, index)))
+            bool isQueued = !isAlone || ThreadPool.PendingWorkItemCount > 0;
+            _contention.Add(isQueued, isHandlerRunning: Volatile.Read(ref _idle) < Threads);
+            if (ready.IsReadable && (isQueued || _contention.IsHigh || !TryRun(stream, index)))
             {
                 stream.OnReadable();
             }
