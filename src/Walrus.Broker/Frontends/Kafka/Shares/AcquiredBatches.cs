@@ -56,7 +56,8 @@ internal sealed class AcquiredBatches : IDisposable
                 || (run.Partition, run.Count, run.HasAppendTime) != (partition, delivery.Count, hasAppendTime)
                 || previous.Offset.Next != record.Offset || (hasAppendTime && previous.Timestamp != record.Timestamp))
             {
-                runs.Add(run = new Run(partition, delivery.Count, hasAppendTime, []));
+                int capacity = runs.Count == 0 && deliveries.TryGetNonEnumeratedCount(out int all) ? all : 0; // Usually there is one run.
+                runs.Add(run = new Run(partition, delivery.Count, hasAppendTime, new(capacity)));
             }
 
             run.Records.Add(record);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Walrus.Cluster;
 using Walrus.Kafka;
@@ -15,8 +14,7 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
     private const int PartitionBytes = 64;
 
     private readonly SortedSet<int> _partitions = [];
-    private readonly ConcurrentDictionary<(int Partition, long Offset), (DeliveryStamp Stamp, TimeSpan Until)> _held = new(1, 0);
-    private TimeSpan _pruneAt;
+    private readonly HeldRecords _held = new();
     private uint _turn;
 
     public QueueKey Key => key;
@@ -34,7 +32,7 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
 
     /// <summary>Returns zero if the session no longer holds the record.</summary>
     public TimeSpan LockedFor(DeliveryReceipt receipt, TimeSpan now) =>
-        _held.GetValueOrDefault(KeyOf(receipt)).Until is var until && until > now ? until - now : TimeSpan.Zero;
+        _held.Find(receipt.Partition.Value, receipt.Offset.Value).Until is var until && until > now ? until - now : TimeSpan.Zero;
 
     public QueueRpcRequest RequestOf(QueueVerb verb, TimeSpan wait)
     {
@@ -52,19 +50,7 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
     public void Hold(ImmutableArray<QueueDelivery> deliveries, TimeSpan now, TimeSpan lockDuration)
     {
         ServedAt = now;
-        if (now >= _pruneAt)
-        {
-            _pruneAt = now + lockDuration;
-            foreach (KeyValuePair<(int, long), (DeliveryStamp, TimeSpan Until)> expired in _held.Where(one => one.Value.Until < now))
-            {
-                _ = _held.TryRemove(expired);
-            }
-        }
-
-        foreach ((DeliveryReceipt receipt, _, _) in deliveries)
-        {
-            _held[KeyOf(receipt)] = (receipt.Stamp, now + lockDuration);
-        }
+        _held.Add(deliveries, now, lockDuration);
     }
 
     /// <summary>Applies acknowledgements, and returns the error of each partition that has one.</summary>
@@ -90,15 +76,15 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         ];
         foreach ((QueueRpcRequest request, QueueSettlement result) in requests.Zip(await Task.WhenAll(requests.Select(SendAsync))))
         {
-            foreach (DeliveryReceipt receipt in request.Receipts)
+            if (result.Status == CursorStatus.Done)
             {
-                if (result.Status != CursorStatus.Done)
+                _held.Settle(request.Receipts, result.Late, request.Verb == QueueVerb.Extend ? now + lockDuration : null);
+            }
+            else
+            {
+                foreach (DeliveryReceipt receipt in request.Receipts)
                 {
                     errors[receipt.Partition.Value] = ErrorOf(result.Status);
-                }
-                else if (TryRemove(receipt) && request.Verb == QueueVerb.Extend && !result.Late.Contains(receipt))
-                {
-                    _ = _held.TryAdd(KeyOf(receipt), (receipt.Stamp, now + lockDuration));
                 }
             }
 
@@ -118,16 +104,8 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         return ReleaseAsync(isForgotten);
     }
 
-    public Task ReleaseAsync(Predicate<int> ofPartition)
-    {
-        DeliveryReceipt[] receipts =
-        [
-            .. _held.Where(one => ofPartition(one.Key.Partition)).OrderBy(static one => one.Key)
-                .Select(static one => ReceiptOf(one.Key, one.Value.Stamp)).Where(TryRemove),
-        ];
-        return Task.WhenAll(receipts.Chunk(Limits.GroupReceiptsMax)
-            .Select(some => SendAsync(new(QueueVerb.Release, key) { Receipts = [.. some], Member = member })));
-    }
+    public Task ReleaseAsync(Predicate<int> ofPartition) => Task.WhenAll(_held.Remove(ofPartition).Chunk(Limits.GroupReceiptsMax)
+        .Select(some => SendAsync(new(QueueVerb.Release, key) { Receipts = [.. some], Member = member })));
 
     public static KafkaError ErrorOf(CursorStatus status) => status switch
     {
@@ -136,11 +114,6 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         CursorStatus.Refused => KafkaError.PolicyViolation,
         _ => KafkaError.NotLeader,
     };
-
-    private static (int, long) KeyOf(in DeliveryReceipt receipt) => (receipt.Partition.Value, receipt.Offset.Value);
-
-    private static DeliveryReceipt ReceiptOf((int Partition, long Offset) at, DeliveryStamp stamp) =>
-        new(new PartitionNumber(at.Partition), new Offset(at.Offset), stamp);
 
     private static bool AreValid(AcknowledgementBatch[] batches, bool isRenewal)
     {
@@ -159,10 +132,6 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         return true;
     }
 
-    /// <summary>Does not remove a newer delivery, which a concurrent fetch can acquire as soon as the record is released.</summary>
-    private bool TryRemove(DeliveryReceipt receipt) => _held.TryGetValue(KeyOf(receipt), out (DeliveryStamp Stamp, TimeSpan) held)
-        && held.Stamp == receipt.Stamp && _held.TryRemove(KeyValuePair.Create(KeyOf(receipt), held));
-
     /// <summary>Adds the receipts of all offsets, or none if the session does not hold one of them or its lock has expired.</summary>
     private bool TryResolve(
         int partition, AcknowledgementBatch[] batches, bool mayRenew, TimeSpan now, List<(QueueVerb, DeliveryReceipt)> into)
@@ -179,14 +148,14 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
                     AcknowledgeType.Renew => QueueVerb.Extend,
                     _ => QueueVerb.Acknowledge,
                 };
-                if ((verb == QueueVerb.Extend && !mayRenew)
-                    || !_held.TryGetValue((partition, offset), out (DeliveryStamp Stamp, TimeSpan Until) held) || held.Until <= now)
+                (DeliveryStamp stamp, TimeSpan until) = _held.Find(partition, offset);
+                if ((verb == QueueVerb.Extend && !mayRenew) || until <= now)
                 {
                     into.RemoveRange(before, into.Count - before);
                     return false;
                 }
 
-                into.Add((verb, ReceiptOf((partition, offset), held.Stamp)));
+                into.Add((verb, new(new PartitionNumber(partition), new Offset(offset), stamp)));
             }
         }
 
