@@ -77,7 +77,7 @@ internal static class ComparisonCommand
         if (command is Compaction or Tier or Schedule or Tokens)
         {
             // These use the native protocol.
-            bool hasOlder = command == Compaction && options.OlderProgram is not null;
+            bool hasOlder = command is Compaction or Tier && options.OlderProgram is not null;
             return options with
             {
                 Brokers = hasOlder ? [ComparisonOptions.ThisBuild, ComparisonOptions.OlderBuild] : [ComparisonOptions.ThisBuild],
@@ -86,7 +86,7 @@ internal static class ComparisonCommand
 
         string?[] missing =
         [
-            options.OlderProgram is null || command is Transactions or Groups or Shares ? ComparisonOptions.OlderBuild : null,
+            options.OlderProgram is null ? ComparisonOptions.OlderBuild : null,
             options.KafkaLibs is null || command is Faults or Workers ? ComparisonOptions.ApacheKafka : null,
             options.KafkaLibs is null || command is Faults or Workers ? ComparisonOptions.FlushingKafka : null,
             options.KafkaLibs is null ? ComparisonOptions.Java : null,
