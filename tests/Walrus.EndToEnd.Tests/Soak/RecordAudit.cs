@@ -9,9 +9,13 @@ internal static class RecordAudit
         HashSet<long> seen = [];
         None(topic, "duplicated", records.Where(record => !seen.Add(record.Number)));
         None(topic, "lost", Enumerable.Range(0, (int)acknowledged).Where(number => !seen.Contains(number)));
-        None(topic, "reordered", records.GroupBy(static record => record.Partition)
-            .SelectMany(static partition => partition.Zip(partition.Skip(1))).Where(static pair => pair.First.Number > pair.Second.Number));
+        InOrder(topic, records);
     }
+
+    /// <summary>A sequence is a partition or a key.</summary>
+    public static void InOrder(string topic, IEnumerable<(int Sequence, long Number)> records) =>
+        None(topic, "reordered", records.GroupBy(static record => record.Sequence)
+            .SelectMany(static sequence => sequence.Zip(sequence.Skip(1))).Where(static pair => pair.First.Number > pair.Second.Number));
 
     public static void None<T>(string topic, string problem, IEnumerable<T> records)
     {

@@ -3,6 +3,7 @@ using Confluent.Kafka.Admin;
 using Confluent.SchemaRegistry;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.Testing;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 
@@ -15,6 +16,9 @@ internal sealed class Site(TestCluster cluster)
     public const int Partitions = 3;
 
     private const string User = "app";
+    private const string Group = "services";
+
+    private static readonly TokenSigner Signer = new();
 
     /// <summary>The first three nodes keep their addresses.</summary>
     private readonly NodeSettings[] _bootstrap = [.. cluster.Running.Take(3).Select(cluster.SettingsOf)];
@@ -48,12 +52,28 @@ internal sealed class Site(TestCluster cluster)
         AdminPassword = Password,
         HttpPort = FreePorts.Next(),
         JournalFileBytes = 16 << 20,
-        Flags = ["--tier", Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(node.DataDirectory)!, "tier")).FullName],
+        Flags =
+        [
+            "--tier", Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(node.DataDirectory)!, "tier")).FullName,
+            .. Signer.Publish($"{node.DataDirectory}.jwks"),
+        ],
         Variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = "0x30000000", ["WALRUS_MAX_SEGMENT_ENTRIES"] = "1000" },
     };
 
     public WalrusClient Connect() =>
         new(new WalrusClientOptions { Address = Servers, Security = _bootstrap[0].Security with { User = User } });
+
+    /// <summary>The user has no grants of its own, and its tokens expire many times during a run.</summary>
+    public WalrusConnection ConnectAsGroupMember() => new(new WalrusOptions
+    {
+        ConnectionString = Servers,
+        Security = _bootstrap[0].Security with
+        {
+            User = null,
+            Password = null,
+            Token = static _ => ValueTask.FromResult(Signer.Sign("member", [Group], TimeSpan.FromMinutes(2))),
+        },
+    });
 
     public IProducer<int, TValue> CreateProducer<TValue>() =>
         new ProducerBuilder<int, TValue>(new ProducerConfig(Kafka) { EnableIdempotence = true })
@@ -74,6 +94,7 @@ internal sealed class Site(TestCluster cluster)
         foreach (string resource in (string[])["topic", "group", "transactional-id"])
         {
             await RunCliAsync("grants", "add", User, "all", "--on", resource);
+            await RunCliAsync("grants", "add", $"Group:{Group}", "all", "--on", resource);
         }
     }
 

@@ -14,7 +14,9 @@ internal sealed class SoakRun(SoakCluster cluster, Site site, SoakLog log)
     private readonly ISoakWorkload[] _mirrored =
         [new CountingWorkload(site, log), new GroupWorkload(site, log, GroupProtocol.Classic, expires: false)];
 
-    private readonly ISoakWorkload[] _others = [new SchemaWorkload(site, log), new QueueWorkload(site, log)];
+    private readonly ISoakWorkload[] _others =
+        [new SchemaWorkload(site, log), new QueueWorkload(site, log), new OrderedQueueWorkload(site), new ScheduleWorkload(site, log)];
+
     private readonly GroupWorkload _expiring = new(site, log, GroupProtocol.Consumer, expires: true);
     private readonly List<string> _failedAudits = [];
     private Dictionary<ISoakWorkload, Func<Site, Task>> _backedUp = [];

@@ -1,29 +1,22 @@
-using System.Buffers.Text;
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
 using Confluent.Kafka;
 using Walrus.Benchmarks.Kafka.Comparison.Brokers;
 using Walrus.Client;
 using Walrus.Protocol;
+using Walrus.Testing;
 
 namespace Walrus.Benchmarks.Kafka.Comparison;
 
 /// <summary>One run of <c>kafka-tokens</c>: the broker's CPU time for a Produce and its Fetch, with and without 200 groups.</summary>
 internal static class TokenBench
 {
-    private const string Issuer = "http://127.0.0.1:1";
     private const int Rounds = 40;
     private const int UnmeasuredRounds = 10;
     private const int RecordsPerRound = 500;
 
     public static async Task MeasureAsync(string broker, ComparisonOptions options, ResultTable results, CancellationToken token)
     {
-        using RSA key = RSA.Create(2048);
-        string keys = Path.Combine(options.Directory, "keys.json");
-        string modulus = Base64Url.EncodeToString(key.ExportParameters(includePrivateParameters: false).Modulus);
-        await File.WriteAllTextAsync(keys, $$"""{"keys":[{"kty":"RSA","e":"AQAB","n":"{{modulus}}"}]}""", token);
-        options = options with { Flags = ["--token-issuer", Issuer, "--token-keys", keys, "--token-groups-claim", "groups"] };
+        TokenSigner signer = new();
+        options = options with { Flags = signer.Publish(Path.Combine(options.Directory, "keys.json")) };
         await using BrokerCluster cluster = await BrokerCluster.StartAsync(broker, 1, options, token);
         await using WalrusConnection walrus = new(cluster.Servers);
         string[] groups = [.. Enumerable.Range(0, 200).Select(static number => $"{number:D42}")];
@@ -31,8 +24,8 @@ internal static class TokenBench
         GrantDocument[] grants = [.. principals.Select(static who => new GrantDocument(who, "all", "topic", "*"))];
         await walrus.Admin.ChangeAccessAsync(new() { Grants = [.. grants, new("*", "all", "group", "*")] }, token);
         await Task.WhenAll(cluster.CreateTopicAsync("user", 1, token), cluster.CreateTopicAsync("member", 1, token));
-        using ClientPair user = new(cluster, "user", Sign(key, "user", []));
-        using ClientPair member = new(cluster, "member", Sign(key, "member", groups));
+        using ClientPair user = new(cluster, "user", signer.Sign("user", [], TimeSpan.FromHours(1)));
+        using ClientPair member = new(cluster, "member", signer.Sign("member", groups, TimeSpan.FromHours(1)));
 
         (double User, double Member)[] costs = new (double, double)[Rounds];
         for (int round = 0; round < Rounds; round++)
@@ -45,15 +38,6 @@ internal static class TokenBench
     }
 
     private static long InAnHour => TimeProvider.System.GetUtcNow().AddHours(1).ToUnixTimeSeconds();
-
-    private static string Sign(RSA key, string sub, string[] groups)
-    {
-        string text = $"{Encode(new { alg = "RS256" })}.{Encode(new { iss = Issuer, aud = "walrus", exp = InAnHour, sub, groups })}";
-        byte[] signature = key.SignData(Encoding.ASCII.GetBytes(text), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
-        return $"{text}.{Base64Url.EncodeToString(signature)}";
-
-        static string Encode(object part) => Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(part));
-    }
 
     private sealed class ClientPair : IDisposable
     {
