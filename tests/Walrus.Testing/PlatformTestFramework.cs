@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.Versioning;
+using Walrus.Testing.Processes;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -7,12 +8,27 @@ namespace Walrus.Testing;
 
 /// <summary>
 /// Skips the tests that <see cref="SupportedOSPlatformAttribute"/> or <see cref="UnsupportedOSPlatformAttribute"/> on their method, class
-/// or assembly excludes from this operating system.
+/// or assembly excludes from this operating system. Runs the others with a <see cref="ProgressSink"/>.
 /// </summary>
 internal sealed class PlatformTestFramework(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
 {
     protected override ITestFrameworkDiscoverer CreateDiscoverer(IAssemblyInfo assemblyInfo) =>
         new Discoverer(assemblyInfo, SourceInformationProvider, DiagnosticMessageSink);
+
+    protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
+        new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
+
+    private sealed class Executor(AssemblyName assembly, ISourceInformationProvider sources, IMessageSink diagnostics)
+        : XunitTestFrameworkExecutor(assembly, sources, diagnostics)
+    {
+        protected override void RunTestCases(
+            IEnumerable<IXunitTestCase> testCases, IMessageSink executionMessageSink, ITestFrameworkExecutionOptions executionOptions)
+        {
+            Signals.EnableInChildren();
+            IXunitTestCase[] all = [.. testCases];
+            base.RunTestCases(all, new ProgressSink(executionMessageSink, DiagnosticMessageSink, all.Length), executionOptions);
+        }
+    }
 
     private sealed class Discoverer(IAssemblyInfo assembly, ISourceInformationProvider sources, IMessageSink diagnostics)
         : XunitTestFrameworkDiscoverer(assembly, sources, diagnostics)

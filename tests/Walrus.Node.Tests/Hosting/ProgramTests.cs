@@ -72,7 +72,7 @@ public sealed class ProgramTests
             "65536",
             "--journal-files",
             "2");
-        string ready = (await process.StandardOutput.ReadLineAsync())!;
+        string ready = (await process.StandardOutput.ReadLineAsync().Soon())!;
         Task<string> error = process.StandardError.ReadToEndAsync();
         ready.ShouldStartWith("walrus ready client=127.0.0.1:");
         ready.ShouldContain(" http=127.0.0.1:");
@@ -81,7 +81,7 @@ public sealed class ProgramTests
         (await client.AskAsync("PUT logs x")).ShouldBe("OK");
 
         await SendAsync(signal, process.Id);
-        await process.WaitForExitAsync();
+        await process.WaitForExitAsync().Soon();
 
         process.ExitCode.ShouldBe(0, await error);
         (await client.IsClosedByNodeAsync()).ShouldBeTrue();
@@ -124,14 +124,14 @@ public sealed class ProgramTests
         _ = process.StandardError.ReadToEndAsync();
         byte[] told = new byte[100];
 
-        int length = await manager.ReceiveAsync(told);
+        int length = await manager.ReceiveAsync(told).Soon();
         Encoding.ASCII.GetString(told, 0, length).ShouldBe("READY=1");
-        (await process.StandardOutput.ReadLineAsync())!.ShouldStartWith("walrus ready");
+        (await process.StandardOutput.ReadLineAsync().Soon())!.ShouldStartWith("walrus ready");
 
         await SendAsync("TERM", process.Id);
-        length = await manager.ReceiveAsync(told);
+        length = await manager.ReceiveAsync(told).Soon();
         Encoding.ASCII.GetString(told, 0, length).ShouldBe("STOPPING=1");
-        await process.WaitForExitAsync();
+        await process.WaitForExitAsync().Soon();
         process.ExitCode.ShouldBe(0);
     }
 
@@ -143,14 +143,14 @@ public sealed class ProgramTests
         string log = directory.File("walrus.log");
         using Process process = Start([.. Small(directory), "--log-file", log]);
         _ = process.StandardError.ReadToEndAsync();
-        (await process.StandardOutput.ReadLineAsync())!.ShouldStartWith("walrus ready");
+        (await process.StandardOutput.ReadLineAsync().Soon())!.ShouldStartWith("walrus ready");
         File.Move(log, log + ".1");
 
         await SendAsync("HUP", process.Id);
 
         await Wait.UntilAsync(() => File.Exists(log) && File.ReadAllText(log).Contains("SIGHUP", StringComparison.Ordinal));
         await SendAsync("TERM", process.Id);
-        await process.WaitForExitAsync();
+        await process.WaitForExitAsync().Soon();
         process.ExitCode.ShouldBe(0);
         (await File.ReadAllTextAsync(log)).ShouldContain("Store closed");
     }
@@ -169,13 +169,13 @@ public sealed class ProgramTests
         string command = string.Join(
             ' ', ["exec", "dotnet", $"'{AppContext.BaseDirectory}walrus.dll'", .. Small(directory), "--log-file", log]);
         using Process terminal = Start("script", ["--quiet", "--return", "--command", $"echo $$; {command}", "/dev/null"]);
-        int broker = int.Parse((await terminal.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
+        int broker = int.Parse((await terminal.StandardOutput.ReadLineAsync().Soon())!, CultureInfo.InvariantCulture);
         Task<string> rest = terminal.StandardOutput.ReadToEndAsync();
         await Wait.UntilAsync(() => File.Exists(log) && File.ReadAllText(log).Contains("Ready: ", StringComparison.Ordinal));
 
         await SendAsync("HUP", broker);
 
-        await terminal.WaitForExitAsync();
+        await terminal.WaitForExitAsync().Soon();
         terminal.ExitCode.ShouldBe(0, await rest);
         (await File.ReadAllTextAsync(log)).ShouldContain("Store closed");
     }
@@ -194,7 +194,8 @@ public sealed class ProgramTests
             string.Join(' ', ["ulimit -n 400; exec dotnet", $"'{AppContext.BaseDirectory}walrus.dll'", .. Small(directory)]);
         using Process process = Start("sh", ["-c", command]);
         Task<string> error = process.StandardError.ReadToEndAsync();
-        int port = int.Parse((await process.StandardOutput.ReadLineAsync())!.Split(' ')[2].Split(':')[1], CultureInfo.InvariantCulture);
+        string ready = (await process.StandardOutput.ReadLineAsync().Soon())!;
+        int port = int.Parse(ready.Split(' ')[2].Split(':')[1], CultureInfo.InvariantCulture);
         IPEndPoint address = new(IPAddress.Loopback, port);
         List<RawConnection> open = [await RawConnection.ConnectAsync(address)];
         (await open[0].AskAsync("PUT logs first")).ShouldBe("OK");
@@ -215,7 +216,7 @@ public sealed class ProgramTests
             return await later.AskAsync("GET logs") == "OK more";
         });
         await SendAsync("TERM", process.Id);
-        await process.WaitForExitAsync();
+        await process.WaitForExitAsync().Soon();
         process.ExitCode.ShouldBe(0, await error);
     }
 
@@ -228,7 +229,7 @@ public sealed class ProgramTests
     private static async Task SendAsync(string signal, int process)
     {
         using Process kill = Process.Start("kill", [$"-{signal}", process.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync();
+        await kill.WaitForExitAsync().Soon();
     }
 
     private static Process Start(params string[] args) => Start("dotnet", [Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. args]);
@@ -254,7 +255,7 @@ public sealed class ProgramTests
         using Process process = Start(args);
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> error = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
+        await process.WaitForExitAsync().Soon();
         return (process.ExitCode, await output, await error);
     }
 }
