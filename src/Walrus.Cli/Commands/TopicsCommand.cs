@@ -74,7 +74,7 @@ internal static class TopicsCommand
 
     public static async Task<ExitCode> DeleteAsync(CommandSession session, string topic, CancellationToken cancellationToken)
     {
-        var warning = await DeadLetterWarning.FindAsync(session.Client, topic, cancellationToken);
+        var warning = await DeletionWarning.FindAsync(session.Client, topic, cancellationToken);
         await session.Client.DeleteAsync(topic, cancellationToken);
         session.Results.Done(topic);
         if (warning is not null)

@@ -40,6 +40,19 @@ public sealed class ScheduleRuleTests
     }
 
     [Fact]
+    public async Task Deletion_OfAScheduleTopic_ReportsItsPendingRecords()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);
+        await using WalrusClient client = Queues.Jobs.Connect(broker.Address);
+        await broker.TestKit.ScheduleAsync("reminder", hours: 1);
+        await client.UntilPendingAsync(1);
+
+        string notes = await WalrusCli.NotesAsync("topics", "delete", Later, "--addr", broker.Address);
+
+        notes.ShouldMention(Later, "pending records (1)");
+    }
+
+    [Fact]
     public async Task DistantRecord_AmongConcurrentCalls_FailsAlone()
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);

@@ -3,13 +3,18 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
 
-/// <summary>The warning for the deletion of a topic that holds dead letters.</summary>
-internal static class DeadLetterWarning
+/// <summary>The warning for the deletion of a topic that holds dead letters or scheduled records.</summary>
+internal static class DeletionWarning
 {
     /// <summary>Returns null for any other topic, or if the topic cannot be described. The deletion then reports its own result.</summary>
     public static async Task<string?> FindAsync(WalrusClient client, string topic, CancellationToken token)
     {
         var described = await client.DescribeAsync(topic, token).OrUnknownAsync();
+        if (described?.Schedule is { Pending: > 0 and var pending })
+        {
+            return $"'{topic}' was a schedule topic, and its pending records ({pending}) are gone without being delivered";
+        }
+
         if (described?.DeadLetterGroups is > 0 and var groups)
         {
             return $"'{topic}' was the dead-letter topic of {groups} {(groups == 1 ? "group" : "groups")}, and its letters are gone. "
