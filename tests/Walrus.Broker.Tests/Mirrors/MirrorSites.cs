@@ -50,16 +50,14 @@ internal sealed class MirrorSites(WalrusBroker source, WalrusBroker target) : IA
     }
 
     public ChildProcess Start(string verb, params string[] arguments) => ChildProcess.Start(
-        BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"),
-        ["mirror", verb, source.Address, .. arguments, "--addr", target.Address, "--timeout", "1m"], Path.GetTempPath());
+        BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), CommandOf(verb, arguments), Path.GetTempPath());
 
     /// <summary>Returns both outputs of a mirror command.</summary>
     public async Task<string> RunAsync(int exitCode, string verb, params string[] arguments)
     {
-        await using ChildProcess command = Start(verb, arguments);
-        Finished end = await command.FinishAsync();
-        end.ExitCode.ShouldBe(exitCode, end.Output + end.Errors);
-        return $"{end.Output}\n{end.Errors}".Trim();
+        (int code, string output, string errors) = await WalrusCli.EndAsync(default, CommandOf(verb, arguments)).Soon();
+        code.ShouldBe(exitCode, output + errors);
+        return $"{output.TrimEnd()}\n{errors}".Trim();
     }
 
     /// <summary>Runs a mirror of all topics until it has caught up, and kills it.</summary>
@@ -74,4 +72,7 @@ internal sealed class MirrorSites(WalrusBroker source, WalrusBroker target) : IA
         await source.DisposeAsync();
         await target.DisposeAsync();
     }
+
+    private string[] CommandOf(string verb, string[] arguments) =>
+        ["mirror", verb, source.Address, .. arguments, "--addr", target.Address, "--timeout", "1m"];
 }

@@ -6,6 +6,9 @@ namespace Walrus.Testing.Programs;
 /// <summary>Runs the program <c>walrus-cli</c>.</summary>
 public static class WalrusCli
 {
+    /// <summary>Runs one command with its input. A test project may replace it before its first test.</summary>
+    public static Func<ReadOnlyMemory<byte>, string[], Task<(int Code, string Output, string Errors)>> Launcher { get; set; } = StartAsync;
+
     /// <summary>What it prints; the test fails when it does not end with 0.</summary>
     public static Task<string> RunAsync(params IEnumerable<string> arguments) => RunAsync(default, arguments);
 
@@ -29,11 +32,16 @@ public static class WalrusCli
     public static async Task<string> NotesAsync(params IEnumerable<string> arguments) => (await EndAsync(default, arguments)).Errors;
 
     /// <summary>Returns the exit code and both outputs.</summary>
-    public static async Task<(int Code, string Output, string Errors)> EndAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
+    public static Task<(int Code, string Output, string Errors)> EndAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
     {
         // On a busy machine, a TLS handshake and a login can take longer than the CLI's default connect timeout.
         string[] all = [.. arguments];
         all = all.Contains("--addr") && !all.Contains("--timeout") ? ["--timeout", "1m", .. all] : all;
+        return Launcher(input, all).WaitAsync(Wait.LongTimeout);
+    }
+
+    private static async Task<(int Code, string Output, string Errors)> StartAsync(ReadOnlyMemory<byte> input, string[] all)
+    {
         using Process process =
             Process.Start(BuiltProgram.StartInfo(BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), all, Path.GetTempPath()))!;
         await process.StandardInput.BaseStream.WriteAsync(input);
