@@ -44,7 +44,7 @@ internal readonly record struct SendAttemptResult(SendAttemptOutcome Outcome, Wa
         ServerErrorCode.Unavailable or ServerErrorCode.TooManyProducers or ServerErrorCode.TooManyConnections => SendAttemptOutcome.NotNow,
         ServerErrorCode.UnknownCommand or ServerErrorCode.UnknownTopic or ServerErrorCode.UnknownPartition
             or ServerErrorCode.UnknownSegment or ServerErrorCode.InvalidRequest or ServerErrorCode.InvalidFrameLength
-            or ServerErrorCode.InvalidUtf8 or ServerErrorCode.ProducerFenced => SendAttemptOutcome.Rejected,
+            or ServerErrorCode.InvalidUtf8 or ServerErrorCode.ProducerFenced or ServerErrorCode.AccessDenied => SendAttemptOutcome.Rejected,
         _ => SendAttemptOutcome.Unknown, // Any other error, such as a storage failure, may have left the batch in the log.
     };
 }
