@@ -1,5 +1,6 @@
 using Walrus.Client;
 using Walrus.Testing;
+using Walrus.Testing.Processes;
 
 namespace Walrus.Broker.Tests;
 
@@ -32,6 +33,20 @@ public sealed class AccessCliTests(SecureBroker broker) : IClassFixture<SecureBr
         records.ShouldContain("customer-1");
         records.ShouldContain("customer-2");
         records.ShouldNotContain("client-admin");
+    }
+
+    [Fact]
+    public async Task Login_WithoutTlsWhereItIsRequired_NamesTheFlag()
+    {
+        using TempDirectory folder = new();
+        await File.WriteAllTextAsync(folder.File("password"), SecureBroker.Password);
+        await using NodeProcess node = await NodeProcess.StartAsync(
+            new(folder.File("data")) { Flags = ["--certs-dir", Path.Combine(broker.Certificates, "node-1")] });
+
+        string error = await WalrusCli.FailAsync(
+            "topics", "--addr", $"{node.Client}", "--user", "shop", "--password-file", folder.File("password"));
+
+        error.ShouldMention("TLS", "--ca");
     }
 
     [Fact]

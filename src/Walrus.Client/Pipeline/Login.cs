@@ -24,6 +24,11 @@ internal static class Login
             {
                 return;
             }
+
+            if (ServerErrors.Classify(problem) == ServerErrorCode.TlsRequired)
+            {
+                break; // The broker closes the connection, so another attempt would hide the reason.
+            }
         }
 
         throw new LoginFailedException(
