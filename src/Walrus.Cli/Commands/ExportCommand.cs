@@ -59,6 +59,12 @@ internal static class ExportCommand
             await session.Client.ConnectAsync(cancellationToken);
             var exporter = new Exporter(session, name, decode.IsSet(result) ? decode.CreateDecoder(session, result, name) : null);
             await RunAsync(session, exporter.WriteAsync, target, cancellationToken);
+            if (exporter.IsLossy && target.Path != StandardOutput)
+            {
+                session.Warn($"{target.Path} has only values, but records of '{name}' have keys, headers, line breaks or null values. "
+                    + "To keep them, export with --output json, and import with --format json");
+            }
+
             return ExitCode.Done;
         });
         return command;

@@ -1,5 +1,6 @@
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
 using Walrus.Cli.Schemas;
 using Walrus.Cli.Terminal;
 using Walrus.Cli.Topics;
@@ -13,6 +14,9 @@ namespace Walrus.Cli.Export;
 /// </summary>
 internal sealed class Exporter(CommandSession session, string topic, RecordDecoder? decoder = null)
 {
+    /// <summary>True if a record was written as a line of text, from which an import cannot restore it.</summary>
+    public bool IsLossy { get; private set; }
+
     /// <summary>Writes and flushes the entries, and returns their count.</summary>
     public async Task<long> WriteAsync(ByteOutput output, CancellationToken cancellationToken)
     {
@@ -38,6 +42,9 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
         return entries;
     }
 
+    private static bool FitsALine(EntryData data) =>
+        data is { Key: null, Headers.Count: 0, Value: { } value } && !value.Span.Contains((byte)'\n');
+
     private async Task<long> WritePartitionAsync(ByteOutput output, int partition, TopicExtent extent, CancellationToken cancellationToken)
     {
         var results = session.ResultsFor(output);
@@ -57,6 +64,7 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
 
             var decoded = decoder is null ? null : await decoder.DecodeAsync(entry.Data, cancellationToken);
             results.Entry(decoded is null ? entry : entry with { Payload = decoded.Value.GetValueOrDefault(), Data = decoded });
+            IsLossy |= results is not JsonResults && !FitsALine(decoded ?? entry.Data);
             await output.FlushIfFullAsync(cancellationToken);
             written++;
             if (entry.Offset + 1 >= extent.End.Value)
