@@ -148,7 +148,7 @@ internal sealed class LoginOptions
 
         return isNeeded
             ? context.AskSecret($"password of {user}: ")
-                ?? throw new CliException(ExitCode.Usage, $"the password of {user} is missing: pass --password-file")
+                ?? throw new CliException(ExitCode.Usage, $"the password of {user} is missing: pass --password-file or set WALRUS_PASSWORD")
             : null;
     }
 

@@ -33,6 +33,11 @@ public sealed class ConsoleRulesTests
         (ConsoleRules.Reject(new ConsoleRequest { IsFree = true, IsRegistry = true }, Names, servesAll: false)?.Reason)
             .ShouldNotBeNull().ShouldContain("--schema-registry on");
 
+    [Fact]
+    public void Reject_OtherMachinesDuringAccessRecovery_NamesThatFlag() =>
+        (ConsoleRules.Reject(new ConsoleRequest { IsFree = true, RecoversAccess = true }, Names, servesAll: false)?.Reason)
+            .ShouldNotBeNull().ShouldContain("--recover-access");
+
     [Theory]
     [InlineData("application/json", 0)]
     [InlineData("application/json; charset=utf-8", 0)]

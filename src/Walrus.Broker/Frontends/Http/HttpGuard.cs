@@ -41,6 +41,7 @@ internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, 
         {
             IsLocal = IsLocal(context.Connection) && ProxiedRequest.Of(context) is null,
             IsFree = cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess,
+            RecoversAccess = options.RecoversAccess,
 
             // Registry clients send DELETE without a content type, so DELETE is exempt from the content type check. This is safe because
             // browsers send a cross-site DELETE only after a CORS preflight.

@@ -50,7 +50,9 @@ internal sealed class RegistryEndpoints(
             return RegistryDocuments.Error(
                 (int)RegistryError.Unauthenticated,
                 "log in with HTTP Basic or Bearer authentication, over HTTPS or from localhost"
-                    + (session.IsSecure ? "" : ". Behind a proxy, start the node with --http-trusted-proxy"));
+                    + (session.IsSecure || ProxiedRequest.Of(context) is not null
+                        ? ""
+                        : ". Behind a proxy, start the node with --http-trusted-proxy"));
         }
 
         bool hasBody = HttpMethods.IsPost(context.Request.Method) || HttpMethods.IsPut(context.Request.Method);

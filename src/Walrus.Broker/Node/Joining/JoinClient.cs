@@ -93,7 +93,7 @@ internal sealed partial class JoinClient(
             {
                 throw new NodeStartException(
                     $"--join: {member} belongs to cluster {identity.Cluster}, but the data directory {directory} belongs to cluster {own}. "
-                        + $"If {member} has lost its data, keep this directory: stop that node, or omit --join. "
+                        + $"If {member} has lost its data, keep this directory: stop that node, or omit --join and --initial-peer. "
                         + "Only to abandon this node's data and join the other cluster, start with an empty directory.");
             }
 

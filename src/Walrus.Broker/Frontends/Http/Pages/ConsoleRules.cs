@@ -10,6 +10,8 @@ internal readonly record struct ConsoleRequest
     /// <summary>Whether a client can have full access without logging in.</summary>
     public bool IsFree { get; init; }
 
+    public bool RecoversAccess { get; init; }
+
     public bool IsChange { get; init; }
 
     public bool IsApi { get; init; }
@@ -41,8 +43,9 @@ internal static class ConsoleRules
         if (request is { IsFree: true, IsLocal: false } && !servesAll)
         {
             (string name, string flag) = request.IsRegistry ? ("schema registry", "--schema-registry") : ("console", "--console");
-            return (403,
-                $"While authentication is off, the {name} is served to this machine only. "
+            return (403, request.RecoversAccess
+                ? $"With --recover-access, the {name} is served to this machine only. Restart the node without that flag"
+                : $"While authentication is off, the {name} is served to this machine only. "
                     + $"Create users and run `walrus-cli access required`, or start the node with `{flag} on`");
         }
 
