@@ -104,15 +104,6 @@ internal sealed class JournalFile(
         WritesBehind?.BeginPieces();
     }
 
-    /// <summary>Waits for any copy from the write buffer that is in progress, and returns <see cref="Written"/>.</summary>
-    public int WaitForDrain()
-    {
-        lock (_drainGate)
-        {
-            return _written;
-        }
-    }
-
     private void DrainTo(int pageBytes)
     {
         lock (_drainGate)

@@ -183,10 +183,7 @@ internal sealed class JournalWriter(
 
         // Leave one maximum-size record of the buffer unused. If a record is only partly copied to the journal file, its start must not be
         // overwritten, because recovery needs the whole record from the buffer.
-        int writtenMin = _next + RecordFrame.PaddedBytes(recordBytes) - (Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax);
-
-        // If a background copy frees enough space, leave the next copy to the background too, so that appends continue beside it.
-        if (Current.Written < writtenMin && Current.WaitForDrain() < writtenMin)
+        if (_next + RecordFrame.PaddedBytes(recordBytes) - Current.Written > Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax)
         {
             Current.Publish(_next);
             Current.DrainPages();
