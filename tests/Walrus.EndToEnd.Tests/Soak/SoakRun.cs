@@ -33,7 +33,8 @@ internal sealed class SoakRun(SoakCluster cluster, Site site, SoakLog log)
         Site mirrored = new(standby);
         await Task.WhenAll(site.CreateUserAsync(), mirrored.CreateUserAsync());
         await Task.WhenAll(Workloads.Select(static workload => workload.CreateAsync()));
-        await File.WriteAllLinesAsync(Path.Combine(standby.Folder, "source"), site.Kafka.Select(static one => $"{one.Key}={one.Value}"));
+        ClientConfig login = new(site.Kafka) { SaslUsername = "admin" }; // Reading the queues' progress needs `all` on the cluster.
+        await File.WriteAllLinesAsync(Path.Combine(standby.Folder, "source"), login.Select(static one => $"{one.Key}={one.Value}"));
         string[] source = [site.Servers, "app-*", "tiered", "--source-config", "source"];
         await LoadAsync(duration, random, () => mirrored.StartCli(["mirror", "run", .. source]));
         await AuditAsync("cluster", site, Checkpoint(Workloads));
