@@ -30,6 +30,8 @@ internal static class InProcessCli
         using StringWriter errors = new() { NewLine = "\n" };
         using InterruptSignal interrupts = new();
         CliConsole console = new(script, new ByteOutput(output), TextWriter.Synchronized(errors), TerminalCapabilities.None);
+
+        // Only an interactive shell asks for a line editor, and this console is no terminal.
         CliContext context = new(console, TimeProvider.System, null, interrupts, static _ => throw new NotSupportedException());
         int code = await RootCommands.RunAsync(arguments, context, interrupts.Program);
         return (code, Encoding.UTF8.GetString(output.ToArray()), errors.ToString());
