@@ -11,7 +11,9 @@ internal sealed partial class Epoll : IDisposable
     private const int CloseOnExec = 0x80000;
     private const int AddOperation = 1;
     private const uint Input = 0x1;
+    private const uint UrgentInput = 0x2;
     private const uint Output = 0x4;
+    private const uint InputEnded = 0x2000;
     private const uint EdgeTriggered = 0x8000_0000;
     private const int MonotonicClock = 1;
     private const int Interrupted = 4;
@@ -45,7 +47,7 @@ internal sealed partial class Epoll : IDisposable
 
     /// <summary>Watches a descriptor until it is closed.</summary>
     public bool TryAdd(SafeHandle descriptor, long id) =>
-        Control(_handle, AddOperation, descriptor, new Event(Input | Output | EdgeTriggered, id)) == 0;
+        Control(_handle, AddOperation, descriptor, new Event(Input | UrgentInput | InputEnded | Output | EdgeTriggered, id)) == 0;
 
     /// <summary>Starts a timer with a delay below one second. Zero stops it.</summary>
     public void SetTimer(int index, TimeSpan delay) =>
@@ -90,5 +92,8 @@ internal sealed partial class Epoll : IDisposable
         public bool IsReadable => Flags != Output;
 
         public bool IsWritable => Flags != Input;
+
+        /// <summary>True for an error, a hang-up, the end of the input, or urgent data.</summary>
+        public bool IsExceptional => (Flags & ~(Input | Output)) != 0;
     }
 }

@@ -15,6 +15,10 @@ internal sealed class PolledStream : NetworkStream
     private readonly SocketPoller _poller;
     private readonly long? _id;
 
+    /// <summary>The last read did not fill its buffer. Further input therefore causes an event, and the next read can wait first.</summary>
+    private bool _isDrained;
+    private volatile bool _hadExceptionalEvent;
+
     /// <summary>Takes ownership of a connected socket.</summary>
     public PolledStream(Socket socket, SocketPoller poller)
         : base(socket, ownsSocket: true)
@@ -28,18 +32,22 @@ internal sealed class PolledStream : NetworkStream
 
     public void OnWritable() => _writable.Raise();
 
+    /// <summary>Makes every later read try the socket first. A short read can now leave input, or its end, without a new event.</summary>
+    public void OnExceptional() => _hadExceptionalEvent = true;
+
     /// <summary>Fails the pending operations. Call after closing the socket, which causes no event.</summary>
     public void OnClosed()
     {
         if (_id is { } id)
         {
             _poller.Remove(id);
+            OnExceptional();
             OnReadable();
             OnWritable();
         }
     }
 
-    /// <summary>An empty buffer waits for input without consuming it.</summary>
+    /// <summary>An empty buffer waits for input without consuming it. After the first read, that wait can end spuriously.</summary>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         _id is null ? base.ReadAsync(buffer, cancellationToken) : ReceiveAsync(buffer, cancellationToken);
 
@@ -73,13 +81,24 @@ internal sealed class PolledStream : NetworkStream
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (TryReceive(buffer.Span) is { } bytes)
+            bool waitsFirst = _isDrained && !_hadExceptionalEvent;
+            _isDrained = false;
+            if (!waitsFirst && TryReceive(buffer.Span) is { } bytes)
             {
+                _isDrained = bytes > 0 && bytes < buffer.Length;
                 return Math.Min(bytes, buffer.Length);
             }
 
             using CancellationTokenRegistration registration = _readable.RaiseOn(cancellationToken);
-            await _readable.WaitAsync();
+            ValueTask readable = _readable.WaitAsync();
+
+            // An earlier event may belong to input that has been read. Trusting it would make an idle connection's reader rent a buffer.
+            bool skipsPeek = waitsFirst && buffer.IsEmpty && !readable.IsCompleted;
+            await readable;
+            if (skipsPeek && !cancellationToken.IsCancellationRequested)
+            {
+                return 0;
+            }
         }
     }
 

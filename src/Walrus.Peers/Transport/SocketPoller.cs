@@ -52,13 +52,14 @@ internal sealed class SocketPoller
     {
         lock (_gate)
         {
-            // An event before the stream is in the table is harmless, because a stream tries each operation before it waits.
+            // The stream enters the table first, because it must not miss an exceptional event.
+            _streams[_nextId] = stream;
             if (_isCompleted || !_epoll.TryAdd(stream.Socket.SafeHandle, _nextId))
             {
+                _ = _streams.TryRemove(_nextId, out _);
                 return null;
             }
 
-            _streams[_nextId] = stream;
             return _nextId++;
         }
     }
@@ -127,6 +128,11 @@ internal sealed class SocketPoller
         }
         else if (_streams.TryGetValue(ready.Id, out PolledStream? stream))
         {
+            if (ready.IsExceptional)
+            {
+                stream.OnExceptional();
+            }
+
             if (ready.IsWritable)
             {
                 stream.OnWritable();

@@ -32,6 +32,55 @@ public sealed class SocketListenerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Read_LastBytesAndEndArriveTogether_SeesBoth()
+    {
+        for (int round = 0; round < 200; round++)
+        {
+            (SocketConnection server, NetworkStream client) = await ConnectAsync();
+            using MemoryStream received = new();
+            Task reading = server.Stream.CopyToAsync(received);
+
+            client.Write("last"u8);
+            client.Socket.Shutdown(SocketShutdown.Send);
+
+            await reading.Soon();
+            received.ToArray().ShouldBe("last"u8.ToArray());
+        }
+    }
+
+    [Fact]
+    public async Task Read_WithEmptyShortAndFullBuffers_MissesNoInput()
+    {
+        (SocketConnection server, NetworkStream client) = await ConnectAsync();
+        Random random = new(3);
+        for (int round = 0; round < 2000; round++)
+        {
+            byte[] sent = new byte[random.Next(1, 16)];
+            random.NextBytes(sent);
+            Task<List<byte>> reading = ReadAsync(sent.Length, new byte[random.Next(1, 16)], waitsEmpty: random.Next(2) == 0);
+
+            foreach (byte[] piece in sent.Chunk(random.Next(1, 16)))
+            {
+                await client.WriteAsync(piece);
+            }
+
+            (await reading.Soon()).ShouldBe(sent);
+        }
+
+        async Task<List<byte>> ReadAsync(int count, byte[] buffer, bool waitsEmpty)
+        {
+            List<byte> received = [];
+            while (received.Count < count)
+            {
+                _ = waitsEmpty ? await server.Stream.ReadAsync(Memory<byte>.Empty) : 0;
+                received.AddRange(buffer.Take(await server.Stream.ReadAsync(buffer)));
+            }
+
+            return received;
+        }
+    }
+
+    [Fact]
     public async Task Write_OfMoreThanTheSocketHolds_ResumesWhenTheClientReads()
     {
         (SocketConnection server, NetworkStream client) = await ConnectAsync();
