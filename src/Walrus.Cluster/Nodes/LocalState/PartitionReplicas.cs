@@ -46,6 +46,15 @@ internal sealed record PartitionReplicas(NodeId[] All, NodeId[] InSync)
     {
         PartitionMetadata partition = state.FindPartition(id)!;
         SegmentMetadata open = partition.Last;
+
+        // A Metadata response describes thousands of partitions, and nearly all of them are healthy.
+        if (leader is { } first && open.Replicas.Count == factor && open.Replicas.Contains(first) && !incomplete.Any()
+            && !state.Reassignments.ContainsKey(id) && IsFullyReplicated(partition, factor, isLive))
+        {
+            NodeId[] healthy = [first, .. open.Replicas.Nodes.Remove(first)];
+            return new PartitionReplicas(healthy, healthy);
+        }
+
         IEnumerable<NodeId> requested = state.Reassignments.GetValueOrDefault(id)?.Nodes.Where(open.Replicas.Contains) ?? [];
         NodeId[] all =
             [.. requested.Prepend(leader ?? open.Leader.Node).Concat(open.Replicas.Nodes).Concat(Absent()).Distinct().Take(factor)];
@@ -65,6 +74,9 @@ internal sealed record PartitionReplicas(NodeId[] All, NodeId[] InSync)
         IEnumerable<NodeId> Absent() => open.Replicas.Count >= factor ? [] : state.Nodes.Values
             .Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining).Select(static node => node.Id).OrderBy(isLive);
     }
+
+    private static bool IsFullyReplicated(PartitionMetadata partition, int factor, Func<NodeId, bool> isLive) =>
+        Array.TrueForAll(SetsOf(partition), set => set.Count >= factor && set.Nodes.All(isLive));
 
     private static bool HasLocalRecords(SegmentMetadata segment) => !segment.IsSealed || (segment.SealedLength > 0 && !segment.IsRemote);
 

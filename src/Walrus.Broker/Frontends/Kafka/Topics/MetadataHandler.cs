@@ -121,13 +121,15 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         NodeId? leader =
             PartitionReplicas.IsOffline(view, partition) ? null : ClientRouting.LeaderOf(view, partition, context.Time.GetUtcNow());
         (NodeId[] replicas, NodeId[] inSync) = PartitionReplicas.Of(state, id, factor, leader, view.IsLive, context.Census?.Of(id) ?? []);
+        NodeId[] offline =
+            inSync.Length == replicas.Length ? [] : Array.FindAll(replicas, replica => replica != leader && !view.IsLive(replica));
         return new MetadataPartition(
             leader is null ? KafkaError.LeaderNotAvailable : KafkaError.None,
             id.Number.Value,
             leader is { } node ? Brokers.IdOf(node) : -1,
             Epochs.NumberOf(partition.Last),
-            [.. replicas.Select(Brokers.IdOf)],
-            [.. inSync.Select(Brokers.IdOf)],
-            [.. replicas.Where(replica => replica != leader && !view.IsLive(replica)).Select(Brokers.IdOf)]);
+            Array.ConvertAll(replicas, Brokers.IdOf),
+            Array.ConvertAll(inSync, Brokers.IdOf),
+            Array.ConvertAll(offline, Brokers.IdOf));
     }
 }
