@@ -199,8 +199,17 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
 
     private static int BytesOf(string id) => IdBytes + (int)StateSizes.Of(id);
 
-    private static long BytesOf(IEnumerable<Participant> participants) =>
-        participants.Sum(static participant => BytesPerParticipant + StateSizes.Of(participant.Group));
+    private static long BytesOf(IReadOnlyList<Participant> participants)
+    {
+        // The enumerator of an immutable set costs more than a few lookups.
+        long bytes = 0;
+        for (int index = 0; index < participants.Count; index++)
+        {
+            bytes += BytesPerParticipant + StateSizes.Of(participants[index].Group);
+        }
+
+        return bytes;
+    }
 
     private void CountParticipants(TransactionEntry entry, long bytes)
     {

@@ -23,7 +23,7 @@ internal sealed class ReadAhead(ReadAheadShare budget)
         budget.Add(bytes);
     }
 
-    public Entry[] Peek(int count) => [.. _entries.Take(count)];
+    public Entry[] Peek(int count) => count == 1 ? [_entries.Peek()] : [.. _entries.Take(count)];
 
     public void Drop(int count)
     {

@@ -42,7 +42,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
             return new ValueTask<KafkaReply>(new KafkaReply(unsupported));
         }
 
-        NodeId[] nodes = call.IsRelayed ? [] : [.. keys.Select(CoordinatorOf).Distinct()];
+        NodeId[] nodes = call.IsRelayed ? [] : keys is [var only] ? [CoordinatorOf(only)] : [.. keys.Select(CoordinatorOf).Distinct()];
         return nodes switch
         {
             [_, _, ..] => SplitAsync(call),
