@@ -57,8 +57,8 @@ public sealed class LevelThreeBuildTests(LevelThreeBuild older) : MixedBuildsTes
         const string assembly = "Walrus.Samples.Service.dll";
         await using TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = OlderProgram });
         (string released, string mixed) = (Path.Combine(cluster.Folder, "released"), Path.Combine(cluster.Folder, "mixed"));
-        await Older.PublishAsync(
-            "samples/Service", released, RepositoryFile.Read("tests/Walrus.EndToEnd.Tests/Releases/Programs/HostedConsumer.cs"));
+        string source = RepositoryFile.Read("tests/Walrus.EndToEnd.Tests/Releases/Programs/HostedConsumer.cs");
+        await Older.PublishAgainstPackagesAsync(Path.GetFileNameWithoutExtension(assembly), source, released);
         FileSystem.CopyDirectory(Path.GetDirectoryName(BuiltProgram.PathOf("samples/Service", assembly))!, mixed);
         File.Copy(Path.Combine(released, assembly), Path.Combine(mixed, assembly), overwrite: true);
 

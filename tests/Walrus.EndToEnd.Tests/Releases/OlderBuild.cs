@@ -34,23 +34,34 @@ public abstract class OlderBuild(string version) : IAsyncLifetime, IDisposable
         Program = Path.Combine(output, "walrus");
     }
 
-    /// <summary>Builds one of the release's projects. <paramref name="source"/> replaces its Program.cs.</summary>
-    public async Task PublishAsync(string project, string output, string? source = null)
+    /// <summary>Builds one of the release's projects.</summary>
+    public async Task PublishAsync(string project, string output) => await BuildAsync("publish", await CheckOutAsync(project), output);
+
+    /// <summary>Packs the release's client, and publishes a program that references only that package.</summary>
+    public async Task PublishAgainstPackagesAsync(string assemblyName, string source, string output)
     {
-        string tree = _directory.File("tree");
-        if (!Directory.Exists(tree))
+        (string feed, string project) = (_directory.File("feed"), Directory.CreateDirectory(_directory.File(assemblyName)).FullName);
+        foreach (string library in (string[])["Primitives", "Protocol", "Security", "Client"])
         {
-            await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, CommitOf(version));
+            await BuildAsync("pack", await CheckOutAsync($"src/Walrus.{library}"), feed, $"-p:CommitCount={Version.Parse(version).Build}");
         }
 
-        if (source is not null)
-        {
-            await File.WriteAllTextAsync(Path.Combine(tree, project, "Program.cs"), source);
-        }
-
-        await RunAsync(
-            "dotnet", "publish", Path.Combine(tree, project), "-c", "Release", "-o", output, "--nologo", "-v", "quiet",
-            "-p:RunAnalyzers=false", "--disable-build-servers");
+        await File.WriteAllTextAsync(Path.Combine(project, "Program.cs"), source);
+        await File.WriteAllTextAsync(Path.Combine(project, $"{assemblyName}.csproj"), $"""
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <Nullable>enable</Nullable>
+                <RestoreAdditionalProjectSources>../feed</RestoreAdditionalProjectSources>
+                <RestorePackagesPath>../packages</RestorePackagesPath>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="Walrus.Client" Version="[{version}]" />
+              </ItemGroup>
+            </Project>
+            """);
+        await BuildAsync("publish", project, output);
     }
 
     public async Task DisposeAsync()
@@ -66,6 +77,21 @@ public abstract class OlderBuild(string version) : IAsyncLifetime, IDisposable
         _directory.Dispose();
         GC.SuppressFinalize(this);
     }
+
+    private async Task<string> CheckOutAsync(string project)
+    {
+        string tree = _directory.File("tree");
+        if (!Directory.Exists(tree))
+        {
+            await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, CommitOf(version));
+        }
+
+        return Path.Combine(tree, project);
+    }
+
+    private static Task BuildAsync(string verb, string project, string output, params string[] properties) => RunAsync(
+        "dotnet",
+        [verb, project, "-c", "Release", "-o", output, "-v", "quiet", "-p:RunAnalyzers=false", "--disable-build-servers", .. properties]);
 
     private static async Task RunAsync(string program, params IReadOnlyList<string> arguments)
     {
