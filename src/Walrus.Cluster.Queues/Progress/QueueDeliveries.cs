@@ -69,6 +69,9 @@ internal sealed class QueueDeliveries(QueueState? logged)
         return part;
     }
 
+    /// <summary>True if the offset is below <see cref="Deliveries.Next"/>. Creates no state for an unknown partition.</summary>
+    public bool HasPassed(PartitionNumber partition, Offset at) => _parts.TryGetValue(partition, out Deliveries? part) && at < part.Next;
+
     /// <summary>
     /// Returns how many more records of a partition an ordered queue may scan. Half of the queue's limit is reserved in equal shares, so
     /// that the blocked keys of some partitions cannot stop the others.

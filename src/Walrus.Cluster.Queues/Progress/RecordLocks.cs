@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Walrus.Cluster;
 
 /// <summary>
@@ -42,8 +44,13 @@ internal sealed class RecordLocks
     /// <summary>Outdated deadlines stay in the priority queue, which is rebuilt when they far outnumber the current ones.</summary>
     public void Set(Offset at, RecordLock held)
     {
-        Remove(at);
-        _locks[at] = held;
+        ref RecordLock slot = ref CollectionsMarshal.GetValueRefOrAddDefault(_locks, at, out bool exists);
+        if (exists)
+        {
+            Count(slot, -1);
+        }
+
+        slot = held;
         Count(held, 1);
         _deadlines.Enqueue(at, held.Until);
         if (_deadlines.Count > (2 * _locks.Count) + DeadlinesSlack)
@@ -59,12 +66,17 @@ internal sealed class RecordLocks
         {
             Count(held, -1);
         }
+
+        if (_locks.Count == 0)
+        {
+            _deadlines.Clear();
+        }
     }
 
     private void Count(in RecordLock held, int change)
     {
         (long, bool) key = (held.Member, held.IsLastAttempt);
-        if (held.Member != 0 && (_held[key] = _held.GetValueOrDefault(key) + change) == 0)
+        if (held.Member != 0 && (CollectionsMarshal.GetValueRefOrAddDefault(_held, key, out _) += change) == 0)
         {
             _held.Remove(key);
         }

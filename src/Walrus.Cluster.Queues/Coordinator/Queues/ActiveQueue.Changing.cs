@@ -108,9 +108,13 @@ internal sealed partial class ActiveQueue
         List<(PartitionNumber Partition, Offset At)> unseen = [];
         lock (_gate)
         {
-            unseen.AddRange(
-                receipts.Where(receipt => Judge(receipt) == ReceiptVerdict.Good && receipt.Offset >= _deliveries.Of(receipt.Partition).Next)
-                    .Select(receipt => (receipt.Partition, receipt.Offset)));
+            foreach (DeliveryReceipt receipt in receipts)
+            {
+                if (!_deliveries.HasPassed(receipt.Partition, receipt.Offset) && Judge(receipt) == ReceiptVerdict.Good)
+                {
+                    unseen.Add((receipt.Partition, receipt.Offset));
+                }
+            }
         }
 
         foreach (IGrouping<PartitionNumber, (PartitionNumber Partition, Offset At)> part in unseen.GroupBy(item => item.Partition))

@@ -436,15 +436,16 @@ internal sealed partial class ActiveQueue
 
     /// <summary>Builds the response, which takes ownership of the value buffers.</summary>
     private static QueueRpcResponse Answer(
-        QueueSearch search, DeliveryStamp stamp, Func<(PartitionNumber Partition, Entry Entry), int> handOut) => new(CursorStatus.Done)
+        QueueSearch search, DeliveryStamp stamp, Func<(PartitionNumber Partition, Entry Entry), int> handOut)
     {
-        Deliveries =
-        [
-            .. search.Found.Select(item =>
-                new QueueDelivery(new DeliveryReceipt(item.Partition, item.Entry.Offset, stamp), handOut(item), item.Entry)),
-        ],
-        Holds = search.PassOn(),
-    };
+        ImmutableArray<QueueDelivery>.Builder deliveries = ImmutableArray.CreateBuilder<QueueDelivery>(search.Found.Count);
+        foreach ((PartitionNumber Partition, Entry Entry) item in search.Found)
+        {
+            deliveries.Add(new QueueDelivery(new DeliveryReceipt(item.Partition, item.Entry.Offset, stamp), handOut(item), item.Entry));
+        }
+
+        return new QueueRpcResponse(CursorStatus.Done) { Deliveries = deliveries.MoveToImmutable(), Holds = search.PassOn() };
+    }
 
     /// <summary>Completes the expired long polls for which the search was made. Returns true if there were any.</summary>
     private bool CompleteExpiredPolls(PendingQueueRequest[] alike, QueueSearch search, bool isFull)

@@ -18,7 +18,7 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int r
 {
     private const int EntryBytes = 96; // Estimated heap overhead per record.
 
-    private readonly Dictionary<PartitionNumber, (Offset From, PartitionRead Read)> _read = [];
+    private readonly Dictionary<PartitionNumber, CachedRead> _read = [];
     private readonly TopicReads _reads = new(owner, topic, areBorrowed: true);
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int r
 
         if (read.Entries.Count > 0)
         {
-            _read[partition] = (at, read);
+            _read[partition] = new CachedRead(at, read.Entries[^1].Offset, read);
             owner.ReadAhead.Add(Size(read));
         }
 
@@ -76,25 +76,22 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int r
     public bool TryTake(PartitionNumber partition, Offset at, ValueHolds holds, [NotNullWhen(true)] out Entry? entry)
     {
         entry = null;
-        if (!_read.TryGetValue(partition, out (Offset From, PartitionRead Read) kept)
-            || at < kept.From
-            || at > kept.Read.Entries[^1].Offset)
+        if (!_read.TryGetValue(partition, out CachedRead? kept) || at < kept.From || at > kept.Last)
         {
             return false;
         }
 
-        PartitionRead read = kept.Read;
-        Entry found = read.Entries[EntryOrder.Find(read.Entries, at)];
+        Entry found = kept.Read.Entries[EntryOrder.Find(kept.Read.Entries, at)];
         PartitionMetadata? metadata = owner.Context.View.State.FindPartition(new PartitionId(topic, partition));
-        if (found.Offset < metadata?.Start || metadata?.FindTruncation(found.Offset.Next, read.Newest) is not null)
+        if (found.Offset < metadata?.Start || metadata?.FindTruncation(found.Offset.Next, kept.Read.Newest) is not null)
         {
             Forget(partition); // The record was deleted or truncated after it was cached.
             return false;
         }
 
         entry = found;
-        holds.Add(read.Buffer);
-        if (found.Offset == read.Entries[^1].Offset)
+        holds.Add(kept.Read.Buffer);
+        if (found.Offset == kept.Last)
         {
             Forget(partition);
         }
@@ -105,10 +102,10 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int r
     /// <summary>Starts the read that follows the cached one, if that one is large enough to indicate a backlog.</summary>
     public void Prefetch(PartitionNumber partition)
     {
-        if (_read.TryGetValue(partition, out (Offset From, PartitionRead Read) kept)
+        if (_read.TryGetValue(partition, out CachedRead? kept)
             && kept.Read.Entries.Sum(static entry => (long)EntryBytes + entry.Value.Length) >= Limits.GroupAnswerBytes / 2)
         {
-            _reads.Prefetcher.Start(partition, kept.Read.Entries[^1].Offset.Next);
+            _reads.Prefetcher.Start(partition, kept.Last.Next);
         }
     }
 
@@ -132,10 +129,12 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int r
 
     public void Forget(PartitionNumber partition)
     {
-        if (_read.Remove(partition, out (Offset From, PartitionRead Read) kept))
+        if (_read.Remove(partition, out CachedRead? kept))
         {
             owner.ReadAhead.Add(-Size(kept.Read));
             kept.Read.Buffer?.Release();
         }
     }
+
+    private sealed record CachedRead(Offset From, Offset Last, PartitionRead Read);
 }

@@ -59,7 +59,10 @@ internal sealed class QueueSearch(QueueRpcRequest request, ClusterMetadata began
         if (request.IsWhole)
         {
             _bytes += entry.Key?.Length ?? 0;
-            _bytes += entry.Headers.Sum(static header => HeaderBytes + header.Name.Length + (header.Value?.Length ?? 0));
+            for (int i = 0; i < entry.Headers.Count; i++)
+            {
+                _bytes += HeaderBytes + entry.Headers[i].Name.Length + (entry.Headers[i].Value?.Length ?? 0);
+            }
         }
     }
 

@@ -70,9 +70,9 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         TimeSpan lockDuration = settings.Duration(QueueConfig.LockDuration);
         QueueRpcRequest[] requests =
         [
-            .. from same in all.GroupBy(static one => one.Verb, static one => one.Receipt)
-               from receipts in same.Chunk(Limits.GroupReceiptsMax)
-               select new QueueRpcRequest(same.Key, key) { Receipts = [.. receipts], Visibility = lockDuration },
+            .. from same in GroupByVerb(all)
+               from receipts in same.Value.ToArray().Chunk(Limits.GroupReceiptsMax)
+               select new QueueRpcRequest(same.Key, key) { Receipts = ImmutableArray.Create(receipts), Visibility = lockDuration },
         ];
         foreach ((QueueRpcRequest request, QueueSettlement result) in requests.Zip(await Task.WhenAll(requests.Select(SendAsync))))
         {
@@ -115,6 +115,23 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         _ => KafkaError.NotLeader,
     };
 
+    /// <summary>Neighbours usually have the same verb, so this needs far fewer lookups than GroupBy.</summary>
+    private static OrderedDictionary<QueueVerb, List<DeliveryReceipt>> GroupByVerb(List<(QueueVerb Verb, DeliveryReceipt Receipt)> all)
+    {
+        OrderedDictionary<QueueVerb, List<DeliveryReceipt>> byVerb = [];
+        for (int next = 0; next < all.Count;)
+        {
+            QueueVerb verb = all[next].Verb;
+            List<DeliveryReceipt> same = byVerb.GetValueOrDefault(verb) ?? (byVerb[verb] = new(all.Count - next));
+            for (; next < all.Count && all[next].Verb == verb; next++)
+            {
+                same.Add(all[next].Receipt);
+            }
+        }
+
+        return byVerb;
+    }
+
     private static bool AreValid(AcknowledgementBatch[] batches, bool isRenewal)
     {
         long previous = -1;
@@ -139,6 +156,7 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         int before = into.Count;
         foreach ((long first, long last, ReadOnlyMemory<byte> types) in batches)
         {
+            _ = into.EnsureCapacity(into.Count + (int)Math.Min(last - first, _held.Count) + 1);
             for (long offset = first; offset <= last; offset++)
             {
                 QueueVerb verb = (AcknowledgeType)types.Span[types.Length == 1 ? 0 : (int)(offset - first)] switch
