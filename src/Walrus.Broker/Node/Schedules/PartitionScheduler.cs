@@ -208,7 +208,9 @@ internal sealed partial class PartitionScheduler(ScheduleContext context, Partit
     {
         IEnumerable<Entry> due = table.PeekDue(Advance(context.Clock.Now));
         ClusterMetadata state = context.View.State;
-        if (due.FirstOrDefault() is not { } first)
+
+        // The round may have read records that were produced after a pause, or a new delay or target. The next round applies those.
+        if (due.FirstOrDefault() is not { } first || state.FindTopic(topic.Id)?.Configuration != topic.Configuration)
         {
             return null;
         }
