@@ -60,6 +60,25 @@ public sealed class LeaderChangeTests(LeaderChangeTests.ThreeNodes nodes) : ICla
         (await CallAsync(line, "Produce", 9, Batch(5))).Error().ShouldBe(KafkaError.OutOfOrderSequence);
     }
 
+    [Theory]
+    [InlineData(6)]
+    [InlineData(9)]
+    public async Task Produce_OfTwoBatchesThatAreRetriedInTurnAfterAGap_GetsKafkasResponseForBoth(int second)
+    {
+        await CreateTopicAsync();
+        using KafkaLine line = await _cluster.ConnectAsync(await MoveLeaderAsync());
+        (await CallAsync(line, "Produce", 9, Batch(0))).Error().ShouldBe(KafkaError.None);
+
+        foreach (KafkaError expected in (KafkaError[])[KafkaError.NotEnoughReplicas, KafkaError.OutOfOrderSequence])
+        {
+            (await CallAsync(line, "Produce", 9, Batch(5))).Error().ShouldBe(expected);
+            (await CallAsync(line, "Produce", 9, Batch(second))).Error().ShouldBe(expected);
+        }
+
+        (await CallAsync(line, "Produce", 9, Batch(1))).Error().ShouldBe(KafkaError.None);
+        (await CallAsync(line, "Produce", 9, Batch(3))).Error().ShouldBe(KafkaError.NotEnoughReplicas);
+    }
+
     private string Batch(int sequence) =>
         $"'acks':-1,{Partition($"'records':{{'producer':7,'epoch':0,'sequence':{sequence},'records':[{{'v':'x'}}]}}", _topic)}";
 

@@ -53,6 +53,32 @@ public sealed class InFlightBatchesTests
             .ShouldBe(BatchAttempt.First);
     }
 
+    [Fact]
+    public void Add_AfterAGap_ReportsItForThatProducerUntilAnotherResult()
+    {
+        _open.Fail(Partition, Stamp(5), isGap: true);
+
+        _open.Add(Partition, Stamp(0, producer: 8), 1).ShouldBe(BatchAttempt.First);
+        _open.Acknowledge(Partition, Stamp(0, producer: 8), 1);
+        _open.Add(Partition, Stamp(0, epoch: 1), 1).ShouldBe(BatchAttempt.First);
+        _open.Add(Partition, Stamp(6), 1).ShouldBe(BatchAttempt.AfterGap);
+        _open.Fail(Partition, Stamp(6), isGap: false);
+        _open.Add(Partition, Stamp(6), 1).ShouldBe(BatchAttempt.First);
+    }
+
+    [Theory]
+    [InlineData(InFlightBatches.FailedBatchesMax, true)]
+    [InlineData(2 * InFlightBatches.FailedBatchesMax, false)]
+    public void Add_AfterOtherFailedBatches_RecognizesARetryWithinTheLimit(int failed, bool isRecognized)
+    {
+        for (int producer = 1; producer <= failed; producer++)
+        {
+            _open.Add(Partition, Stamp(5, producer), 1);
+        }
+
+        _open.Add(Partition, Stamp(5, producer: 1), 1).ShouldBe(isRecognized ? BatchAttempt.Retry : BatchAttempt.First);
+    }
+
     private static ProducerStamp Stamp(int first, long producer = 7, short epoch = 0) =>
         new(new ProducerId(producer), new ProducerEpoch(epoch), new SequenceNumber(first));
 }

@@ -186,7 +186,7 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
         append = append with
         {
             IsFromKafka = true,
-            TakesUnknownProducers = !mayOvertake,
+            TakesUnknownProducers = !mayOvertake && attempt != BatchAttempt.AfterGap, // It implies a wait for the predecessor.
             WaitsForPredecessor = attempt == BatchAttempt.First && !sender.IsLibrdkafka, // librdkafka retries in order.
         };
 
@@ -221,6 +221,11 @@ internal sealed class ProduceHandler(KafkaContext context, ProduceService produc
 
         if (end.Outcome != RoutingOutcome.Acknowledged)
         {
+            if (stamp is not null)
+            {
+                open?.Fail(partition, stamp.Value, isGap: end.Outcome == RoutingOutcome.OutOfOrder);
+            }
+
             return new ProducedPartition(
                 partition.Number.Value, redirects ? KafkaError.NotLeader : ErrorOf(end.Outcome)) { Reason = end.Reason };
         }
