@@ -59,7 +59,7 @@ public sealed class FailureTests
         (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
             await OpenAsync(FsyncSchedule.SyncEach, linksFlush: true);
         await log.FillAsync(10, Length);
-        files.Fail(new FaultPlan(Enum.Parse<InjectedFault>(fault), files.CallCount + 1, Only: call => call.Kind == IoKind.Write));
+        files.Fail(NextJournalWrite(files, Enum.Parse<InjectedFault>(fault)));
 
         await Should.ThrowAsync<StorageException>(async () => await log.AppendAsync(TestLog.Value(10, Length)).Soon());
 
@@ -245,7 +245,7 @@ public sealed class FailureTests
         (SimFileSystem disk, FaultFileSystem files, LogEngine engine, PartitionLog log, ManualTime _) =
             await OpenAsync(FsyncSchedule.SyncEach);
         await log.FillAsync(3, Length);
-        files.Fail(new FaultPlan(InjectedFault.DiskFull, files.CallCount + 1));
+        files.Fail(NextJournalWrite(files, InjectedFault.DiskFull));
         EngineFailedException refused =
             await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync(TestLog.Value(77, 100)).Soon());
         refused.InnerException.ShouldBeOfType<DiskFullException>();
@@ -273,6 +273,10 @@ public sealed class FailureTests
         reopened.Topics[0].Partitions[0].ShouldHold(20, Length);
         reopened.Recovery.PacksDeleted.ShouldBe(0);
     }
+
+    /// <summary>Excludes the spare journal file, which the engine creates in the background and can do without.</summary>
+    private static FaultPlan NextJournalWrite(FaultFileSystem files, InjectedFault fault) =>
+        new(fault, files.CallCount + 1, Only: call => call.Kind == IoKind.Write && call.Path.EndsWith(".wal", StringComparison.Ordinal));
 
     private static LogOptions Options(FsyncSchedule fsync, ManualTime time, ConsistencyMode? consistency = null) => new()
     {

@@ -90,7 +90,7 @@ public sealed class DeletedTopicTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await log.FillAsync(3, 100);
         Task wait = log.WaitForAsync(new Offset(3), Visibility.Written).AsTask();
-        store.Files.Fail(new Walrus.Testing.Faults.FaultPlan(Walrus.Testing.Faults.InjectedFault.FlushFailure, store.Files.CallCount + 1));
+        store.Files.Fail(Walrus.Testing.Faults.FaultPlan.NextJournalFlush(store.Files));
         await Should.ThrowAsync<StorageException>(async () => await engine.DeleteTopicAsync(TestStore.Topic).Soon());
         await Should.ThrowAsync<StorageException>(() => wait.Soon());
         store.Files.Heal();
