@@ -7,15 +7,18 @@ namespace Walrus.Storage;
 /// <content>The partition's cursors.</content>
 public sealed partial class PartitionLog
 {
-    private readonly ConcurrentDictionary<CursorName, Cursor> _cursors = new();
+    /// <summary>Null until the first cursor exists. An empty table takes 500 bytes, and a node's replicas have no cursors.</summary>
+    private ConcurrentDictionary<CursorName, Cursor>? _cursors;
 
     /// <summary>
     /// The names of the partition's cursors (stored consumer positions), unordered. Includes those recovered from disk and those created
     /// since the store was opened. A cursor that never moved may be missing after reopening.
     /// </summary>
-    public IReadOnlyCollection<CursorName> CursorNames => [.. _cursors.Keys];
+    public IReadOnlyCollection<CursorName> CursorNames => [.. Volatile.Read(ref _cursors)?.Keys ?? []];
 
-    internal IEnumerable<Cursor> Cursors => _cursors.Values;
+    internal IEnumerable<Cursor> Cursors => Volatile.Read(ref _cursors)?.Values ?? [];
+
+    private ConcurrentDictionary<CursorName, Cursor> CursorTable => LazyInitializer.EnsureInitialized(ref _cursors, static () => new());
 
     /// <summary>
     /// Gets or creates a cursor (a named, stored consumer position). A new cursor begins at the log start offset. Returns the same instance
@@ -30,7 +33,7 @@ public sealed partial class PartitionLog
     public Cursor GetCursor(CursorName name)
     {
         ThrowIfDeleted();
-        if (_cursors.TryGetValue(name, out Cursor? known))
+        if (FindCursor(name) is { } known)
         {
             return known;
         }
@@ -43,13 +46,13 @@ public sealed partial class PartitionLog
                 nameof(name));
         }
 
-        if (_cursors.Count >= Limits.PartitionCursorsMax || !_context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfCursor(name)))
+        if (CursorTable.Count >= Limits.PartitionCursorsMax || !_context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfCursor(name)))
         {
             throw new TooManyTopicsException(Topic);
         }
 
         Cursor made = new(this, name, Start, _context.CursorVisibility, _context.Consistency);
-        Cursor kept = _cursors.GetOrAdd(name, made);
+        Cursor kept = CursorTable.GetOrAdd(name, made);
         if (!ReferenceEquals(kept, made))
         {
             _context.Catalog.ReleaseCheckpointSpace(CheckpointSize.OfCursor(name)); // Another thread created the cursor first.
@@ -71,12 +74,12 @@ public sealed partial class PartitionLog
     /// <exception cref="StorageException">The topic was deleted, the engine has failed or is closed, or the disk is full.</exception>
     public bool DeleteCursor(CursorName name) => Run(new DeleteCursorCommand(this, name, _context));
 
-    internal Cursor? FindCursor(CursorName name) => _cursors.GetValueOrDefault(name);
+    internal Cursor? FindCursor(CursorName name) => Volatile.Read(ref _cursors)?.GetValueOrDefault(name);
 
     /// <summary>Removes a cursor from the partition's in-memory table, after its deletion was written to the journal.</summary>
-    internal void ForgetCursor(CursorName name) => _ = _cursors.TryRemove(name, out _);
+    internal void ForgetCursor(CursorName name) => _ = CursorTable.TryRemove(name, out _);
 
     /// <summary>Adds a cursor that recovery read from disk to the partition's in-memory table.</summary>
     internal void RestoreCursor(CursorName name, Offset position) =>
-        _cursors[name] = new Cursor(this, name, position, _context.CursorVisibility, _context.Consistency);
+        CursorTable[name] = new Cursor(this, name, position, _context.CursorVisibility, _context.Consistency);
 }
