@@ -47,8 +47,8 @@ internal sealed class HolePuncher(IFileSystem files, SpaceReclaimer reclaimer, M
         return punched;
 
         bool IsDue(PackRun run) =>
-            (startOf(run.Partition) is not { } start || run.Next <= start)
-            && run.Bytes >= bounds.HoleBytesMin
+            run.Bytes >= bounds.HoleBytesMin
+            && (startOf(run.Partition) is not { } start || run.Next <= start)
             && !_done.Contains((pack.Id, run.Partition));
     }
 

@@ -163,7 +163,7 @@ internal sealed class StoreMaintenance : IDisposable
 
     private void DropDead()
     {
-        while (Choose(MergePlan.Dead(Facts())) is { Count: > 0 } dead)
+        while (Choose(MergePlan.Dead([.. _context.Packs.Packs.Where(HasNoLiveRun).Select(FactsOf)])) is { Count: > 0 } dead)
         {
             Replace(dead);
             Rest(0);
@@ -231,6 +231,9 @@ internal sealed class StoreMaintenance : IDisposable
     }
 
     private List<PackStats> Facts() => [.. _context.Packs.Packs.Select(FactsOf)];
+
+    /// <summary>Stops at the first live run, whereas <see cref="FactsOf"/> looks up every partition of the pack.</summary>
+    private bool HasNoLiveRun(PackReader pack) => pack.Runs.All(run => AliveIn(pack, run) is null);
 
     private PackStats FactsOf(PackReader pack)
     {
