@@ -36,9 +36,9 @@ internal sealed class GapFiller(
     private async ValueTask LookAsync(SegmentJobs runs)
     {
         await runs.SweepAsync();
-        IReadOnlyList<ReplicaGap> gaps = replicas.Gaps;
+        IEnumerable<ReplicaGap> gaps = replicas.EnumerateGaps();
         IReadOnlyList<SegmentId> damaged = replicas.Damaged;
-        if (gaps.Count == 0 && damaged.Count == 0)
+        if (!gaps.Any() && damaged.Count == 0)
         {
             fill.Progress.Rested();
         }

@@ -17,33 +17,6 @@ internal sealed class SealedReplicas(
     /// <summary>The sealed end offsets of the segments whose local replica may be missing or incomplete.</summary>
     private readonly ConcurrentDictionary<SegmentId, Offset> _lacking = new();
 
-    /// <inheritdoc cref="ISegmentReplicas.Gaps"/>
-    public IReadOnlyList<ReplicaGap> Gaps
-    {
-        get
-        {
-            List<ReplicaGap> gaps = [];
-            foreach ((SegmentId id, Offset end) in _lacking)
-            {
-                if ((catalog.FindReplica(id)?.End ?? catalog.FindSegment(id)?.Base) is not { } from)
-                {
-                    continue; // Reconcile has not published this segment's metadata yet.
-                }
-
-                if (from < end)
-                {
-                    gaps.Add(new ReplicaGap(id, from, end));
-                }
-                else
-                {
-                    CancelRepair(id);
-                }
-            }
-
-            return gaps;
-        }
-    }
-
     /// <inheritdoc cref="ISegmentReplicas.Damaged"/>
     public IReadOnlyList<SegmentId> Damaged
     {
@@ -65,7 +38,28 @@ internal sealed class SealedReplicas(
             .Select(static copy => copy.Id),
         ];
 
-    /// <summary>Schedules a repair up to <paramref name="end"/>. <see cref="Gaps"/> cancels it if no records are missing.</summary>
+    /// <inheritdoc cref="ISegmentReplicas.EnumerateGaps"/>
+    public IEnumerable<ReplicaGap> EnumerateGaps()
+    {
+        foreach ((SegmentId id, Offset end) in _lacking)
+        {
+            if ((catalog.FindReplica(id)?.End ?? catalog.FindSegment(id)?.Base) is not { } from)
+            {
+                continue; // Reconcile has not published this segment's metadata yet.
+            }
+
+            if (from < end)
+            {
+                yield return new ReplicaGap(id, from, end);
+            }
+            else
+            {
+                CancelRepair(id);
+            }
+        }
+    }
+
+    /// <summary>Schedules a repair up to <paramref name="end"/>. <see cref="EnumerateGaps"/> cancels it if nothing is missing.</summary>
     public void ScheduleRepair(SegmentId segment, Offset end) => _lacking[segment] = end;
 
     public void CancelRepair(SegmentId segment) => _lacking.TryRemove(segment, out _);

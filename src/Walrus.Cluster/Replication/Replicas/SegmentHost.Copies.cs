@@ -10,7 +10,10 @@ public sealed partial class SegmentHost
     public bool IsSettled => _catalog.Metadata.Cluster != ClusterId.None;
 
     /// <inheritdoc/>
-    public IReadOnlyList<ReplicaGap> Gaps => _sealed.Gaps;
+    public IReadOnlyList<ReplicaGap> Gaps => [.. EnumerateGaps()];
+
+    /// <inheritdoc/>
+    public IEnumerable<ReplicaGap> EnumerateGaps() => _sealed.EnumerateGaps();
 
     /// <inheritdoc/>
     public IReadOnlyList<SegmentId> Damaged => _sealed.Damaged;

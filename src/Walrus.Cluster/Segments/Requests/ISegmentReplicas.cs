@@ -70,6 +70,9 @@ public interface ISegmentReplicas
     /// <summary>The missing or incomplete replicas of sealed segments, as of the last reconciliation. Unordered.</summary>
     IReadOnlyList<ReplicaGap> Gaps { get; }
 
+    /// <summary>Finds <see cref="Gaps"/> one at a time. A node that returns after an outage can have one in every partition.</summary>
+    IEnumerable<ReplicaGap> EnumerateGaps() => Gaps;
+
     /// <summary>False until the node has applied metadata after startup. <see cref="Gaps"/> is unreliable until then.</summary>
     bool IsSettled { get; }
 
