@@ -1,3 +1,4 @@
+using System.Text;
 using Walrus.Client;
 using Walrus.Protocol;
 using Walrus.Testing;
@@ -124,6 +125,22 @@ public sealed class NativeQueueTests
         await client.DeleteRecordsAsync(new(Topic, new LogPosition(LogPositionKind.Offset, 1)));
 
         (await client.NextAsync()).ShouldHaveSingleItem().Data.Text.ShouldBe("c");
+    }
+
+    [Theory]
+    [InlineData(1, "b")]
+    [InlineData(2, "c")]
+    [InlineData(3, null)]
+    public async Task Get_AfterPrefetchedRecordsWereDeleted_ContinuesAtTheLogStartOffset(long start, string? expected)
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = Topics });
+        await using WalrusClient client = Connect(broker.Address);
+        await client.AddAsync("a", "b", "c");
+        (await client.GetAsync(Topic)).ShouldNotBeNull();
+
+        await client.DeleteRecordsAsync(new(Topic, new LogPosition(LogPositionKind.Offset, start)));
+
+        (await client.GetAsync(Topic) is { } value ? Encoding.UTF8.GetString(value.Span) : null).ShouldBe(expected);
     }
 
     [Fact]

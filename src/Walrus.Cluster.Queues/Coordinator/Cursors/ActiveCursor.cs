@@ -79,6 +79,13 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     /// <summary>Delivers one record to each read request at the head of the queue, while records are available.</summary>
     private async Task HandOutAsync()
     {
+        if (owner.Context.View.State.FindPartition(_key.Partition)?.Start > _next)
+        {
+            // Earlier reads can hold deleted records. The next read skips to the log start offset.
+            _ahead.Clear();
+            _reads.Clear();
+        }
+
         if (_ahead.Count == 0 && !await ReadAsync())
         {
             return;
