@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -85,8 +86,8 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
             SegmentMetadata last = partition.Last;
             foreach (NodeId node in last.Replicas.Nodes)
             {
-                (int leaderships, int replicas) = loads.GetValueOrDefault(node);
-                loads[node] = (leaderships + (node == last.Leader.Node ? 1 : 0), replicas + 1);
+                ref (int Leaderships, int Replicas) load = ref CollectionsMarshal.GetValueRefOrAddDefault(loads, node, out _);
+                load = (load.Leaderships + (node == last.Leader.Node ? 1 : 0), load.Replicas + 1);
             }
         }
 
