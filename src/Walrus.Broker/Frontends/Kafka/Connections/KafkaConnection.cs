@@ -24,6 +24,9 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     /// </summary>
     private const int InFlightMax = 64;
 
+    /// <summary>With this many requests behind a response, sending their responses together is worth a thread switch.</summary>
+    private const int CoalescedRequestsMin = 2;
+
     private readonly Channel<Pending> _pending =
         Channel.CreateBounded<Pending>(new BoundedChannelOptions(InFlightMax) { SingleReader = true, SingleWriter = true });
     private readonly WakeSignal _queued = new(); // The channel's own wait would always resume on the thread pool.
@@ -312,7 +315,14 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
     {
         try
         {
+            bool wasReady = pending.Reply.IsCompleted;
             KafkaReply reply = await pending.Reply;
+            if (!wasReady && _pending.Reader.Count >= CoalescedRequestsMin)
+            {
+                // The event that completed this request usually completes the next ones, but only once this thread has returned to it.
+                await Task.Yield();
+            }
+
             using (reply.Buffers)
             {
                 // Without a response, as for acks=0, closing the connection is the only way to report an error.
