@@ -107,13 +107,16 @@ public sealed class FetchTests
         await using TestCluster cluster = await TestCluster.StartAsync(2);
         await cluster.CreateKafkaTopicAsync(Topic, partitions: 1, replicas: 1);
         using KafkaLine line = await ConnectAsync(cluster, software);
-        for (int move = 0; move < 2; move++)
-        {
-            await line.ProduceAsync(Topic, 0);
-            await cluster.MoveLeaderAsync(Topic);
-        }
+        await using WalrusClient client = cluster[1].Connect();
+        long leader = (await client.StateAsync(Topic)).Partitions[0].LeaderNode;
+        await line.ProduceAsync(Topic, 0);
+        await cluster.DrainLeaderAsync(Topic, leader);
+        await line.ProduceAsync(Topic, 0);
+        await client.UndrainNodeAsync(leader);
+        await cluster.DrainLeaderAsync(Topic, leader == 1 ? 2 : 1);
 
-        (await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 2)).Number("end").ShouldBe(firstEnd);
+        JsonNode first = await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: 2);
+        first.Number("end").ShouldBe(firstEnd, first.ToJsonString());
         (await line.FindEpochEndAsync(Topic, 0, epoch: 1, currentEpoch: 2)).Number("end").ShouldBe(laterEnd);
         (await line.FindEpochEndAsync(Topic, 0, epoch: 2, currentEpoch: 2)).Number("end").ShouldBe(laterEnd);
         (await line.FindEpochEndAsync(Topic, 0, epoch: 0, currentEpoch: -1)).Number("end").ShouldBe(1, "A tool gets the exact offset.");
