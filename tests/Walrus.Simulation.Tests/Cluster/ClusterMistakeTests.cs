@@ -18,10 +18,8 @@ public sealed class ClusterMistakeTests
             ClusterProgram.Fleet().AskAsync("cluster-mistakes", SeedsMax, "1", "2"));
         string all = string.Concat(found);
         MistakeList.All.Count.ShouldBeGreaterThanOrEqualTo(15);
-        foreach (Mistake mistake in MistakeList.All)
-        {
-            all.ShouldContain($"{mistake.Name}: seed ");
-        }
+        MistakeList.All.Select(mistake => mistake.Name).Where(name => !all.Contains($"{name}: seed ", StringComparison.Ordinal))
+            .ShouldBeEmpty();
     }
 
     [Fact]

@@ -101,7 +101,6 @@ internal static class MistakeList
         [nameof(ShowsWhatIsNotCommitted)] = 72,
         [nameof(LeavesDamageAlone)] = 114,
         [nameof(TakesDamageForTheEnd)] = 114,
-        [nameof(TrimsOneMoreThanItMust)] = 175,
         [nameof(ServesOffsetsUnconfirmed)] = KafkaPlan.FirstSeed + 4,
         [nameof(NamesItselfCoordinator)] = KafkaPlan.FirstSeed + 16,
         [nameof(GuessesHighWatermark)] = KafkaPlan.FirstSeed + 4,

@@ -6,10 +6,20 @@ namespace Walrus.Simulation.Cluster;
 internal sealed class TrimsOneMoreThanItMust : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, command =>
-        command is TrimSegments trim
-            && node.World.Oracle.Metadata.Newest.FindPartition(trim.Partition)?.Find(trim.Through.Next) is { IsSealed: true }
-            ? trim with { Through = trim.Through.Next }
-            : command);
+        Exceed(command, node.World.Oracle.Metadata.Newest));
+
+    public override bool CanShowIn(ClusterPlan plan) => plan.Disks.IsAnythingTrimmed;
+
+    private static MetadataCommand Exceed(MetadataCommand command, ClusterMetadata state) => command switch
+    {
+        TrimSegments trim when state.FindPartition(trim.Partition)?.Find(trim.Through.Next) is { IsSealed: true } =>
+            trim with { Through = trim.Through.Next },
+        AdvanceStarts advance => new AdvanceStarts([.. advance.Starts.Select(start => Exceed(start, state))]),
+        _ => command,
+    };
+
+    private static PartitionStart Exceed(PartitionStart start, ClusterMetadata state) =>
+        start with { Start = state.FindPartition(start.Partition)?.At(start.Start)?.SealedEnd ?? start.Start };
 }
 
 /// <summary>Where something was given up, a node deletes its copy of the next segment, too, which nobody agreed on.</summary>
