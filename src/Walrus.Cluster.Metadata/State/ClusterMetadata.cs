@@ -36,8 +36,14 @@ public sealed record ClusterMetadata
     public ConfigurationVersion ConfigurationVersion { get; init; } = ConfigurationVersion.First;
 
     /// <summary>All topics, internal ones included, in the order of their ids.</summary>
-    public ImmutableSortedDictionary<TopicId, TopicMetadata> Topics { get; init; } =
-        ImmutableSortedDictionary<TopicId, TopicMetadata>.Empty;
+    public ImmutableSortedDictionary<TopicId, TopicMetadata> Topics
+    {
+        get;
+        init => (field, Changes) = (value, ReferenceEquals(field, value) ? Changes : new TopicChanges());
+    } = ImmutableSortedDictionary<TopicId, TopicMetadata>.Empty;
+
+    /// <summary>Assigning <see cref="Topics"/> restarts this list, so it cannot miss a change.</summary>
+    private TopicChanges Changes { get; init; } = new();
 
     /// <summary>The ids of all topics by name.</summary>
     public ImmutableDictionary<TopicName, TopicId> TopicIds { get; init; } = ImmutableDictionary<TopicName, TopicId>.Empty;
@@ -172,12 +178,11 @@ public sealed record ClusterMetadata
             yield break;
         }
 
-        int kept = 0;
-        foreach ((TopicId id, TopicMetadata topic) in Topics)
+        int kept = Topics.Count;
+        foreach ((TopicMetadata? known, TopicMetadata topic) in TopicsChangedSince(before))
         {
-            TopicMetadata? known = before.FindTopic(id);
-            kept += known is null ? 0 : 1;
-            for (int number = 0; number < topic.Partitions.Length && !ReferenceEquals(known, topic); number++)
+            kept -= known is null ? 1 : 0;
+            for (int number = 0; number < topic.Partitions.Length; number++)
             {
                 if (!ReferenceEquals(known?.Find(new PartitionNumber(number)), topic.Partitions[number]))
                 {
@@ -195,7 +200,13 @@ public sealed record ClusterMetadata
         }
     }
 
-    internal ClusterMetadata With(TopicMetadata topic) => this with { Topics = Topics.SetItem(topic.Id, topic) };
+    /// <summary>The topics that were created or changed since <paramref name="before"/>, in the order of their IDs.</summary>
+    internal IEnumerable<(TopicMetadata? Before, TopicMetadata Now)> TopicsChangedSince(ClusterMetadata before) =>
+        (Changes.Since(before.Changes)?.Select(id => Topics[id]) ?? Topics.Values)
+            .Select(topic => (Before: before.FindTopic(topic.Id), Now: topic))
+            .Where(static topic => !ReferenceEquals(topic.Before, topic.Now));
+
+    internal ClusterMetadata With(TopicMetadata topic) => With(topic, addedSegments: 0);
 
     internal ClusterMetadata With(NodeMetadata node) => this with { Nodes = Nodes.SetItem(node.Id, node) };
 
@@ -204,7 +215,13 @@ public sealed record ClusterMetadata
     {
         TopicMetadata topic = Topics[id.Topic];
         int added = partition.Segments.Count - topic.Partitions[id.Number.Value].Segments.Count;
-        return With(
-            topic with { Partitions = topic.Partitions.SetItem(id.Number.Value, partition) }) with { SegmentCount = SegmentCount + added };
+        return With(topic with { Partitions = topic.Partitions.SetItem(id.Number.Value, partition) }, added);
     }
+
+    private ClusterMetadata With(TopicMetadata topic, int addedSegments) => this with
+    {
+        Topics = Topics.SetItem(topic.Id, topic),
+        Changes = Changes.Add(topic.Id),
+        SegmentCount = SegmentCount + addedSegments,
+    };
 }

@@ -19,6 +19,7 @@ internal sealed class ScheduleHost
     private volatile Dictionary<(PartitionId Partition, LeaderEpoch Epoch), Running> _running = [];
     private ScheduleContext? _context;
     private ClusterMetadata? _seen;
+    private ClusterMetadata _updated = ClusterMetadata.Empty;
 
     /// <summary>Connects the services that append and delete records. Until then, records stay pending.</summary>
     public void Serve(ScheduleContext context) => _served.TrySetResult(context);
@@ -86,7 +87,13 @@ internal sealed class ScheduleHost
 
     private async Task UpdateAsync(ScheduleContext context, CancellationToken stop)
     {
-        ClusterMetadata state = context.View.State;
+        (ClusterMetadata before, ClusterMetadata state) = (_updated, context.View.State);
+        _updated = state;
+        if (_running.Count == 0 && state.Level == before.Level && !state.TopicsChangedSince(before).Any(static one => one.Now.IsSchedule))
+        {
+            return;
+        }
+
         Dictionary<(PartitionId, LeaderEpoch), Running> led = [];
         bool isSupported = state.Level >= FormatLevel.Four;
         foreach (TopicMetadata topic in state.Topics.Values.Where(one => isSupported && one is { IsSchedule: true, IsMirror: false }))

@@ -89,16 +89,10 @@ internal sealed class ReplicaReconciler(
 
     private void ReconcileTopics(RunningHost running, ClusterMetadata before, ClusterMetadata state)
     {
-        int kept = 0;
-        foreach ((TopicId id, TopicMetadata topic) in state.Topics)
+        int kept = state.Topics.Count;
+        foreach ((TopicMetadata? known, TopicMetadata topic) in state.TopicsChangedSince(before))
         {
-            TopicMetadata? known = before.Topics.GetValueOrDefault(id);
-            kept += known is null ? 0 : 1;
-            if (ReferenceEquals(known, topic))
-            {
-                continue;
-            }
-
+            kept -= known is null ? 1 : 0;
             if (!ReferenceEquals(known?.Configuration, topic.Configuration))
             {
                 SetPolicies(state, topic);
