@@ -13,12 +13,12 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
     public static PartitionLayout Empty { get; } = new([], []);
 
     /// <summary>The partition's size on disk. A file's batches may count in full even if some were trimmed or truncated.</summary>
-    public long Bytes => Packed.Sum(packed => packed.Run.Bytes) + Journaled.Sum(run => run.Bytes);
+    public long Bytes => Sum(static packed => packed.Run.Bytes, static run => run.Bytes);
 
     /// <summary>
     /// The number of offsets without an entry. A file's offset gaps count in full even if some were trimmed or truncated.
     /// </summary>
-    public long Holes => Packed.Sum(packed => packed.Run.Holes) + Journaled.Sum(run => run.Holes);
+    public long Holes => Sum(static packed => packed.Run.Holes, static run => run.Holes);
 
     /// <summary>The partition's log truncations up to this snapshot. Readers compare it to detect a concurrent truncation.</summary>
     public TruncationHistory Cuts { get; init; } = TruncationHistory.None;
@@ -94,6 +94,23 @@ internal sealed record PartitionLayout(ImmutableArray<PackedRun> Packed, Immutab
 
     /// <summary>Returns the index of the partition's batches in the given journal file, or null if the file has none.</summary>
     public JournalRun? FindRun(JournalFile file) => Journaled.FirstOrDefault(run => ReferenceEquals(run.File, file));
+
+    /// <summary>LINQ would box both arrays, in scans of every partition.</summary>
+    private long Sum(Func<PackedRun, long> ofPacked, Func<JournalRun, long> ofJournaled)
+    {
+        long sum = 0;
+        foreach (PackedRun packed in Packed)
+        {
+            sum += ofPacked(packed);
+        }
+
+        foreach (JournalRun run in Journaled)
+        {
+            sum += ofJournaled(run);
+        }
+
+        return sum;
+    }
 }
 
 /// <summary>A partition's offset range in a pack, limited by any later truncation.</summary>

@@ -78,7 +78,11 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     /// active nodes or, if there are none, the draining nodes, which keeps topics writable. A null <paramref name="isFull"/> means that no
     /// disk is full.
     /// </summary>
-    public static PlacementFacts From(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull = null)
+    public static PlacementFacts From(ClusterMetadata state, Func<NodeId, bool> isLive, Func<NodeId, bool>? isFull = null) =>
+        Uncounted(state, isLive, isFull).WithLoadOf(state);
+
+    /// <summary>Adds the load to the result of <see cref="Uncounted"/>. Visits every partition.</summary>
+    internal PlacementFacts WithLoadOf(ClusterMetadata state)
     {
         Dictionary<NodeId, (int Leaderships, int Replicas)> loads = [];
         foreach ((_, _, PartitionMetadata partition) in state.Partitions())
@@ -91,7 +95,7 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
             }
         }
 
-        return Uncounted(state, isLive, isFull).Loaded(loads.GetValueOrDefault);
+        return Loaded(loads.GetValueOrDefault);
     }
 
     /// <summary>

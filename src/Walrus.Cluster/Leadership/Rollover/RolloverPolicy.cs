@@ -33,10 +33,27 @@ public static class RolloverPolicy
         SegmentAllowance allowance = new(state, segmentsMax);
         PlacementFacts placement = PlacementFacts.From(state, isLive, isFull).Considering(health ?? ClusterHealth.AllHealthy);
         bool cannotWrite = isFull?.Invoke(own.Node) == true;
-        ImmutableArray<RolloverDecision>.Builder decisions = ImmutableArray.CreateBuilder<RolloverDecision>();
+        OpenSegmentFacts[] segments = [.. open];
+
+        // Sorting is expensive, and the order matters only if there is a rollover.
+        return PlanInOrder(segments).Any() ? [.. PlanInOrder(InterleaveTopics(segments))] : [];
+
+        IEnumerable<RolloverDecision> PlanInOrder(IEnumerable<OpenSegmentFacts> ordered) =>
+            Plan(state, own, ordered, placement, allowance, entriesMaxHere, cannotWrite);
+    }
+
+    private static IEnumerable<RolloverDecision> Plan(
+        ClusterMetadata state,
+        NodeIncarnation own,
+        IEnumerable<OpenSegmentFacts> open,
+        PlacementFacts placement,
+        SegmentAllowance allowance,
+        long? entriesMaxHere,
+        bool cannotWrite)
+    {
         bool mustResign = placement.Health.HasFault(own.Node) && placement.Leaders.All(candidate => candidate.Incarnation.Node != own.Node);
         int tidied = 0;
-        foreach (OpenSegmentFacts facts in InterleaveTopics(open))
+        foreach (OpenSegmentFacts facts in open)
         {
             if (facts.IsStuck || Find(state, own, facts, entriesMaxHere) is not var (settings, segment))
             {
@@ -68,11 +85,9 @@ public static class RolloverPolicy
             {
                 tidied += urgent is null ? 1 : 0;
                 placement = placement.Without(segment).With(next);
-                decisions.Add(new RolloverDecision(facts.Partition, facts.Segment, facts.Epoch, why, next));
+                yield return new RolloverDecision(facts.Partition, facts.Segment, facts.Epoch, why, next);
             }
         }
-
-        return decisions.ToImmutable();
     }
 
     /// <summary>
@@ -223,7 +238,7 @@ public static class RolloverPolicy
 
         // Rebalance only if this node leads clearly more partitions than the least loaded node, so that leadership does not oscillate.
         int least = placement.Leaders.Min(candidate => candidate.Leaderships);
-        if (self.Leaderships <= Math.Max(least + ImbalanceMax, FairShareOf(own, placement)))
+        if (self.Leaderships <= least + ImbalanceMax || self.Leaderships <= FairShareOf(own, placement))
         {
             return null;
         }

@@ -26,7 +26,7 @@ internal sealed class LogCompactor : IDisposable
     private readonly Dictionary<PartitionId, UploadedStableEnd> _uploaded = [];
     private (PartitionId Partition, Task Task)? _pass;
     private PartitionId _previous;
-    private ClusterMetadata? _withoutPendingPasses;
+    private ClusterMetadata _withoutPendingPasses = ClusterMetadata.Empty;
 
     public LogCompactor(CompactionDependencies context, ILedSegments led, RolloverMonitor rollover, ILoggerFactory loggers)
     {
@@ -128,26 +128,26 @@ internal sealed class LogCompactor : IDisposable
     /// </summary>
     private async Task AbortOrphansAsync(ClusterMetadata state, CancellationToken cancellationToken)
     {
-        if (ReferenceEquals(state, _withoutPendingPasses))
-        {
-            return;
-        }
-
         NodeId own = _context.View.Own.Node;
-        _withoutPendingPasses = state;
-        foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
+        bool hasPendingPass = false;
+        foreach (PartitionId id in state.PartitionsChangedSince(_withoutPendingPasses))
         {
-            if (partition.PendingOutput is not { } output)
+            if (state.FindPartition(id) is not { PendingOutput: { } output } partition)
             {
                 continue;
             }
 
-            _withoutPendingPasses = null;
+            hasPendingPass = true;
             if (_pass?.Partition != id
-                && (partition.Compaction.Pending!.Worker.Node == own || (!state.Compacts(topic) && partition.Last.Leader.Node == own)))
+                && (partition.Compaction.Pending!.Worker.Node == own || (!state.Compacts(id.Topic) && partition.Last.Leader.Node == own)))
             {
                 _ = await _context.Proposer.ProposeAsync(new AbortCompaction(id, output.Number), cancellationToken);
             }
+        }
+
+        if (!hasPendingPass)
+        {
+            _withoutPendingPasses = state;
         }
     }
 

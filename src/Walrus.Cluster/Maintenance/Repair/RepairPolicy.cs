@@ -25,7 +25,7 @@ public static class RepairPolicy
         Func<NodeId, bool>? isFull = null,
         ClusterHealth? health = null)
     {
-        PlacementFacts facts = PlacementFacts.From(state, node => silence(node) == TimeSpan.Zero, isFull);
+        PlacementFacts facts = PlacementFacts.Uncounted(state, node => silence(node) == TimeSpan.Zero, isFull);
         Nodes nodes = new(facts.Considering(health ?? ClusterHealth.AllHealthy), state, silence, awayMax);
         ImmutableArray<ReplicaMove> repairs = Plan(state, nodes, movesMax, (present, factor) => Wanted(nodes, present, factor));
         if (repairs.Length >= movesMax || state.Nodes.Values.All(static node => node.Rack is null))
@@ -44,9 +44,14 @@ public static class RepairPolicy
     {
         ImmutableArray<ReplicaMove>.Builder moves = ImmutableArray.CreateBuilder<ReplicaMove>();
         HashSet<(ReplicaSet Replicas, int Factor)> sound = [];
+        int factor = 0;
         foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
         {
-            int factor = state.SettingsOf(topic).ReplicationFactor;
+            if (id.Number.Value == 0)
+            {
+                factor = state.SettingsOf(topic).ReplicationFactor;
+            }
+
             foreach (SegmentMetadata segment in partition.Segments)
             {
                 if (segment.SealedEnd is not { } end || segment.IsSlot || segment.IsRemote || sound.Contains((segment.Replicas, factor)))
@@ -79,7 +84,7 @@ public static class RepairPolicy
     /// </summary>
     private static ReplicaSet Wanted(Nodes nodes, ReplicaSet present, int factor)
     {
-        if (nodes.Facts.AreDraining)
+        if (nodes.AreDraining)
         {
             return present;
         }
@@ -94,7 +99,7 @@ public static class RepairPolicy
         }
 
         if (away.Length + answering.Length == present.Count
-            && present.Count >= Math.Min(factor, nodes.Facts.Candidates.Length + away.Length))
+            && present.Count >= Math.Min(factor, nodes.CandidateCount + away.Length))
         {
             return present;
         }
@@ -107,7 +112,12 @@ public static class RepairPolicy
     {
         private readonly HashSet<NodeId> _candidates = [.. facts.Candidates.Select(candidate => candidate.Incarnation.Node)];
 
-        public PlacementFacts Facts { get; set; } = facts;
+        /// <summary>Counts the load on first use, because most checks find nothing to place.</summary>
+        public PlacementFacts Facts { get => field ??= facts.WithLoadOf(state); set; }
+
+        public bool AreDraining => facts.AreDraining;
+
+        public int CandidateCount => _candidates.Count;
 
         /// <summary>True for an active, reachable node.</summary>
         public bool IsCandidate(NodeId node) => _candidates.Contains(node);

@@ -20,7 +20,7 @@ internal sealed class FinishedProducers
 
     public long Bytes => (long)_sorted.Capacity * FinishedProducer.Bytes;
 
-    public IEnumerable<FinishedProducer> All => _sorted.Where(producer => _removed?.Contains(producer.Id) != true);
+    public IEnumerable<FinishedProducer> All => Count == 0 ? [] : _sorted.Where(producer => _removed?.Contains(producer.Id) != true);
 
     public FinishedProducer? Find(ProducerId id) =>
         CollectionsMarshal.AsSpan(_sorted).BinarySearch(new Key(id)) is var index and >= 0 && _removed?.Contains(id) != true

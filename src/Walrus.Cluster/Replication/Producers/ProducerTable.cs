@@ -194,6 +194,11 @@ internal sealed partial class ProducerTable
 
     private void SortByLastSeen()
     {
+        if (_producers.Count < 2)
+        {
+            return;
+        }
+
         (ProducerRecord Record, ProducerId Id)[] all = [.. _producers.Select(static pair => (pair.Value, pair.Key))];
         Array.Sort(
             all,
