@@ -203,6 +203,11 @@ internal sealed partial class Committer : IDisposable
         {
             do
             {
+                if (_isFlushQueued && IsLoadLight)
+                {
+                    _worker.YieldToQueuedWork(); // That work may submit more records, which then share this flush.
+                }
+
                 RunGroup();
                 Gather();
             }

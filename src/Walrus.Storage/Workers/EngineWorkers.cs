@@ -25,6 +25,11 @@ internal abstract class EngineWorker : IDisposable
     /// </summary>
     public virtual bool TryBorrowCaller(Action step) => false;
 
+    /// <summary>Briefly gives up the CPU if other work of this process waits for one. Call on the worker's own thread.</summary>
+    public virtual void YieldToQueuedWork()
+    {
+    }
+
     /// <summary>Wakes the worker and makes <see cref="Pause"/> return immediately from now on.</summary>
     public abstract void Stop();
 

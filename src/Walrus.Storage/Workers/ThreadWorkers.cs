@@ -7,6 +7,9 @@ internal sealed class ThreadWorkers : EngineWorkers
 
     private sealed class ThreadWorker : EngineWorker, IThreadPoolWorkItem
     {
+        /// <summary>Each yield can cost a time slice, and further ones save no flushes.</summary>
+        private const int YieldsMax = 2;
+
         private readonly ManualResetEventSlim _wake = new(initialState: false, spinCount: 0);
         private readonly ManualResetEventSlim _stop = new(initialState: false, spinCount: 0);
         private readonly Func<bool> _round;
@@ -32,6 +35,14 @@ internal sealed class ThreadWorkers : EngineWorkers
         {
             _step ??= step;
             return RunQueue.TryPostLast(this);
+        }
+
+        public override void YieldToQueuedWork()
+        {
+            for (int yields = 0; yields < YieldsMax && ThreadPool.PendingWorkItemCount > 0; yields++)
+            {
+                _ = Thread.Yield();
+            }
         }
 
         /// <summary>A spilled step must not block a thread of the pool.</summary>
