@@ -70,7 +70,9 @@ internal sealed class PartitionBench(BrokerCluster cluster, IProducer<Null, byte
 
         start = Stopwatch.GetTimestamp();
         await cluster.KillAsync(KilledNode);
+        TimeSpan usedBefore = cluster.ProcessorTime;
         report(await WriteToAllAsync("killing one node", start, token));
+        report(new Figure("broker CPU seconds after killing one node", (cluster.ProcessorTime - usedBefore).TotalSeconds));
 
         await cluster.KillAllAsync();
         start = Stopwatch.GetTimestamp();
