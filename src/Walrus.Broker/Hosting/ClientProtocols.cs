@@ -102,13 +102,16 @@ internal sealed partial class ClientProtocols(
     private async Task ServeKafkaAsync(ConnectionContext connection, IDuplexPipe? pipes, ClientSession session, CancellationToken stopping)
     {
         Stream? socket = pipes is null ? ((SocketConnection)connection).Stream : null;
+
+        // The pipes report the end of input before the last requests are read. A producer with acks=0 closes right after sending them.
+        CancellationToken aborted = (connection as SocketConnection)?.Aborted ?? connection.ConnectionClosed;
         KafkaConnection client = new(
             socket ?? pipes!.Input.AsStream(),
             socket ?? pipes!.Output.AsStream(),
             kafka.Value,
             ClientOrigin.Of(connection),
             session,
-            connection.ConnectionClosed);
+            aborted);
         await WatchAsync(client, client.RunAsync, client.Stop, stopping);
     }
 

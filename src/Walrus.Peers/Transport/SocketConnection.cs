@@ -14,6 +14,7 @@ namespace Walrus.Peers;
 public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeature
 {
     private readonly CancellationTokenSource _closing = new();
+    private readonly CancellationTokenSource _aborting = new();
     private readonly int _readAheadBytes;
     private SocketPipes? _pipes;
     private IDuplexPipe? _transport;
@@ -29,6 +30,7 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
         _readAheadBytes = readAheadBytes;
         ConnectionId = number.ToString(CultureInfo.InvariantCulture);
         ConnectionClosed = _closing.Token;
+        Aborted = _aborting.Token;
         LocalEndPoint = socket.LocalEndPoint;
         RemoteEndPoint = socket.RemoteEndPoint;
         Stream = poller is null ? new NetworkStream(socket, ownsSocket: true) : new PolledStream(socket, poller);
@@ -40,6 +42,9 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
 
     /// <summary>Direct access to the socket, bypassing the pipes. Use only its asynchronous methods.</summary>
     public NetworkStream Stream { get; }
+
+    /// <summary>Cancelled when this side aborts or closes the connection, but not at the end of input, which may be unread.</summary>
+    public CancellationToken Aborted { get; }
 
     /// <inheritdoc/>
     public override string ConnectionId { get; set; }
@@ -56,14 +61,15 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     /// </summary>
     public override IDuplexPipe Transport
     {
-        get => _transport ??= _pipes = new SocketPipes(Stream, _readAheadBytes, TellClosed);
+        get => _transport ??= _pipes = new SocketPipes(Stream, _readAheadBytes, () => Cancel(_closing));
         set => _transport = value;
     }
 
     /// <summary>Resets the connection and fails pending reads and flushes. Thread-safe, and allowed after disposal.</summary>
     public override void Abort(ConnectionAbortedException abortReason)
     {
-        TellClosed();
+        Cancel(_closing);
+        Cancel(_aborting);
         Socket.Close(timeout: 0);
         (Stream as PolledStream)?.OnClosed();
     }
@@ -74,19 +80,19 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
         await (_pipes?.CompleteAsync() ?? default);
         await Stream.DisposeAsync();
         await (_pipes?.Receiving ?? Task.CompletedTask);
-        TellClosed();
+        Cancel(_closing);
+        Cancel(_aborting);
         _closing.Dispose();
+        _aborting.Dispose();
         await base.DisposeAsync();
     }
 
-    /// <summary>
-    /// Cancels the connection-closed token. The token's callbacks run on another thread, so that they cannot block the caller.
-    /// </summary>
-    private void TellClosed()
+    /// <summary>The token's callbacks run on another thread, so that they cannot block the caller.</summary>
+    private static void Cancel(CancellationTokenSource source)
     {
         try
         {
-            _ = _closing.CancelAsync();
+            _ = source.CancelAsync();
         }
         catch (ObjectDisposedException)
         {

@@ -1,4 +1,7 @@
 using System.Buffers.Binary;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Walrus.Broker.Configuration;
 using Walrus.Testing.Processes;
@@ -63,6 +66,38 @@ public sealed class KafkaSocketTests
         }
 
         (await other.AskAsync("GET logs")).ShouldBe("OK x");
+    }
+
+    [Fact]
+    public async Task TlsConnection_ThatHalfClosesAfterItsRequests_GetsEveryResponse()
+    {
+        const int Requests = 500;
+        using TestAuthority root = new("company");
+        TestCertificate own = root.Issue("node", "127.0.0.1");
+        await using NodeFixture node =
+            await NodeFixture.StartAsync(new NodeOptions { ClientTls = new PeerTlsFiles(own.Certificate, own.Key, root.File) });
+        using X509Certificate2 authority = X509CertificateLoader.LoadCertificateFromFile(root.File);
+        using Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(node.Host.Client);
+        await using SslStream tls = new(new NetworkStream(socket));
+        await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = "127.0.0.1",
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+                CustomTrustStore = { authority },
+            },
+        });
+
+        await tls.WriteAsync(Enumerable.Repeat(Frame(ApiVersions, version: 0, []), Requests).SelectMany(static frame => frame).ToArray());
+        socket.Shutdown(SocketShutdown.Send);
+        using MemoryStream responses = new();
+        await tls.CopyToAsync(responses).WaitAsync(Wait.Timeout);
+
+        responses.Length.ShouldBeGreaterThan(0);
+        responses.Length.ShouldBe(Requests * (sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(responses.GetBuffer())));
     }
 
     [Fact]
