@@ -49,7 +49,8 @@ internal sealed class HostLoop(HostContext context, RaftNode core, Action roleCh
     /// </summary>
     public void PublishStatus()
     {
-        ImmutableArray<FollowerStatus> followers = [.. core.Members.All.Select(FollowerOf).OfType<FollowerStatus>()];
+        ImmutableArray<FollowerStatus> followers =
+            core.Role == Role.Leader ? [.. core.Members.All.Select(FollowerOf).OfType<FollowerStatus>()] : [];
         LogIndex applied = context.Machine.Applied.Index;
         context.Status = new RaftStatus(
             core.Id, core.Role, core.Leader, core.Term, core.Last, core.Committed, applied, core.Members, followers, context.Store.Loss);

@@ -31,6 +31,11 @@ internal sealed partial class ProducerTable
     /// </summary>
     public void RemoveIdle(Offset committed, TimeSpan now, ProducerRetention retention)
     {
+        if (Count == 0)
+        {
+            return;
+        }
+
         if (!IsPartial)
         {
             // A transaction with an uncommitted marker still holds back the last stable offset.
