@@ -1,4 +1,5 @@
 using Walrus.Peers;
+using Walrus.Security;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.View;
@@ -32,6 +33,35 @@ public sealed class ClusterViewTests
         feed.Restored(scene.State);
 
         Eligible(view).ShouldBe([Life(1), Life(2, incarnation: 2), Life(3)]);
+    }
+
+    [Theory]
+    [InlineData("level")]
+    [InlineData("nodes")]
+    [InlineData("access")]
+    [InlineData("secret")]
+    public void SettingsChangedAsync_TopicThenSettingChanges_CompletesOnlyForTheSetting(string setting)
+    {
+        Scene scene = Scene.Of(3);
+        MetadataFeed feed = new();
+        ClusterView view = new(Life(1), feed, new PeerLiveness());
+        ClusterMetadata seen = scene.State;
+        feed.Restored(seen);
+        Task changed = view.SettingsChangedAsync(seen, CancellationToken.None);
+
+        feed.Restored(seen with { NextTopic = new TopicId(seen.NextTopic.Value + 1) });
+        changed.IsCompleted.ShouldBeFalse();
+        view.SettingsChangedAsync(seen, CancellationToken.None).IsCompleted.ShouldBeFalse();
+
+        feed.Restored(setting switch
+        {
+            "level" => seen with { Level = FormatLevel.Two },
+            "nodes" => seen with { Nodes = seen.Nodes.Remove(new NodeId(3)) },
+            "access" => seen with { Access = seen.Access with { Mode = AccessMode.Required } },
+            _ => seen with { Secret = ClusterSecret.Generate() },
+        });
+        changed.IsCompleted.ShouldBeTrue();
+        view.SettingsChangedAsync(seen, CancellationToken.None).IsCompleted.ShouldBeTrue();
     }
 
     private static IEnumerable<NodeIncarnation> Eligible(ClusterView view) =>

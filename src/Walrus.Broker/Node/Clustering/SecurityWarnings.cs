@@ -37,7 +37,7 @@ internal sealed partial class SecurityWarnings(IClusterView view, NodeOptions op
             }
 
             logged = current;
-            await view.ChangedAsync(state, cancellationToken);
+            await view.SettingsChangedAsync(state, cancellationToken);
         }
     }
 

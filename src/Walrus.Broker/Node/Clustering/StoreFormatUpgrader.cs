@@ -18,7 +18,7 @@ internal sealed class StoreFormatUpgrader(IClusterView view, LogEngine engine)
                 await engine.RaiseLevelAsync(state.Level, cancellationToken);
             }
 
-            await view.ChangedAsync(state, cancellationToken);
+            await view.SettingsChangedAsync(state, cancellationToken);
         }
     }
 }

@@ -65,7 +65,7 @@ internal sealed partial class SecretDistributor
                 SecretStep.Store => StoreAsync(state.PeerAuthentication!),
                 SecretStep.Confirm => _proposer.ProposeOrWaitAsync(
                     new ConfirmSecret(_view.Own.Node, state.SecretGeneration), _view, state, cancellationToken),
-                _ => _view.ChangedAsync(state, cancellationToken),
+                _ => _view.SettingsChangedAsync(state, cancellationToken),
             });
         }
     }

@@ -18,17 +18,24 @@ internal sealed class ScheduleHost
     private readonly List<Task> _tasks = [];
     private volatile Dictionary<(PartitionId Partition, LeaderEpoch Epoch), Running> _running = [];
     private ScheduleContext? _context;
-    private ClusterMetadata? _seen;
+    private ClusterMetadata _seen = ClusterMetadata.Empty;
     private ClusterMetadata _updated = ClusterMetadata.Empty;
+    private bool _hasSeenSchedule;
 
     /// <summary>Connects the services that append and delete records. Until then, records stay pending.</summary>
     public void Serve(ScheduleContext context) => _served.TrySetResult(context);
 
     public void Reconcile(ClusterMetadata state)
     {
-        if (!ReferenceEquals(_seen?.Topics, state.Topics) || _seen.Level != state.Level)
+        if (ReferenceEquals(_seen.Topics, state.Topics) && _seen.Level == state.Level)
         {
-            _seen = state;
+            return;
+        }
+
+        _hasSeenSchedule = _hasSeenSchedule || state.TopicsChangedSince(_seen).Any(static one => one.Now.IsSchedule);
+        _seen = state;
+        if (_hasSeenSchedule)
+        {
             _changed.Raise();
         }
     }

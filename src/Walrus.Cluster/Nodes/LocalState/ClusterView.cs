@@ -50,5 +50,9 @@ public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLive
     /// <inheritdoc/>
     public Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) => feed.ChangedAsync(seen, cancellationToken);
 
+    /// <inheritdoc/>
+    public Task SettingsChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) =>
+        feed.SettingsChangedAsync(seen, cancellationToken);
+
     private bool IsHung(NodeId node) => Health.ConditionOf(node) == NodeCondition.DiskHung;
 }

@@ -38,4 +38,10 @@ public interface IClusterView
 
     /// <summary>Completes when <see cref="State"/> differs from <paramref name="seen"/>.</summary>
     Task ChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Completes when the format level, the nodes, the access table or the cluster secret differ from <paramref name="seen"/>. It may
+    /// complete for other changes, but need not wake its caller for each change of a partition.
+    /// </summary>
+    Task SettingsChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken) => ChangedAsync(seen, cancellationToken);
 }

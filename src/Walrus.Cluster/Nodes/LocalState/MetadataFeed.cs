@@ -6,6 +6,7 @@ namespace Walrus.Cluster;
 public sealed class MetadataFeed : IMetadataListener
 {
     private readonly ChangeSignal _changed = new();
+    private readonly ChangeSignal _settingsChanged = new();
     private ClusterMetadata _state = ClusterMetadata.Empty;
 
     /// <summary>The latest locally applied metadata.</summary>
@@ -25,9 +26,25 @@ public sealed class MetadataFeed : IMetadataListener
         return ReferenceEquals(State, seen) ? changed.WaitAsync(cancellationToken) : Task.CompletedTask;
     }
 
+    /// <inheritdoc cref="IClusterView.SettingsChangedAsync"/>
+    public Task SettingsChangedAsync(ClusterMetadata seen, CancellationToken cancellationToken)
+    {
+        Task changed = _settingsChanged.Next();
+        return HaveSameSettings(State, seen) ? changed.WaitAsync(cancellationToken) : Task.CompletedTask;
+    }
+
+    private static bool HaveSameSettings(ClusterMetadata one, ClusterMetadata other) => one.Level == other.Level
+        && ReferenceEquals(one.Nodes, other.Nodes)
+        && ReferenceEquals(one.Access, other.Access)
+        && ReferenceEquals(one.Secret, other.Secret);
+
     private void Publish(ClusterMetadata state)
     {
-        Volatile.Write(ref _state, state);
+        ClusterMetadata before = Interlocked.Exchange(ref _state, state);
         _changed.Raise();
+        if (!HaveSameSettings(before, state))
+        {
+            _settingsChanged.Raise();
+        }
     }
 }
