@@ -109,6 +109,47 @@ public sealed class HealthTrackerTests
     }
 
     [Fact]
+    public void Leader_FailedOverBehindAnUnreportedLink_IsNeverHealthyForAThirdNode()
+    {
+        ReportingCluster cluster = new(3);
+
+        cluster.Cut(2, 3);
+        cluster.FailOver(Scene.Life(2));
+
+        for (int report = 0; report < 12; report++)
+        {
+            cluster.SeenBy(1).IsHealthy(new NodeId(2)).ShouldBeFalse($"report {report}");
+            cluster.Run(seconds: 0.5);
+        }
+    }
+
+    [Fact]
+    public void Leader_FailedOverWithoutALastingFault_IsHealthyAfterTheConfirmationTime()
+    {
+        ReportingCluster cluster = new(3);
+
+        cluster.FailOver(Scene.Life(2));
+
+        cluster.Run(seconds: 2.5);
+        cluster.SeenBy(1).ConditionOf(new NodeId(2)).ShouldBe(NodeCondition.Recovering);
+        cluster.Run(seconds: 0.5);
+        cluster.Conditions().ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void Leader_RestartedBetweenTwoFailovers_IsHealthyAtOnce()
+    {
+        ReportingCluster cluster = new(3);
+
+        cluster.FailOver(Scene.Life(2));
+        cluster.Restart(2);
+        cluster.Run(seconds: 0.5);
+        cluster.FailOver(Scene.Life(2));
+
+        cluster.Conditions().ShouldBeEmpty();
+    }
+
+    [Fact]
     public void Link_DownInOneDirection_IsBrokenAtBothEnds()
     {
         ReportingCluster cluster = new(3);

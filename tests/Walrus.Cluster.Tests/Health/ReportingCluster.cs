@@ -49,6 +49,8 @@ internal sealed class ReportingCluster
         }
     }
 
+    public void FailOver(NodeIncarnation leader) => Array.ForEach(_nodes, node => _trackers[node].RecordFailover(leader, _now));
+
     public ClusterHealth SeenBy(int node) => _trackers[node].Describe(MembersOf(node), _now);
 
     /// <summary>Returns the unhealthy nodes as text. Fails unless all running nodes agree.</summary>

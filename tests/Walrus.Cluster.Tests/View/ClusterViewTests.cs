@@ -64,6 +64,28 @@ public sealed class ClusterViewTests
         view.SettingsChangedAsync(seen, CancellationToken.None).IsCompleted.ShouldBeTrue();
     }
 
+    [Fact]
+    public void FailedOver_RolloverThenFailover_NamesTheFailedLeaderBeforeTheStateChanges()
+    {
+        Scene scene = Scene.Of(3);
+        MetadataFeed feed = new();
+        List<(NodeIncarnation Leader, SegmentStatus Visible)> raised = [];
+        feed.FailedOver = leader => raised.Add((leader, feed.State.FindPartition(Partition(1))!.Last.Status));
+
+        Apply(Create("orders", On(1, 2, 3)));
+        Apply(Complete(Partition(1), segment: 1, epoch: 1, Life(1), end: 5, On(2, 1, 3)));
+        Apply(new BeginSeal(Partition(1), Segment(2), Epoch(2), Life(3)));
+        Apply(Complete(Partition(1), segment: 2, epoch: 3, Life(3), end: 9, On(3, 1)));
+
+        raised.ShouldBe([(Life(2), SegmentStatus.Sealing)]);
+
+        void Apply(MetadataCommand command)
+        {
+            IReadOnlyList<MetadataEvent> events = scene.Does(command);
+            feed.Applied(feed.State, scene.State, [.. events]);
+        }
+    }
+
     private static IEnumerable<NodeIncarnation> Eligible(ClusterView view) =>
         PlacementFacts.From(view.State, view.CanLead).Candidates.Select(candidate => candidate.Incarnation);
 

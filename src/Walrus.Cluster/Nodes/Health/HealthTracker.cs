@@ -12,6 +12,7 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
     private const int SlowFactor = 4;
 
     private readonly Dictionary<NodeId, (HealthReport Report, TimeSpan At)> _reports = [];
+    private readonly Dictionary<NodeId, (NodeIncarnation Leader, TimeSpan At)> _failovers = [];
     private readonly RecoveryTimer _recovery = new(timeouts.Recovery);
     private Dictionary<NodeLink, TimeSpan> _downSince = [];
     private ImmutableArray<NodeLink> _brokenLinks = [];
@@ -30,6 +31,21 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
         }
 
         _reports[node] = (report, now);
+        return true;
+    }
+
+    /// <summary>
+    /// Records that a peer's segment has failed over. If this node still reaches the peer, that is its first sign of a broken link.
+    /// Returns false if no report of that incarnation is known.
+    /// </summary>
+    public bool RecordFailover(NodeIncarnation leader, TimeSpan now)
+    {
+        if (leader.Node == own.Node || _reports.GetValueOrDefault(leader.Node).Report?.From != leader)
+        {
+            return false;
+        }
+
+        _failovers[leader.Node] = (leader, now);
         return true;
     }
 
@@ -87,6 +103,7 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
             if (!connected.TryGetValue(node, out Incarnation? incarnation) || incarnation > report.From.Incarnation)
             {
                 _ = _reports.Remove(node);
+                _ = _failovers.Remove(node);
             }
         }
     }
@@ -104,10 +121,17 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
         }
 
         // A node must not get leaderships just before it reports a fault. It may have reconnected a moment ago, or it confirms a broken
-        // link slightly later than the other end does.
-        bool isSuspect = (member.Node != own.Node && HasExpired(last.At, now)) || IsCauseOfBrokenLink(member.Node, now - timeouts.Failure);
+        // link slightly later than the other end does. After a failover it is also the least loaded node, which balancing prefers.
+        bool isSuspect = (member.Node != own.Node && HasExpired(last.At, now))
+            || IsCauseOfBrokenLink(member.Node, now - timeouts.Failure)
+            || HasRecentFailover(last.Report.From, now);
         return last.Report.Condition == NodeCondition.Healthy && isSuspect ? NodeCondition.Recovering : last.Report.Condition;
     }
+
+    private bool HasRecentFailover(NodeIncarnation leader, TimeSpan now) =>
+        _failovers.TryGetValue(leader.Node, out (NodeIncarnation Leader, TimeSpan At) last)
+        && last.Leader == leader
+        && now - last.At < timeouts.Confirmation;
 
     /// <summary>True if this process was paused, or no longer hears from a majority that it heard from before.</summary>
     private bool WasAbsent(int members, TimeSpan now) =>

@@ -9,7 +9,11 @@ public sealed class ClusterView(NodeIncarnation own, MetadataFeed feed, PeerLive
     private readonly HealthMonitor? _monitor;
 
     internal ClusterView(NodeIncarnation own, MetadataFeed feed, HealthMonitor monitor)
-        : this(own, feed, monitor.Liveness, monitor.FullDisks.IsFull) => _monitor = monitor;
+        : this(own, feed, monitor.Liveness, monitor.FullDisks.IsFull)
+    {
+        _monitor = monitor;
+        feed.FailedOver = monitor.OnFailover;
+    }
 
     /// <inheritdoc/>
     public ClusterHealth Health => _monitor?.Current ?? ClusterHealth.AllHealthy;

@@ -106,6 +106,21 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
         return ValueTask.CompletedTask;
     }
 
+    /// <summary>Keeps new leaderships from a leader whose segment has failed over, until reports can explain the failover.</summary>
+    public void OnFailover(NodeIncarnation leader)
+    {
+        bool isRecorded;
+        lock (_gate)
+        {
+            isRecorded = _tracker.RecordFailover(leader, Now);
+        }
+
+        if (isRecorded && Current.IsHealthy(leader.Node))
+        {
+            Publish();
+        }
+    }
+
     private async ValueTask ReportAsync()
     {
         // While any disk is suspect, all nodes flush. Otherwise a node would seem fast merely because it has nothing to write.

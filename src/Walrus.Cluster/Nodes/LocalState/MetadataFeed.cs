@@ -9,11 +9,25 @@ public sealed class MetadataFeed : IMetadataListener
     private readonly ChangeSignal _settingsChanged = new();
     private ClusterMetadata _state = ClusterMetadata.Empty;
 
+    /// <summary>Called with a segment's former leader, before <see cref="State"/> shows the failover. It must not block.</summary>
+    internal Action<NodeIncarnation>? FailedOver { get; set; }
+
     /// <summary>The latest locally applied metadata.</summary>
     public ClusterMetadata State => Volatile.Read(ref _state);
 
     /// <inheritdoc/>
-    public void Applied(ClusterMetadata before, ClusterMetadata after, ImmutableArray<MetadataEvent> events) => Publish(after);
+    public void Applied(ClusterMetadata before, ClusterMetadata after, ImmutableArray<MetadataEvent> events)
+    {
+        foreach (MetadataEvent change in events)
+        {
+            if (change is SegmentSealed { IsClean: false } failover)
+            {
+                FailedOver?.Invoke(failover.Segment.Leader);
+            }
+        }
+
+        Publish(after);
+    }
 
     /// <inheritdoc/>
     public void Restored(ClusterMetadata state) => Publish(state);
