@@ -42,6 +42,9 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
         }
     }
 
+    public bool LacksRequiredProof(FrameConnection connection) =>
+        Authentication is { IsRequired: true } required && !required.Accepted.Contains(connection.Secret) && !connection.Peer.Node.IsNone;
+
     public void Dispose()
     {
         Live.Dispose();
@@ -59,7 +62,4 @@ internal sealed record PeerContext(PeerOptions Options, PeerServices Services, T
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         connection.Close(LinkEndReason.Unauthenticated);
     }
-
-    private bool LacksRequiredProof(FrameConnection connection) =>
-        Authentication is { IsRequired: true } required && !required.Accepted.Contains(connection.Secret) && !connection.Peer.Node.IsNone;
 }

@@ -182,6 +182,11 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
             context.Live.Close(LinkEndReason.Silent, other => other is OutboundConnection && other.Peer.Node == peer);
         }
 
+        if (context.LacksRequiredProof(connection))
+        {
+            _due.Raise(); // A secret rotation is no failure, and a backoff could outlast the failure timeout.
+        }
+
         _events.Disconnected(connection);
     }
 

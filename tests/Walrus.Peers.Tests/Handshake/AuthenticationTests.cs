@@ -128,12 +128,26 @@ public sealed class AuthenticationTests
         await ShouldBeRejectedAsync(stranger);
     }
 
+    [Fact]
+    public async Task Rotation_ThatClosesAConnection_ReconnectsWithoutBackoff()
+    {
+        await using TestNode server = Start(1, Rotating);
+        await using TestNode client = Start(2, Required, new ManualTime());
+        PeerLink link = await client.DialAsync(server);
+
+        client.Network.Authenticate(Rotating with { Previous = null });
+
+        await client.Recorder.EndedAsync(PeerLane.Urgent);
+        await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
+        link.IsConnected(PeerLane.Urgent).ShouldBeTrue();
+    }
+
     private static PeerAuthentication Rotate(PeerAuthentication old) =>
         old with { Secret = ClusterSecret.Generate(), Previous = old.Secret, Generation = old.Generation + 1 };
 
-    private static TestNode Start(int id, PeerAuthentication? authentication)
+    private static TestNode Start(int id, PeerAuthentication? authentication, TimeProvider? time = null)
     {
-        TestNode node = TestNode.OnSockets(TestNode.Options(id));
+        TestNode node = TestNode.OnSockets(TestNode.Options(id), time);
         if (authentication is not null)
         {
             node.Network.Authenticate(authentication);
