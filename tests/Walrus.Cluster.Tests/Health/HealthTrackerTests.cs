@@ -114,7 +114,7 @@ public sealed class HealthTrackerTests
         ReportingCluster cluster = new(3);
 
         cluster.Cut(2, 3);
-        cluster.FailOver(Scene.Life(2));
+        cluster.FailOver(Scene.Life(2), unaware: 2);
 
         for (int report = 0; report < 12; report++)
         {
@@ -124,16 +124,19 @@ public sealed class HealthTrackerTests
     }
 
     [Fact]
-    public void Leader_FailedOverWithoutALastingFault_IsHealthyAfterTheConfirmationTime()
+    public void Leader_FailedOverWithoutALastingFault_RecoversForLongerAfterARelapse()
     {
         ReportingCluster cluster = new(3);
+        foreach (int recoverySeconds in new[] { 14, 28 })
+        {
+            cluster.FailOver(Scene.Life(2));
+            cluster.FailOver(Scene.Life(2));
 
-        cluster.FailOver(Scene.Life(2));
-
-        cluster.Run(seconds: 2.5);
-        cluster.SeenBy(1).ConditionOf(new NodeId(2)).ShouldBe(NodeCondition.Recovering);
-        cluster.Run(seconds: 0.5);
-        cluster.Conditions().ShouldBeEmpty();
+            cluster.Run(recoverySeconds - 1);
+            cluster.Conditions().ShouldBe("2 Recovering");
+            cluster.Run(seconds: 2);
+            cluster.Conditions().ShouldBeEmpty();
+        }
     }
 
     [Fact]

@@ -49,7 +49,8 @@ internal sealed class ReportingCluster
         }
     }
 
-    public void FailOver(NodeIncarnation leader) => Array.ForEach(_nodes, node => _trackers[node].RecordFailover(leader, _now));
+    public void FailOver(NodeIncarnation leader, int? unaware = null) =>
+        Array.ForEach([.. _nodes.Where(node => node != unaware)], node => _trackers[node].RecordFailover(leader, _now));
 
     public ClusterHealth SeenBy(int node) => _trackers[node].Describe(MembersOf(node), _now);
 

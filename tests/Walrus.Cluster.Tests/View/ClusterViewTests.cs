@@ -65,7 +65,7 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
-    public void FailedOver_RolloverThenFailover_NamesTheFailedLeaderBeforeTheStateChanges()
+    public void FailedOver_RolloverAndFailovers_NamesOnlyTheExcludedLeaderBeforeTheStateChanges()
     {
         Scene scene = Scene.Of(3);
         MetadataFeed feed = new();
@@ -73,9 +73,11 @@ public sealed class ClusterViewTests
         feed.FailedOver = leader => raised.Add((leader, feed.State.FindPartition(Partition(1))!.Last.Status));
 
         Apply(Create("orders", On(1, 2, 3)));
-        Apply(Complete(Partition(1), segment: 1, epoch: 1, Life(1), end: 5, On(2, 1, 3)));
+        Apply(Complete(Partition(1), segment: 1, epoch: 1, Life(1), end: 5, On(2, 3)));
         Apply(new BeginSeal(Partition(1), Segment(2), Epoch(2), Life(3)));
         Apply(Complete(Partition(1), segment: 2, epoch: 3, Life(3), end: 9, On(3, 1)));
+        Apply(new BeginSeal(Partition(1), Segment(3), Epoch(4), Life(2)));
+        Apply(Complete(Partition(1), segment: 3, epoch: 5, Life(2), end: 9, On(2, 3)));
 
         raised.ShouldBe([(Life(2), SegmentStatus.Sealing)]);
 

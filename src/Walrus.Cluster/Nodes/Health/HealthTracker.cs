@@ -35,14 +35,19 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
     }
 
     /// <summary>
-    /// Records that a peer's segment has failed over. If this node still reaches the peer, that is its first sign of a broken link.
-    /// Returns false if no report of that incarnation is known.
+    /// Records that a failover has replaced a leader. For a node that still reaches it, that is the first sign of a broken link. For the
+    /// leader, it can be the only sign of a short outage. Returns false if no report of that incarnation is known.
     /// </summary>
     public bool RecordFailover(NodeIncarnation leader, TimeSpan now)
     {
-        if (leader.Node == own.Node || _reports.GetValueOrDefault(leader.Node).Report?.From != leader)
+        if (_reports.GetValueOrDefault(leader.Node).Report?.From != leader)
         {
             return false;
+        }
+
+        if (leader == own)
+        {
+            _recovery.Restart(now);
         }
 
         _failovers[leader.Node] = (leader, now);

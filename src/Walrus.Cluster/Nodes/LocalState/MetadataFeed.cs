@@ -20,9 +20,11 @@ public sealed class MetadataFeed : IMetadataListener
     {
         foreach (MetadataEvent change in events)
         {
-            if (change is SegmentSealed { IsClean: false } failover)
+            // A leader that remains a replica was reachable. Its failover may only have replaced lost followers.
+            if (change is SegmentSealed { IsClean: false, Segment.Leader: var leader } failover
+                && after.FindPartition(failover.Partition)?.Last.Replicas.Contains(leader.Node) == false)
             {
-                FailedOver?.Invoke(failover.Segment.Leader);
+                FailedOver?.Invoke(leader);
             }
         }
 
