@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Frontends.Kafka;
 using Walrus.Broker.Frontends.Kafka.Fetching;
+using Walrus.Broker.Frontends.Kafka.Librdkafka;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Coordinators;
@@ -80,9 +81,9 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
 
     /// <summary>Creates a topic with a partition for each assignment, and serves it on <paramref name="node"/>.</summary>
     public static async Task<FetchRig> StartAsync(
-        int node, IEnumerable<SegmentAssignment> partitions, long stateMemoryBytes = 1 << 30, string? racks = null)
+        int node, IEnumerable<SegmentAssignment> partitions, long stateMemoryBytes = 1 << 30, string? racks = null, int level = 2)
     {
-        Scene scene = racks is null ? Scene.Of(3, level: 2) : Scene.InZones(racks);
+        Scene scene = racks is null ? Scene.Of(3, level) : Scene.InZones(racks);
         scene.Does(Scene.Create(Topic.Name!, [.. partitions]));
         ManualTime time = new();
         FetchRig rig = new(await TestNodes.StartAsync(new FakeCluster(scene), 3, time), node, time, stateMemoryBytes);
@@ -119,7 +120,7 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
     }
 
     /// <summary>If the returned task is incomplete, the request is waiting.</summary>
-    public async Task<FetchResponse> FetchAsync(FetchRequest request)
+    public async Task<FetchResponse> FetchAsync(FetchRequest request, LibrdkafkaClient? client = null)
     {
         RequestHeader header = new(ApiVersionTable.Find((short)ApiKey.Fetch)!.Value, 12, 0, "test");
         KafkaReply reply = await _handler.HandleAsync(
@@ -128,6 +129,7 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
                 Session = new ClientSession("test", isSecure: true),
                 Responses = Budget,
                 FetchSession = Connection,
+                Librdkafka = client,
             }).Soon();
         reply.Buffers?.Dispose();
         return (FetchResponse)reply.Answer!;

@@ -1,3 +1,5 @@
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Kafka.Librdkafka;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Cluster;
 using Walrus.Cluster.Tests;
@@ -38,6 +40,31 @@ public sealed class LeaderEpochTests
         health = isPeerDown ? health with { Conditions = health.Conditions.Add(new NodeId(2), NodeCondition.Unreachable) } : health;
 
         Epochs.FencesStale(new FormatLevel(level), health).ShouldBe(isFenced);
+    }
+
+    [Theory]
+    [InlineData("librdkafka", 0, KafkaError.FencedLeaderEpoch)]
+    [InlineData("librdkafka", 1, KafkaError.None)]
+    [InlineData("apache-kafka-java", 0, KafkaError.None)]
+    public async Task Fetch_WhileTheFormerLeaderIsUnreachable_GivesLibrdkafkaNoRecordsOfANewerEpoch(
+        string software, int epoch, KafkaError error)
+    {
+        await using FetchRig rig = await FetchRig.StartAsync(1, [On(3, 1, 2)], level: 4);
+        rig.Commit(0, 10);
+        rig.View.Health = new() { Conditions = ClusterHealth.AllHealthy.Conditions.Add(new NodeId(3), NodeCondition.Unreachable) };
+        rig.Nodes.Cluster.Do(new BeginSeal(Partition(1), Segment(1), Epoch(1), Life(1)));
+        rig.Nodes.Cluster.Do(Complete(Partition(1), 1, 2, Life(1), 10, On(1, 2)));
+        rig.Nodes[1].Replicas.Make(new SegmentId(Partition(1), Segment(2)), new Offset(10));
+        rig.Nodes[2].Replicas.Make(new SegmentId(Partition(1), Segment(2)), new Offset(10));
+        rig.Commit(0, 12);
+        LibrdkafkaClient client = new(Workarounds.None);
+        client.Identify(new ApiVersionsRequest(software, "1.0"), "app");
+        FetchTopic position = new(FetchRig.Topic, [FetchRig.At(0, 10) with { LeaderEpoch = epoch }]);
+
+        FetchResponse response = await rig.FetchAsync(FetchRig.Full(FetchRig.LongWait) with { Topics = [position] }, client);
+
+        FetchedPartition fetched = response.Partitions().ShouldHaveSingleItem();
+        (fetched.Error, fetched.Records.IsEmpty).ShouldBe((error, error != KafkaError.None));
     }
 
     [Theory]

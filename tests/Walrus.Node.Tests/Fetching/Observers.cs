@@ -80,6 +80,8 @@ internal sealed class CountingView(IClusterView inner) : IClusterView
 
     public int Lookups => Volatile.Read(ref _lookups);
 
+    public ClusterHealth Health { get; set; } = ClusterHealth.AllHealthy;
+
     public NodeIncarnation Own => inner.Own;
 
     public ClusterMetadata State

@@ -1,3 +1,4 @@
+using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Kafka.Records;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
@@ -42,12 +43,13 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
             // Each finished read of a backlog wakes this loop. Validating every partition again would take quadratic time.
             ClusterMetadata state = context.View.State;
             bool isUnchanged = !session.Refresh() && ReferenceEquals(seen, state) && _reads.Grace > TimeSpan.Zero;
+            bool fencesStale = Epochs.FencesStale(state.Level, context.View.Health, call.Needs(Workarounds.EpochEnd));
             seen = state;
             foreach (SessionPartition partition in session.Active)
             {
                 if (partition.Rejection is null && !(isUnchanged && partition.IsValidated) && Resolve(partition) is { } id)
                 {
-                    partition.Validate(id, session.Watch, confirm, Epochs.FencesStale(state.Level, context.View.Health));
+                    partition.Validate(id, session.Watch, confirm, fencesStale);
                     RedirectIfPreferred(partition, id);
                 }
             }

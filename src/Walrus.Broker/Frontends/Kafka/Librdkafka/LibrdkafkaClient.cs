@@ -36,13 +36,13 @@ internal sealed class LibrdkafkaClient(Workarounds disabled)
 
     /// <summary>
     /// Whether a request gets the workaround. A program can replace all of librdkafka's names. It is then recognized by the
-    /// <paramref name="version"/> of the request, which is below the newest that this broker offers.
+    /// <paramref name="version"/> of the request, which is below the newest that this broker offers, except for Fetch v16.
     /// </summary>
     public bool Needs(Workarounds workaround, short version) => !disabled.HasFlag(workaround) && _evidence switch
     {
         Evidence.Named => true,
         Evidence.UnknownName => (workaround, version)
-            is (Workarounds.FirstBatch, 10) or (Workarounds.EpochEnd, 2) or (Workarounds.UnstableOffsets, >= 7 and <= 9),
+            is (Workarounds.FirstBatch, 10) or (Workarounds.EpochEnd, 2 or 16) or (Workarounds.UnstableOffsets, >= 7 and <= 9),
         _ => false,
     };
 }
