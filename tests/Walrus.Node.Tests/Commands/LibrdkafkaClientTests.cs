@@ -8,6 +8,8 @@ public sealed class LibrdkafkaClientTests
 {
     [Theory]
     [InlineData("confluent-kafka-dotnet", "2.16.0", "app", 10, true)]
+    [InlineData("confluent-kafka-python", "2.14.0-rdkafka-2.14.0", "app", 9, true)]
+    [InlineData("kafka-python", "2.3.0", "app", 9, false)]
     [InlineData("shop", "1.0-rdkafka-2.16.0", "app", 10, true)]
     [InlineData("shop", "1.0", "rdkafka", 10, true)]
     [InlineData("shop", "1.0", "app", 9, true)]

@@ -27,8 +27,9 @@ internal sealed class LibrdkafkaClient(Workarounds disabled)
     public void Identify(ApiVersionsRequest request, string? clientId) => _evidence = request.Software switch
     {
         null => Evidence.None,
+        var name when name.StartsWith("confluent-kafka-", StringComparison.Ordinal) => Evidence.Named, // May contain "kafka-python".
         var name when OtherLibraries.Any(other => name.Contains(other, StringComparison.Ordinal)) => Evidence.OtherLibrary,
-        var name when name.Contains(DefaultName, StringComparison.Ordinal) || name.StartsWith("confluent-kafka-", StringComparison.Ordinal)
+        var name when name.Contains(DefaultName, StringComparison.Ordinal)
             || request.SoftwareVersion?.Contains(DefaultName, StringComparison.Ordinal) == true
             || clientId == DefaultName => Evidence.Named,
         _ => Evidence.UnknownName,
