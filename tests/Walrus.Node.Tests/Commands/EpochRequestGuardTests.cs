@@ -31,6 +31,16 @@ public sealed class EpochRequestGuardTests
     }
 
     [Fact]
+    public void Reject_AfterARetryForTheOpenEpoch_RejectsAtTheNextFailover()
+    {
+        _questions.Reject(Partition, epoch: 3, newest: 4);
+
+        _questions.Forget(Partition);
+
+        _questions.Reject(Partition, epoch: 4, newest: 5).ShouldBeTrue();
+    }
+
+    [Fact]
     public void Refuse_OfAnotherPartition_IsAFirstOne()
     {
         _questions.Reject(Partition, epoch: 3, newest: 5);

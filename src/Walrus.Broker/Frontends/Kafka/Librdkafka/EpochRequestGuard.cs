@@ -35,4 +35,13 @@ internal sealed class EpochRequestGuard
             return _newestWhenRejected.Count < PartitionsMax && _newestWhenRejected.TryAdd(partition, newest);
         }
     }
+
+    /// <summary>Call for a request that needs no rejection. Otherwise the next failover's first request could count as the retry.</summary>
+    public void Forget(PartitionId partition)
+    {
+        lock (_gate)
+        {
+            _ = _newestWhenRejected.Remove(partition);
+        }
+    }
 }

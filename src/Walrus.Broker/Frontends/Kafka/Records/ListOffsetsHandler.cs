@@ -148,6 +148,7 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
         // librdkafka rewinds to the end offset if its position is larger when the response arrives. A Fetch in flight can cause that.
         if (!Epochs.MayBeTruncated(confirmed.Metadata, query.Epoch))
         {
+            call.Librdkafka!.EpochGuard.Forget(id);
             return new EpochEnd(query.Partition, KafkaError.None, epoch, long.MaxValue);
         }
 
