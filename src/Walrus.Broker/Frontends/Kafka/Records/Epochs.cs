@@ -73,7 +73,7 @@ internal static class Epochs
     /// </summary>
     /// <remarks>
     /// librdkafka's Fetch is rejected during faults too. It would take records of an epoch that it has not validated yet as a sign of
-    /// truncation, and deliver them twice. It requests metadata from the node that it used last, so it does not stay stale.
+    /// truncation, and deliver them twice. It requests metadata from any recently used node, so it does not stay stale.
     /// </remarks>
     public static bool FencesStale(FormatLevel level, ClusterHealth health, bool isLibrdkafkaFetch = false) =>
         level >= FormatLevel.Four && (health.IsAllHealthy || isLibrdkafkaFetch);
