@@ -238,10 +238,10 @@ internal sealed class ReplicaReconciler(
 
     /// <summary>
     /// Returns a replica's node as it may have been when the segment opened. One metadata update can open a segment and then replace that
-    /// node's disk. The leader must still roll over, because a failover does not trust the replica.
+    /// node's disk, or restart a follower. The leader must still roll over, because a failover may not trust the replica.
     /// </summary>
-    private static NodeMetadata AtOpening(NodeMetadata node, ClusterMetadata before) =>
-        before.FindNode(node.Id) is { } earlier && earlier.StoreNumber < node.StoreNumber ? earlier : node;
+    private NodeMetadata AtOpening(NodeMetadata node, ClusterMetadata before) =>
+        before.FindNode(node.Id) is { } earlier && (node.Id != catalog.Own.Node || earlier.StoreNumber < node.StoreNumber) ? earlier : node;
 
     private void Grant(RunningHost running, Lease lease, ClusterMetadata before, ClusterMetadata state)
     {

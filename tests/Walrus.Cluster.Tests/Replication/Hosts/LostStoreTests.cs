@@ -103,6 +103,22 @@ public sealed class LostStoreTests
         cluster[1].Host.Open.ShouldHaveSingleItem().HasReplicaLostItsStore.ShouldBeTrue();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Leader_OneUpdateOpensItsSegmentAndRestartsAFollower_RollsOverUnlessAppendsAreFlushed(bool flushes)
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync(3, flushes ? FsyncSchedule.SyncEach : FsyncSchedule.NoFsync);
+        cluster.Publish();
+        cluster.Scene.Does(Create("orders", On(1, 2, 3)));
+        cluster.Scene.Does(Register(3, incarnation: 2));
+
+        cluster.Publish(1);
+        await cluster.UntilAsync(() => cluster[1].Host.Open.Count > 0, "the leader to create its log");
+
+        cluster[1].Host.Open.ShouldHaveSingleItem().HasReplicaLostItsStore.ShouldBe(!flushes);
+    }
+
     [Fact]
     public async Task Gaps_OfANewStore_AreAllThatTheMetadataGivesIt()
     {
