@@ -98,6 +98,24 @@ public sealed class ScheduleTableTests
         }
     }
 
+    [Fact]
+    public void Record_EvictedAndCachedAgainInOneReload_IsDelivered()
+    {
+        Append(Epoch, Epoch + 1);
+        Append(Epoch, Epoch + 2);
+        ScheduleTable table = new(ScheduleProgress.None, 0);
+        ScheduleWindow window = new(Epoch + 2, _log[0].HeapBytes() * 3 / 2);
+        table.Scan([_log[0]], new Offset(1), window with { CacheBytes = 0 });
+        table.Scan([_log[1]], new Offset(2), window);
+        table.BeginReload(window).ShouldBe(Offset.Zero);
+        table.Reload([_log[0]], new Offset(1), window with { CacheBytes = 1 });
+        table.Reload([_log[1]], new Offset(2), window);
+
+        Drain(table, window);
+
+        _delivered.ShouldBe([Offset.Zero, new Offset(1)]);
+    }
+
     private void Append(long timestamp, long? due) => _log.Add(new Entry(new Offset(_log.Count), new EntryTimestamp(timestamp), default)
     {
         Headers = due is null ? [] : [new(ScheduleNames.DeliverAtHeader, Encoding.ASCII.GetBytes($"{due}"))],

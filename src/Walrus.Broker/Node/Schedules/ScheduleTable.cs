@@ -126,8 +126,9 @@ internal sealed class ScheduleTable(ScheduleProgress stored, long delayMs, int b
     }
 
     /// <summary>A full cache is refilled only once it is half empty, because that can take a read of every block.</summary>
+    /// <remarks>A reload can evict a record and cache it again. Its key then counts as uncached until the next reload.</remarks>
     private long ReloadTime(ScheduleWindow window) =>
-        _byUncached.Min?.Uncached is { } key && (2 * CachedBytes < window.CacheBytes || key < _cache.Max?.Key)
+        _byUncached.Min?.Uncached is { } key && (2 * CachedBytes < window.CacheBytes || key < _cache.Max?.Key || key == _cache.Max?.Key)
             ? key.Time - ReloadLeadMs
             : long.MaxValue;
 
