@@ -20,6 +20,17 @@ public sealed class SegmentContentsTests
         Describe(Copy(110, 1_000, 2_000), Copy(110, 900, 1_900)).Facts.Times
             .ShouldBe(new SegmentTimes(new EntryTimestamp(1_000), new EntryTimestamp(2_000)));
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(false, 1)]
+    [InlineData(false, 1, 2)]
+    [InlineData(true, 1, 3)]
+    [InlineData(false, 1, 1, 9_000)]
+    [InlineData(false, 1, 1, 1, 9_000)]
+    [InlineData(true, 9_000, 1, 1, 9_000)]
+    public void AreTimesTied_ReplicasAtTheseHours_IsTrueWithoutAnAgreeingMajority(bool isTied, params int[] hours) =>
+        SegmentContents.AreTimesTied(hours.Select(static hour => Copy(110, 1, hour * TimeSpan.MillisecondsPerHour))).ShouldBe(isTied);
+
     /// <summary>A copy that is shorter, or a node that was away, does not know.</summary>
     [Fact]
     public void Describe_WhatNobodyKnows_StaysUnknown()

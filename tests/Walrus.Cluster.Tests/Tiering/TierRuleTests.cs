@@ -183,6 +183,26 @@ public sealed class TierRuleTests
     }
 
     [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public async Task Retention_OfARemoteSegmentFromTheFuture_ReportsIt(int hoursAhead, bool isReported)
+    {
+        Scene scene = Tiered(ends: []);
+        scene.Roll(10, atMs: hoursAhead * 3_600_000);
+        Array.ForEach<MetadataCommand>([Store(1), Drop(1)], command => scene.Does(command));
+        List<(SegmentId, long)> reported = [];
+        RetentionScan scan = new(null!, null!, TimeProvider.System)
+        {
+            ClusterTime = new(0),
+            OnFutureArrival = (segment, hours) => reported.Add((segment, hours)),
+        };
+
+        (await scan.StartOfAsync(Id, scene.Chain(1), new(TimeSpan.FromSeconds(1), null), default)).ShouldBe(Offset.Zero);
+
+        reported.ShouldBe(isReported ? [(new SegmentId(Id, SegmentNumber.First), hoursAhead)] : []);
+    }
+
+    [Theory]
     [InlineData(4, 0)]
     [InlineData(100, 8)]
     public async Task Retention_OfARemoteSegmentThatEveryPassRewrites_ExpiresOnlyItsOldRecords(int seconds, int delayMax)

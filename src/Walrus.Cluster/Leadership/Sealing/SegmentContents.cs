@@ -40,11 +40,23 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
             token => Task.WhenAll(asked.Select(async (node, i) => responses[i] = await peers.DescribeAsync(node, request, token))),
             cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
-        CompleteSeal described = Describe(command, segment.Base, [.. responses.OfType<ReplicaStats>()]);
+        ReplicaStats[] replicas = [.. responses.OfType<ReplicaStats>()];
+        CompleteSeal described = Describe(command, segment.Base, replicas);
 
         // Restarted replicas know no times. If only one replica is left to report them, its clock alone must not decide retention.
         bool isUnconfirmed = segment.Replicas.Count > 1 && responses.Count(static replica => replica?.Times is not null) == 1;
+
+        // A tie is left to the upload, which queries all clocks. Below level 4, an older build could upload with the earlier clock.
+        // A compacted topic would fall back to this node's clock, which may be the earlier one.
+        isUnconfirmed |= state.Level >= FormatLevel.Four && !state.Compacts(command.Partition.Topic) && AreTimesTied(replicas);
         return isUnconfirmed ? described with { Facts = new SealedSegmentStats(described.Facts.Bytes, null) } : described;
+    }
+
+    /// <summary>True if the arrival times have two middle values that disagree, so that the later may come from a wrong clock.</summary>
+    internal static bool AreTimesTied(IEnumerable<ReplicaStats> replicas)
+    {
+        long[] times = [.. replicas.Select(static replica => replica.Times?.Last.UnixMilliseconds).OfType<long>().Order()];
+        return times.Length > 0 && times[times.Length / 2] - times[(times.Length - 1) / 2] > ClusterClock.Tolerance.TotalMilliseconds;
     }
 
     /// <summary>Returns the size of one replica of a partition in bytes, or null if a segment's size cannot be determined.</summary>

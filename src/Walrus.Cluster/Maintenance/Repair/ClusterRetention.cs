@@ -11,7 +11,6 @@ internal sealed class ClusterRetention(
     IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     : IDisposable
 {
-    private readonly RetentionScan _look = new(view, peers, time);
     private readonly RepairLog _log = new(
         loggers.CreateLogger<ClusterRetention>(), view.Meters, "walrus.retention.segments", "Partitions that retention tried to trim.");
 
@@ -23,6 +22,8 @@ internal sealed class ClusterRetention(
 
     /// <summary>The clock by which segments that exist only in the object store expire. If null, they never expire by age.</summary>
     internal ClusterClock? Clock { get; init; }
+
+    private RetentionScan Scan => field ??= new(view, peers, time) { OnFutureArrival = _log.FutureArrival };
 
     /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => new TriggeredLoop(Interval, time)
@@ -49,12 +50,12 @@ internal sealed class ClusterRetention(
     {
         if (!leads())
         {
-            _look.Forget();
+            Scan.Forget();
             return;
         }
 
         ClusterMetadata state = view.State;
-        _look.ClusterTime = await ReadClockAsync(state, cancellationToken);
+        Scan.ClusterTime = await ReadClockAsync(state, cancellationToken);
         ConcurrentBag<PartitionStart> starts = [];
         ParallelOptions options = new()
         {
@@ -67,7 +68,7 @@ internal sealed class ClusterRetention(
             options,
             async (item, stop) =>
             {
-                Offset start = await _look.StartOfAsync(item.Id, item.Partition, RetentionOf(state, item.Topic), stop);
+                Offset start = await Scan.StartOfAsync(item.Id, item.Partition, RetentionOf(state, item.Topic), stop);
                 if (start > item.Partition.Start)
                 {
                     starts.Add(new PartitionStart(item.Id, start));
@@ -78,7 +79,7 @@ internal sealed class ClusterRetention(
             // A new Raft leader may still be replaying its log, so the scan can have used a retention that was replaced long ago.
             if (!leads() || !await CatchUp(cancellationToken))
             {
-                _look.Forget();
+                Scan.Forget();
                 return;
             }
 

@@ -105,6 +105,13 @@ internal sealed partial class RepairLog(ILogger log, NodeMeters meters, string i
     [LoggerMessage(2250, LogLevel.Information, "Disk balancing moved {Moved} of {Planned} planned replicas ({Bytes} bytes)")]
     public partial void Balanced(long moved, int planned, long bytes);
 
+    [LoggerMessage(
+        2251,
+        LogLevel.Warning,
+        "Retention keeps the remote segment {Segment} and all later records, because its arrival time is {Hours} h in the future. "
+            + "Synchronize the nodes' clocks. If they are correct now, remove expired records with walrus-cli topics delete-records")]
+    public partial void FutureArrival(SegmentId segment, long hours);
+
     [LoggerMessage(2236, LogLevel.Critical, "{What} stopped because of an unexpected exception")]
     public partial void Died(string what, Exception exception);
 }

@@ -26,6 +26,9 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
     /// </summary>
     public EntryTimestamp? ClusterTime { get; set; }
 
+    /// <summary>Called for a remote segment that delays retention because its arrival time is in the future, with the hours.</summary>
+    public Action<SegmentId, long>? OnFutureArrival { get; init; }
+
     /// <summary>True once a result has kept records only because too few replicas responded.</summary>
     public bool HasMissedReplicas { get; private set; }
 
@@ -77,7 +80,7 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
         {
             if (segment.IsRemote)
             {
-                (start, rest) = ExpireRemote(partition.ArrivalsOf(segment), start, age);
+                (start, rest) = ExpireRemote(new SegmentId(id, segment.Number), partition.ArrivalsOf(segment), start, age);
                 if (start < segment.SealedEnd)
                 {
                     break;
@@ -111,10 +114,15 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
     }
 
     /// <summary>Returns the offset after the expired marks, and the time until the next mark expires.</summary>
-    private (Offset Start, TimeSpan Remaining) ExpireRemote(IEnumerable<ArrivalMark> marks, Offset start, TimeSpan age)
+    private (Offset Start, TimeSpan Remaining) ExpireRemote(SegmentId segment, IEnumerable<ArrivalMark> marks, Offset start, TimeSpan age)
     {
         foreach (ArrivalMark mark in marks)
         {
+            if (mark.Time.UnixMilliseconds - ClusterTime?.UnixMilliseconds is { } ahead && ahead > ClusterClock.Tolerance.TotalMilliseconds)
+            {
+                OnFutureArrival?.Invoke(segment, ahead / TimeSpan.MillisecondsPerHour);
+            }
+
             TimeSpan remaining = ClusterTime is { } now ? age - mark.AgeAt(now) : TimeSpan.Zero;
             if (remaining >= TimeSpan.Zero)
             {

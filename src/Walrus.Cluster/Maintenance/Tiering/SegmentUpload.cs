@@ -52,11 +52,13 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
     private async Task<WorkResult> UploadAsync(CancellationToken cancellationToken)
     {
         // If the segment has no recorded arrival times, its retention period starts now.
-        SegmentTimes? known = Segment.Facts.Times ?? (await context.Clock.ReadAsync(cancellationToken) is { } now ? new(now, now) : null);
+        SegmentTimes? known = Segment.Facts.Times
+            ?? (await context.Clock.ReadConfirmedAsync(cancellationToken) is { } now ? new(now, now) : null);
         if (known is not { } times)
         {
             return WorkResult.Failure(
-                "cannot determine the current time for the segment's retention: too few reachable nodes have a reliable clock");
+                "cannot determine the current time for the segment's retention: too few reachable nodes have a reliable clock, "
+                + "or their clocks differ by over an hour. Start the stopped nodes, and synchronize the clocks");
         }
 
         await context.Store.PutAsync($"{Key}", WriteAsync(times, cancellationToken), cancellationToken);

@@ -9,6 +9,9 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func<bool> doubtsClock, TimeProvider time) : IPeerRequestHandler
 {
+    /// <summary>Clocks agree if they differ by at most this much. A stored arrival time can be late by as much.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromHours(1);
+
     private static readonly MessageKind Kind = new(2);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
@@ -39,11 +42,37 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
     public Task<EntryTimestamp?> EstimateAsync(CancellationToken cancellationToken) =>
         ReadAsync(doubted: time.GetUtcNow().ToUnixTimeMilliseconds(), cancellationToken);
 
+    /// <summary>
+    /// Returns a time to store as an arrival time, or null if an unreachable or unreliable clock could still change it. The cluster time is
+    /// unsuitable, because it is too early if one node is down and another's clock is behind.
+    /// </summary>
+    public async Task<EntryTimestamp?> ReadConfirmedAsync(CancellationToken cancellationToken) =>
+        Confirm(await QueryAllAsync(cancellationToken));
+
+    /// <summary>
+    /// Returns the earliest time that a majority of the clocks have not passed. <paramref name="clocks"/> has null for an unreachable node,
+    /// and 0 for an unreliable clock.
+    /// </summary>
+    internal static EntryTimestamp? Confirm(IReadOnlyList<long?> clocks)
+    {
+        long[] known = [.. clocks.OfType<long>().Where(static clock => clock > 0).Order()];
+        int majority = (clocks.Count / 2) + 1;
+        if (known.Length < majority)
+        {
+            return null;
+        }
+
+        (long earliest, long latest) = (known[^majority], known[majority - 1]);
+        return known.Length == clocks.Count || latest - earliest <= Tolerance.TotalMilliseconds ? new EntryTimestamp(latest) : null;
+    }
+
+    private Task<long?[]> QueryAllAsync(CancellationToken cancellationToken) => Task.WhenAll(view.State.Nodes.Values
+        .Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining)
+        .Select(node => AskAsync(node.Id, cancellationToken)));
+
     private async Task<EntryTimestamp?> ReadAsync(long doubted, CancellationToken cancellationToken)
     {
-        long?[] clocks = await Task.WhenAll(view.State.Nodes.Values
-            .Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining)
-            .Select(node => AskAsync(node.Id, cancellationToken)));
+        long?[] clocks = await QueryAllAsync(cancellationToken);
         long now = clocks.Select(clock => clock == 0 ? doubted : clock ?? 0).OrderDescending().ElementAtOrDefault(clocks.Length / 2);
         return now > 0 ? new EntryTimestamp(now) : null;
     }

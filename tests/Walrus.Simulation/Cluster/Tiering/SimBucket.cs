@@ -63,9 +63,10 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
     public async Task WaitForIdleAndStopAsync(TimeSpan timeout)
     {
         bool areClocksRight = !world.Plan.HasWrongClocks;
-        if (world.Up.Values.Count(static node => node.Engine.DoubtsClock) * 2 >= world.Up.Count)
+        int doubting = world.Up.Values.Count(static node => node.Engine.DoubtsClock);
+        if (doubting * 2 >= world.Up.Count || (doubting > 0 && !areClocksRight))
         {
-            // A segment without arrival times is uploaded only when a majority trusts its clock again.
+            // A segment without arrival times is uploaded only when a majority of the clocks are trusted again, and agree.
             world.Loop.Skip(2 * Limits.ClockDoubt);
         }
 
