@@ -23,7 +23,7 @@ public static partial class Limits
 
     /// <summary>
     /// Maximum fraction (1/n) of a journal file that the append times of offset ranges, which time-based retention needs, may take in the
-    /// metadata checkpoint at the start of the file.
+    /// metadata checkpoint at the start of the file. One range for each partition may exceed it.
     /// </summary>
     public const int StoredTimesShareOfFile = 64;
 

@@ -172,14 +172,15 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
         Math.Max(0, (fileBytes / 2) - Math.Max(fileBytes / 8, reserveBytes) - JournalFileHeader.Bytes - AppendTimeRecorder.RecordBytes);
 
     /// <summary>
-    /// Returns the number of append-time ranges per partition that fit in the checkpoint. If 0, retention uses entry timestamps after a
-    /// restart.
+    /// Returns the number of append-time ranges per partition that fit in the checkpoint. The first range may exceed the times' share of
+    /// the file: without it, retention uses entry timestamps after a restart, and can delete new entries.
     /// </summary>
     private int SpansMax()
     {
-        long room = Math.Min(
-            journalFileBytes / Limits.StoredTimesShareOfFile, _checkpointBytesWithPacksMax - Interlocked.Read(ref _checkpointBytes));
-        return (int)Math.Max(0, room / CheckpointItem.Stored.TotalBytes / Math.Max(1, _partitions.Count));
+        long bytesPerSpan = (long)CheckpointItem.Stored.TotalBytes * Math.Max(1, _partitions.Count);
+        long share = Math.Max(journalFileBytes / Limits.StoredTimesShareOfFile, bytesPerSpan);
+        long free = _checkpointBytesWithPacksMax - Interlocked.Read(ref _checkpointBytes);
+        return (int)Math.Max(0, Math.Min(share, free) / bytesPerSpan);
     }
 
     private static CheckpointPartition OfPartition(PartitionLog log, int spansMax)

@@ -115,6 +115,28 @@ public sealed class ClockTests
         }
     }
 
+    /// <summary>The append times of these partitions exceed their share of the checkpoint.</summary>
+    [Fact]
+    public async Task Age_OfOldTimestampsInAStoreWithManyPartitions_CountsFromTheAppendAfterARestart()
+    {
+        TendedStore store = new();
+        await using (LogEngine first = store.Open())
+        {
+            Topic topic = await first.CreateTopicAsync(TestStore.Topic, partitions: 100).Soon();
+            store.Time.JumpWallClock(-Year);
+            await topic.Partitions[0].FillAsync(10, length: 10);
+            store.Time.JumpWallClock(Year);
+            await topic.Partitions[1].FillAsync(100, TendedStore.Length); // Fills several journal files.
+        }
+
+        await using LogEngine engine = store.Open();
+        PartitionLog log = engine.Topics[0].Partitions[0];
+
+        log.FindYounger(Week).ShouldBe(Offset.Zero);
+        store.Time.Stall(Week + TimeSpan.FromMinutes(1));
+        log.FindYounger(Week).ShouldBe(log.End);
+    }
+
     [Fact]
     public async Task Age_OfACopy_IsThatOfTheOriginal()
     {
