@@ -27,7 +27,9 @@ internal static class TierTransitions
             return MetadataTransition.Unchanged(state, unchanged);
         }
 
-        SealedSegmentStats facts = new(segment.Facts.Bytes ?? command.Facts.Bytes, segment.Facts.Times ?? command.Facts.Times);
+        // From level 4, the upload can correct the times that a single replica recorded.
+        bool replacesTimes = segment.Facts.Times is null || (state.Level >= FormatLevel.Four && segment.Replicas.Count == 1);
+        SealedSegmentStats facts = new(segment.Facts.Bytes ?? command.Facts.Bytes, (replacesTimes ? command.Facts : segment.Facts).Times);
         return MetadataTransition.Done(
             state.With(command.Partition, partition.With(segment with { Object = command.Object, Facts = facts })), Done);
     }

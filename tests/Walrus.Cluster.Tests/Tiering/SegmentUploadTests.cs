@@ -35,6 +35,21 @@ public sealed class SegmentUploadTests
         };
         (await UploadAsync()).Reason.ShouldBeNull();
 
-        Task<WorkResult> UploadAsync() => new SegmentUpload(parts, new RepairThrottle(1 << 30, parts.Time), topic, id).RunAsync(default);
+        Task<WorkResult> UploadAsync() =>
+            new SegmentUpload(parts, new RepairThrottle(1 << 30, parts.Time), topic, id).RunAsync(times: default, CancellationToken.None);
+    }
+
+    [Theory]
+    [InlineData(970, 970)]
+    [InlineData(971, 971)]
+    [InlineData(900, 970)]
+    [InlineData(9_000, 970)]
+    public void Correct_RecordThatIs30HoursOldAtHour1000_ReplacesATimeThatIsOverAnHourOff(int recordedHour, int expectedHour)
+    {
+        SegmentTimes recorded = new(AtHour(recordedHour), AtHour(recordedHour));
+
+        UploadTimes.Correct(recorded, AtHour(1_000), TimeSpan.FromHours(30)).Last.ShouldBe(AtHour(expectedHour));
+
+        static EntryTimestamp AtHour(int hour) => new(hour * TimeSpan.MillisecondsPerHour);
     }
 }

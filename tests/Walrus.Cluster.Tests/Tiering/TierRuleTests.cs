@@ -190,16 +190,11 @@ public sealed class TierRuleTests
         Scene scene = Tiered(ends: []);
         scene.Roll(10, atMs: hoursAhead * 3_600_000);
         Array.ForEach<MetadataCommand>([Store(1), Drop(1)], command => scene.Does(command));
-        List<(SegmentId, long)> reported = [];
-        RetentionScan scan = new(null!, null!, TimeProvider.System)
-        {
-            ClusterTime = new(0),
-            OnFutureArrival = (segment, hours) => reported.Add((segment, hours)),
-        };
+        RetentionScan scan = new(null!, null!, TimeProvider.System) { ClusterTime = new(0) };
 
         (await scan.StartOfAsync(Id, scene.Chain(1), new(TimeSpan.FromSeconds(1), null), default)).ShouldBe(Offset.Zero);
 
-        reported.ShouldBe(isReported ? [(new SegmentId(Id, SegmentNumber.First), hoursAhead)] : []);
+        scan.FutureArrivals.Select(static future => future.Segment).ShouldBe(isReported ? [new SegmentId(Id, SegmentNumber.First)] : []);
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Load;
 using Walrus.Protocol;
+using Walrus.Testing;
 using Walrus.Testing.Processes;
 
 namespace Walrus.EndToEnd.Tests.Faults;
@@ -165,6 +166,48 @@ public sealed class ClockTests : IDisposable
             },
             "what is too old is given up",
             () => cluster.Logs);
+    }
+
+    [SkippableTheory]
+    [Trait("Run", "long")]
+    [InlineData(-365)]
+    [InlineData(365)]
+    public async Task TieredSegment_WhoseOnlyReplicaHasAWrongClock_ExpiresByItsRealAge(int daysAhead)
+    {
+        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        using TempDirectory bucket = new();
+        await using TestCluster cluster = await StartAsync(settings => settings with { Flags = ["--tier", bucket.Path] });
+        await using WalrusClient client = cluster[1].Connect();
+        _clocks[1].Ahead = TimeSpan.FromDays(daysAhead);
+        await FillBucketAsync("kept");
+        await FillBucketAsync("expired");
+
+        await client.ConfigureAsync("kept", new SettingsPatch { RetentionAge = new(TimeSpan.FromDays(7)) });
+        await client.ConfigureAsync("expired", new SettingsPatch { RetentionAge = new(TimeSpan.FromMilliseconds(1)) });
+
+        await Wait.UntilAsync(
+            async () => (await client.StateAsync("expired")).Partitions.All(static partition => partition.StartOffset == 1),
+            "the expired segments are deleted",
+            () => cluster.Logs);
+        (await client.StateAsync("kept")).Partitions.ShouldAllBe(partition => partition.StartOffset == 0);
+
+        // Every node leads one partition, whose first segment ends up only in the bucket.
+        async Task FillBucketAsync(string topic)
+        {
+            SettingsPatch settings = new() { ReplicationFactor = new(1), SegmentEntries = new(1) };
+            await client.CreateTopicAsync(
+                topic, partitions: 3, settings.WithConfig("remote.storage.enable", "true").WithConfig("local.retention.bytes", "0"));
+            (await client.DescribeAsync(topic)).Partitions.ShouldContain(partition => partition.Segments[0].Replicas.Contains(2));
+            foreach (int partition in Enumerable.Range(0, 3))
+            {
+                await client.PutAsync(topic, new EntryData("record"), partition);
+            }
+
+            await Wait.UntilAsync(
+                async () => (await client.DescribeAsync(topic)).Partitions.All(static one => one.Segments[0].Replicas.Count == 0),
+                $"the local replicas of {topic} are deleted",
+                () => cluster.Logs);
+        }
     }
 
     private Task<TestCluster> StartAsync(int nodes = 3) => StartAsync(static settings => settings, nodes);

@@ -73,9 +73,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         Balancer = CreateBalancer(context, metadata, peers, hooks);
         CompactionPause = new CompactionPause(view, _calls, time);
         _compactor = CreateCompactor(context, proposer, peers, hooks);
-        Tiering = Tier is null ? null : new TierController(
-            new(view, proposer, Reader, Clock, metadata.CatchUp, Tier.Options, Tier.Log, time) { IoBudget = context.Engine.IoBudget },
-            Segments, Rollover, metadata.IsLeader);
+        Tiering = Tier is null ? null : CreateTiering(context, metadata, proposer, Tier);
 
         _cursorHost = new CursorHost(view, hooks.ForCursors(Segments), hooks.ForCursors(Committed), proposer, time, context.Logging, Ends)
         {
@@ -281,6 +279,16 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             SnapshotOf = partition =>
                 _cursorHost.SnapshotOf(partition) ?? KafkaGroups.SnapshotOf(partition) ?? Transactions.Coordinators.SnapshotOf(partition),
         };
+
+    private TierController CreateTiering(NodeDependencies context, MetadataAccess metadata, IMetadataProposer proposer, TieredStorage tier)
+    {
+        TierDependencies dependencies = new(_view, proposer, Reader, Clock, metadata.CatchUp, tier.Options, tier.Log, _time)
+        {
+            IoBudget = context.Engine.IoBudget,
+            LocalAge = segment => Segments.AgesOf(segment, bytesRetained: 0)?.Ages is [.., var last] ? last.Age : null,
+        };
+        return new TierController(dependencies, Segments, Rollover, metadata.IsLeader);
+    }
 
     private LogCompactor CreateCompactor(NodeDependencies context, IMetadataProposer proposer, ISegmentPeers peers, DataPlaneHooks hooks)
     {

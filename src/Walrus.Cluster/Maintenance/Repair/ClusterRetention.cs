@@ -11,6 +11,7 @@ internal sealed class ClusterRetention(
     IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     : IDisposable
 {
+    private readonly RetentionScan _look = new(view, peers, time);
     private readonly RepairLog _log = new(
         loggers.CreateLogger<ClusterRetention>(), view.Meters, "walrus.retention.segments", "Partitions that retention tried to trim.");
 
@@ -22,8 +23,6 @@ internal sealed class ClusterRetention(
 
     /// <summary>The clock by which segments that exist only in the object store expire. If null, they never expire by age.</summary>
     internal ClusterClock? Clock { get; init; }
-
-    private RetentionScan Scan => field ??= new(view, peers, time) { OnFutureArrival = _log.FutureArrival };
 
     /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => new TriggeredLoop(Interval, time)
@@ -50,12 +49,12 @@ internal sealed class ClusterRetention(
     {
         if (!leads())
         {
-            Scan.Forget();
+            _look.Forget();
             return;
         }
 
         ClusterMetadata state = view.State;
-        Scan.ClusterTime = await ReadClockAsync(state, cancellationToken);
+        _look.ClusterTime = await ReadClockAsync(state, cancellationToken);
         ConcurrentBag<PartitionStart> starts = [];
         ParallelOptions options = new()
         {
@@ -68,18 +67,19 @@ internal sealed class ClusterRetention(
             options,
             async (item, stop) =>
             {
-                Offset start = await Scan.StartOfAsync(item.Id, item.Partition, RetentionOf(state, item.Topic), stop);
+                Offset start = await _look.StartOfAsync(item.Id, item.Partition, RetentionOf(state, item.Topic), stop);
                 if (start > item.Partition.Start)
                 {
                     starts.Add(new PartitionStart(item.Id, start));
                 }
             });
+        await ReportFutureArrivalsAsync(cancellationToken);
         foreach (PartitionStart[] some in starts.OrderBy(static start => start.Partition).Chunk(Limits.StartsAtOnceMax))
         {
             // A new Raft leader may still be replaying its log, so the scan can have used a retention that was replaced long ago.
             if (!leads() || !await CatchUp(cancellationToken))
             {
-                Scan.Forget();
+                _look.Forget();
                 return;
             }
 
@@ -90,6 +90,20 @@ internal sealed class ClusterRetention(
                 await GiveUpAsync(current, confirmed, cancellationToken);
             }
         }
+    }
+
+    /// <summary>Confirms the time first: the cluster time is too early if one node is down and another's clock is behind.</summary>
+    private async ValueTask ReportFutureArrivalsAsync(CancellationToken cancellationToken)
+    {
+        if (!_look.FutureArrivals.IsEmpty && await Clock!.ReadConfirmedAsync(cancellationToken) is { } now)
+        {
+            foreach ((SegmentId segment, EntryTimestamp arrival) in _look.FutureArrivals.Where(future => future.Arrival > now))
+            {
+                _log.FutureArrival(segment, (arrival.UnixMilliseconds - now.UnixMilliseconds) / TimeSpan.MillisecondsPerHour);
+            }
+        }
+
+        _look.FutureArrivals.Clear();
     }
 
     private async ValueTask<EntryTimestamp?> ReadClockAsync(ClusterMetadata state, CancellationToken cancellationToken) =>

@@ -26,8 +26,8 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
     /// </summary>
     public EntryTimestamp? ClusterTime { get; set; }
 
-    /// <summary>Called for a remote segment that delays retention because its arrival time is in the future, with the hours.</summary>
-    public Action<SegmentId, long>? OnFutureArrival { get; init; }
+    /// <summary>The remote segments that delayed retention with an arrival time after <see cref="ClusterTime"/>.</summary>
+    public ConcurrentQueue<(SegmentId Segment, EntryTimestamp Arrival)> FutureArrivals { get; } = new();
 
     /// <summary>True once a result has kept records only because too few replicas responded.</summary>
     public bool HasMissedReplicas { get; private set; }
@@ -118,9 +118,9 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
     {
         foreach (ArrivalMark mark in marks)
         {
-            if (mark.Time.UnixMilliseconds - ClusterTime?.UnixMilliseconds is { } ahead && ahead > ClusterClock.Tolerance.TotalMilliseconds)
+            if (mark.Time.UnixMilliseconds - ClusterTime?.UnixMilliseconds > ClusterClock.Tolerance.TotalMilliseconds)
             {
-                OnFutureArrival?.Invoke(segment, ahead / TimeSpan.MillisecondsPerHour);
+                FutureArrivals.Enqueue((segment, mark.Time));
             }
 
             TimeSpan remaining = ClusterTime is { } now ? age - mark.AgeAt(now) : TimeSpan.Zero;

@@ -37,11 +37,11 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
 
     /// <summary>Succeeds once the metadata has accepted the object or no longer needs it.</summary>
     /// <exception cref="ObjectStoreException">A request to the store failed.</exception>
-    public async Task<WorkResult> RunAsync(CancellationToken cancellationToken)
+    public async Task<WorkResult> RunAsync(SegmentTimes times, CancellationToken cancellationToken)
     {
         try
         {
-            return await UploadAsync(cancellationToken) is { IsSuccess: false } failed && !IsObsolete ? failed : WorkResult.Success;
+            return await UploadAsync(times, cancellationToken) is { IsSuccess: false } failed && !IsObsolete ? failed : WorkResult.Success;
         }
         catch (ObjectStoreException) when (IsObsolete)
         {
@@ -49,18 +49,8 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
         }
     }
 
-    private async Task<WorkResult> UploadAsync(CancellationToken cancellationToken)
+    private async Task<WorkResult> UploadAsync(SegmentTimes times, CancellationToken cancellationToken)
     {
-        // If the segment has no recorded arrival times, its retention period starts now.
-        SegmentTimes? known = Segment.Facts.Times
-            ?? (await context.Clock.ReadConfirmedAsync(cancellationToken) is { } now ? new(now, now) : null);
-        if (known is not { } times)
-        {
-            return WorkResult.Failure(
-                "cannot determine the current time for the segment's retention: too few reachable nodes have a reliable clock, "
-                + "or their clocks differ by over an hour. Start the stopped nodes, and synchronize the clocks");
-        }
-
         await context.Store.PutAsync($"{Key}", WriteAsync(times, cancellationToken), cancellationToken);
         bool isIntact = false;
         try

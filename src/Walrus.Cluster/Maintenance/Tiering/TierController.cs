@@ -163,6 +163,7 @@ internal sealed class TierController
         if (wanted.Length == 0)
         {
             _context.Log.Forget(Upload);
+            _context.Log.Forget(UploadTimes.Operation);
         }
 
         if (wanted.Length == 0 && !_leads())
@@ -173,14 +174,16 @@ internal sealed class TierController
 
     private async Task<bool> UploadAsync(TopicMetadata topic, SegmentId id, CancellationToken cancellationToken)
     {
+        SegmentMetadata segment = topic.Find(id.Partition.Number)!.Find(id.Number)!;
         if (await Ownership.CheckAsync(mayClaim: false, cancellationToken) is not { } owner
-            || !await Manifests.EnsureAsync(owner, cancellationToken))
+            || !await Manifests.EnsureAsync(owner, cancellationToken)
+            || await UploadTimes.ResolveAsync(_context, id, segment, cancellationToken) is not { } times)
         {
             return false;
         }
 
         SegmentUpload upload = new(_context, _throttle, topic, id);
-        bool isDone = await _context.TryAsync(Upload, () => upload.RunAsync(cancellationToken));
+        bool isDone = await _context.TryAsync(Upload, () => upload.RunAsync(times, cancellationToken));
 
         // Request a cleanup of the segment's earlier upload attempts. It also deletes this upload if the metadata recorded another one or
         // the segment was deleted.

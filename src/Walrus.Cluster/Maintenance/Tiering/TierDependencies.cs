@@ -19,6 +19,9 @@ internal sealed record TierDependencies(
 {
     public IoBudget? IoBudget { get; init; }
 
+    /// <summary>Returns the age of the last record in this node's replica of a segment, or null without a complete replica.</summary>
+    public Func<SegmentId, TimeSpan?> LocalAge { get; init; } = static _ => null;
+
     public IObjectStore Store => Options.Store;
 
     public EntryTimestamp Now => new(Math.Max(Time.GetUtcNow().ToUnixTimeMilliseconds(), 0));

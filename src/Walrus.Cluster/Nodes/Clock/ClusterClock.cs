@@ -66,9 +66,12 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
         return known.Length == clocks.Count || latest - earliest <= Tolerance.TotalMilliseconds ? new EntryTimestamp(latest) : null;
     }
 
-    private Task<long?[]> QueryAllAsync(CancellationToken cancellationToken) => Task.WhenAll(view.State.Nodes.Values
-        .Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining)
-        .Select(node => AskAsync(node.Id, cancellationToken)));
+    /// <summary>Returns the nodes whose clocks count.</summary>
+    internal static IEnumerable<NodeId> NodesOf(ClusterMetadata state) =>
+        state.Nodes.Values.Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining).Select(static node => node.Id);
+
+    private Task<long?[]> QueryAllAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(NodesOf(view.State).Select(node => AskAsync(node, cancellationToken)));
 
     private async Task<EntryTimestamp?> ReadAsync(long doubted, CancellationToken cancellationToken)
     {

@@ -1,0 +1,46 @@
+namespace Walrus.Cluster;
+
+/// <summary>Determines the arrival times that an upload stores. They decide a segment's retention once it has no replicas.</summary>
+internal static class UploadTimes
+{
+    public const string Operation = "compare clocks before an upload";
+
+    private const string Unconfirmed =
+        "cannot determine the current time for a segment's retention: too few reachable nodes have a reliable clock, "
+        + "or their clocks differ by over an hour. Start the stopped nodes, and synchronize the clocks";
+
+    /// <summary>Returns null, and reports the problem, if the upload must wait for the nodes' clocks.</summary>
+    public static async Task<SegmentTimes?> ResolveAsync(
+        TierDependencies context, SegmentId id, SegmentMetadata segment, CancellationToken cancellationToken)
+    {
+        if (segment.Facts.Times is { } recorded && !CanBeOutvoted(context.View.State, id.Partition.Topic, segment))
+        {
+            return recorded;
+        }
+
+        if (await context.Clock.ReadConfirmedAsync(cancellationToken) is not { } now)
+        {
+            context.Log.Report(Operation, WorkResult.Failure(Unconfirmed));
+            return null;
+        }
+
+        context.Log.Report(Operation, WorkResult.Success);
+
+        // Without recorded times, the retention period starts now.
+        return segment.Facts.Times is { } times ? Correct(times, now, context.LocalAge(id) ?? TimeSpan.Zero) : new SegmentTimes(now, now);
+    }
+
+    /// <summary>Replaces recorded times that contradict the age of the last record, which is independent of clock adjustments.</summary>
+    internal static SegmentTimes Correct(SegmentTimes recorded, EntryTimestamp now, TimeSpan age)
+    {
+        EntryTimestamp arrival = new(Math.Max(now.UnixMilliseconds - (long)age.TotalMilliseconds, 0));
+        return Math.Abs(arrival.UnixMilliseconds - recorded.Last.UnixMilliseconds) > ClusterClock.Tolerance.TotalMilliseconds
+            ? new SegmentTimes(arrival, arrival)
+            : recorded;
+    }
+
+    /// <summary>True if one clock recorded the segment's times, and the other nodes are a majority.</summary>
+    private static bool CanBeOutvoted(ClusterMetadata state, TopicId topic, SegmentMetadata segment) =>
+        segment is { Replicas.Count: 1, Object: null } && state.Level >= FormatLevel.Four && !state.Compacts(topic)
+        && ClusterClock.NodesOf(state).Count() > 2;
+}
