@@ -170,44 +170,36 @@ public sealed class ClockTests : IDisposable
 
     [SkippableTheory]
     [Trait("Run", "long")]
-    [InlineData(-365)]
-    [InlineData(365)]
-    public async Task TieredSegment_WhoseOnlyReplicaHasAWrongClock_ExpiresByItsRealAge(int daysAhead)
+    [InlineData("kept", -365)]
+    [InlineData("expired", 365)]
+    public async Task TieredSegment_WhoseOnlyReplicaHasAWrongClock_ExpiresByItsRealAge(string affected, int daysAhead)
     {
         Skip.If(WallClock.Missing is not null, WallClock.Missing);
         using TempDirectory bucket = new();
         await using TestCluster cluster = await StartAsync(settings => settings with { Flags = ["--tier", bucket.Path] });
         await using WalrusClient client = cluster[1].Connect();
-        _clocks[1].Ahead = TimeSpan.FromDays(daysAhead);
-        await FillBucketAsync("kept");
-        await FillBucketAsync("expired");
+        SettingsPatch tiered = new SettingsPatch { ReplicationFactor = new(1), SegmentEntries = new(1) }
+            .WithConfig("remote.storage.enable", "true").WithConfig("local.retention.bytes", "0");
+        await client.CreateTopicAsync("kept", settings: tiered);
+        await client.CreateTopicAsync("expired", settings: tiered);
+        _clocks[(await FirstReplicasAsync(affected)).Single() - 1].Ahead = TimeSpan.FromDays(daysAhead);
+        foreach (string topic in (string[])["kept", "expired"])
+        {
+            await client.PutAsync(topic, "record");
+            await Wait.UntilAsync(async () => await FirstReplicasAsync(topic) is [], $"{topic} is only in the bucket", () => cluster.Logs);
+        }
 
         await client.ConfigureAsync("kept", new SettingsPatch { RetentionAge = new(TimeSpan.FromDays(7)) });
         await client.ConfigureAsync("expired", new SettingsPatch { RetentionAge = new(TimeSpan.FromMilliseconds(1)) });
 
-        await Wait.UntilAsync(
-            async () => (await client.StateAsync("expired")).Partitions.All(static partition => partition.StartOffset == 1),
-            "the expired segments are deleted",
-            () => cluster.Logs);
-        (await client.StateAsync("kept")).Partitions.ShouldAllBe(partition => partition.StartOffset == 0);
+        // The scan that trims one topic has also seen the other's retention.
+        await Wait.UntilAsync(async () => await StartOfAsync("expired") == 1, "the expired segment is deleted", () => cluster.Logs);
+        (await StartOfAsync("kept")).ShouldBe(0);
 
-        // Every node leads one partition, whose first segment ends up only in the bucket.
-        async Task FillBucketAsync(string topic)
-        {
-            SettingsPatch settings = new() { ReplicationFactor = new(1), SegmentEntries = new(1) };
-            await client.CreateTopicAsync(
-                topic, partitions: 3, settings.WithConfig("remote.storage.enable", "true").WithConfig("local.retention.bytes", "0"));
-            (await client.DescribeAsync(topic)).Partitions.ShouldContain(partition => partition.Segments[0].Replicas.Contains(2));
-            foreach (int partition in Enumerable.Range(0, 3))
-            {
-                await client.PutAsync(topic, new EntryData("record"), partition);
-            }
+        async Task<IReadOnlyList<long>> FirstReplicasAsync(string topic) =>
+            (await client.DescribeAsync(topic)).Partitions[0].Segments[0].Replicas;
 
-            await Wait.UntilAsync(
-                async () => (await client.DescribeAsync(topic)).Partitions.All(static one => one.Segments[0].Replicas.Count == 0),
-                $"the local replicas of {topic} are deleted",
-                () => cluster.Logs);
-        }
+        async Task<long> StartOfAsync(string topic) => (await client.StateAsync(topic)).Partitions[0].StartOffset;
     }
 
     private Task<TestCluster> StartAsync(int nodes = 3) => StartAsync(static settings => settings, nodes);
