@@ -183,6 +183,21 @@ public sealed class TierRuleTests
     }
 
     [Theory]
+    [InlineData(4, new[] { 1 }, 0)]
+    [InlineData(3, new[] { 1 }, 5_000)]
+    [InlineData(4, new[] { 1, 2 }, 5_000)]
+    public void StoreSegment_WithOtherTimes_ReplacesOnlyThoseOfASingleReplicaAtLevelFour(int level, int[] replicas, long expectedMs)
+    {
+        Scene scene = Of(3, level);
+        scene.Does(Create("t", On(replicas)));
+        scene.Roll(10, atMs: 5_000);
+
+        scene.Does(Store(1));
+
+        scene.Chain(1).First.Facts.Times.ShouldNotBeNull().Last.ShouldBe(new EntryTimestamp(expectedMs));
+    }
+
+    [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
     public async Task Retention_OfARemoteSegmentFromTheFuture_ReportsIt(int hoursAhead, bool isReported)

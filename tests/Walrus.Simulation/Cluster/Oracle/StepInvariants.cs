@@ -118,8 +118,10 @@ internal static class StepInvariants
             found.Add($"GenerationsIncrease: {id} segment {old.Number} had {old.Object} and has {now.Object}");
         }
 
+        // An upload fills in unknown statistics, and can correct the times of a single replica.
+        SegmentTimes? keptTimes = old.Replicas.Count == 1 && now.Object != old.Object ? null : old.Facts.Times;
         SealedSegmentStats factsAfterUpload =
-            now.Object is null ? old.Facts : new(old.Facts.Bytes ?? now.Facts.Bytes, old.Facts.Times ?? now.Facts.Times);
+            now.Object is null ? old.Facts : new(old.Facts.Bytes ?? now.Facts.Bytes, keptTimes ?? now.Facts.Times);
         if (now.Status < old.Status
             || now.Base != old.Base
             || (old.IsSealed && (now.SealedLength != old.SealedLength || now.Holes != old.Holes || now.Facts != factsAfterUpload)))
