@@ -36,4 +36,18 @@ public sealed class ClusterClockTests
     [Theory]
     [MemberData(nameof(Unconfirmed))]
     public void Confirm_MissingClockWouldDecide_ReturnsNull(long?[] clocks) => ClusterClock.Confirm(clocks).ShouldBeNull();
+
+    [Fact]
+    public void FindSkew_ClocksDisagree_NamesTheEarliestAndTheLatestNode() =>
+        FindSkew(Now, Ahead, null, Behind, Unreliable).ShouldBe(new ClockSkew(new NodeId(4), new NodeId(2), TimeSpan.FromDays(730)));
+
+    [Theory]
+    [InlineData(Now, Now + TimeSpan.MillisecondsPerHour)]
+    [InlineData(Now, Unreliable)]
+    [InlineData(Now, null)]
+    [InlineData(Unreliable, null)]
+    public void FindSkew_KnownClocksAgree_ReturnsNull(long first, long? second) => FindSkew(first, second).ShouldBeNull();
+
+    private static ClockSkew? FindSkew(params long?[] clocks) =>
+        ClockSkew.Find(clocks.Select(static (clock, index) => (new NodeId(index + 1), clock)), ClusterClock.Tolerance);
 }

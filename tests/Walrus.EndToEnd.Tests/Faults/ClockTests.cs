@@ -202,6 +202,24 @@ public sealed class ClockTests : IDisposable
         async Task<long> StartOfAsync(string topic) => (await client.StateAsync(topic)).Partitions[0].StartOffset;
     }
 
+    [SkippableFact]
+    [Trait("Run", "long")]
+    public async Task TieredCluster_OneClockIsBehind_LogsAWarning()
+    {
+        Skip.If(WallClock.Missing is not null, WallClock.Missing);
+        using TempDirectory bucket = new();
+        await using TestCluster cluster = await StartAsync(settings => settings with { Flags = ["--tier", bucket.Path] });
+        await using WalrusClient client = cluster[1].Connect();
+        await client.CreateTopicAsync("tiered", settings: new SettingsPatch().WithConfig("remote.storage.enable", "true"));
+
+        _clocks[1].Ahead = TimeSpan.FromHours(-5.5);
+
+        await Wait.UntilAsync(
+            () => Task.FromResult(cluster.Logs.Contains("node 2 is at least 5 h behind", StringComparison.Ordinal)),
+            "the skew is logged",
+            () => cluster.Logs);
+    }
+
     private Task<TestCluster> StartAsync(int nodes = 3) => StartAsync(static settings => settings, nodes);
 
     private async Task<TestCluster> StartAsync(Func<NodeSettings, NodeSettings> place, int nodes = 3)

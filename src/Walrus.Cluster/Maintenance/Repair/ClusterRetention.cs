@@ -11,9 +11,13 @@ internal sealed class ClusterRetention(
     IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     : IDisposable
 {
+    private static readonly TimeSpan SkewWarningInterval = TimeSpan.FromMinutes(10);
+
     private readonly RetentionScan _look = new(view, peers, time);
     private readonly RepairLog _log = new(
         loggers.CreateLogger<ClusterRetention>(), view.Meters, "walrus.retention.segments", "Partitions that retention tried to trim.");
+
+    private TimeSpan _nextSkewWarning = TimeSpan.MinValue;
 
     /// <summary>Waits until this node has applied all committed metadata changes. Returns false if that fails.</summary>
     internal required Func<CancellationToken, ValueTask<bool>> CatchUp { get; init; }
@@ -106,8 +110,22 @@ internal sealed class ClusterRetention(
         _look.FutureArrivals.Clear();
     }
 
-    private async ValueTask<EntryTimestamp?> ReadClockAsync(ClusterMetadata state, CancellationToken cancellationToken) =>
-        Clock is null || state.TierId == Guid.Empty ? null : await Clock.ReadAsync(cancellationToken);
+    private async ValueTask<EntryTimestamp?> ReadClockAsync(ClusterMetadata state, CancellationToken cancellationToken)
+    {
+        if (Clock is null || state.TierId == Guid.Empty)
+        {
+            return null;
+        }
+
+        (EntryTimestamp? now, ClockSkew? skew) = await Clock.CompareAsync(cancellationToken);
+        if (skew is { } found && time.GetElapsedTime(0) >= _nextSkewWarning)
+        {
+            _nextSkewWarning = time.GetElapsedTime(0) + SkewWarningInterval;
+            _log.ClocksDiffer(found.Behind, (long)found.Difference.TotalHours, found.Ahead);
+        }
+
+        return now;
+    }
 
     private static RetentionBounds? RetentionOf(ClusterMetadata state, PartitionStart start) =>
         state.FindTopic(start.Partition.Topic) is { } topic ? RetentionOf(state, topic) : null;

@@ -112,6 +112,13 @@ internal sealed partial class RepairLog(ILogger log, NodeMeters meters, string i
             + "Synchronize the nodes' clocks. If they are correct now, remove expired records with walrus-cli topics delete-records")]
     public partial void FutureArrival(SegmentId segment, long hours);
 
+    [LoggerMessage(
+        2252,
+        LogLevel.Warning,
+        "The clock of node {Behind} is at least {Hours} h behind the clock of node {Ahead}. "
+            + "Retention can delete records late, or early in a topic with one replica. Synchronize the nodes' clocks")]
+    public partial void ClocksDiffer(NodeId behind, long hours, NodeId ahead);
+
     [LoggerMessage(2236, LogLevel.Critical, "{What} stopped because of an unexpected exception")]
     public partial void Died(string what, Exception exception);
 }

@@ -35,6 +35,14 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
     /// </summary>
     public Task<EntryTimestamp?> ReadAsync(CancellationToken cancellationToken) => ReadAsync(doubted: 0, cancellationToken);
 
+    /// <summary>Returns the cluster time, and the skew if two clocks do not agree.</summary>
+    public async Task<(EntryTimestamp? Time, ClockSkew? Skew)> CompareAsync(CancellationToken cancellationToken)
+    {
+        NodeId[] nodes = [.. NodesOf(view.State)];
+        long?[] clocks = await QueryAsync(nodes, cancellationToken);
+        return (ReachedByMajority(clocks, doubted: 0), ClockSkew.Find(nodes.Zip(clocks), Tolerance));
+    }
+
     /// <summary>
     /// Returns the cluster time, or null unless a majority responds. An unreliable clock counts as agreeing with this node's, because every
     /// node doubts its clock after a long shutdown.
@@ -47,7 +55,7 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
     /// unsuitable, because it is too early if one node is down and another's clock is behind.
     /// </summary>
     public async Task<EntryTimestamp?> ReadConfirmedAsync(CancellationToken cancellationToken) =>
-        Confirm(await QueryAllAsync(cancellationToken));
+        Confirm(await QueryAsync(NodesOf(view.State), cancellationToken));
 
     /// <summary>
     /// Returns the earliest time that a majority of the clocks have not passed. <paramref name="clocks"/> has null for an unreachable node,
@@ -70,15 +78,17 @@ internal sealed class ClusterClock(IClusterView view, INodeRpcClient calls, Func
     internal static IEnumerable<NodeId> NodesOf(ClusterMetadata state) =>
         state.Nodes.Values.Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining).Select(static node => node.Id);
 
-    private Task<long?[]> QueryAllAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(NodesOf(view.State).Select(node => AskAsync(node, cancellationToken)));
-
-    private async Task<EntryTimestamp?> ReadAsync(long doubted, CancellationToken cancellationToken)
+    private static EntryTimestamp? ReachedByMajority(long?[] clocks, long doubted)
     {
-        long?[] clocks = await QueryAllAsync(cancellationToken);
         long now = clocks.Select(clock => clock == 0 ? doubted : clock ?? 0).OrderDescending().ElementAtOrDefault(clocks.Length / 2);
         return now > 0 ? new EntryTimestamp(now) : null;
     }
+
+    private Task<long?[]> QueryAsync(IEnumerable<NodeId> nodes, CancellationToken cancellationToken) =>
+        Task.WhenAll(nodes.Select(node => AskAsync(node, cancellationToken)));
+
+    private async Task<EntryTimestamp?> ReadAsync(long doubted, CancellationToken cancellationToken) =>
+        ReachedByMajority(await QueryAsync(NodesOf(view.State), cancellationToken), doubted);
 
     private async Task<long?> AskAsync(NodeId node, CancellationToken cancellationToken)
     {
