@@ -178,6 +178,33 @@ public sealed class CursorTakeoverTests
         (await next).Entry!.Value.ToArray().ShouldBe([expected]);
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void NextAsync_WhileTheLastRecordsUpdateIsInFlight_IsEmptyOnlyIfItCommits(bool commits) => Run(async cluster =>
+    {
+        cluster.Put(Logs, 1, 2);
+        await Expect(cluster, 1);
+        TaskCompletionSource replicated = new();
+        cluster[1].Appender.Delay = _ => replicated.Task;
+        Task<CursorRpcResponse> first = Next(cluster[2]);
+        await Pause(cluster, TimeSpan.FromMilliseconds(100));
+        Task<CursorRpcResponse> second = Next(cluster[3]);
+        await Pause(cluster, TimeSpan.FromMilliseconds(100));
+
+        if (!commits)
+        {
+            cluster.Roll(Moves, 2, cut: 1);
+        }
+
+        replicated.SetResult();
+        (await first).Status.ShouldBe(commits ? CursorStatus.Done : CursorStatus.Unknown);
+        cluster.TellAll();
+
+        (await second).Status.ShouldBe(commits ? CursorStatus.Empty : CursorStatus.Done);
+        (await (commits ? first : second)).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([2]);
+    });
+
     [Fact]
     public void FormerOwner_ThatDoesNotKnowYet_HandsOutNothing() => Run(async cluster =>
     {

@@ -9,6 +9,8 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start)
 {
+    private const string CoordinatorChanging = "the cursor's coordinator is changing";
+
     private readonly ArrayBufferWriter<byte> _record = new();
     private readonly CursorKey _key = start.Key;
     private readonly CursorRequestQueue _turns = new(owner.Context.Time);
@@ -50,7 +52,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
             {
                 if (owner.IsOver)
                 {
-                    Retire("the cursor's coordinator is changing");
+                    Retire(CoordinatorChanging);
                     return;
                 }
 
@@ -66,7 +68,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         }
         catch (OperationCanceledException) when (owner.IsOver)
         {
-            Retire("the cursor's coordinator is changing");
+            Retire(CoordinatorChanging);
         }
         catch (Exception e)
         {
@@ -158,13 +160,19 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
                 return false;
             case PartitionReadStatus.AtEnd:
                 _next = Offset.Max(_next, read.Next);
-                break;
+                _turns.Answered = CompleteAsEmptyAsync(_turns.TakeNext(waiting), _turns.Answered);
+                return false;
+            default:
+                Complete(_turns.TakeNext(waiting), Unread(read, _next));
+                return false;
         }
+    }
 
-        Complete(
-            _turns.TakeNext(waiting),
-            read.Status == PartitionReadStatus.AtEnd ? new CursorRpcResponse(CursorStatus.Empty) : Unread(read, _next));
-        return false;
+    /// <summary>Waits for the position updates in flight. If one fails, the next coordinator can still deliver its records.</summary>
+    private async Task CompleteAsEmptyAsync(List<QueuedCursorRequest> turns, Task before)
+    {
+        await before;
+        Complete(turns, owner.IsBroken ? CursorRpcResponse.Unmoved(CoordinatorChanging) : new CursorRpcResponse(CursorStatus.Empty));
     }
 
     /// <summary>Builds the response for a failed read.</summary>
