@@ -142,6 +142,35 @@ public sealed class RolloverMonitorTests
         setting.Led.Reopened.ShouldBe(1);
     }
 
+    [Theory]
+    [InlineData(true, true, 11, false)]
+    [InlineData(true, true, 12, true)]
+    [InlineData(true, false, 0, true)]
+    [InlineData(false, true, 0, true)]
+    public async Task LookAsync_UnbalancedLeaders_WaitsUntilKafkaClientsCanReachARestartedNode(
+        bool isKafka, bool restarts, int seconds, bool balances)
+    {
+        FakeCluster cluster = new(Scene.Of(2));
+        cluster.Do(Create("logs", [.. Enumerable.Repeat(On(1, 2), 8)])).IsSuccess.ShouldBeTrue();
+        StubLed led = new() { HasSegment = false };
+        ManualTime time = new();
+        RolloverMonitor monitor =
+            new(cluster.ViewOf(1), new StubProposer(cluster), led, TimeSpan.FromSeconds(1), time, NullLogger<RolloverMonitor>.Instance);
+        await monitor.LookAsync(CancellationToken.None);
+        if (restarts)
+        {
+            cluster.Do(Register(2, incarnation: 2)).IsSuccess.ShouldBeTrue();
+        }
+
+        led.Others = [.. Enumerable.Range(0, 8).Select(number =>
+            new OpenSegmentFacts(Partition(1, number), Segment(1), Epoch(1), 10, 100) { HasKafkaClients = isKafka && number == 0 })];
+        await monitor.LookAsync(CancellationToken.None);
+        time.Advance(TimeSpan.FromSeconds(seconds));
+        await monitor.LookAsync(CancellationToken.None);
+
+        cluster.State.Partitions().Any(static item => item.Partition.Last.Leader.Node == new NodeId(2)).ShouldBe(balances);
+    }
+
     [Fact]
     public void Limits_OfRollovers_FitIntoWhatTheMetadataTakes() =>
         Limits.RolloversAtOnceMax.ShouldBeLessThan(Limits.ProposalsPendingMax / 10);
@@ -187,11 +216,14 @@ public sealed class RolloverMonitorTests
 
         public bool HasSegment { get; set; } = true;
 
+        /// <summary>The open segments while <see cref="HasSegment"/> is false.</summary>
+        public OpenSegmentFacts[] Others { get; set; } = [];
+
         /// <summary>Set once somebody waits for what is in the segment.</summary>
         public TaskCompletionSource Draining { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public IReadOnlyCollection<OpenSegmentFacts> Open =>
-            HasSegment ? [new OpenSegmentFacts(Partition(1), Segment(1), Epoch(1), 10, 100)] : [];
+            HasSegment ? [new OpenSegmentFacts(Partition(1), Segment(1), Epoch(1), 10, 100)] : Others;
 
         public async ValueTask<Offset?> DrainAsync(SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
         {

@@ -14,6 +14,7 @@ internal sealed partial class RolloverMonitor(
     private readonly TriggeredLoop _loop = new(interval, time);
     private readonly TimeSpan _pause = interval < Limits.LeaseInterval ? interval : Limits.LeaseInterval;
     private readonly ConcurrentDictionary<SegmentId, TaskCompletionSource> _rolling = new();
+    private readonly RecentRestarts _restarts = new();
     private object? _nodes;
     private object? _reassignments;
 
@@ -67,8 +68,17 @@ internal sealed partial class RolloverMonitor(
         // Check more often while this node cannot do its work, because producers wait for the leadership to move.
         bool isUrgent = view.IsFull(view.Own.Node) || view.Health.HasFault(view.Own.Node);
         _loop.Interval = isUrgent && interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : interval;
+        ClusterMetadata state = view.State;
+        IEnumerable<OpenSegmentFacts> open = Open;
+        if (_restarts.Observe(state.Nodes.Values.Select(static node => node.CurrentIncarnation), time.GetElapsedTime(0))
+            && open.Any(static facts => facts.HasKafkaClients))
+        {
+            // Moving only the other partitions would leave the Kafka partitions unbalanced for good.
+            open = open.Select(static facts => facts with { DefersBalancing = true });
+        }
+
         return RollAsync(
-            RolloverPolicy.Decide(view.State, view.Own, Open, IsRunning, EntriesMaxHere, view.IsFull, view.Health, SegmentsMax),
+            RolloverPolicy.Decide(state, view.Own, open, IsRunning, EntriesMaxHere, view.IsFull, view.Health, SegmentsMax),
             IsRunning,
             cancellationToken);
 

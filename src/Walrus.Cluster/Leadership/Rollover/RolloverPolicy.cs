@@ -231,7 +231,7 @@ public static class RolloverPolicy
         }
 
         // Tools verify a reassignment, so balancing moves other partitions until this one has rolled over again.
-        if (state.Reassignments.GetValueOrDefault(open.Facts.Partition)?.AreMetBy(segment) == true)
+        if (open.Facts.DefersBalancing || state.Reassignments.GetValueOrDefault(open.Facts.Partition)?.AreMetBy(segment) == true)
         {
             return null;
         }
@@ -289,6 +289,9 @@ public readonly record struct OpenSegmentFacts(PartitionId Partition, SegmentNum
 
     /// <summary>True if a Kafka client has written or read the partition on this node.</summary>
     internal bool HasKafkaClients { get; init; }
+
+    /// <summary>True while Kafka clients may not have reconnected to a restarted node. A partition that moved there would pause.</summary>
+    internal bool DefersBalancing { get; init; }
 
     /// <summary>The arrival time of the first record, or null if the segment is empty.</summary>
     internal EntryTimestamp? FirstAppend { get; init; }
