@@ -215,9 +215,11 @@ public sealed class ClockTests : IDisposable
         _clocks[1].Ahead = TimeSpan.FromHours(-5.5);
 
         await Wait.UntilAsync(
-            () => Task.FromResult(cluster.Logs.Contains("node 2 is at least 5 h behind", StringComparison.Ordinal)),
+            () => Task.FromResult(IsLogged(other: 1) || IsLogged(other: 3)),
             "the skew is logged",
             () => cluster.Logs);
+
+        bool IsLogged(int other) => cluster.Logs.Contains($"nodes 2 and {other} differ by at least 5 h", StringComparison.Ordinal);
     }
 
     private Task<TestCluster> StartAsync(int nodes = 3) => StartAsync(static settings => settings, nodes);

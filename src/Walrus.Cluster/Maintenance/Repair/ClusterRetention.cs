@@ -121,7 +121,7 @@ internal sealed class ClusterRetention(
         if (skew is { } found && time.GetElapsedTime(0) >= _nextSkewWarning)
         {
             _nextSkewWarning = time.GetElapsedTime(0) + SkewWarningInterval;
-            _log.ClocksDiffer(found.Behind, (long)found.Difference.TotalHours, found.Ahead);
+            _log.ClocksDiffer(found.Behind, found.Ahead, (long)found.Difference.TotalHours);
         }
 
         return now;

@@ -115,9 +115,9 @@ internal sealed partial class RepairLog(ILogger log, NodeMeters meters, string i
     [LoggerMessage(
         2252,
         LogLevel.Warning,
-        "The clock of node {Behind} is at least {Hours} h behind the clock of node {Ahead}. "
+        "The clocks of nodes {Behind} and {Ahead} differ by at least {Hours} h. "
             + "Retention can delete records late, or early in a topic with one replica. Synchronize the nodes' clocks")]
-    public partial void ClocksDiffer(NodeId behind, long hours, NodeId ahead);
+    public partial void ClocksDiffer(NodeId behind, NodeId ahead, long hours);
 
     [LoggerMessage(2236, LogLevel.Critical, "{What} stopped because of an unexpected exception")]
     public partial void Died(string what, Exception exception);
