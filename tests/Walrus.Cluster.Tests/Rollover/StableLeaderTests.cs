@@ -30,6 +30,19 @@ public sealed class StableLeaderTests
         Decide(scene, Used).ShouldBe((RolloverReason.LeaderDrains, Life(2)));
     }
 
+    [Fact]
+    public void Decide_WhenANodeReturns_LeavesItsShareOfLeadershipsToBalancing()
+    {
+        Scene scene = Of(3, level: 4);
+        scene.Does(Create("kafka", On(2, 1)));
+        scene.Does(Create("idle", On(2, 1)));
+        OpenSegmentFacts idle = new(Partition(2), Segment(1), Epoch(1), 0, 0);
+
+        RolloverPolicy.Decide(scene.State, Life(2), [Used, idle], static _ => true)
+            .Select(static decision => (decision.Reason, decision.Next.Leader, decision.Next.Replicas.Count))
+            .ShouldBe([(RolloverReason.Replicas, Life(2), 3), (RolloverReason.Replicas, Life(2), 3)]);
+    }
+
     [Theory]
     [InlineData(4, 1, false, 1)]
     [InlineData(4, 2, false, 2)]

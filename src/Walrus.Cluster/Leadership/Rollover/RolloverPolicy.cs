@@ -36,22 +36,23 @@ public static class RolloverPolicy
         OpenSegmentFacts[] segments = [.. open];
 
         // Sorting is expensive, and the order matters only if there is a rollover.
-        return PlanInOrder(segments).Any() ? [.. PlanInOrder(InterleaveTopics(segments))] : [];
+        return PlanInOrder(segments).Any() ? [.. PlanInOrder([.. InterleaveTopics(segments)])] : [];
 
-        IEnumerable<RolloverDecision> PlanInOrder(IEnumerable<OpenSegmentFacts> ordered) =>
+        IEnumerable<RolloverDecision> PlanInOrder(OpenSegmentFacts[] ordered) =>
             Plan(state, own, ordered, placement, allowance, entriesMaxHere, cannotWrite);
     }
 
     private static IEnumerable<RolloverDecision> Plan(
         ClusterMetadata state,
         NodeIncarnation own,
-        IEnumerable<OpenSegmentFacts> open,
+        OpenSegmentFacts[] open,
         PlacementFacts placement,
         SegmentAllowance allowance,
         long? entriesMaxHere,
         bool cannotWrite)
     {
         bool mustResign = placement.Health.HasFault(own.Node) && placement.Leaders.All(candidate => candidate.Incarnation.Node != own.Node);
+        bool servesKafka = open.Any(static facts => facts.HasKafkaClients);
         int tidied = 0;
         foreach (OpenSegmentFacts facts in open)
         {
@@ -78,6 +79,10 @@ public static class RolloverPolicy
                 // Rotation would overload the next node, which would pass the same partitions on again.
                 RolloverReason.Balance or RolloverReason.LeaderUnhealthy =>
                     SegmentPlacement.AfterFailover(placement, segment, settings.ReplicationFactor),
+
+                // Rotating only the other partitions would fill a returning node, and balancing would leave the Kafka partitions here.
+                RolloverReason.Replicas when servesKafka =>
+                    SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, keepsLeader: true),
                 { } other =>
                     SegmentPlacement.AfterRollover(placement, segment, settings.ReplicationFactor, KeepsLeader(state, facts, other)),
             };
