@@ -27,6 +27,19 @@ public sealed class HealthTrackerTests
     }
 
     [Fact]
+    public void Conditions_DuringAGracefulStop_AreRecoveringUntilTheRestart()
+    {
+        ReportingCluster cluster = new(3);
+
+        cluster.BeginStop(2);
+        cluster.Run(seconds: 0.5);
+        cluster.Conditions().ShouldBe("2 Recovering");
+
+        cluster.Restart(2);
+        cluster.Conditions().ShouldBeEmpty();
+    }
+
+    [Fact]
     public void Conditions_WithRepeatedShortStalls_StayHealthy()
     {
         ReportingCluster cluster = new(3);

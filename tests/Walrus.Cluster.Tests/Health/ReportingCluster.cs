@@ -33,6 +33,8 @@ internal sealed class ReportingCluster
         Paused.Remove(node);
     }
 
+    public void BeginStop(int node) => _trackers[node].IsStopping = true;
+
     public void Run(double seconds)
     {
         for (TimeSpan end = _now + TimeSpan.FromSeconds(seconds); _now < end; _now += ClusterTimeouts.ReportInterval)

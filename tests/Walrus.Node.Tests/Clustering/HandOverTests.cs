@@ -1,3 +1,6 @@
+using Walrus.Cluster;
+using Walrus.Testing;
+
 namespace Walrus.Node.Tests.Clustering;
 
 /// <summary>A node of three that stops while a consumer waits on it.</summary>
@@ -31,5 +34,20 @@ public sealed class HandOverTests
         (await ClusterTopics.LeaderAsync(client, topic)).ShouldNotBe(1);
         (await client.AskAsync($"PUT {topic} entry")).ShouldBe("OK");
         (await client.AskAsync($"TAKE {topic} group"))!.ShouldContain("entry");
+    }
+
+    [Fact]
+    public async Task HandOver_BeforeAStop_ExcludesTheNodeFromTheLeadersThatOthersChoose()
+    {
+        await using NodeFixture first = await NodeFixture.StartAsync();
+        await using NodeFixture second = await NodeFixture.JoinAsync(first, 2);
+        await Wait.UntilAsync(() => Leaders().SequenceEqual([1, 2]));
+
+        await second.Part.HandOverAsync();
+
+        await Wait.UntilAsync(() => Leaders().SequenceEqual([1]));
+        first.Part.View.IsLive(new NodeId(2)).ShouldBeTrue();
+
+        IEnumerable<long> Leaders() => PlacementFacts.From(first.Part.View).Leaders.Select(static leader => leader.Incarnation.Node.Value);
     }
 }

@@ -70,7 +70,7 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
         _hasBegun = true;
         for (long began = time.GetTimestamp(); !_connections.IsEmpty && HasOthers;)
         {
-            // Leadership is transferred repeatedly, because the other nodes keep assigning new segments to this node while it is alive.
+            // Leadership is transferred repeatedly, because another node can assign a segment here before it learns of the stop.
             await handOver();
             if (!HasMembers || time.GetElapsedTime(began) >= MembersWaitMax)
             {

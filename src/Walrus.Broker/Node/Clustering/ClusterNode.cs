@@ -162,6 +162,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
             return;
         }
 
+        _health.AnnounceStop();
         using CancellationTokenSource bound = new(Limits.HandOverMax, _context.Time);
         try
         {

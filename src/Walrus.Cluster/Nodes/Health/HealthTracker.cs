@@ -21,6 +21,9 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
     private long _sequence;
     private bool _hadDiskFault;
 
+    /// <summary>True during a graceful stop. The node then reports itself as recovering, so that it gets no new leaderships.</summary>
+    public bool IsStopping { get; set; }
+
     /// <summary>Stores a peer's report. Returns false if it is outdated.</summary>
     public bool Receive(HealthReport report, TimeSpan now)
     {
@@ -73,7 +76,8 @@ internal sealed class HealthTracker(NodeIncarnation own, ClusterTimeouts timeout
             _recovery.Restart(now);
         }
 
-        report = report with { Condition = fault ?? (_recovery.IsRunning(now) ? NodeCondition.Recovering : NodeCondition.Healthy) };
+        bool avoidsLeadership = IsStopping || _recovery.IsRunning(now);
+        report = report with { Condition = fault ?? (avoidsLeadership ? NodeCondition.Recovering : NodeCondition.Healthy) };
         _reports[own.Node] = (report, now);
         _assessedAt = now;
         return report;

@@ -6,7 +6,7 @@ public enum NodeCondition
     /// <summary>No fault is known.</summary>
     Healthy = 0,
 
-    /// <summary>The node works again after a fault. It gets no new leaderships yet. An operator need not act.</summary>
+    /// <summary>The node works again after a fault, or is stopping. It gets no new leaderships. An operator need not act.</summary>
     Recovering = 1,
 
     /// <summary>The node has no connection with some running nodes, and one of those has no more broken links than this node.</summary>

@@ -17,6 +17,7 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
     private readonly ILogger _log;
     private readonly HealthTracker _tracker;
     private readonly DiskProbe _disk;
+    private readonly TriggeredLoop _reports;
     private readonly long _startedAt;
     private volatile ClusterHealth _current = ClusterHealth.AllHealthy;
     private PeerNetwork? _network;
@@ -36,6 +37,7 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
         _log = loggers.CreateLogger<HealthMonitor>();
         _tracker = new HealthTracker(own, timeouts);
         _disk = new DiskProbe(engine, timeouts, time);
+        _reports = new TriggeredLoop(ClusterTimeouts.ReportInterval, time);
         _startedAt = time.GetTimestamp();
         Timeouts = timeouts;
         FullDisks = new FullDisks(engine, own.Node, time);
@@ -75,8 +77,18 @@ internal sealed partial class HealthMonitor : IPeerMessageHandler
     }
 
     /// <summary>Sends reports until cancelled.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) =>
-        new TriggeredLoop(ClusterTimeouts.ReportInterval, _time).RunAsync(_ => ReportAsync(), TimeSpan.Zero, cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) => _reports.RunAsync(_ => ReportAsync(), TimeSpan.Zero, cancellationToken);
+
+    /// <summary>Tells the other nodes to assign no more leaderships to this one.</summary>
+    public void AnnounceStop()
+    {
+        lock (_gate)
+        {
+            _tracker.IsStopping = true;
+        }
+
+        _reports.Trigger();
+    }
 
     /// <inheritdoc/>
     public ValueTask HandleAsync(PeerMessage message, CancellationToken cancellationToken)
