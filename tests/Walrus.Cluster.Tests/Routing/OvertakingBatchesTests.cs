@@ -51,6 +51,18 @@ public sealed class OvertakingBatchesTests
     }
 
     [Fact]
+    public async Task Batch_WithUnderAMillisecondLeft_StopsWaiting()
+    {
+        await AppendAsync(0);
+        Task<AppendOutcome> waiting = AppendAsync(5);
+        _time.Advance(OvertakingBatches.WaitMax - TimeSpan.FromMicroseconds(500));
+
+        await Task.Run(() => AppendAsync(1)).Soon();
+
+        (await waiting.Soon()).Status.ShouldBe(AppendStatus.OutOfOrder);
+    }
+
+    [Fact]
     public async Task Batch_ThatReusesSequenceNumbers_IsRejectedWithoutWaiting()
     {
         await AppendAsync(0);

@@ -124,6 +124,7 @@ public sealed class ClusterSeedTests
     [InlineData(364_200_542)] // A scheduler neither delivered nor reloaded its only cached record.
     [InlineData(364_200_710)] // Of two replicas, the one whose clock was a year ahead decided a tiered segment's retention.
     [InlineData(364_400_866)] // Two restarts lost the append times of many replicas, and retention used the producers' timestamps.
+    [InlineData(364_401_475)] // An overtaking batch polled without a pause during the last millisecond of its wait.
     [Trait("Run", "long")]
     public async Task Seed_ThatFoundAFault_EndsWell(int seed) =>
         (await ClusterProgram.Fleet().AskAsync("cluster-work", $"{seed}", "1", "1", nameof(Mistake))).TrimEnd().ShouldEndWith("ok");

@@ -68,8 +68,10 @@ internal sealed class OvertakingBatches(IPartitionAppender leader, IClusterView 
             for (long began = time.GetTimestamp(); outcome is null;)
             {
                 Task appended = waiters.Appended.Next();
+
+                // WaitAsync rounds a timeout below 1 ms down to zero, so the loop would spin.
                 TimeSpan left = WaitMax - time.GetElapsedTime(began);
-                outcome = left <= TimeSpan.Zero ? AppendAndSignal(partition, append).AsTask()
+                outcome = left.TotalMilliseconds < 1 ? AppendAndSignal(partition, append).AsTask()
                     : TryAppendInSequence(partition, append, out ValueTask<AppendOutcome> inSequence) ? inSequence.AsTask()
                     : null;
                 if (outcome is null)
