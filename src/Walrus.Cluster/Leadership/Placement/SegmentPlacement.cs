@@ -20,10 +20,12 @@ public static class SegmentPlacement
         }
 
         ImmutableArray<SegmentAssignment>.Builder placed = ImmutableArray.CreateBuilder<SegmentAssignment>(partitions);
+        Dictionary<NodeIncarnation, int> inTopic = [];
         for (int i = 0; i < partitions; i++)
         {
-            PlacementCandidate leader =
-                facts.Leaders.OrderBy(candidate => candidate.Leaderships).ThenBy(candidate => candidate.Replicas).First();
+            PlacementCandidate leader = facts.Leaders.MinBy(candidate =>
+                (candidate.Leaderships, inTopic.GetValueOrDefault(candidate.Incarnation), candidate.Replicas));
+            inTopic[leader.Incarnation] = inTopic.GetValueOrDefault(leader.Incarnation) + 1;
             SegmentAssignment assignment = new(leader.Incarnation, Around(facts, leader.Incarnation.Node, replicationFactor));
             placed.Add(assignment);
             facts = facts.With(assignment);
@@ -60,19 +62,10 @@ public static class SegmentPlacement
 
     /// <summary>
     /// Places the next segment after a failover on the node with the fewest leaderships, which spreads a failed node's partitions evenly.
-    /// Rollovers that reduce a node's load use it too. Returns null if too few nodes are eligible.
+    /// Rollovers off an unhealthy node use it too. Returns null if too few nodes are eligible.
     /// </summary>
-    public static SegmentAssignment? AfterFailover(PlacementFacts facts, SegmentMetadata current, int replicationFactor)
-    {
-        if (!facts.AreEnough(replicationFactor))
-        {
-            return null;
-        }
-
-        PlacementFacts others = facts.Without(current);
-        PlacementCandidate leader = Rotation(others.Leaders, current.Leader.Node).OrderBy(candidate => candidate.Leaderships).First();
-        return new SegmentAssignment(leader.Incarnation, Around(others, leader.Incarnation.Node, replicationFactor));
-    }
+    public static SegmentAssignment? AfterFailover(PlacementFacts facts, SegmentMetadata current, int replicationFactor) =>
+        OnLeastLoaded(facts, current, replicationFactor, static candidate => candidate.Leaderships);
 
     /// <summary>
     /// Chooses the replica set that repair should give a sealed segment. In order of preference, it uses the current replicas on eligible
@@ -92,6 +85,20 @@ public static class SegmentPlacement
         IEnumerable<NodeId> further = ReplicaSelector.Additions(facts, kept).Concat(present.Nodes.Except(kept).Where(facts.Away.Contains));
         int missing = Math.Min(replicationFactor, Limits.ReplicationFactorMax) - kept.Count;
         return ReplicaSet.TryCreate([.. kept, .. further.Take(missing)]) ?? present;
+    }
+
+    /// <summary>Like <see cref="AfterFailover"/>, with another measure of a node's load.</summary>
+    internal static SegmentAssignment? OnLeastLoaded<TLoad>(
+        PlacementFacts facts, SegmentMetadata current, int replicationFactor, Func<PlacementCandidate, TLoad> load)
+    {
+        if (!facts.AreEnough(replicationFactor))
+        {
+            return null;
+        }
+
+        PlacementFacts others = facts.Without(current);
+        PlacementCandidate leader = Rotation(others.Leaders, current.Leader.Node).MinBy(load);
+        return new SegmentAssignment(leader.Incarnation, Around(others, leader.Incarnation.Node, replicationFactor));
     }
 
     /// <summary>

@@ -9,7 +9,6 @@ namespace Walrus.Cluster;
 public static class RolloverPolicy
 {
     private const int OldChangesMax = 500;
-    private const int ImbalanceMax = Limits.LeadershipSlackSegments + 1;
 
     /// <summary>Plans rollovers, accounting for the load that each placement adds.</summary>
     /// <param name="state">The metadata.</param>
@@ -53,6 +52,7 @@ public static class RolloverPolicy
     {
         bool mustResign = placement.Health.HasFault(own.Node) && placement.Leaders.All(candidate => candidate.Incarnation.Node != own.Node);
         bool servesKafka = open.Any(static facts => facts.HasKafkaClients);
+        LeaderBalance balance = new(state, own.Node);
         int tidied = 0;
         foreach (OpenSegmentFacts facts in open)
         {
@@ -75,10 +75,10 @@ public static class RolloverPolicy
             SegmentAssignment? next = requested ?? reason switch
             {
                 null => null,
+                RolloverReason.Balance => balance.Next(facts, segment, placement, settings.ReplicationFactor),
 
                 // Rotation would overload the next node, which would pass the same partitions on again.
-                RolloverReason.Balance or RolloverReason.LeaderUnhealthy =>
-                    SegmentPlacement.AfterFailover(placement, segment, settings.ReplicationFactor),
+                RolloverReason.LeaderUnhealthy => SegmentPlacement.AfterFailover(placement, segment, settings.ReplicationFactor),
 
                 // Rotating only the other partitions would fill a returning node, and balancing would leave the Kafka partitions here.
                 RolloverReason.Replicas when servesKafka =>
@@ -90,7 +90,9 @@ public static class RolloverPolicy
             {
                 tidied += urgent is null ? 1 : 0;
                 placement = placement.Without(segment).With(next);
-                yield return new RolloverDecision(facts.Partition, facts.Segment, facts.Epoch, why, next);
+                RolloverDecision decision = new(facts.Partition, facts.Segment, facts.Epoch, why, next);
+                balance.Add(decision);
+                yield return decision;
             }
         }
     }
@@ -194,6 +196,7 @@ public static class RolloverPolicy
         return full > fullNext ? RolloverReason.FollowerFull : null;
     }
 
+    /// <summary>Returns Balance for any partition that may move. <see cref="LeaderBalance"/> decides whether it does.</summary>
     private static RolloverReason? Tidy(
         ClusterMetadata state,
         NodeId own,
@@ -236,48 +239,15 @@ public static class RolloverPolicy
         }
 
         // Tools verify a reassignment, so balancing moves other partitions until this one has rolled over again.
-        if (open.Facts.DefersBalancing || state.Reassignments.GetValueOrDefault(open.Facts.Partition)?.AreMetBy(segment) == true)
-        {
-            return null;
-        }
-
-        // Rebalance only if this node leads clearly more partitions than the least loaded node, so that leadership does not oscillate.
-        int least = placement.Leaders.Min(candidate => candidate.Leaderships);
-        if (self.Leaderships <= least + ImbalanceMax || self.Leaderships <= FairShareOf(own, placement))
-        {
-            return null;
-        }
-
-        bool isCoordinator = state.FindTopic(open.Facts.Partition.Topic)!.IsInternal;
-        return !isCoordinator || HasTooManyCoordinators(state, own, placement) ? RolloverReason.Balance : null;
+        return open.Facts.DefersBalancing || state.Reassignments.GetValueOrDefault(open.Facts.Partition)?.AreMetBy(segment) == true
+            ? null
+            : RolloverReason.Balance;
     }
 
     /// <summary>True for a reassigned segment whose topic keeps its old factor only until its other partitions have followed.</summary>
     private static bool AwaitsLowerFactor(ClusterMetadata state, PartitionId id, SegmentMetadata segment) =>
         state.Reassignments.GetValueOrDefault(id) is { SetsFactor: true } requested && requested.AreMetBy(segment)
         && state.Reassignments.Any(other => other.Key.Topic == id.Topic && other.Value is { IsPending: true, SetsFactor: true });
-
-    /// <summary>
-    /// Returns the leaderships that a node keeps when it rebalances. Nodes decide at the same time, so if each drew level with the least
-    /// loaded node, they would overload it together. The shares add up to the total: the lowest node IDs take the remainder.
-    /// </summary>
-    private static int FairShareOf(NodeId node, PlacementFacts placement)
-    {
-        PlacementCandidate[] leaders = [.. placement.Leaders];
-        (int share, int remainder) = Math.DivRem(leaders.Sum(static leader => leader.Leaderships), leaders.Length);
-        return share + (leaders.Count(leader => leader.Incarnation.Node.Value < node.Value) < remainder ? 1 : 0);
-    }
-
-    /// <summary>
-    /// Moving a coordinator makes some clients rejoin their groups, so evenly spread coordinators stay. With two more than another node,
-    /// this node would have to return every partition that rotates to it.
-    /// </summary>
-    private static bool HasTooManyCoordinators(ClusterMetadata state, NodeId own, PlacementFacts placement)
-    {
-        Dictionary<NodeId, int> counts = state.Topics.Values.Where(static topic => topic.IsInternal)
-            .SelectMany(static topic => topic.Partitions).CountBy(static partition => partition.Last.Leader.Node).ToDictionary();
-        return counts[own] > placement.Leaders.Min(candidate => counts.GetValueOrDefault(candidate.Incarnation.Node)) + 1;
-    }
 }
 
 /// <summary>A leader's statistics of an open segment: its epoch, record count and stored size.</summary>
