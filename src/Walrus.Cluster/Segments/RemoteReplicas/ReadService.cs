@@ -3,10 +3,13 @@ using Walrus.Peers;
 namespace Walrus.Cluster;
 
 /// <summary>Serves the peer requests on <see cref="ClusterChannels.Reading"/>.</summary>
-internal sealed class ReadService(LocalReplicaReader copies, WatchService watches) : IPeerRequestHandler, IDisposable
+#pragma warning disable CA1001 // The semaphore has no wait handle, and a queued response may release it after the node has stopped.
+internal sealed class ReadService(LocalReplicaReader copies, WatchService watches) : IPeerRequestHandler
+#pragma warning restore CA1001
 {
     /// <summary>Limits the memory of responses that wait to be sent.</summary>
     private readonly SemaphoreSlim _served = new(Limits.SegmentReadsServedMax);
+    private volatile bool _isStopped;
 
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
@@ -33,11 +36,18 @@ internal sealed class ReadService(LocalReplicaReader copies, WatchService watche
         };
     }
 
-    public void Dispose() => _served.Dispose();
+    /// <summary>Rejects further reads. Peers can still send them while this node closes its replicas.</summary>
+    public void Stop() => _isStopped = true;
 
     private async ValueTask<PeerReply> ReadAsync(ReadRequest request, CancellationToken cancellationToken)
     {
         await _served.WaitAsync(cancellationToken);
+        if (_isStopped)
+        {
+            _ = _served.Release();
+            return PeerReply.Reject(SegmentMessages.Stopping, "the node is stopping");
+        }
+
         Served served = new(copies.Read(request), _served);
         return PeerReply.Answer(new PeerPayload(served.Piece.Header.Encode(), served.Piece.Batches), served);
     }

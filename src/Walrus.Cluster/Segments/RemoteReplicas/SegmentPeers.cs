@@ -235,7 +235,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
     {
         _leaving.Dispose();
         _copyWork.Dispose();
-        _reads.Dispose();
+        _reads.Stop();
         Log.Dispose();
     }
 

@@ -49,4 +49,7 @@ internal static class SegmentMessages
 
     /// <summary>The request failed with a storage error.</summary>
     public static PeerErrorCode StoreFailed => new(PeerErrorCode.ServicesFrom + 1);
+
+    /// <summary>The node is closing its replicas.</summary>
+    public static PeerErrorCode Stopping => new(PeerErrorCode.ServicesFrom + 2);
 }
