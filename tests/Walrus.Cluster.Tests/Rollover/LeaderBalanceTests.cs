@@ -33,6 +33,16 @@ public sealed class LeaderBalanceTests
     public void Balancing_WithoutKafkaClientsOrBelowLevelFour_LeavesEvenTotals(int level, bool hasKafkaClients) =>
         Settle(Cluster(level, [0, 7, 5], [8, 1, 3]), (_, _) => hasKafkaClients).ShouldBe(0);
 
+    [Fact]
+    public void Balancing_AfterANativePartitionRotatedHere_LeavesTheKafkaPartitions()
+    {
+        Scene scene = Cluster(level: 4, [3, 2, 1], [1, 0, 0]);
+
+        Settle(scene, static (partition, _) => partition.Topic == new TopicId(1)).ShouldBe(1);
+
+        Leaderships(scene)[0].ShouldBe([3, 2, 1]);
+    }
+
     [Theory]
     [InlineData(3)]
     [InlineData(6)]
@@ -64,7 +74,8 @@ public sealed class LeaderBalanceTests
 
             int[][] after = Leaderships(scene);
             int[] totals = [.. Enumerable.Range(0, nodes).Select(node => after.Sum(topic => topic[node]))];
-            after.Where(_ => areAllUsed).Append(totals).ShouldAllBe(led => led.Max() - led.Min() <= Tolerated, $"seed {seed}");
+            (totals.Max() - totals.Min()).ShouldBeLessThanOrEqualTo(areAllUsed ? Tolerated : 2 * Tolerated, $"seed {seed}");
+            after.ShouldAllBe(topic => !areAllUsed || topic.Max() - topic.Min() <= Tolerated, $"seed {seed}");
         }
     }
 

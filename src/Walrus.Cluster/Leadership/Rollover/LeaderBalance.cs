@@ -4,7 +4,10 @@ namespace Walrus.Cluster;
 /// Decides which leaderships a node gives up during one rollover check. It evens out the nodes' totals, and each topic that Kafka clients
 /// use. No move makes a topic less even, so the two goals cannot undo each other's moves.
 /// </summary>
-internal sealed class LeaderBalance(ClusterMetadata state, NodeId own)
+/// <param name="state">The metadata.</param>
+/// <param name="own">This node.</param>
+/// <param name="leadsRotatingPartition">True if this node leads a partition whose leadership rotates at each rollover.</param>
+internal sealed class LeaderBalance(ClusterMetadata state, NodeId own, bool leadsRotatingPartition)
 {
     /// <summary>The tolerated difference to the least loaded node, which keeps leadership from oscillating.</summary>
     private const int ImbalanceMax = Limits.LeadershipSlackSegments + 1;
@@ -19,12 +22,15 @@ internal sealed class LeaderBalance(ClusterMetadata state, NodeId own)
         // Older releases balance only the totals, and would undo these moves.
         bool considersTopics = state.Level >= FormatLevel.Four;
         if (considersTopics && open.HasKafkaClients && !topic.IsInternal && topic.Partitions.Length > ImbalanceMax
-            && LeadsTooMany(placement, InTopic))
+            && LeadsTooMany(placement, InTopic, ImbalanceMax))
         {
             return SegmentPlacement.OnLeastLoaded(placement, segment, replicationFactor, node => (InTopic(node), node.Leaderships));
         }
 
-        if (!LeadsTooMany(placement, static node => node.Leaderships) || (topic.IsInternal && !HasTooManyCoordinators(placement)))
+        // Rotation causes small differences all the time. The rotating partitions correct them, because a move pauses Kafka clients.
+        int tolerated = considersTopics && open.HasKafkaClients && leadsRotatingPartition ? 2 * ImbalanceMax : ImbalanceMax;
+        if (!LeadsTooMany(placement, static node => node.Leaderships, tolerated)
+            || (topic.IsInternal && !HasTooManyCoordinators(placement)))
         {
             return null;
         }
@@ -55,10 +61,10 @@ internal sealed class LeaderBalance(ClusterMetadata state, NodeId own)
     private Dictionary<NodeId, int> LeadershipsOf(TopicMetadata topic) =>
         _leadershipsByTopic.GetValueOrDefault(topic.Id) ?? (_leadershipsByTopic[topic.Id] = CountLeaders(topic.Partitions));
 
-    private bool LeadsTooMany(PlacementFacts placement, Func<PlacementCandidate, int> leaderships)
+    private bool LeadsTooMany(PlacementFacts placement, Func<PlacementCandidate, int> leaderships, int tolerated)
     {
         int led = leaderships(placement.Candidates.First(node => node.Incarnation.Node == own));
-        return led > placement.Leaders.Min(leaderships) + ImbalanceMax && led > FairShare(placement, leaderships);
+        return led > placement.Leaders.Min(leaderships) + tolerated && led > FairShare(placement, leaderships);
     }
 
     /// <summary>

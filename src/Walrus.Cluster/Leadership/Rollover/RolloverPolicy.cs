@@ -52,7 +52,7 @@ public static class RolloverPolicy
     {
         bool mustResign = placement.Health.HasFault(own.Node) && placement.Leaders.All(candidate => candidate.Incarnation.Node != own.Node);
         bool servesKafka = open.Any(static facts => facts.HasKafkaClients);
-        LeaderBalance balance = new(state, own.Node);
+        LeaderBalance balance = new(state, own.Node, open.Any(facts => Rotates(state, facts)));
         int tidied = 0;
         foreach (OpenSegmentFacts facts in open)
         {
@@ -138,6 +138,9 @@ public static class RolloverPolicy
             _ => false,
         };
     }
+
+    private static bool Rotates(ClusterMetadata state, OpenSegmentFacts facts) =>
+        state.FindTopic(facts.Partition.Topic) is not null && !KeepsLeader(state, facts, RolloverReason.Entries);
 
     /// <summary>Orders segments so that each prefix has the same share of every topic. Balancing moves such a prefix.</summary>
     private static IEnumerable<OpenSegmentFacts> InterleaveTopics(IEnumerable<OpenSegmentFacts> open) =>
