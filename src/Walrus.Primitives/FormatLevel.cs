@@ -22,7 +22,7 @@ public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
     /// <summary>Version 3 of the on-disk and inter-node formats, introduced by release 0.1.1873.</summary>
     public static FormatLevel Three => new(3);
 
-    /// <summary>Version 4 of the on-disk and inter-node formats.</summary>
+    /// <summary>Version 4 of the on-disk and inter-node formats, introduced by release 0.2.2070.</summary>
     public static FormatLevel Four => new(4);
 
     /// <summary>The newest format version that this build supports. New data directories and clusters use it by default.</summary>

@@ -110,7 +110,7 @@ internal static class FeatureData
         }
     }
 
-    private static async Task UploadAsync(WalrusClient client, string topic, long end)
+    public static async Task UploadAsync(WalrusClient client, string topic, long end)
     {
         await client.ConfigureAsync(topic, new SettingsPatch().WithConfig("remote.storage.enable", "true").WithConfig("segment.ms", "1"));
         await Wait.UntilAsync(async () => (await client.DescribeAsync(topic)).Partitions.All(partition => partition.Segments[^1].Base == end

@@ -1,5 +1,6 @@
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.EndToEnd.Tests.Kafka.Traffic;
 using Walrus.EndToEnd.Tests.Load;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
@@ -65,12 +66,22 @@ public abstract class MixedBuildsTests(OlderBuild older)
         }
 
         await MovesOnAsync(cluster, writing, ledger, "the level has risen");
-        await RefusesAsync(cluster, 3);
-        await NodeStarts.ComplainsAsync(
-            cluster.StrangerOf(member: 1, node: 4) with { Program = older.Program },
-            $"the cluster is at level {FormatLevel.Newest.Value}",
-            "install a newer release there");
-        await MovesOnAsync(cluster, writing, ledger, "old nodes were refused");
+        if (older.Level < FormatLevel.Newest)
+        {
+            await RefusesAsync(cluster, 3);
+            await NodeStarts.ComplainsAsync(
+                cluster.StrangerOf(member: 1, node: 4) with { Program = older.Program },
+                $"the cluster is at level {FormatLevel.Newest.Value}",
+                "install a newer release there");
+            await MovesOnAsync(cluster, writing, ledger, "old nodes were refused");
+        }
+        else
+        {
+            await SwitchAsync(cluster, 3, older.Program);
+            await cluster.StrongAsync();
+            await MovesOnAsync(cluster, writing, ledger, "a release of the same format level has rejoined");
+        }
+
         await writing.StopAsync();
         await stop.CancelAsync();
         await working;
@@ -110,8 +121,50 @@ public abstract class MixedBuildsTests(OlderBuild older)
             await talk.DoAsync($"LEVEL {FormatLevel.Newest.Value}");
         }
 
-        await GoesOnAsync(cluster, written);
-        await RefusesAsync(cluster, nodes);
+        written = await GoesOnAsync(cluster, written);
+        if (older.Level < FormatLevel.Newest)
+        {
+            await RefusesAsync(cluster, nodes);
+        }
+        else
+        {
+            await SwitchAsync(cluster, nodes, older.Program);
+            await cluster.StrongAsync();
+            await GoesOnAsync(cluster, written);
+        }
+    }
+
+    protected async Task UpgradeUnderKafkaTrafficAsync()
+    {
+        const int segmentEntries = 10;
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(3, settings => settings with { Program = OlderProgram, SegmentEntries = segmentEntries });
+        await cluster.StrongAsync();
+        await using (WalrusClient client = cluster[1].Connect())
+        {
+            await cluster.RegisterAsync(client, Topic, KafkaTraffic.Partitions);
+        }
+
+        await using ConfluentTraffic traffic = new(string.Join(',', cluster.Running.Select(cluster.ClientAddress)), Topic);
+        foreach (int node in cluster.Running)
+        {
+            await traffic.FlowAsync(2 * segmentEntries);
+            await SwitchAsync(cluster, node, program: null);
+            await cluster.StrongAsync();
+        }
+
+        await traffic.FlowAsync(2 * segmentEntries);
+        await WalrusCli.RunAsync("cluster", "level", $"{FormatLevel.Newest}", "--addr", cluster.ClientAddress(1));
+        await traffic.FlowAsync(2 * segmentEntries);
+        await traffic.FinishAsync();
+        traffic.Ledger.Faults.ShouldBeEmpty($"{traffic.Log}\n{cluster.Logs}");
+    }
+
+    private protected static async Task SwitchAsync(TestCluster cluster, int node, string? program)
+    {
+        (await cluster.StopAsync(node)).ShouldBe(0);
+        cluster.Configure(node, settings => settings with { Program = program });
+        await cluster.RestartAsync(node);
     }
 
     /// <summary>Entries, the shared cursor and a group are where they were; some more of each. The number of entries by now.</summary>

@@ -5,10 +5,10 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Releases;
 
 /// <summary>
-/// Builds a released broker from this repository's history in a temporary folder. A variable such as <c>WALRUS_RELEASE_0_1_1873</c> may
+/// Builds a released broker from this repository's history in a temporary folder. A variable such as <c>WALRUS_RELEASE_0_2_2070</c> may
 /// name a <c>walrus</c> that is already built.
 /// </summary>
-public abstract class OlderBuild(string version) : IAsyncLifetime, IDisposable
+public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan BuildMax = TimeSpan.FromMinutes(15);
 
@@ -16,6 +16,9 @@ public abstract class OlderBuild(string version) : IAsyncLifetime, IDisposable
 
     /// <summary>The broker's executable. The CLI is beside it.</summary>
     public string Program { get; private set; } = "";
+
+    /// <summary>The newest format level that the release supports.</summary>
+    public FormatLevel Level => level;
 
     public static string CommitOf(string version) => File.ReadLines(RepositoryFile.PathOf("eng/released-versions"))
         .Select(static line => line.Split(' ')).Single(fields => fields[0] == version)[1];
@@ -112,10 +115,12 @@ public abstract class OlderBuild(string version) : IAsyncLifetime, IDisposable
     }
 }
 
-public sealed class LevelZeroBuild() : OlderBuild("0.1.0");
+public sealed class LevelZeroBuild() : OlderBuild("0.1.0", FormatLevel.First);
 
-public sealed class LevelOneBuild() : OlderBuild("0.1.1267");
+public sealed class LevelOneBuild() : OlderBuild("0.1.1267", FormatLevel.One);
 
-public sealed class LevelTwoBuild() : OlderBuild("0.1.1536");
+public sealed class LevelTwoBuild() : OlderBuild("0.1.1536", FormatLevel.Two);
 
-public sealed class LevelThreeBuild() : OlderBuild("0.1.1873");
+public sealed class LevelThreeBuild() : OlderBuild("0.1.1873", FormatLevel.Three);
+
+public sealed class LevelFourBuild() : OlderBuild("0.2.2070", FormatLevel.Four);

@@ -47,6 +47,21 @@ await using (TestCluster cluster =
     await StoreArchive.PackAsync(cluster.Folder, Path.Combine(folder, LevelThreeData.Archive));
 }
 
+await using (TestCluster cluster = await TestCluster.StartAsync(1, settings => FeatureData.Settings(settings) with { Program = program }))
+{
+    await LevelFourData.WriteAsync(cluster, $"{program}-cli");
+    await BackUpAsync(cluster);
+    await cluster.KillAsync(1);
+    await StoreArchive.PackAsync(cluster.Folder, Path.Combine(folder, LevelFourData.Archive));
+}
+
+await using (TestCluster cluster = await TestCluster.StartAsync(3, settings => StoreWriter.Settings(settings) with { Program = program }))
+{
+    await ReassignmentData.WriteAsync(cluster);
+    await cluster.KillAsync(cluster.Running);
+    await StoreArchive.PackAsync(cluster.Folder, Path.Combine(folder, ReassignmentData.Archive));
+}
+
 await using (TestCluster cluster = await TestCluster.StartAsync(1, settings => settings with { Program = program }))
 {
     await using WalrusClient client = cluster[1].Connect();
