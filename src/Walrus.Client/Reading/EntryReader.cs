@@ -41,6 +41,12 @@ internal sealed class EntryReader
         _blocks = new BlockReader(client, topic, options.Partition);
     }
 
+    /// <summary>
+    /// The offset at which the enumeration found the end of the log, or null. It is past any markers and aborted records that follow the
+    /// last entry.
+    /// </summary>
+    public long? EndOffset { get; private set; }
+
     public async IAsyncEnumerable<LogEntry> ReadAsync(ReadFrom from, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // Cancels prefetch requests if the caller stops early.
@@ -99,6 +105,7 @@ internal sealed class EntryReader
 
                 if (!_options.Follow)
                 {
+                    EndOffset = map.OffsetOf(_at);
                     yield break;
                 }
 

@@ -73,6 +73,11 @@ internal sealed class RecordReader(WalrusClient client, RecordSerializers serial
                         break;
                     }
                 }
+
+                if (reader.EndOffset is { } reached)
+                {
+                    next[number] = reached;
+                }
             }
 
             if (!options.Follow)

@@ -1,3 +1,4 @@
+using Walrus.Client;
 using Walrus.Testing;
 using Xunit.Abstractions;
 
@@ -22,6 +23,52 @@ public sealed class ClientMatrixReadTests(WalrusTopicSet walrus, KafkaTopicSet k
     {
         Skip.If(ShareProgram.Missing is not null, ShareProgram.Missing);
         await CheckAsync(MatrixClient.Require(client), await kafka.GetAsync());
+    }
+
+    [Fact]
+    public async Task TypedReader_OnEveryKindOfBatch_DeliversTheCommittedRecords()
+    {
+        foreach (StoredTopic topic in await walrus.GetAsync())
+        {
+            await using WalrusConnection connection = new(topic.Servers);
+            foreach (long start in TopicWriter.StartOffsets.Where(start => start <= topic.Committed[^1].Offset))
+            {
+                ClientRecord[] expected = [.. topic.Committed.Where(record => record.Offset >= start)];
+                StartPosition position = StartPosition.FromOffsets(new Dictionary<int, long> { [0] = start });
+
+                List<ClientRecord> toEnd = await Read(follow: false).ToListAsync().Soon();
+                List<ClientRecord> followed = await Read(follow: true).Take(expected.Length).ToListAsync().Soon();
+
+                toEnd.ShouldBe(expected, ignoreOrder: false, $"{topic.Name} from offset {start}");
+                followed.ShouldBe(expected, ignoreOrder: false, $"{topic.Name}, followed from offset {start}");
+
+                IAsyncEnumerable<ClientRecord> Read(bool follow) =>
+                    connection.Reader.ReadAsync<string>(topic.Name, new() { Start = position, Follow = follow }).Select(ClientRecord.Of);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task TypedQueueConsumer_OnEveryKindOfBatch_DeliversAndFinishesTheCommittedRecords()
+    {
+        foreach (StoredTopic topic in await walrus.GetAsync())
+        {
+            await using WalrusConnection connection = new(topic.Servers);
+            string group = $"typed.{topic.Name}";
+
+            List<ClientRecord> delivered = await connection.Consumer.ReceiveAsync<string>(topic.Name, group)
+                .Select(Accept).Take(topic.Committed.Count).ToListAsync().Soon();
+
+            delivered.ShouldBe(topic.Committed, ignoreOrder: false, topic.Name);
+            await Wait.UntilAsync(async () =>
+                (await connection.Admin.GroupAsync(topic.Name, group)).Partitions[0].Position > topic.Committed[^1].Offset);
+        }
+
+        static ClientRecord Accept(QueueRecord<string> record)
+        {
+            record.Accept();
+            return ClientRecord.Of(record);
+        }
     }
 
     private async Task CheckAsync(MatrixClient client, StoredTopic[] topics)

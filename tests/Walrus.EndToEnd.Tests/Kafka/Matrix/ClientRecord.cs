@@ -1,5 +1,6 @@
 using System.Text;
 using Confluent.Kafka;
+using Walrus.Client;
 
 namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 
@@ -7,6 +8,14 @@ namespace Walrus.EndToEnd.Tests.Kafka.Matrix;
 internal sealed record ClientRecord(int Partition, long Offset, long Timestamp, string Key, string Value, string Headers)
 {
     public const string Null = "NULL";
+
+    public static ClientRecord Of(TopicRecord<string> record) => new(
+        record.Partition,
+        record.Offset,
+        record.Timestamp.ToUnixTimeMilliseconds(),
+        record.Key ?? Null,
+        record.IsTombstone ? Null : record.Value,
+        string.Join(',', record.Headers.Select(header => $"{header.Key}={record.Headers[header.Key]}")));
 
     public static ClientRecord Of(TopicPartitionOffset position, Message<string?, string?> message) => new(
         position.Partition,
