@@ -36,6 +36,7 @@ public sealed partial class WalrusClient
     {
         bool isText =
             entry is { Key: null, Headers.Count: 0, Time: null, Value: { } value } && partition is null && Utf8.IsValid(value.Span);
+        byte[] text = isText ? entry.Value.GetValueOrDefault().ToArray() : []; // The fallback to PUT runs after the call has returned.
         if (!isText || !_takesTextOnly)
         {
             ReadOnlyMemory<byte> frame = FrameOf(name, entry.ToRecord(_time.GetUtcNow()), partition ?? Request.AnyPartition);
@@ -49,7 +50,7 @@ public sealed partial class WalrusClient
             }
         }
 
-        await PutTextAsync(name, entry.Value.GetValueOrDefault(), cancellationToken).ConfigureAwait(false);
+        await PutTextAsync(name, text, cancellationToken).ConfigureAwait(false);
         return null;
     }
 

@@ -18,8 +18,8 @@ namespace Walrus.Client;
 /// retry. If the connection breaks, non-idempotent requests in flight throw <see cref="OutcomeUnknownException"/>. These are PUT, APPEND,
 /// GET, TAKE, DELETE, SEEK and FORGET, and the admin requests that create topics or partitions, reset or delete offsets, or delete groups.
 /// Other requests are resent automatically.</para>
-/// <para>Cancellation only stops the wait: a request that was sent may still take effect. Do not modify a payload until its task
-/// completes.</para>
+/// <para>Cancellation only stops the wait: a request that was sent may still take effect. A payload is copied before its method
+/// returns.</para>
 /// </remarks>
 public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
 {
@@ -98,7 +98,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// Cancellation throws, and entries that were already sent may be stored.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
-    /// <param name="payloads">The entries' values. Do not modify the list or the bytes until the task completes.</param>
+    /// <param name="payloads">The entries' values.</param>
     /// <param name="cancellationToken">Stops the sending and the wait.</param>
     /// <exception cref="ArgumentException">An entry is too long for a request; none was sent.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -107,14 +107,17 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     {
         ArgumentNullException.ThrowIfNull(payloads);
         TopicName name = NameOf(topic);
-        for (int i = 0; i < payloads.Count; i++)
+        ReadOnlyMemory<byte>[] copies = new ReadOnlyMemory<byte>[payloads.Count];
+        for (int i = 0; i < copies.Length; i++)
         {
-            RequireFits(name, payloads[i].Length);
+            ReadOnlyMemory<byte> payload = payloads[i];
+            RequireFits(name, payload.Length);
+            copies[i] = payload.ToArray();
         }
 
         return payloads.Count == 0
             ? Task.FromResult(default(PutBatchResult))
-            : _pipeline.RunAsync(new BatchRequest(name, payloads), cancellationToken);
+            : _pipeline.RunAsync(new BatchRequest(name, copies), cancellationToken);
     }
 
     /// <summary>Consumes the next entry through the topic's shared cursor. Returns null at the end of the log.</summary>

@@ -7,7 +7,7 @@ namespace Walrus.Client.Tests;
 internal sealed class ProducerBroker(int partitions = 1)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<(int Partition, long Producer), List<(int First, int Count, long Offset)>> _known = [];
+    private readonly Dictionary<(int Partition, long Producer, int Epoch), List<(int First, int Count, long Offset)>> _known = [];
     private readonly List<string>[] _logs = [.. Enumerable.Range(0, partitions).Select(_ => new List<string>())];
     private long _producers;
 
@@ -47,19 +47,20 @@ internal sealed class ProducerBroker(int partitions = 1)
     {
         int partition = Number(words[2]);
         long producer = long.Parse(words[3], CultureInfo.InvariantCulture);
+        int epoch = Number(words[4]);
         int first = Number(words[5]);
         int[] lengths = [.. words[6].Split(',').Select(Number)];
         lock (_lock)
         {
-            List<(int First, int Count, long Offset)> known = _known.TryGetValue((partition, producer), out var there)
+            List<(int First, int Count, long Offset)> known = _known.TryGetValue((partition, producer, epoch), out var there)
                 ? there
-                : _known[(partition, producer)] = [];
+                : _known[(partition, producer, epoch)] = [];
             int next = known.Count == 0 ? 0 : known[^1].First + known[^1].Count;
             foreach ((int begin, int count, long offset) in known)
             {
-                if (begin == first && count == lengths.Length)
+                if (begin <= first && first + lengths.Length <= begin + count)
                 {
-                    return $"OK {offset}";
+                    return $"OK {offset + first - begin}";
                 }
             }
 

@@ -4,9 +4,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>
-/// An entry's value and its optional key, headers and timestamp. Do not modify the memory until the <c>PutAsync</c> call completes.
-/// </summary>
+/// <summary>An entry's value and its optional key, headers and timestamp. <c>PutAsync</c> copies them before it returns.</summary>
 public sealed class EntryData
 {
     /// <summary>Creates an entry. It is a tombstone unless <see cref="Value"/> is set.</summary>

@@ -32,6 +32,7 @@ public sealed class WalrusProducerOptions
     public TimeSpan RetryDelayMax { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The maximum batch size in bytes. A single entry may exceed it. Default: 256 KiB.</summary>
+    /// <remarks>The producer sends smaller batches if the topic's limit requires it.</remarks>
     public int BatchBytes { get; set; } = 256 * 1024;
 
     /// <summary>As <see cref="WalrusClientOptions.MaxFrameBytes"/>.</summary>
@@ -42,6 +43,9 @@ public sealed class WalrusProducerOptions
     /// producer to continue. Default: false.
     /// </summary>
     public bool StopAtFailure { get; set; }
+
+    /// <summary>Exempts a record that the broker rejects for its own fault from <see cref="StopAtFailure"/>.</summary>
+    internal bool SkipsInvalidRecords { get; set; }
 
     /// <summary>As <see cref="WalrusClientOptions.Security"/>.</summary>
     public ClientSecurity Security { get; set; } = ClientSecurity.None;

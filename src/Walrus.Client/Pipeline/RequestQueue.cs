@@ -7,7 +7,7 @@ namespace Walrus.Client;
 /// it. Performs no I/O and reads no clock.
 /// </summary>
 /// <remarks>
-/// Frames are serialized only up to the in-flight limit. A queued request holds just a reference to the caller's payload.
+/// Frames are serialized only up to the in-flight limit.
 /// </remarks>
 internal sealed class RequestQueue
 {

@@ -5,8 +5,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// A pooled single-frame request that backs its own <see cref="ValueTask"/>, so a steady-state PUT does not allocate. It references the
-/// caller's payload until it completes. After a failure, the socket may still be reading a <see cref="BorrowedFrame"/>.
+/// A pooled single-frame request that backs its own <see cref="ValueTask"/>, so a steady-state PUT does not allocate. It copies a PUT's
+/// payload. After a failure, the socket may still be reading a <see cref="BorrowedFrame"/>.
 /// </summary>
 internal sealed class SingleRequest :
     PendingRequest,
@@ -25,6 +25,7 @@ internal sealed class SingleRequest :
     private ManualResetValueTaskSourceCore<Answer> _core = new() { RunContinuationsAsynchronously = true };
     private CancellationTokenRegistration _registration;
     private ReadOnlyMemory<byte> _payload;
+    private byte[]? _rented;
     private string? _text;
     private int _textBytes;
     private long _index;
@@ -63,7 +64,9 @@ internal sealed class SingleRequest :
 
     public SingleRequest AsPut(TopicName topic, ReadOnlyMemory<byte> payload)
     {
-        _payload = payload;
+        _rented = ArrayPool<byte>.Shared.Rent(payload.Length);
+        payload.CopyTo(_rented);
+        _payload = _rented.AsMemory(0, payload.Length);
         return As(RequestKind.Put, topic);
     }
 
@@ -312,18 +315,29 @@ internal sealed class SingleRequest :
         }
 
         _answer = answer;
+        ReleasePayload();
         return true;
     }
 
     protected override void OnFailure(Exception failure)
     {
         _failure = failure;
-        // Drop the reference to the payload, because the caller may now reuse that memory.
-        _payload = default;
-        _text = null;
+        ReleasePayload();
     }
 
     protected override void OnRewind() => _isWritten = false;
+
+    /// <summary>A settled request is never written again.</summary>
+    private void ReleasePayload()
+    {
+        _payload = default;
+        _text = null;
+        if (_rented is { } rented)
+        {
+            _rented = null;
+            ArrayPool<byte>.Shared.Return(rented);
+        }
+    }
 
     private Answer TakeAnswer(short token)
     {
@@ -351,8 +365,6 @@ internal sealed class SingleRequest :
     {
         _core.Reset();
         _registration = default;
-        _payload = default;
-        _text = null;
         _group = null;
         _isWritten = false;
         _answer = default;

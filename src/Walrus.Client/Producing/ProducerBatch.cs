@@ -2,13 +2,16 @@ using Walrus.Protocol;
 
 namespace Walrus.Client.Producing;
 
-/// <summary>A batch for one partition. It is never split, so every retry sends the same sequence numbers and bytes.</summary>
+/// <summary>A batch for one partition. Every retry sends the same sequence numbers and bytes.</summary>
 internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
 {
     private FrameBuffer? _frame;
     private ProducerStamp? _stamp;
 
     public int Count => items.Count;
+
+    /// <summary>The approximate serialized size.</summary>
+    public int Bytes => items.Sum(static item => item.Bytes);
 
     /// <summary>The delivery deadline of the oldest entry.</summary>
     public long Deadline => items[0].Deadline;
@@ -22,6 +25,9 @@ internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
     public bool MayBeStored { get; set; }
 
     public bool IsNumbered => _stamp is not null;
+
+    /// <summary>The sequence number of the first entry. Valid if <see cref="IsNumbered"/>.</summary>
+    public SequenceNumber First => _stamp!.Value.First;
 
     /// <summary>The serialized frame. Valid from <see cref="Number"/> until <see cref="Complete"/>.</summary>
     public ReadOnlyMemory<byte> Frame => _frame!.WrittenMemory;
@@ -49,7 +55,7 @@ internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
     }
 
     /// <summary>
-    /// Clears the sequence number, so that the batch can be sent under a new producer ID. Safe only if the batch was definitely not stored.
+    /// Clears the sequence number, for a new producer ID or epoch. Safe only if the batch was definitely not stored.
     /// </summary>
     public void Renumber()
     {
@@ -57,6 +63,23 @@ internal sealed class ProducerBatch(List<ProducerItem> items, InFlightPuts puts)
         _frame = null;
         Attempt = null;
         MayBeStored = false;
+    }
+
+    /// <summary>
+    /// Returns the two halves of a batch of several entries. The entries keep any sequence numbers, so the broker still detects duplicates.
+    /// </summary>
+    public ProducerBatch[] Split(TopicName topic, int partition)
+    {
+        int half = items.Count / 2;
+        ProducerBatch first = new(items[..half], puts) { MayBeStored = MayBeStored };
+        ProducerBatch second = new(items[half..], puts) { MayBeStored = MayBeStored };
+        if (_stamp is { } stamp)
+        {
+            first.Number(topic, partition, stamp);
+            second.Number(topic, partition, stamp with { First = stamp.First + half });
+        }
+
+        return [first, second];
     }
 
     /// <summary>Completes the tasks of the batch's entries with consecutive offsets, starting at <paramref name="offset"/>.</summary>

@@ -2,7 +2,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Client.Producing;
 
-/// <summary>A pending entry and its caller's task. The record's memory is borrowed until the task completes.</summary>
+/// <summary>A pending entry and its caller's task. It owns the record's memory.</summary>
 internal sealed class ProducerItem(in BatchRecord record, PutTarget target, long deadline)
     : TaskCompletionSource<ProducedEntry>(TaskCreationOptions.RunContinuationsAsynchronously)
 {

@@ -6,14 +6,16 @@ namespace Walrus.Client.Producing;
 /// The idempotent sender for one partition. Assigns sequence numbers, keeps up to <see cref="Limits.ProducerBatchesInFlightMax"/> batches
 /// in flight, and resends them in order after a failure. After abandoning a batch, it switches to a new producer id (KIP-360).
 /// </summary>
+/// <remarks>A batch that is rejected for its records is halved until it is accepted, or until the invalid record is alone.</remarks>
 internal sealed class ProducerLane(ProducerContext context, TopicName topic, int partition, Action lookAgain)
 {
     private readonly Lock _gate = new();
     private readonly Queue<ProducerItem> _waiting = new();
     private readonly List<ProducerBatch> _window = [];
+    private readonly ProducerSequence _sequence = new();
+    private readonly BatchSizeLimit _batchLimit = new(context.Options.BatchBytes, context.Options.TimeProvider);
     private TaskCompletionSource _added = New();
-    private ProducerGrant? _identity;
-    private SequenceNumber _next;
+    private int _inFlightMax = Limits.ProducerBatchesInFlightMax;
     private bool _isRunning;
     private int _failures;
     private Exception? _stoppedBy;
@@ -57,7 +59,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
                 }
 
                 Decide(end);
-                if (end.Outcome != SendAttemptOutcome.Rejected)
+                if (end.Outcome is not (SendAttemptOutcome.Rejected or SendAttemptOutcome.InvalidRecords))
                 {
                     await context.PauseAsync(_failures++).ConfigureAwait(false);
                 }
@@ -99,8 +101,9 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
     {
         List<ProducerItem> items = [_waiting.Dequeue()];
         int bytes = items[0].Bytes;
+        int bytesMax = _batchLimit.Bytes;
         while (items.Count < Limits.ProducerBatchEntriesMax && _waiting.TryPeek(out ProducerItem? next)
-            && bytes + next.Bytes <= context.Options.BatchBytes
+            && bytes + next.Bytes <= bytesMax
             && bytes + next.Bytes + RequestWriter.ProduceOverheadBytesMax(topic, items.Count + 1) <= context.Options.MaxFrameBytes)
         {
             bytes += next.Bytes;
@@ -125,7 +128,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
                 await server.ConnectAsync(round.Token).ConfigureAwait(false);
             }
 
-            _identity ??= await server.NewProducerAsync(round.Token).ConfigureAwait(false);
+            _sequence.Identity ??= await server.NewProducerAsync(round.Token).ConfigureAwait(false);
             end = await AwaitHeadAsync(server, round).ConfigureAwait(false);
         }
         catch (WalrusException cause)
@@ -155,12 +158,11 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
     {
         while (true)
         {
-            foreach (ProducerBatch batch in _window)
+            foreach (ProducerBatch batch in _window.Take(_inFlightMax))
             {
                 if (!batch.IsNumbered)
                 {
-                    batch.Number(topic, partition, new ProducerStamp(_identity!.Value.Id, _identity.Value.Epoch, _next));
-                    _next += batch.Count;
+                    batch.Number(topic, partition, _sequence.Take(batch.Count));
                 }
 
                 batch.Attempt ??= server.ProduceAsync(batch.Kind, topic, batch.Frame, round.Token);
@@ -205,6 +207,8 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
             long offset = await batch.Attempt!.ConfigureAwait(false);
             _ = _window.Remove(batch);
             _failures = 0; // Reset the backoff after every stored batch, because a busy partition always has more batches in flight.
+            _inFlightMax = Limits.ProducerBatchesInFlightMax;
+            _sequence.Stored();
             batch.Complete(partition, offset);
             return new SendAttemptResult(SendAttemptOutcome.Stored);
         }
@@ -255,6 +259,10 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
         {
             GiveUp(head, end.Cause!);
         }
+        else if (end.Outcome == SendAttemptOutcome.InvalidRecords && head.Count == 1)
+        {
+            FailInvalidRecord(head, end.Cause!);
+        }
         else if (context.IsOver(head.Deadline))
         {
             string what = $"PRODUCE {topic}: not stored within {context.Options.DeliveryTimeout}; last error: {end.Cause?.Message}";
@@ -269,14 +277,73 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
             // batches, which is possible unless acks=quorum. This batch was not stored, so resend it under a new producer ID.
             Renew(mayBeStored: false);
         }
+        else if (end.Outcome == SendAttemptOutcome.OutOfOrder && _sequence.IsStoppedAtSkipped(end.Cause!))
+        {
+            RenumberInNextEpoch();
+        }
+        else if (end.Outcome == SendAttemptOutcome.InvalidRecords)
+        {
+            Split(head, end.Cause!);
+        }
     }
+
+    private void Split(ProducerBatch head, WalrusException cause)
+    {
+        if (BatchRejection.IsTooLarge(cause))
+        {
+            _batchLimit.Reduce(head.Bytes);
+        }
+
+        if (!head.MayBeStored)
+        {
+            RenumberInNextEpoch(); // The later batches were cancelled in flight. This makes their outcome known again.
+        }
+
+        _inFlightMax = 1; // Another rejection is likely, and would waste the later batches.
+        _window.RemoveAt(0);
+        _window.InsertRange(0, head.Split(topic, partition));
+    }
+
+    private void FailInvalidRecord(ProducerBatch head, WalrusException cause)
+    {
+        Exception failure = FailureOf(head, cause);
+        bool isSkipped = context.Options.SkipsInvalidRecords && BatchRejection.IsCausedByRecords(cause);
+        if (context.Options.StopAtFailure && !isSkipped)
+        {
+            Stop(failure);
+            return;
+        }
+
+        _inFlightMax = 1;
+        _window.RemoveAt(0);
+        if (head.MayBeStored && _window.Exists(static batch => batch.MayBeStored))
+        {
+            // An earlier attempt may have stored this record under other settings, and the later ones too. These keep their sequence
+            // numbers, so the broker either acknowledges them or reports that it still waits for this record.
+            _sequence.Skip(head.First);
+        }
+        else
+        {
+            RenumberInNextEpoch();
+        }
+
+        head.Fail(failure);
+    }
+
+    /// <summary>Safe only if no batch of the window was stored.</summary>
+    private void RenumberInNextEpoch()
+    {
+        _sequence.BumpEpoch();
+        _window.ForEach(static batch => batch.Renumber());
+    }
+
+    private Exception FailureOf(ProducerBatch batch, Exception cause) => batch.MayBeStored && cause is not RequestTimeoutException
+        ? new OutcomeUnknownException($"PRODUCE {topic}: the request failed, but the batch may have been stored. {cause.Message}", cause)
+        : cause;
 
     private void GiveUp(ProducerBatch head, Exception cause)
     {
-        Exception failure = head.MayBeStored && cause is not RequestTimeoutException
-            ? new OutcomeUnknownException(
-                $"PRODUCE {topic}: the request failed, but the batch may have been stored. {cause.Message}", cause)
-            : cause;
+        Exception failure = FailureOf(head, cause);
         if (context.Options.StopAtFailure)
         {
             Stop(failure);
@@ -315,8 +382,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
     /// </summary>
     private void Renew(bool mayBeStored)
     {
-        _identity = null;
-        _next = SequenceNumber.First;
+        _sequence.Reset();
         foreach (ProducerBatch batch in _window.ToArray())
         {
             if (mayBeStored && batch.MayBeStored)

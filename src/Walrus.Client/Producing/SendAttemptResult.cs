@@ -18,6 +18,9 @@ internal enum SendAttemptOutcome
 
     /// <summary>The batch was rejected permanently.</summary>
     Rejected = 4,
+
+    /// <summary>The batch was rejected for one of its records or for its size. A part of it may be accepted.</summary>
+    InvalidRecords = 5,
 }
 
 internal readonly record struct SendAttemptResult(SendAttemptOutcome Outcome, WalrusException? Cause = null)
@@ -34,6 +37,8 @@ internal readonly record struct SendAttemptResult(SendAttemptOutcome Outcome, Wa
             new SendAttemptResult(SendAttemptOutcome.NotNow, cause),
         OutcomeUnknownException { InnerException: ServerErrorException { Code: ServerErrorCode.UnknownProducer } } =>
             new SendAttemptResult(SendAttemptOutcome.OutOfOrder, cause),
+        _ when cause is BrokerTooOldException || BatchRejection.IsCausedByRecords(cause) =>
+            new SendAttemptResult(SendAttemptOutcome.InvalidRecords, cause),
         ServerErrorException error => new SendAttemptResult(Classify(error.Code), cause),
         _ => new SendAttemptResult(SendAttemptOutcome.Unknown, cause),
     };
@@ -43,8 +48,8 @@ internal readonly record struct SendAttemptResult(SendAttemptOutcome Outcome, Wa
         ServerErrorCode.OutOfOrderSequence => SendAttemptOutcome.OutOfOrder,
         ServerErrorCode.Unavailable or ServerErrorCode.TooManyProducers or ServerErrorCode.TooManyConnections => SendAttemptOutcome.NotNow,
         ServerErrorCode.UnknownCommand or ServerErrorCode.UnknownTopic or ServerErrorCode.UnknownPartition
-            or ServerErrorCode.UnknownSegment or ServerErrorCode.InvalidRequest or ServerErrorCode.InvalidFrameLength
-            or ServerErrorCode.InvalidUtf8 or ServerErrorCode.ProducerFenced or ServerErrorCode.AccessDenied => SendAttemptOutcome.Rejected,
+            or ServerErrorCode.UnknownSegment or ServerErrorCode.InvalidRequest or ServerErrorCode.InvalidUtf8
+            or ServerErrorCode.ProducerFenced or ServerErrorCode.AccessDenied => SendAttemptOutcome.Rejected,
         _ => SendAttemptOutcome.Unknown, // Any other error, such as a storage failure, may have left the batch in the log.
     };
 }

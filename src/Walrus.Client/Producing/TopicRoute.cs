@@ -86,7 +86,7 @@ internal sealed class TopicRoute
                 }
                 catch (WalrusException cause)
                 {
-                    if (SendAttemptResult.Of(cause).Outcome == SendAttemptOutcome.Rejected)
+                    if (SendAttemptResult.Of(cause).Outcome is SendAttemptOutcome.Rejected or SendAttemptOutcome.InvalidRecords)
                     {
                         Fail(cause, static _ => true);
                         return;

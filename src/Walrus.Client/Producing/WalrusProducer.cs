@@ -14,7 +14,8 @@ namespace Walrus.Client;
 /// <remarks>
 /// <para>After an <see cref="OutcomeUnknownException"/>, or a timeout with <see cref="RequestTimeoutException.IsOutcomeUnknown"/>, the
 /// entry may be stored. Putting it again can create a duplicate.</para>
-/// <para>Entries are buffered, up to <see cref="Limits.ClientProducerBytesWaitingMax"/> bytes, and sent in batches.</para>
+/// <para>Entries are buffered, up to <see cref="Limits.ClientProducerBytesWaitingMax"/> bytes, and sent in batches. An entry that
+/// the broker rejects does not fail the others of its batch.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalrusProducer : IAsyncDisposable
@@ -50,7 +51,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     /// awaited.
     /// </summary>
     /// <param name="topic">A registered topic.</param>
-    /// <param name="payload">Any bytes; may be empty. Leave it unchanged until the task completes.</param>
+    /// <param name="payload">Any bytes; may be empty. They are copied before this method returns.</param>
     /// <param name="target">Which partition; the default is round-robin.</param>
     /// <param name="cancellationToken">Stops the wait; the entry is still stored.</param>
     /// <exception cref="ArgumentException">The payload is too long for a request, or the topic name is invalid.</exception>
@@ -59,7 +60,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     public Task<ProducedEntry> PutAsync(
         string topic, ReadOnlyMemory<byte> payload, PutTarget target = default, CancellationToken cancellationToken = default)
     {
-        BatchRecord record = new(payload) { Timestamp = EntryTimestamp.From(_options.TimeProvider.GetUtcNow()) };
+        BatchRecord record = new(payload.ToArray()) { Timestamp = EntryTimestamp.From(_options.TimeProvider.GetUtcNow()) };
         return Put(
             topic,
             new ProducerItem(record, target, Deadline) { IsText = Utf8.IsValid(payload.Span), Bytes = payload.Length },
@@ -68,7 +69,7 @@ public sealed class WalrusProducer : IAsyncDisposable
 
     /// <summary>Appends an entry with a key, headers and timestamp, and returns its partition and offset once acknowledged.</summary>
     /// <param name="topic">A registered topic.</param>
-    /// <param name="entry">The entry.</param>
+    /// <param name="entry">The entry. It is copied before this method returns.</param>
     /// <param name="target">Which partition; the default selects by key, or round-robin without a key.</param>
     /// <param name="cancellationToken">Stops the wait; the entry is still stored.</param>
     /// <exception cref="ArgumentException">
@@ -81,16 +82,17 @@ public sealed class WalrusProducer : IAsyncDisposable
         string topic, EntryData entry, PutTarget target = default, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(entry);
-        return Put(topic, Prepare(entry, target), cancellationToken);
+        return PutRecordAsync(topic, entry.ToRecord(_options.TimeProvider.GetUtcNow()), TargetOf(entry, target), cancellationToken);
     }
 
     /// <summary>Appends a record unchanged, even if its timestamp is not a valid date.</summary>
     internal Task<ProducedEntry> PutRecordAsync(
         string topic, in BatchRecord record, PutTarget target, CancellationToken cancellationToken) =>
-        Put(topic, Prepare(record, target), cancellationToken);
+        Put(topic, Prepare(RecordCopy.Of(record), target), cancellationToken);
 
-    internal ProducerItem Prepare(EntryData entry, PutTarget target) => Prepare(
-        entry.ToRecord(_options.TimeProvider.GetUtcNow()), target == default && entry.Key is { } key ? PutTarget.ByKey(key.Span) : target);
+    /// <summary>Takes ownership of the entry's memory.</summary>
+    internal ProducerItem Prepare(EntryData entry, PutTarget target) =>
+        Prepare(entry.ToRecord(_options.TimeProvider.GetUtcNow()), TargetOf(entry, target));
 
     /// <summary>Buffers a record of a valid size. Waits while the buffer is full.</summary>
     internal async ValueTask EnqueueAsync(TopicName topic, ProducerItem item, CancellationToken cancellationToken)
@@ -108,6 +110,9 @@ public sealed class WalrusProducer : IAsyncDisposable
             }
         }
     }
+
+    private static PutTarget TargetOf(EntryData entry, PutTarget target) =>
+        target == default && entry.Key is { } key ? PutTarget.ByKey(key.Span) : target;
 
     private ProducerItem Prepare(in BatchRecord record, PutTarget target) =>
         new(record, target, Deadline) { Bytes = (int)Math.Min(RecordBatchWriter.RecordBytesMax(record), int.MaxValue) };

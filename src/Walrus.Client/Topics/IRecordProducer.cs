@@ -9,7 +9,7 @@ public interface IRecordProducer
 {
     /// <summary>Produces a record, and completes when the broker has acknowledged it.</summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="record">The record. Do not modify it until the task completes.</param>
+    /// <param name="record">The record. Its memory can be reused as soon as this method returns.</param>
     /// <param name="cancellationToken">Stops the wait. The record may still be stored.</param>
     /// <exception cref="ArgumentException">The topic's name is invalid, or the record is too large.</exception>
     /// <exception cref="WalrusException">The record was not stored, or the outcome is unknown.</exception>
@@ -25,7 +25,7 @@ public interface IRecordProducer
 
     /// <summary>Produces records in order, and returns their positions in that order. A batch is not atomic.</summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="records">The records. Do not modify them until the task completes.</param>
+    /// <param name="records">The records. Each record's memory can be reused as soon as the next record is enumerated.</param>
     /// <param name="cancellationToken">Stops the wait. Records may still be stored.</param>
     /// <exception cref="ArgumentException">The topic's name is invalid, or a record is too large.</exception>
     /// <exception cref="WalrusException">At least one record failed. Others may be stored.</exception>

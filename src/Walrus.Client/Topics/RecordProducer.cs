@@ -34,7 +34,9 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(records);
         TopicName name = new(topic);
-        ProducerRecord<T>[] all = [.. records];
+
+        // Serialize each record before the next is enumerated, because the enumeration may reuse a buffer.
+        Task<SerializedRecord>[] all = [.. records.Select(record => SerializeAsync(name, record, cancellationToken))];
         return ClientTelemetry.IsOn
             ? ClientTelemetry.SendAsync(topic, time, () => SendAsync(name, all, cancellationToken), all.Length)
             : SendAsync(name, all, cancellationToken);
@@ -52,23 +54,26 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
         await producer.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<IReadOnlyList<RecordPosition>> SendAsync<T>(
-        TopicName topic, ProducerRecord<T>[] records, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<RecordPosition>> SendAsync(
+        TopicName topic, Task<SerializedRecord>[] serializing, CancellationToken cancellationToken)
     {
-        Task<ProducerItem[]> serializing = SerializeAsync(topic, records, cancellationToken);
+        Task<PreparedRecord[]> preparing = PrepareAsync(topic, serializing);
         SemaphoreSlim turn = _turns.GetOrAdd(topic, static _ => new SemaphoreSlim(1));
-        ProducerItem[] items;
+        PreparedRecord[] records;
         await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            items = await serializing.ConfigureAwait(false);
-            TopicName schedule = records.Max(static record => record.DeliverAt) is { } latest
-                ? await schedules.FindAsync(topic, latest, cancellationToken).ConfigureAwait(false)
-                : topic;
-            for (int index = 0; index < items.Length; index++)
+            records = await preparing.ConfigureAwait(false);
+            TopicName schedule = topic;
+            if (records.Max(static record => record.DeliverAt) is { } latest)
             {
-                TopicName destination = records[index].DeliverAt is null ? topic : schedule;
-                await producer.EnqueueAsync(destination, items[index], cancellationToken).ConfigureAwait(false);
+                schedule = await schedules.FindAsync(topic, latest, cancellationToken).ConfigureAwait(false);
+            }
+
+            foreach (PreparedRecord record in records)
+            {
+                TopicName destination = record.DeliverAt is null ? topic : schedule;
+                await producer.EnqueueAsync(destination, record.Item, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -76,34 +81,49 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
             turn.Release();
         }
 
-        ProducedEntry[] stored =
-            await Task.WhenAll(Array.ConvertAll(items, static item => item.Task)).WaitAsync(cancellationToken).ConfigureAwait(false);
+        Task<ProducedEntry>[] puts = Array.ConvertAll(records, static record => record.Item.Task);
+        ProducedEntry[] stored = await Task.WhenAll(puts).WaitAsync(cancellationToken).ConfigureAwait(false);
         return Array.ConvertAll(stored, static entry => new RecordPosition(entry.Partition, entry.Offset));
     }
 
-    private async Task<ProducerItem[]> SerializeAsync<T>(TopicName topic, ProducerRecord<T>[] records, CancellationToken cancellationToken)
+    /// <summary>Adds the current time and trace context, and checks the sizes.</summary>
+    private async Task<PreparedRecord[]> PrepareAsync(TopicName topic, Task<SerializedRecord>[] serializing)
     {
-        IRecordSerializer<T> serializer = serializers.For<T>();
-        ProducerItem[] items = new ProducerItem[records.Length];
-        for (int index = 0; index < records.Length; index++)
+        SerializedRecord[] records = await Task.WhenAll(serializing).ConfigureAwait(false);
+        return Array.ConvertAll(records, record =>
         {
-            ProducerRecord<T> record = records[index];
-            ArgumentNullException.ThrowIfNull(record);
-            RecordHeaders headers = new(record.Headers);
-            _ = headers.Remove(DeadLetter.OnlyGroupHeader); // A copy of a retried record is for every group.
-            if (record.DeliverAt is { } due)
-            {
-                headers[ScheduleNames.DeliverAtHeader] = ScheduleNames.FormatTime(due);
-            }
+            ProducerItem item = producer.Prepare(record.Data, record.Target);
+            producer.Require(topic, item.Bytes);
+            return new PreparedRecord(item, record.DeliverAt);
+        });
+    }
 
-            ReadOnlyMemory<byte>? value = record.Value is null
-                ? default(ReadOnlyMemory<byte>?)
-                : await serializer.SerializeAsync(record.Value, new(topic.Value, headers), cancellationToken).ConfigureAwait(false);
-            EntryData data = new() { Key = record.KeyBytes, Value = value, Headers = [.. headers], Time = record.Timestamp };
-            items[index] = producer.Prepare(data, record.Partition is { } partition ? PutTarget.Partition(partition) : default);
-            producer.Require(topic, items[index].Bytes);
+    /// <summary>Copies the key and the headers before the first await, and the value as soon as the serializer returns it.</summary>
+    private async Task<SerializedRecord> SerializeAsync<T>(TopicName topic, ProducerRecord<T> record, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(record);
+        IRecordSerializer<T> serializer = serializers.For<T>();
+        ReadOnlyMemory<byte>? key = RecordCopy.Of(record.KeyBytes);
+        RecordHeaders headers = new(RecordCopy.Of(record.Headers));
+        _ = headers.Remove(DeadLetter.OnlyGroupHeader); // A copy of a retried record is for every group.
+        if (record.DeliverAt is { } due)
+        {
+            headers[ScheduleNames.DeliverAtHeader] = ScheduleNames.FormatTime(due);
         }
 
-        return items;
+        ReadOnlyMemory<byte>? value = null;
+        if (record.Value is not null)
+        {
+            value = await serializer.SerializeAsync(record.Value, new(topic.Value, headers), cancellationToken).ConfigureAwait(false);
+        }
+
+        // A serializer may reuse its buffers too, for the value and for the headers that it adds.
+        EntryData data = new() { Key = key, Value = RecordCopy.Of(value), Headers = RecordCopy.Of(headers), Time = record.Timestamp };
+        PutTarget target = record.Partition is { } partition ? PutTarget.Partition(partition) : default;
+        return new SerializedRecord(data, target, record.DeliverAt);
     }
+
+    private readonly record struct SerializedRecord(EntryData Data, PutTarget Target, DateTimeOffset? DeliverAt);
+
+    private readonly record struct PreparedRecord(ProducerItem Item, DateTimeOffset? DeliverAt);
 }

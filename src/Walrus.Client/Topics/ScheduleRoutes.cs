@@ -10,7 +10,7 @@ internal sealed class ScheduleRoutes(WalrusClient client, TimeSpan maxAge)
     /// <summary>Whether records were routed to the topic. If it is deleted, a plain topic in its place would never deliver them.</summary>
     public bool IsSchedule(string topic) => _routes.Any(route => route.Value.Schedule.Value == topic);
 
-    /// <summary>Returns the schedule topic. Checks the time, because the broker would reject other callers' records with it.</summary>
+    /// <summary>Returns the schedule topic. Checks the time, so that a call with too distant a record produces nothing.</summary>
     /// <exception cref="ScheduleNotFoundException">The topic has no schedule.</exception>
     public async ValueTask<TopicName> FindAsync(TopicName topic, DateTimeOffset deliverAt, CancellationToken cancellationToken)
     {
