@@ -50,7 +50,8 @@ internal sealed class ProduceCommand
     {
         var topic = result.GetRequiredValue(_topic);
         var frameBytes = (int)(result.GetValue(_frameBytes) ?? Limits.FrameBytesDefault);
-        var records = await OpenInputAsync(session, result, frameBytes, cancellationToken);
+        var rejected = new RejectedLines(session.Warn);
+        var records = await OpenInputAsync(session, result, frameBytes, rejected, cancellationToken);
         if (_time.Read(result, session) is { } schedule)
         {
             var unscheduled = records;
@@ -62,7 +63,8 @@ internal sealed class ProduceCommand
         var json = session.Settings.Format == OutputFormat.Json ? new JsonResults(session.Output) : null;
         var state = await session.Client.StateAsync(topic, cancellationToken);
         var verb = state.ScheduleTarget is null ? "Produced to" : $"Scheduled in {topic},";
-        await using var sender = new RecordSender(session, topic, result.GetValue(_retryFor) ?? RecordOptions.RetryForDefault, frameBytes);
+        var retryFor = result.GetValue(_retryFor) ?? RecordOptions.RetryForDefault;
+        await using var sender = new RecordSender(session, topic, retryFor, frameBytes) { Rejected = rejected };
         try
         {
             await sender.SendAsync(
@@ -70,6 +72,8 @@ internal sealed class ProduceCommand
                 state,
                 (produced, hasMore) => isQuiet ? ValueTask.CompletedTask : ReportAsync(produced, hasMore),
                 cancellationToken);
+            await session.Output.FlushAsync(cancellationToken); // The last records may have been rejected, and so not reported.
+            rejected.ThrowIfAny();
         }
         catch (Exception exception) when (sender.Explain(exception, static count => $"produced: {Quantity.Lines(count)}") is { } failure)
         {
@@ -101,7 +105,7 @@ internal sealed class ProduceCommand
     }
 
     private async Task<Func<CancellationToken, IAsyncEnumerable<InputRecord>>> OpenInputAsync(
-        CommandSession session, ParseResult result, int frameBytes, CancellationToken cancellationToken)
+        CommandSession session, ParseResult result, int frameBytes, RejectedLines rejected, CancellationToken cancellationToken)
     {
         var (input, convert, subject) = (session.Context.Console.Input, Converter(session, result), $"{result.GetValue(_topic)}-value");
         var keys = await _keys.CreateAsync(session, result, cancellationToken);
@@ -118,7 +122,7 @@ internal sealed class ProduceCommand
             return token => JsonValues.ReadAsync(
                 InputLines.ReadTextAsync(input, encoding: null, frameBytes, token),
                 line => !line.IsBlank || keepsBlank ? convert(line) : null,
-                frameBytes).Select(Encode);
+                frameBytes).SelectMany(EncodeOrReject);
         }
 
         var registered = await session.Client.ListSubjectsAsync(subject, cancellationToken).OrUnknownAsync();
@@ -127,7 +131,20 @@ internal sealed class ProduceCommand
             session.Warn($"values are stored as typed, although the topic has a schema: to encode JSON, pass --schema {subject}");
         }
 
-        return token => InputLines.ReadBinaryAsync(input, frameBytes, token).Select(convert).Select(Encode);
+        return token => InputLines.ReadBinaryAsync(input, frameBytes, rejected, token).Select(convert).SelectMany(EncodeOrReject);
+
+        IEnumerable<InputRecord> EncodeOrReject(InputRecord one)
+        {
+            try
+            {
+                return [Encode(one)];
+            }
+            catch (CliException invalid) when (values is null || one.Record.Value is not { } json || JsonValues.IsWellFormed(json.Span))
+            {
+                rejected.Add(invalid);
+                return [];
+            }
+        }
 
         InputRecord Encode(InputRecord one) => one with
         {

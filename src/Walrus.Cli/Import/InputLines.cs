@@ -8,9 +8,10 @@ namespace Walrus.Cli.Import;
 /// <summary>Reads the lines of a stream.</summary>
 internal static class InputLines
 {
-    /// <summary>Splits the input at line feeds, and leaves all other bytes unchanged.</summary>
-    public static IAsyncEnumerable<InputLine> ReadBinaryAsync(Stream input, int lineBytesMax, CancellationToken cancellationToken) =>
-        SplitAsync(input, new LineSplitter(lineBytesMax), lineBytesMax, cancellationToken);
+    /// <summary>Splits the input at line feeds, and leaves all other bytes unchanged. Skips the lines that are too long.</summary>
+    public static IAsyncEnumerable<InputLine> ReadBinaryAsync(
+        Stream input, int lineBytesMax, RejectedLines rejected, CancellationToken cancellationToken) =>
+        SplitAsync(input, new LineSplitter(lineBytesMax), lineBytesMax, rejected, cancellationToken);
 
     /// <summary>
     /// Decodes a text file and returns its lines as UTF-8. LF, CRLF and CR end a line, and a byte order mark is removed. Without
@@ -29,7 +30,8 @@ internal static class InputLines
         };
         pipe.AdvanceTo(head.Start);
         var utf8 = encoding is null ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), encoding, Encoding.UTF8);
-        await foreach (var line in SplitAsync(utf8, new LineSplitter(lineBytesMax, endsAtReturn: true), lineBytesMax, cancellationToken))
+        var splitter = new LineSplitter(lineBytesMax, endsAtReturn: true);
+        await foreach (var line in SplitAsync(utf8, splitter, lineBytesMax, rejected: null, cancellationToken))
         {
             if (!System.Text.Unicode.Utf8.IsValid(line.Bytes.Span) || line is { Number: 1, Bytes.Span: [_, 0, ..] or [0, _, ..] })
             {
@@ -57,18 +59,28 @@ internal static class InputLines
     }
 
     private static async IAsyncEnumerable<InputLine> SplitAsync(
-        Stream input, LineSplitter splitter, int lineBytesMax, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Stream input,
+        LineSplitter splitter,
+        int lineBytesMax,
+        RejectedLines? rejected,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var number = 0L;
         while (splitter.Next(out var line) is not LineStep.End and var step)
         {
             if (step == LineStep.TooLong)
             {
-                throw new InputLine(number + 1, default).Invalid(
+                var tooLong = new InputLine(++number, default).Invalid(
                     $"is longer than {lineBytesMax} bytes: shorten it, or raise --max-frame-bytes");
-            }
+                if (rejected is null)
+                {
+                    throw tooLong;
+                }
 
-            if (step == LineStep.Line)
+                rejected.Add(tooLong);
+                splitter.SkipLine();
+            }
+            else if (step == LineStep.Line)
             {
                 yield return new InputLine(++number, line.ToArray());
             }

@@ -47,6 +47,20 @@ internal static class JsonValues
         }
     }
 
+    /// <summary>Whether the text is one JSON value. Otherwise, the next line may be a fragment of it.</summary>
+    public static bool IsWellFormed(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = Limits.SchemaDepthMax });
+        try
+        {
+            return reader.Read() && reader.TrySkip() && !reader.Read();
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Appends a line, and returns whether the value has ended.</summary>
     private static bool Append(ArrayBufferWriter<byte> json, ReadOnlySpan<byte> line, ref JsonReaderState state, ref int consumed)
     {

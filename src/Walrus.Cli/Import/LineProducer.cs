@@ -75,7 +75,7 @@ internal sealed class LineProducer(CommandSession session, ImportRequest request
         }
         catch (OperationCanceledException)
         {
-            await DisposeAsync(); // Stop the producer, so that it no longer references the lines' memory.
+            await DisposeAsync(); // Stop the producer, so that it sends no further lines.
             throw;
         }
     }

@@ -16,6 +16,7 @@ internal sealed class LineSplitter
     private int _scanned;
     private int _end;
     private bool _completed;
+    private bool _isSkipping;
     private bool _leavesOpenLine;
 
     /// <summary>A splitter at the start of a source.</summary>
@@ -60,6 +61,11 @@ internal sealed class LineSplitter
     public LineStep Next(out ReadOnlyMemory<byte> line)
     {
         line = default;
+        if (_isSkipping && !DiscardToNewline())
+        {
+            return _completed ? LineStep.End : LineStep.NeedInput;
+        }
+
         if (_followsReturn && _start < _end)
         {
             var skipped = _buffer[_start] == Newline ? 1 : 0;
@@ -94,6 +100,21 @@ internal sealed class LineSplitter
         _start = next;
         _scanned = next;
         return LineStep.Line;
+    }
+
+    /// <summary>Discards the line for which <see cref="Next"/> returned <see cref="LineStep.TooLong"/>, up to its line feed.</summary>
+    public void SkipLine() => _isSkipping = true;
+
+    /// <summary>Returns false if the line continues in the next input.</summary>
+    private bool DiscardToNewline()
+    {
+        var found = _buffer.AsSpan(_scanned, _end - _scanned).IndexOf(Newline);
+        var next = found >= 0 ? _scanned + found + 1 : _end;
+        BytesTaken += next - _start;
+        _start = next;
+        _scanned = next;
+        _isSkipping = found < 0;
+        return !_isSkipping;
     }
 
     private void MakeRoom()

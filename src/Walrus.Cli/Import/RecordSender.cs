@@ -3,6 +3,7 @@ using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Client;
+using Walrus.Client.Producing;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Import;
@@ -10,10 +11,10 @@ namespace Walrus.Cli.Import;
 /// <summary>Sends records with an idempotent producer while the input is still being read, and reports them in input order.</summary>
 internal sealed class RecordSender(CommandSession session, string topic, TimeSpan retryFor, int frameBytesMax) : IAsyncDisposable
 {
-    private readonly Channel<Task<ProducedEntry>> _inFlight = Channel.CreateBounded<Task<ProducedEntry>>(Limits.ImportWindowLines);
+    private readonly Channel<SentRecord> _inFlight = Channel.CreateBounded<SentRecord>(Limits.ImportWindowLines);
     private WalrusProducer? _producer;
 
-    /// <summary>The number of consecutive records, from the start of the input, that the broker has acknowledged.</summary>
+    /// <summary>The number of acknowledged records. Without <see cref="Rejected"/>, they are the first ones of the input.</summary>
     public long Acknowledged { get; private set; }
 
     /// <summary>The total input size, in bytes, of the records that were sent.</summary>
@@ -25,7 +26,10 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
     /// <summary>Whether to add partitions to the topic when a record specifies a partition that does not exist.</summary>
     public bool AddsPartitions { get; init; }
 
-    /// <summary>Sends all records. After an invalid record, it waits for the earlier ones and then throws.</summary>
+    /// <summary>Receives the lines of invalid records, and lets the others continue. If null, the first one ends the sending.</summary>
+    public RejectedLines? Rejected { get; init; }
+
+    /// <summary>Sends all records. If it cannot continue, it waits for the earlier ones and then throws.</summary>
     /// <param name="records">The input.</param>
     /// <param name="state">The topic's state.</param>
     /// <param name="report">Receives each acknowledgement, and whether further ones are already pending.</param>
@@ -41,11 +45,14 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         try
         {
             MayHaveStoredMore = true;
-            await foreach (var put in _inFlight.Reader.ReadAllAsync(cancellationToken))
+            await foreach (var sent in _inFlight.Reader.ReadAllAsync(cancellationToken))
             {
-                var produced = await put.WaitAsync(cancellationToken);
-                Acknowledged++;
-                await report(produced, _inFlight.Reader.Count > 0);
+                var stored = await WaitAsync(sent, cancellationToken);
+                if (stored is { } produced)
+                {
+                    Acknowledged++;
+                    await report(produced, _inFlight.Reader.Count > 0);
+                }
             }
 
             cancellationToken.ThrowIfCancellationRequested();
@@ -76,6 +83,23 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _producer?.DisposeAsync() ?? ValueTask.CompletedTask;
 
+    /// <summary>Returns null for an invalid record that does not end the sending.</summary>
+    private async ValueTask<ProducedEntry?> WaitAsync(SentRecord sent, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await sent.Put.WaitAsync(cancellationToken);
+        }
+        catch (WalrusException failure) when (Rejected is not null && IsInvalidRecord(failure))
+        {
+            Rejected.Add(new InputLine(sent.Line, default).Invalid($"was rejected: {GroupTables.Printable(failure.Message)}"));
+            return null;
+        }
+    }
+
+    private static bool IsInvalidRecord(WalrusException failure) =>
+        BatchRejection.IsCausedByRecords(failure is OutcomeUnknownException ? failure.InnerException : failure);
+
     private async Task PutAllAsync(IAsyncEnumerable<InputRecord> records, TopicState state, CancellationToken cancellationToken)
     {
         var (partitions, unflushed, hasNamedPartitioner) = (Math.Max(1, state.Partitions.Count), 0L, false);
@@ -98,7 +122,16 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
 
                 // Wait for space in the channel before sending, so that every sent record can be queued for reporting.
                 _ = await _inFlight.Writer.WaitToWriteAsync(cancellationToken);
-                _ = _inFlight.Writer.TryWrite(Put(input));
+                try
+                {
+                    _ = _inFlight.Writer.TryWrite(new SentRecord(input.Line.Number, Put(input)));
+                }
+                catch (CliException tooLarge) when (Rejected is not null)
+                {
+                    Rejected.Add(tooLarge);
+                    continue;
+                }
+
                 Bytes += input.Line.Bytes.Length + 1;
                 unflushed += RecordBatchWriter.RecordBytesMax(input.Record);
                 if (unflushed >= Limits.ImportWindowBytes)
@@ -119,7 +152,9 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         if (_producer is null)
         {
             var options = session.ProducerOptions(retryFor);
-            (options.StopAtFailure, options.MaxFrameBytes) = (true, frameBytesMax);
+            options.StopAtFailure = true;
+            options.SkipsInvalidRecords = Rejected is not null;
+            options.MaxFrameBytes = frameBytesMax;
             _producer = new WalrusProducer(options);
         }
 
@@ -162,4 +197,6 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         await session.Client.CreatePartitionsAsync(topic, total, cancellationToken);
         return total;
     }
+
+    private readonly record struct SentRecord(long Line, Task<ProducedEntry> Put);
 }
