@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Confluent.Kafka;
 using Walrus.Client;
@@ -87,26 +88,28 @@ internal sealed class KafkaTarget : IDurableTarget
         TargetPartition place, LaneState state, IReadOnlyList<StoredEntry> entries, CancellationToken cancellationToken)
     {
         ProducerInstance instance = CurrentInstance();
-        TopicPartition partition = new(place.Topic.Value, place.Partition);
-        List<Task<DeliveryResult<byte[]?, byte[]?>>> sent = [];
         try
         {
-            foreach (StoredEntry entry in entries)
-            {
-                sent.Add(instance.Producer.ProduceAsync(partition, ToMessage(entry.ToSend(_log)), CancellationToken.None));
-            }
-
-            Task all = Task.WhenAll(sent);
-            if (await Task.WhenAny(all, instance.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken).ConfigureAwait(false)
-                == instance.Ended)
+            List<Task<DeliveryResult<byte[]?, byte[]?>>> sent = Produce(instance, place, entries);
+            Task<int> counting = CountDeliveredAsync(sent);
+            Task first = await Task.WhenAny(counting, instance.Ended).WaitAsync(_timeouts.SilenceMax, _time, cancellationToken)
+                .ConfigureAwait(false);
+            if (first == instance.Ended)
             {
                 throw new TargetException(
                     $"{place}: the request was interrupted because the Kafka producer was recreated.", needsRescan: true);
             }
 
-            await all.ConfigureAwait(false);
+            int delivered = await counting.ConfigureAwait(false);
+            if (delivered < sent.Count)
+            {
+                HandleRejection(instance, place, sent, delivered);
+            }
+
             _problem = null;
-            return state with { Next = entries[^1].Number + 1, From = (await sent[^1].ConfigureAwait(false)).Offset.Value + 1 };
+            instance.Started[place] = true;
+            DeliveryResult<byte[]?, byte[]?> last = await sent[delivered - 1].ConfigureAwait(false);
+            return state with { Next = entries[delivered - 1].Number + 1, From = last.Offset.Value + 1 };
         }
         catch (Exception failure) when (failure is KafkaException or TimeoutException or ObjectDisposedException)
         {
@@ -167,6 +170,61 @@ internal sealed class KafkaTarget : IDurableTarget
             Headers = headers,
             Timestamp = new Timestamp(entry.Time!.Value),
         };
+    }
+
+    /// <summary>Returns the number of entries before the first rejected one. Throws for any other failure.</summary>
+    private static async Task<int> CountDeliveredAsync(List<Task<DeliveryResult<byte[]?, byte[]?>>> sent)
+    {
+        for (int index = 0; index < sent.Count; index++)
+        {
+            try
+            {
+                _ = await sent[index].ConfigureAwait(false);
+            }
+            catch (KafkaException failure) when (KafkaRejections.Of(failure, sent.Count) is not null)
+            {
+                return index;
+            }
+        }
+
+        return sent.Count;
+    }
+
+    /// <summary>Passes the first entries to librdkafka, as long as none can overtake an entry that fails.</summary>
+    private List<Task<DeliveryResult<byte[]?, byte[]?>>> Produce(
+        ProducerInstance instance, TargetPartition place, IReadOnlyList<StoredEntry> entries)
+    {
+        // Kafka accepts any sequence number from a producer that it does not know, even after it has rejected an earlier batch.
+        int count = instance.Started.ContainsKey(place) ? entries.Count : 1;
+        TopicPartition partition = new(place.Topic.Value, place.Partition);
+        List<Task<DeliveryResult<byte[]?, byte[]?>>> sent = [];
+        foreach (StoredEntry entry in entries.Take(count))
+        {
+            sent.Add(instance.Producer.ProduceAsync(partition, ToMessage(entry.ToSend(_log)), CancellationToken.None));
+            if (sent[^1].IsFaulted)
+            {
+                break; // An entry that librdkafka rejects at once takes no sequence number, so the next one would be stored.
+            }
+        }
+
+        return sent;
+    }
+
+    /// <summary>Returns if the entries before the rejected one can be confirmed. The next send then begins with that one.</summary>
+    /// <exception cref="TargetException">No entry was delivered, or an earlier attempt may have stored the rejected ones.</exception>
+    private void HandleRejection(
+        ProducerInstance instance, TargetPartition place, List<Task<DeliveryResult<byte[]?, byte[]?>>> sent, int delivered)
+    {
+        Exception failure = sent[delivered].Exception!.InnerException!;
+        Replace(instance); // With the gapless guarantee, a rejection by the broker is fatal to the producer.
+        bool needsRescan = !KafkaRejections.IsNotStored(failure);
+        if (delivered == 0 || needsRescan)
+        {
+            throw new TargetException($"{place}: {failure.Message}", needsRescan, failure)
+            {
+                Rejection = delivered == 0 ? KafkaRejections.Of(failure, sent.Count) : null,
+            };
+        }
     }
 
     private ProducerInstance CurrentInstance()
@@ -254,6 +312,9 @@ internal sealed class KafkaTarget : IDurableTarget
             }).SetErrorHandler((_, error) => report(error)).Build();
 
         public IProducer<byte[]?, byte[]?> Producer { get; }
+
+        /// <summary>The partitions that have stored an entry of this producer.</summary>
+        public ConcurrentDictionary<TargetPartition, bool> Started { get; } = [];
 
         public Task Ended => _ended.Task;
 

@@ -36,8 +36,11 @@ public sealed class DurableProducer : IAsyncDisposable
     /// <summary>The number of entries whose delivery is not yet confirmed.</summary>
     public long Waiting => _forwarder.Waiting;
 
-    /// <summary>The error that currently blocks forwarding, or null.</summary>
-    public string? Problem => _forwarder.Problem;
+    /// <summary>The number of entries that <see cref="ReadRejectedAsync"/> returns.</summary>
+    public long Rejected => _store.Rejected.Count;
+
+    /// <summary>The error that currently blocks forwarding, or else a description of the rejected entries, or null.</summary>
+    public string? Problem => _forwarder.Problem ?? _store.Rejected.Problem;
 
     /// <summary>
     /// Opens the local log and starts forwarding its entries to a Walrus cluster. Succeeds even if no broker is reachable.
@@ -70,9 +73,26 @@ public sealed class DurableProducer : IAsyncDisposable
         PutAsync(topic, new EntryData(entry), null, cancellationToken);
 
     /// <summary>
-    /// Completes when all earlier entries are delivered to the broker. During an outage, it keeps waiting unless it is cancelled.
+    /// Completes when all earlier entries are delivered to the broker or <see cref="Rejected"/>. During an outage, it keeps waiting unless
+    /// it is cancelled.
     /// </summary>
     public Task FlushAsync(CancellationToken cancellationToken = default) => _forwarder.WaitAsync(_store.End, cancellationToken);
+
+    /// <summary>
+    /// Reads the entries that the broker rejected for their own fault, such as their size or a missing key, in the order of their
+    /// rejection. They do not block later entries, and stay on the local disk until <see cref="DeleteRejectedAsync"/>.
+    /// </summary>
+    public IAsyncEnumerable<RejectedEntry> ReadRejectedAsync(CancellationToken cancellationToken = default) =>
+        _store.Rejected.ReadAsync(cancellationToken);
+
+    /// <summary>Deletes a rejected entry, and all that <see cref="ReadRejectedAsync"/> returns before it.</summary>
+    /// <param name="last">An entry that this producer's <see cref="ReadRejectedAsync"/> returned.</param>
+    /// <param name="cancellationToken">Stops the wait; the entries are still deleted.</param>
+    public Task DeleteRejectedAsync(RejectedEntry last, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(last);
+        return _store.Rejected.TrimAsync(last.End).WaitAsync(cancellationToken);
+    }
 
     /// <summary>
     /// Waits a few seconds for requests in flight, then closes the log. Undelivered entries are forwarded when the log is reopened.

@@ -23,8 +23,8 @@ public sealed class LaneTests
         await using InstantTarget target = new();
         TargetPartition place = new(new TopicName("numbers"), 0);
         Channel<(long Number, long? Noted)> arrived = Channel.CreateUnbounded<(long, long?)>();
-        Lane lane =
-            new(place, store, target, new ForwarderContext(TimeProvider.System, GiveUp, static (_, _) => { }, stop.Token, stop.Token));
+        ForwarderContext context = new(TimeProvider.System, GiveUp, static (_, _) => { }, static (_, _, _) => { }, stop.Token, stop.Token);
+        Lane lane = new(place, store, target, context);
         await Task.WhenAll(
             Enumerable.Range(0, Count).Select(_ => store.AppendAsync(place.Topic, new EntryData("herring"), 0, stop.Token).AsTask()));
         await foreach (StoredEntry entry in store.ReadAsync(stop.Token).Take(Count))

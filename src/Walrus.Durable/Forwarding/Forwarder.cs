@@ -39,7 +39,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         _first = _trimmed = store.Start;
         _arrived = new DeliveryTracker(_first);
         _log = logging.CreateLogger("Walrus.Durable");
-        _context = new ForwarderContext(time, Arrived, Report, _stop.Token, _abort.Token);
+        _context = new ForwarderContext(time, Arrived, Report, Rejected, _stop.Token, _abort.Token);
         _running = Task.Run(RunAsync);
     }
 
@@ -114,7 +114,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
             {
                 TargetPartition place =
                     new(entry.Topic, entry.Partition ?? _target.Choose(entry, await CountAsync(entry.Topic).ConfigureAwait(false)));
-                if (entry.Number < _store.StateOf(place)?.Next)
+                if (entry.Number < _store.StateOf(place)?.Next || _store.Rejected.Contains(entry.Number))
                 {
                     Finish([entry]);
                     continue;
@@ -274,6 +274,11 @@ internal sealed partial class Forwarder : IAsyncDisposable
             }
         }
     }
+
+    private void Rejected(TargetPartition place, StoredEntry entry, string reason) => LogRejected(entry.Number, place, reason);
+
+    [LoggerMessage(31, LogLevel.Error, "Entry {Number} for {Partition} was rejected, and is kept for ReadRejectedAsync: {Reason}")]
+    private partial void LogRejected(long number, TargetPartition partition, string reason);
 
     [LoggerMessage(30, LogLevel.Warning, "Cannot forward entries from the local log: {Reason}")]
     private partial void LogWaiting(string reason);

@@ -7,5 +7,6 @@ internal sealed record ForwarderContext(
     TimeProvider Time,
     Action<IEnumerable<StoredEntry>> Arrived,
     Action<TargetPartition, string?> Report,
+    Action<TargetPartition, StoredEntry, string> Rejected,
     CancellationToken Stop,
     CancellationToken Abort);

@@ -41,4 +41,10 @@ internal sealed class TargetException(string message, bool needsRescan = false, 
     : Exception(message, innerException)
 {
     public bool NeedsRescan { get; } = needsRescan;
+
+    /// <summary>Set if the entries themselves caused the failure.</summary>
+    public Rejection? Rejection { get; init; }
 }
+
+/// <summary>The broker rejected the first <paramref name="Count"/> entries of a send, for one of them or for their total size.</summary>
+internal sealed record Rejection(int Count, string Reason, bool IsTooLarge);

@@ -4,12 +4,12 @@ using Walrus.Storage;
 
 namespace Walrus.Durable.Forwarding;
 
-/// <summary>Forwards one partition's entries, one batch at a time. An unconfirmed batch is retried before any later batch.</summary>
+/// <summary>
+/// Forwards one partition's entries, one batch at a time. An unconfirmed batch is retried before any later batch. An invalid entry moves to
+/// the <see cref="RejectedLog"/>.
+/// </summary>
 internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarget target, ForwarderContext context)
 {
-    private const int EntriesMax = 500;
-    private const int BytesMax = 256 * 1024;
-
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
@@ -18,7 +18,11 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
         Channel.CreateUnbounded<StoredEntry>(new UnboundedChannelOptions { SingleReader = true });
     private readonly List<StoredEntry> _batch = [];
     private readonly Backoff _backoff = new(PauseMin, PauseMax, static () => 0);
+    private readonly BatchSizer _sizer = new();
     private LaneState? _state = store.StateOf(place);
+
+    // The last entry that was rejected alone. It is moved only after any rescan, which may still find it on the broker.
+    private (long Number, string Reason)? _invalid;
 
     public void Add(StoredEntry entry) => _ = _waiting.Writer.TryWrite(entry);
 
@@ -36,11 +40,10 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
 
             try
             {
-                LaneState reached = isReady
-                    ? await target.SendAsync(place, _state!.Value, _batch, context.Abort).ConfigureAwait(false)
-                    : await target.BeginAsync(place, _state, _batch[0].Number, needsRescan, context.Stop).ConfigureAwait(false);
+                LaneState reached = await AdvanceAsync(isReady, needsRescan).ConfigureAwait(false);
                 await NoteAsync(reached).ConfigureAwait(false);
-                (isReady, needsRescan) = (true, false);
+                isReady = true;
+                needsRescan = false;
                 context.Report(place, null);
                 _backoff.Reset();
                 Arrived();
@@ -49,6 +52,12 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
             {
                 isReady &= !failure.NeedsRescan;
                 needsRescan |= failure.NeedsRescan;
+                if (failure.Rejection is { } rejection)
+                {
+                    Narrow(rejection);
+                    continue;
+                }
+
                 context.Report(place, failure.Message);
                 await PauseAsync().ConfigureAwait(false);
             }
@@ -62,6 +71,50 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
         {
             await store.SetStateAsync(place, last with { IsSettled = true }).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Takes the next step for the batch, and returns the new checkpoint.</summary>
+    private async Task<LaneState> AdvanceAsync(bool isReady, bool needsRescan)
+    {
+        StoredEntry first = _batch[0];
+        if (!isReady)
+        {
+            return await target.BeginAsync(place, _state, first.Number, needsRescan, context.Stop).ConfigureAwait(false);
+        }
+
+        LaneState state = _state!.Value;
+        if (_invalid is { } invalid && invalid.Number == first.Number)
+        {
+            await RejectAsync(first, invalid.Reason).ConfigureAwait(false);
+            return state with { Next = first.Number + 1 };
+        }
+
+        LaneState reached = await target.SendAsync(place, state, _batch[.._sizer.Count(_batch)], context.Abort).ConfigureAwait(false);
+        _sizer.Stored(_batch.Count(entry => entry.Number < reached.Next));
+        return reached;
+    }
+
+    private void Narrow(Rejection rejection)
+    {
+        _sizer.Rejected(_batch[..rejection.Count], rejection.IsTooLarge);
+        if (rejection.Count == 1)
+        {
+            _invalid = (_batch[0].Number, rejection.Reason);
+        }
+    }
+
+    private async Task RejectAsync(StoredEntry entry, string reason)
+    {
+        try
+        {
+            await store.Rejected.AddAsync(entry, reason).ConfigureAwait(false);
+        }
+        catch (StorageException failure)
+        {
+            throw new TargetException(failure.Message, innerException: failure);
+        }
+
+        context.Rejected(place, entry, reason);
     }
 
     /// <summary>Builds the next batch, or keeps an undelivered batch unchanged. Returns false on shutdown.</summary>
@@ -85,9 +138,9 @@ internal sealed class Lane(TargetPartition place, EntryStore store, IDurableTarg
         }
 
         int bytes = 0;
-        while (_batch.Count < EntriesMax
+        while (_batch.Count < BatchSizer.EntriesMax
             && _waiting.Reader.TryPeek(out StoredEntry? next)
-            && (bytes == 0 || bytes + next.Bytes <= BytesMax))
+            && (bytes == 0 || bytes + next.Bytes <= BatchSizer.BytesMax))
         {
             _ = _waiting.Reader.TryRead(out _);
             _batch.Add(next);

@@ -107,6 +107,15 @@ internal sealed class WalrusTarget : IDurableTarget
                     needsRescan: true,
                     rejection);
         }
+        catch (ServerErrorException invalid) when (BatchRejection.IsCausedByRecords(invalid))
+        {
+            // An earlier attempt may have stored the entry under other settings. The next entry must not reuse its sequence number, so a
+            // single entry needs a scan and a new producer ID.
+            throw new TargetException(invalid.Message, needsRescan: entries.Count == 1, invalid)
+            {
+                Rejection = new Rejection(entries.Count, invalid.Message, BatchRejection.IsTooLarge(invalid)),
+            };
+        }
         catch (WalrusException failure)
         {
             throw new TargetException(

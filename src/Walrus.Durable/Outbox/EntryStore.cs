@@ -7,7 +7,7 @@ using Walrus.Storage;
 
 namespace Walrus.Durable.Outbox;
 
-/// <summary>The local log: one topic for pending entries and one for checkpoints. Thread-safe.</summary>
+/// <summary>The local log: one topic each for pending entries, checkpoints and rejected entries. Thread-safe.</summary>
 internal sealed class EntryStore : IAsyncDisposable
 {
     // After this many obsolete checkpoints, the current ones are rewritten and the rest are deleted.
@@ -21,13 +21,16 @@ internal sealed class EntryStore : IAsyncDisposable
     private readonly SemaphoreSlim _noting = new(1);
     private uint _turn;
 
-    private EntryStore(LogEngine engine, PartitionLog entries, PartitionLog notes, TimeProvider time)
+    private EntryStore(LogEngine engine, PartitionLog entries, PartitionLog notes, PartitionLog rejected, TimeProvider time)
     {
         _engine = engine;
         _entries = entries;
         _notes = notes;
         _time = time;
+        Rejected = new RejectedLog(rejected);
     }
+
+    public RejectedLog Rejected { get; }
 
     /// <summary>The log's unique id.</summary>
     public Guid Id => _engine.StoreId;
@@ -50,8 +53,12 @@ internal sealed class EntryStore : IAsyncDisposable
             Topic notes = await engine.CreateTopicAsync(new TopicName("notes"), cancellationToken: cancellationToken).ConfigureAwait(false);
             // Checkpoints must be writable on a full disk, because delivered entries can be deleted only after a checkpoint is saved.
             notes.Partitions[0].UsesDiskReserve = true;
-            EntryStore store = new(engine, entries.Partitions[0], notes.Partitions[0], options.Time);
+            Topic rejected =
+                await engine.CreateTopicAsync(new TopicName("rejected"), cancellationToken: cancellationToken).ConfigureAwait(false);
+            rejected.Partitions[0].UsesDiskReserve = true; // Likewise, the entries after a rejected one can be deleted only after its move.
+            EntryStore store = new(engine, entries.Partitions[0], notes.Partitions[0], rejected.Partitions[0], options.Time);
             store.Recall();
+            await store.Rejected.RecoverAsync(cancellationToken).ConfigureAwait(false);
             return store;
         }
         catch
@@ -103,6 +110,7 @@ internal sealed class EntryStore : IAsyncDisposable
     {
         await _engine.DisposeAsync().ConfigureAwait(false);
         _noting.Dispose();
+        Rejected.Dispose();
     }
 
     private static string KeyOf(TopicName topic) => "topic " + topic.Value;

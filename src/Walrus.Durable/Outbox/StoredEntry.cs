@@ -25,7 +25,8 @@ internal sealed record StoredEntry(long Number, TopicName Topic, int? Partition,
     private const byte HasPartition = 2;
 
     /// <summary>The approximate size in memory.</summary>
-    public int Bytes => 256 + (Data.Value?.Length ?? 0) + (Data.Key?.Length ?? 0);
+    public int Bytes => 256 + (Data.Value?.Length ?? 0) + (Data.Key?.Length ?? 0)
+        + Data.Headers.Sum(static header => header.Key.Length + (header.Value?.Length ?? 0));
 
     /// <summary>Encodes an entry for the local log.</summary>
     public static NewEntry ToNew(TopicName topic, EntryData entry, int? partition, uint turn, DateTimeOffset now)
