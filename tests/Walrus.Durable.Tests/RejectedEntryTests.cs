@@ -94,6 +94,40 @@ public sealed class RejectedEntryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Entry_StoredBeforeACrashAndInvalidAfterIt_IsNeitherRejectedNorDuplicated()
+    {
+        await CreateTopicAsync();
+        await using (DurableProducer first = await OpenAsync("walrus"))
+        {
+            await first.PutAsync(Topic, Entry(0, "none"));
+            await first.FlushAsync().Soon();
+        }
+
+        // Another copy of the local log delivers the entries, so this one lacks their checkpoint.
+        await WriteOfflineAsync([Entry(1, "size"), Entry(2, "none")]);
+        using TempDirectory copy = new();
+        foreach (string file in Directory.GetFiles(_folder.Path, "*", SearchOption.AllDirectories))
+        {
+            string target = copy.File(Path.GetRelativePath(_folder.Path, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.Copy(file, target);
+        }
+
+        await using (DurableProducer crashed = await DurableProducer.OpenAsync(new() { Directory = copy.Path, Address = _broker.Address }))
+        {
+            await crashed.FlushAsync().Soon();
+        }
+
+        await _client.ConfigureAsync(Topic, new SettingsPatch().WithConfig("max.message.bytes", "20000"));
+        await using DurableProducer next = await OpenAsync("walrus");
+        await next.PutAsync(Topic, Entry(3, "none"));
+        await next.FlushAsync().Soon();
+
+        (await ReadKeysAsync()).ShouldBe(["0", "1", "2", "3"]);
+        next.Rejected.ShouldBe(0);
+    }
+
+    [Fact]
     public async Task Entry_ForAScheduleWithoutItsTarget_WaitsAndIsNotRejected()
     {
         await CreateTopicAsync();

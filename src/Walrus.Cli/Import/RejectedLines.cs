@@ -18,7 +18,6 @@ internal sealed class RejectedLines(Action<string> report)
         }
     }
 
-    /// <exception cref="CliException">A line was rejected.</exception>
     public void ThrowIfAny()
     {
         lock (_gate)
