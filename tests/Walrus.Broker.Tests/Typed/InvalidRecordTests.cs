@@ -55,6 +55,26 @@ public sealed class InvalidRecordTests : TypedClientFixture
             connection);
     }
 
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task Calls_AmongInvalidOnesWhileTheLeaderDies_AreStoredOnceAndInOrder()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
+        await using WalrusConnection connection = new(cluster.BootstrapServers);
+        await connection.Admin.CreateTopicAsync(Topic, settings: new SettingsPatch().WithConfig("max.message.bytes", "10000"));
+        int leader = (int)(await connection.Admin.StateAsync(Topic)).LeaderNode;
+        ProducerRecord<byte[]>[] records = [.. Enumerable.Range(0, 5 * Count).Select(at => Record(at, at % 20 == 7 ? "future" : "none"))];
+
+        Task<RecordPosition>[] calls = [.. records.Select(record => connection.Producer.ProduceAsync(Topic, record))];
+        await calls[Count].Soon();
+        cluster.Kill(leader);
+
+        int[] valid = [.. Enumerable.Range(0, records.Length).Where(at => records[at].Timestamp is null)];
+        await Task.WhenAll(valid.Select(at => calls[at])).Soon();
+        List<TopicRecord<byte[]>> stored = await connection.Reader.ReadAsync<byte[]>(Topic).ToListAsync().Soon();
+        stored.Select(static one => one.Key).ShouldBe(valid.Select(static number => $"{number}"));
+    }
+
     private static ProducerRecord<byte[]> Record(int number, string fault)
     {
         string key = $"{number}";
