@@ -10,6 +10,9 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
     /// <summary>The topic config with which a topic accepts dead letters.</summary>
     public const string AcceptsDeadLetters = "errors.deadletterqueue.group.enable";
 
+    /// <summary>The value of <see cref="Declared"/> for an empty list. An empty value would remove the config.</summary>
+    public const string NoneDeclared = "none";
+
     private const int DurationMsMax = 43_200_000;
     private const int SessionMsMax = 1_800_000;
 
@@ -41,11 +44,18 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
 
     public static QueueConfig Order { get; } = Choice("walrus.share.order", "none", "key") with { Level = FormatLevel.Four };
 
+    /// <summary>The configs that an application has set from its options, and may therefore change in a later deployment.</summary>
+    public static QueueConfig Declared { get; } = new(
+        "walrus.share.declared.configs", null, $"{NoneDeclared}, or the names of queue configs, separated by commas", IsListOfConfigs)
+    {
+        Level = FormatLevel.Five,
+    };
+
     public static ImmutableArray<QueueConfig> All { get; } =
     [
         CopiesRecords, DeadLetterTopic, OffsetReset, DeliveryLimit, HeartbeatInterval,
         Choice("share.isolation.level", "read_committed", "read_uncommitted"),
-        LocksMax, LockDuration, AllowsRenewal, SessionTimeout, BackoffMax, Backoff, Order,
+        LocksMax, LockDuration, AllowsRenewal, SessionTimeout, BackoffMax, Backoff, Declared, Order,
     ];
 
     public bool IsNumber { get; private init; }
@@ -62,6 +72,16 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
         return match.Success ? TimeSpan.FromSeconds((Part("d") * 86_400) + (Part("h") * 3_600) + (Part("m") * 60) + Part("s")) : null;
 
         double Part(string unit) => double.Parse($"0{match.Groups[unit].Value}", CultureInfo.InvariantCulture);
+    }
+
+    private static bool IsListOfConfigs(string text)
+    {
+        if (text.Length > Limits.NameCharsMax)
+        {
+            return false;
+        }
+
+        return text == NoneDeclared || text.Split(',').All(static name => Find(name) is not null);
     }
 
     private static QueueConfig Choice(string name, string byDefault, string other) => new(

@@ -24,9 +24,9 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
 
     public bool OrdersByKey => string.Equals(Text(QueueConfig.Order), "key", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Returns a config that is set and that <paramref name="level"/> lacks, or null.</summary>
+    /// <summary>Returns the newest config that is set and that <paramref name="level"/> lacks, or null.</summary>
     public QueueConfig? FindAbove(FormatLevel level) =>
-        QueueConfig.All.FirstOrDefault(config => config.Level > level && Configs.ContainsKey(config.Name));
+        QueueConfig.All.Where(config => config.Level > level && Configs.ContainsKey(config.Name)).MaxBy(static config => config.Level);
 
     public string? Text(QueueConfig config) => Configs.GetValueOrDefault(config.Name) ?? config.Default;
 
@@ -57,6 +57,26 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
             : QueueConfig.Find(change.Key) is null ? all.SetItem(change.Key, "")
             : all.Remove(change.Key)),
     };
+
+    /// <summary>
+    /// Applies changes like <see cref="With"/>. Unless they set <see cref="QueueConfig.Declared"/>, an operator has made them, so the
+    /// application no longer owns the changed configs.
+    /// </summary>
+    public QueueSettings Change(IEnumerable<KeyValuePair<string, string?>> changes)
+    {
+        QueueSettings after = With(changes);
+        string[] changed = [.. changes.Select(static change => change.Key)];
+        if (changed.Contains(QueueConfig.Declared.Name) || after.Text(QueueConfig.Declared) is not { } declared)
+        {
+            return after;
+        }
+
+        string remaining = string.Join(',', declared.Split(',').Except(changed, StringComparer.Ordinal));
+        QueueSettings owned = after.With([new(QueueConfig.Declared.Name, remaining.Length > 0 ? remaining : QueueConfig.NoneDeclared)]);
+
+        // The list alone must not keep a group in the table.
+        return owned.Configs.Count == 1 ? after.With([new(QueueConfig.Declared.Name, null)]) : owned;
+    }
 
     /// <summary>Returns why the configs are invalid, or null.</summary>
     public string? FindProblem()

@@ -49,6 +49,8 @@ internal sealed class Deliveries
 
     public FailedRecords Failed { get; private set; } = new();
 
+    public CrashSuspects Suspects { get; } = new();
+
     /// <summary>Null for a group that retries at once and forever, and does not store delivery counts.</summary>
     public RetryPolicy? Policy
     {
@@ -109,7 +111,7 @@ internal sealed class Deliveries
         bool hasAny = false;
         while (Locks.Next is var (at, until) && until <= now)
         {
-            Fail(at, until);
+            ExpireLock(at, until);
             hasAny = true;
         }
 
@@ -194,7 +196,7 @@ internal sealed class Deliveries
     /// Leases an available record until <paramref name="until"/> and returns its delivery count. First deliveries must be made in offset
     /// order.
     /// </summary>
-    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until, long member = 0, bool canExhaust = true)
+    public int HandOut(Offset at, DeliveryStamp stamp, TimeSpan until, long member = 0, bool canExhaust = true, bool isolates = false)
     {
         int count = (Failed.Find(at)?.Count ?? 0) + 1;
         if (Failed.Find(at) is null)
@@ -204,7 +206,9 @@ internal sealed class Deliveries
 
         Failed.Remove(at);
         Order?.MarkDelivered(at);
-        Locks.Set(at, new RecordLock(stamp, until, count, member, IsLastAttempt: canExhaust && count >= Policy?.DeliveryLimit));
+        bool isLastAttempt = canExhaust && count >= Policy?.DeliveryLimit;
+        LockIsolation isolation = isolates ? LockIsolation.WithNeighbours : LockIsolation.Unknown;
+        Locks.Set(at, new RecordLock(stamp, until, count, member, isLastAttempt) { Isolation = isolation });
         return count;
     }
 
@@ -220,6 +224,7 @@ internal sealed class Deliveries
         }
 
         (Newest, _repeats) = (before.Newest, new(before._repeats));
+        Suspects.CopyFrom(before.Suspects);
         foreach ((Offset at, RecordLock held) in before.Locks.All)
         {
             if (held.Count > 1)
@@ -316,12 +321,14 @@ internal sealed class Deliveries
     }
 
     /// <summary>Queues a record for redelivery. Returns Late if it was already redelivered or acknowledged.</summary>
-    public ReceiptVerdict Release(Offset at, DeliveryStamp stamp, TimeSpan now = default)
+    /// <remarks><paramref name="delay"/> replaces the backoff.</remarks>
+    public ReceiptVerdict Release(Offset at, DeliveryStamp stamp, TimeSpan now = default, TimeSpan? delay = null)
     {
         ReceiptVerdict verdict = Judge(at, stamp);
         if (verdict == ReceiptVerdict.Good)
         {
-            Fail(at, now);
+            Suspects.Remove(at); // The consumer has survived the record.
+            Fail(at, now, delay);
         }
 
         return verdict == ReceiptVerdict.Done ? ReceiptVerdict.Late : verdict;
@@ -376,14 +383,14 @@ internal sealed class Deliveries
     }
 
     /// <summary>Extends a lease to <paramref name="until"/>. Returns Late if the lease has ended.</summary>
-    public ReceiptVerdict Extend(Offset at, DeliveryStamp stamp, TimeSpan until)
+    public ReceiptVerdict Extend(Offset at, DeliveryStamp stamp, TimeSpan until, bool runsAlone = false)
     {
         if (stamp <= Era || Locks.Find(at) is not { } held || held.Stamp != stamp)
         {
             return ReceiptVerdict.Late;
         }
 
-        Locks.Set(at, held with { Until = until });
+        Locks.Set(at, held with { Until = until, Isolation = runsAlone ? LockIsolation.Alone : held.Isolation });
         return ReceiptVerdict.Good;
     }
 
@@ -395,6 +402,7 @@ internal sealed class Deliveries
         Order = Order is null ? null : new KeyOrder();
         _unstored.Clear();
         _repeats.Clear();
+        Suspects.Clear();
         _archived = ArchivedOffsets.None;
         Era = era;
         Next = position;
@@ -461,14 +469,28 @@ internal sealed class Deliveries
         Failed.Set(failure, due);
     }
 
+    private void ExpireLock(Offset at, TimeSpan when)
+    {
+        RecordLock held = Locks.All[at];
+        if (Suspects.NoteExpiry(at, held, Policy?.DeliveryLimit ?? int.MaxValue))
+        {
+            Fail(at, when, delay: null);
+        }
+        else
+        {
+            _ = ReleaseUnused(at, held.Stamp);
+        }
+    }
+
     /// <summary>Only a delivery that was made as the last attempt, and therefore alone, can exhaust a record.</summary>
-    private void Fail(Offset at, TimeSpan when)
+    private void Fail(Offset at, TimeSpan when, TimeSpan? delay)
     {
         if (Locks.Find(at) is { } held)
         {
             Locks.Remove(at);
             FailureKind kind = held.IsLastAttempt && held.Count >= Policy?.DeliveryLimit ? FailureKind.Exhausted : FailureKind.Retry;
-            TimeSpan due = Policy is { Backoff.Ticks: > 0 } ? when + Policy.DelayAfter(held.Count) : default;
+            TimeSpan backoff = delay ?? Policy?.DelayAfter(held.Count) ?? TimeSpan.Zero;
+            TimeSpan due = backoff > TimeSpan.Zero ? when + backoff : default;
             Record(new FailedDelivery(at, held.Count, kind), due);
         }
     }
@@ -479,5 +501,6 @@ internal sealed class Deliveries
         Failed.Remove(at);
         Order?.Remove(at);
         _repeats.Remove(at);
+        Suspects.Remove(at);
     }
 }

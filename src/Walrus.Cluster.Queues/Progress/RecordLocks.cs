@@ -5,7 +5,10 @@ namespace Walrus.Cluster;
 /// <summary>
 /// The lock of an in-flight record. <paramref name="Member"/> identifies a Kafka share consumer, and is 0 for a native consumer.
 /// </summary>
-internal readonly record struct RecordLock(DeliveryStamp Stamp, TimeSpan Until, int Count, long Member = 0, bool IsLastAttempt = false);
+internal readonly record struct RecordLock(DeliveryStamp Stamp, TimeSpan Until, int Count, long Member = 0, bool IsLastAttempt = false)
+{
+    public LockIsolation Isolation { get; init; }
+}
 
 /// <summary>The records of one partition that consumers hold. No I/O; not thread-safe.</summary>
 internal sealed class RecordLocks

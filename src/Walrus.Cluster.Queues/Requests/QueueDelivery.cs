@@ -9,7 +9,11 @@ namespace Walrus.Cluster;
 /// How many times the record has been delivered, from 1. Without queue configs, the count restarts when the coordinator moves.
 /// </param>
 /// <param name="Entry">The record. It may lack its key and headers, unless whole records were requested.</param>
-public readonly record struct QueueDelivery(DeliveryReceipt Receipt, int Count, Entry Entry);
+public readonly record struct QueueDelivery(DeliveryReceipt Receipt, int Count, Entry Entry)
+{
+    /// <summary>True if the consumer must run the record alone. See <see cref="CrashSuspects"/>.</summary>
+    internal bool IsSuspect { get; init; }
+}
 
 /// <summary>
 /// The result of an acknowledge, release or extend request. <paramref name="Late"/> lists the delivery receipts that were ignored as stale.

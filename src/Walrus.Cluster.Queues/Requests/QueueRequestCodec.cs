@@ -8,6 +8,7 @@ internal static class QueueRequestCodec
     private const byte Version = 1;
     private const byte QueueVersion = 2;
     private const byte ReasonVersion = 3;
+    private const byte IsolationVersion = 4;
     private const byte RestoreVerb = 10;
 
     public static byte[] Encode(QueueRpcRequest request)
@@ -58,6 +59,15 @@ internal static class QueueRequestCodec
             writer.Flag(request.KeepsExhausted).Reason(request.Reason).Flag(request.IsUnused).Number(request.ConfigVersion);
         }
 
+        if (request.NeedsLevelFive)
+        {
+            writer.Flag(request.IsolatesSuspects).Flag(request.RunsAlone).Flag(request.Delay is not null);
+            if (request.Delay is { } delay)
+            {
+                writer.Number((long)delay.TotalMilliseconds);
+            }
+        }
+
         return into.WrittenSpan.ToArray();
     }
 
@@ -68,7 +78,7 @@ internal static class QueueRequestCodec
         byte version = reader.Byte();
         byte code = reader.Byte();
         QueueVerb verb = code == RestoreVerb ? QueueVerb.Place : (QueueVerb)code;
-        if (version is not (Version or QueueVersion or ReasonVersion) || verb is < QueueVerb.Take or > QueueVerb.Defer)
+        if (version is < Version or > IsolationVersion || verb is < QueueVerb.Take or > QueueVerb.Defer)
         {
             return null;
         }
@@ -91,7 +101,7 @@ internal static class QueueRequestCodec
             };
         }
 
-        if (version == ReasonVersion && verb != QueueVerb.List)
+        if (version >= ReasonVersion && verb != QueueVerb.List)
         {
             request = request with
             {
@@ -99,6 +109,16 @@ internal static class QueueRequestCodec
                 Reason = QueueRecordCodec.ReadReason(ref reader),
                 IsUnused = reader.Flag(),
                 ConfigVersion = reader.Number(),
+            };
+        }
+
+        if (version >= IsolationVersion && verb != QueueVerb.List)
+        {
+            request = request with
+            {
+                IsolatesSuspects = reader.Flag(),
+                RunsAlone = reader.Flag(),
+                Delay = reader.Flag() ? ReadTime(ref reader, Limits.GroupVisibilityMax) : null,
             };
         }
 
@@ -111,8 +131,13 @@ internal static class QueueRequestCodec
     public static DeliveryReceipt ReadReceipt(ref MetadataReader reader) =>
         new(QueueRecordCodec.ReadPartition(ref reader), new Offset(reader.Number()), QueueRecordCodec.ReadStamp(ref reader));
 
-    private static byte VersionOf(QueueRpcRequest request) =>
-        request.NeedsLevelFour ? ReasonVersion : request.NeedsLevelThree ? QueueVersion : Version;
+    private static byte VersionOf(QueueRpcRequest request) => request switch
+    {
+        { NeedsLevelFive: true } => IsolationVersion,
+        { NeedsLevelFour: true } => ReasonVersion,
+        { NeedsLevelThree: true } => QueueVersion,
+        _ => Version,
+    };
 
     private static QueueRpcRequest ReadFields(ref MetadataReader reader, QueueRpcRequest request)
     {

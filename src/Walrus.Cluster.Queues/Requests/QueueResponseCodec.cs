@@ -15,6 +15,9 @@ internal static class QueueResponseCodec
     /// <summary>Requires format level 4.</summary>
     private const byte AppendTimeFlag = 2;
 
+    /// <summary>Set only in response to a request that needs format level 5.</summary>
+    private const byte SuspectFlag = 4;
+
     public static ReadOnlyMemory<byte> Encode(QueueRpcResponse response, bool isWhole = false, FormatLevel level = default)
     {
         ArrayBufferWriter<byte> into = new();
@@ -102,6 +105,7 @@ internal static class QueueResponseCodec
         (Entry entry, long time) = (delivery.Entry, delivery.Entry.Timestamp.UnixMilliseconds);
         QueueRequestCodec.WriteReceipt(writer, delivery.Receipt).Number(delivery.Count).Number(time >>> 32).Number(time & uint.MaxValue);
         int flags = (entry.IsTombstone ? TombstoneFlag : 0) | (entry.IsLogAppendTime && level >= FormatLevel.Four ? AppendTimeFlag : 0);
+        flags |= delivery.IsSuspect ? SuspectFlag : 0;
         return WriteOptional(writer.Blob(entry.Value.Span).Byte((byte)flags), entry.Key)
             .List(entry.Headers, static (to, header) => WriteOptional(to.Blob(Encoding.UTF8.GetBytes(header.Name)), header.Value));
     }
@@ -110,15 +114,16 @@ internal static class QueueResponseCodec
     {
         (DeliveryReceipt receipt, int count) = (QueueRequestCodec.ReadReceipt(ref reader), reader.Number(int.MaxValue));
         EntryTimestamp time = new((reader.Number() << 32) | reader.Number());
-        (byte[] value, byte flags) = (reader.Blob(int.MaxValue).ToArray(), reader.Byte(TombstoneFlag | AppendTimeFlag));
-        return new QueueDelivery(receipt, count, new Entry(receipt.Offset, time, value)
+        (byte[] value, byte flags) = (reader.Blob(int.MaxValue).ToArray(), reader.Byte(TombstoneFlag | AppendTimeFlag | SuspectFlag));
+        Entry entry = new(receipt.Offset, time, value)
         {
             IsTombstone = (flags & TombstoneFlag) != 0,
             IsLogAppendTime = (flags & AppendTimeFlag) != 0,
             Key = ReadOptional(ref reader),
             Headers = reader.List(Limits.EntryHeadersMax, static (ref from) =>
                 new EntryHeader(Encoding.UTF8.GetString(from.Blob(int.MaxValue)), ReadOptional(ref from))),
-        });
+        };
+        return new QueueDelivery(receipt, count, entry) { IsSuspect = (flags & SuspectFlag) != 0 };
     }
 
     private static MetadataWriter WriteOptional(MetadataWriter writer, ReadOnlyMemory<byte>? bytes) =>

@@ -116,7 +116,18 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// </summary>
     public long ConfigVersion { get; init; }
 
-    public bool NeedsLevelFour => KeepsExhausted || IsUnused || Reason is not null || ConfigVersion > 0;
+    /// <summary>For Receive: true if the consumer runs a suspect record alone. See <see cref="CrashSuspects"/>.</summary>
+    public bool IsolatesSuspects { get; init; }
+
+    /// <summary>For Extend: true if the consumer now runs the records alone.</summary>
+    public bool RunsAlone { get; init; }
+
+    /// <summary>For Release: the delay that replaces the backoff, or null.</summary>
+    public TimeSpan? Delay { get; init; }
+
+    public bool NeedsLevelFive => IsolatesSuspects || RunsAlone || Delay is not null;
+
+    public bool NeedsLevelFour => NeedsLevelFive || KeepsExhausted || IsUnused || Reason is not null || ConfigVersion > 0;
 
     public bool NeedsLevelThree => NeedsLevelFour || IsWhole || Member != 0 || Verb > QueueVerb.List || !Failures.IsEmpty;
 

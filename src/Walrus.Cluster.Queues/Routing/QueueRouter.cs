@@ -37,6 +37,9 @@ internal sealed class QueueRouter : IAsyncDisposable
     /// <summary>Whether a request that <see cref="QueueRpcRequest.NeedsLevelFour"/> may be sent.</summary>
     public bool SupportsLevelFour => _route.View.State.Level >= FormatLevel.Four;
 
+    /// <summary>Whether a request that <see cref="QueueRpcRequest.NeedsLevelFive"/> may be sent.</summary>
+    public bool SupportsLevelFive => _route.View.State.Level >= FormatLevel.Five;
+
     /// <summary>Registers the peer request handlers. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) =>
         services.OnRequest(ClusterChannels.Groups, QueueService.Kind, Service)

@@ -37,6 +37,11 @@ public static class GroupErrors
 
     internal const string UnusedNeedsLevel = "invalid request: RELEASE with unused needs format level 4; run `walrus-cli cluster level 4`";
 
+    internal const string InvalidDelay = "invalid request: the delay of RELEASE must be from 0 to 43200000 ms";
+
+    internal const string NeedsLevelFive =
+        "invalid request: isolate, alone and delay need format level 5; run `walrus-cli cluster level 5`";
+
     internal const string KeepNeedsLevel = "invalid request: RECEIVE with keep needs format level 4; run `walrus-cli cluster level 4`";
 
     /// <summary>The group argument is missing.</summary>

@@ -7,13 +7,14 @@ namespace Walrus.Protocol;
 
 /// <summary>
 /// Encodes TAKE and RECEIVE responses after <c>OK </c>. The first line is the entry count. Each entry has a line <c>partition offset count
-/// receipt length</c>, then its payload and a line feed.
+/// receipt length</c>, which can end with <c>suspect</c>, then its payload and a line feed.
 /// </summary>
 public static class DeliveredEntries
 {
     private const byte LineEnd = (byte)'\n';
     private const byte Space = (byte)' ';
     private const int Words = 5;
+    private const string SuspectWord = "suspect";
 
     /// <summary>Returns the number of bytes that <see cref="Write"/> writes for these entries.</summary>
     public static int Measure(IReadOnlyList<DeliveredEntry> entries)
@@ -63,7 +64,8 @@ public static class DeliveredEntries
         List<DeliveredEntry> entries = [];
         for (long i = 0; i < count; i++)
         {
-            if (!TryLine(ref rest, out string head) || head.Split(' ') is not { Length: Words } words
+            if (!TryLine(ref rest, out string head)
+                || head.Split(' ') is not (({ Length: Words } or [_, _, _, _, _, SuspectWord]) and var words)
                 || !TryNumber(words[0], int.MaxValue, out long partition)
                 || !TryNumber(words[1], long.MaxValue, out long offset)
                 || !TryNumber(words[2], int.MaxValue, out long times)
@@ -74,7 +76,8 @@ public static class DeliveredEntries
                 return null;
             }
 
-            entries.Add(new DeliveredEntry((int)partition, offset, (int)times, words[3], rest[..(int)length]));
+            DeliveredEntry entry = new((int)partition, offset, (int)times, words[3], rest[..(int)length]);
+            entries.Add(entry with { IsSuspect = words.Length > Words });
             rest = rest[((int)length + 1)..];
         }
 
@@ -85,7 +88,8 @@ public static class DeliveredEntries
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number <= max;
 
     private static int HeadBytes(in DeliveredEntry entry) =>
-        Digits(entry.Partition) + Digits(entry.Offset) + Digits(entry.Count) + entry.Receipt.Length + Digits(entry.Payload.Length) + Words;
+        Digits(entry.Partition) + Digits(entry.Offset) + Digits(entry.Count) + entry.Receipt.Length + Digits(entry.Payload.Length) + Words
+        + (entry.IsSuspect ? SuspectWord.Length + 1 : 0);
 
     /// <summary>Writes an entry's header line and returns the remaining space.</summary>
     private static Span<byte> WriteHead(Span<byte> room, scoped in DeliveredEntry entry)
@@ -93,7 +97,16 @@ public static class DeliveredEntries
         room = WriteNumber(WriteNumber(WriteNumber(room, entry.Partition, Space), entry.Offset, Space), entry.Count, Space);
         int receiptBytes = Encoding.UTF8.GetBytes(entry.Receipt, room);
         room[receiptBytes] = Space;
-        return WriteNumber(room[(receiptBytes + 1)..], entry.Payload.Length, LineEnd);
+        room = room[(receiptBytes + 1)..];
+        if (!entry.IsSuspect)
+        {
+            return WriteNumber(room, entry.Payload.Length, LineEnd);
+        }
+
+        room = WriteNumber(room, entry.Payload.Length, Space);
+        int wordBytes = Encoding.ASCII.GetBytes(SuspectWord, room);
+        room[wordBytes] = LineEnd;
+        return room[(wordBytes + 1)..];
     }
 
     private static Span<byte> WriteNumber(Span<byte> room, long number, byte end)

@@ -12,4 +12,7 @@ public readonly record struct DeliveredEntry(int Partition, long Offset, int Cou
 {
     /// <summary>The receipt placeholder for an entry that needs no acknowledgement.</summary>
     public const string NoReceipt = "-";
+
+    /// <summary>True if the record may crash its consumer. Set only for <see cref="GroupRequest.IsolatesSuspects"/>.</summary>
+    public bool IsSuspect { get; init; }
 }

@@ -22,6 +22,9 @@ public sealed record GroupRequest
     internal const string WholeWord = "whole";
     internal const string KeepWord = "keep";
     internal const string UnusedWord = "unused";
+    internal const string IsolateWord = "isolate";
+    internal const string AloneWord = "alone";
+    internal const string DelayPrefix = "delay=";
     internal const string ReasonPrefix = "reason=";
     internal const int ReasonBytesMax = 512;
 
@@ -67,6 +70,21 @@ public sealed record GroupRequest
 
     /// <summary>RELEASE: whether the records return at once, without counting an attempt. Needs format level 4.</summary>
     public bool IsUnused { get; init; }
+
+    /// <summary>
+    /// RECEIVE with <see cref="KeepsExhausted"/>: whether the consumer runs each <see cref="DeliveredEntry.IsSuspect"/> record alone. An
+    /// expired lock then exhausts a record only after <see cref="RunsAlone"/>. Needs format level 5.
+    /// </summary>
+    public bool IsolatesSuspects { get; init; }
+
+    /// <summary>EXTEND: whether the consumer now runs the record alone, so that a crash counts against it. Needs format level 5.</summary>
+    public bool RunsAlone { get; init; }
+
+    /// <summary>
+    /// RELEASE: the delay that replaces the group's backoff, in whole milliseconds, at most <see cref="Limits.GroupVisibilityMax"/>. Needs
+    /// format level 5.
+    /// </summary>
+    public TimeSpan? Delay { get; init; }
 
     /// <summary>REJECT: the message of the dead letters, which is truncated to 512 bytes. Ignored below format level 4.</summary>
     public string? Reason { get; init; }

@@ -76,6 +76,23 @@ public static partial class RequestParser
             request = request with { IsUnused = true };
             words = words[..^1];
         }
+        else if (kind == RequestKind.Release
+            && words is [_, .., var option] && option.StartsWith(GroupRequest.DelayPrefix, StringComparison.Ordinal))
+        {
+            if (!TryTime(option[GroupRequest.DelayPrefix.Length..], TimeSpan.Zero, Limits.GroupVisibilityMax, out TimeSpan delay))
+            {
+                return (null, GroupErrors.InvalidDelay);
+            }
+
+            request = request with { Delay = delay };
+            words = words[..^1];
+        }
+
+        if (kind == RequestKind.Extend && words is [_, .., GroupRequest.AloneWord])
+        {
+            request = request with { RunsAlone = true };
+            words = words[..^1];
+        }
 
         if (kind == RequestKind.Reject
             && words is [_, .., var last] && last.StartsWith(GroupRequest.ReasonPrefix, StringComparison.Ordinal))
@@ -103,6 +120,10 @@ public static partial class RequestParser
         else if (kind == RequestKind.Receive && words is [_, _, GroupRequest.WholeWord, GroupRequest.KeepWord])
         {
             request = request with { IsWhole = true, KeepsExhausted = true };
+        }
+        else if (kind == RequestKind.Receive && words is [_, _, GroupRequest.WholeWord, GroupRequest.KeepWord, GroupRequest.IsolateWord])
+        {
+            request = request with { IsWhole = true, KeepsExhausted = true, IsolatesSuspects = true };
         }
         else if (words.Length > 2)
         {

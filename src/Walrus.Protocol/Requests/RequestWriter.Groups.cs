@@ -38,6 +38,9 @@ public static partial class RequestWriter
 
         words.AddRange(group.IsWhole ? [GroupRequest.WholeWord] : []);
         words.AddRange(group.KeepsExhausted ? [GroupRequest.KeepWord] : []);
+        words.AddRange(group.IsolatesSuspects ? [GroupRequest.IsolateWord] : []);
+        words.AddRange(group.RunsAlone ? [GroupRequest.AloneWord] : []);
+        words.AddRange(group.Delay is { } delay ? [GroupRequest.DelayPrefix + Milliseconds(delay)] : []);
         words.AddRange(group.IsUnused ? [GroupRequest.UnusedWord] : []);
         words.AddRange(group.Reason is { } reason ? [GroupRequest.ReasonPrefix + Uri.EscapeDataString(GroupRequest.Truncate(reason))] : []);
         Write(output, Encoding.ASCII.GetBytes(RequestKinds.WordOf(kind)), topic, Encoding.UTF8.GetBytes(string.Join(' ', words)));

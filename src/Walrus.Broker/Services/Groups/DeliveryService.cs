@@ -39,14 +39,9 @@ internal sealed class DeliveryService(
         RequestKind kind, TopicName name, GroupRequest group, CancellationToken left)
     {
         Result<TopicMetadata> topic = resolver.TryResolve(name) ?? await resolver.ResolveAsync(name, TopicId.None);
-        if ((topic.Error ?? CheckLevel(group.IsWhole)) is { } error)
+        if ((topic.Error ?? CheckLevel(kind, group)) is { } error)
         {
             return error;
-        }
-
-        if (group.KeepsExhausted && !groups.SupportsLevelFour)
-        {
-            return BrokerError.Invalid(GroupErrors.KeepNeedsLevel);
         }
 
         try
@@ -73,33 +68,23 @@ internal sealed class DeliveryService(
             return search.Error;
         }
 
-        if (CheckLevel(kind == RequestKind.Reject) is { } unsupported)
+        if (CheckLevel(kind, group) is { } unsupported)
         {
             return unsupported;
         }
 
-        if (group.IsUnused && !groups.SupportsLevelFour)
-        {
-            return BrokerError.Invalid(GroupErrors.UnusedNeedsLevel);
-        }
-
         // Receipts of a deleted topic with the same name must not settle records of the new topic.
         ImmutableArray<DeliveryReceipt> receipts = [.. given.Where(one => one.Topic == topic.Id).Select(one => one.Receipt)];
-        QueueSettlement settled = kind switch
+        QueueRpcRequest request = new(VerbOf(kind), new QueueKey(topic.Id, group.Group))
         {
-            RequestKind.Ack => await groups.AcknowledgeAsync(topic.Id, group.Group, receipts, CancellationToken.None),
-            RequestKind.Release when group.IsUnused => await groups.SettleAsync(
-                new(QueueVerb.Release, new(topic.Id, group.Group)) { Receipts = receipts, IsUnused = true }, CancellationToken.None),
-            RequestKind.Release => await groups.ReleaseAsync(topic.Id, group.Group, receipts, CancellationToken.None),
-            RequestKind.Reject => await groups.SettleAsync(
-                new(QueueVerb.Reject, new(topic.Id, group.Group))
-                {
-                    Receipts = receipts,
-                    Reason = groups.SupportsLevelFour ? group.Reason : null,
-                },
-                CancellationToken.None),
-            _ => await groups.ExtendAsync(topic.Id, group.Group, receipts, group.Visibility, CancellationToken.None),
+            Receipts = receipts,
+            Visibility = group.Visibility,
+            IsUnused = group.IsUnused,
+            Delay = group.Delay,
+            RunsAlone = group.RunsAlone,
+            Reason = groups.SupportsLevelFour ? group.Reason : null,
         };
+        QueueSettlement settled = await groups.SettleAsync(request, CancellationToken.None);
         if (settled.Status != CursorStatus.Done)
         {
             return GroupAdminService.ErrorOf(settled.Status, name, settled.Reason);
@@ -140,16 +125,44 @@ internal sealed class DeliveryService(
 
     private ValueTask<QueueRpcResponse> CallAsync(
         RequestKind kind, TopicId topic, GroupRequest group, CancellationToken cancellationToken) => groups.CallAsync(
-        new QueueRpcRequest(kind == RequestKind.Take ? QueueVerb.Take : QueueVerb.Receive, new QueueKey(topic, group.Group))
+        new QueueRpcRequest(VerbOf(kind), new QueueKey(topic, group.Group))
         {
             EntriesMax = group.EntriesMax,
             Visibility = group.Visibility,
             Wait = group.Wait,
             IsWhole = group.IsWhole,
             KeepsExhausted = group.KeepsExhausted,
+            IsolatesSuspects = group.IsolatesSuspects,
         },
         cancellationToken);
 
-    private BrokerError? CheckLevel(bool usesQueues) =>
-        usesQueues && !groups.SupportsQueues ? BrokerError.Invalid(GroupErrors.QueuesNeedLevel) : null;
+    private static QueueVerb VerbOf(RequestKind kind) => kind switch
+    {
+        RequestKind.Take => QueueVerb.Take,
+        RequestKind.Receive => QueueVerb.Receive,
+        RequestKind.Ack => QueueVerb.Acknowledge,
+        RequestKind.Release => QueueVerb.Release,
+        RequestKind.Reject => QueueVerb.Reject,
+        _ => QueueVerb.Extend,
+    };
+
+    private BrokerError? CheckLevel(RequestKind kind, GroupRequest group)
+    {
+        if ((group.IsWhole || kind == RequestKind.Reject) && !groups.SupportsQueues)
+        {
+            return BrokerError.Invalid(GroupErrors.QueuesNeedLevel);
+        }
+
+        if ((group.KeepsExhausted || group.IsUnused) && !groups.SupportsLevelFour)
+        {
+            return BrokerError.Invalid(group.IsUnused ? GroupErrors.UnusedNeedsLevel : GroupErrors.KeepNeedsLevel);
+        }
+
+        if ((group.IsolatesSuspects || group.RunsAlone || group.Delay is not null) && !groups.SupportsLevelFive)
+        {
+            return BrokerError.Invalid(GroupErrors.NeedsLevelFive);
+        }
+
+        return null;
+    }
 }

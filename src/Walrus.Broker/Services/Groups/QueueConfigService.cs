@@ -32,7 +32,12 @@ internal sealed class QueueConfigService(IClusterView view, TopicLookup topics, 
         QueueSettings after = QueueSettings.None;
         BrokerError? error = await UpdateAsync(group, (state, before) =>
         {
-            after = before.With(changes);
+            after = before.Change(changes);
+            if (isRestore && state.Level < QueueConfig.Declared.Level)
+            {
+                after = after.With([new(QueueConfig.Declared.Name, null)]); // The restored configs then count as an operator's.
+            }
+
             string? problem = after.FindProblem()
                 ?? (after.FindAbove(state.Level) is { Level.Value: var level } config
                     ? $"{config.Name} needs format level {level}: run `walrus-cli cluster level {level}`" : null)

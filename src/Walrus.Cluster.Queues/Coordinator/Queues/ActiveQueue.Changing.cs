@@ -158,11 +158,11 @@ internal sealed partial class ActiveQueue
                 Deliveries part = _deliveries.Of(receipt.Partition);
                 verdict = turn.Question.Verb switch
                 {
-                    QueueVerb.Extend => part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility),
+                    QueueVerb.Extend => part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility, turn.Question.RunsAlone),
                     QueueVerb.Defer => part.Defer(receipt.Offset, receipt.Stamp, now),
                     _ when turn.Question.IsUnused => part.ReleaseUnused(receipt.Offset, receipt.Stamp),
                     _ when member != 0 => part.Abandon(receipt.Offset, receipt.Stamp, now),
-                    _ => part.Release(receipt.Offset, receipt.Stamp, now),
+                    _ => part.Release(receipt.Offset, receipt.Stamp, now, turn.Question.Delay),
                 };
             }
 

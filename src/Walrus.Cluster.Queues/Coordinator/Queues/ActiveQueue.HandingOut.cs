@@ -412,13 +412,9 @@ internal sealed partial class ActiveQueue
         DeliveryStamp stamp = NextStamp();
         if (turn.Question.Verb == QueueVerb.Receive)
         {
-            (TimeSpan until, long member) = (Now + turn.Question.Visibility, turn.Question.Member);
+            long member = turn.Question.Member;
             _waiting.ForEach(poll => poll.IsPrefetch |= member != 0 && poll.Question.Member == member);
-            bool canExhaust =
-                !turn.Question.KeepsExhausted || _owner.Context.View.State.Queues.Of(_key.Name.Value).DeadLetterTopic is not null;
-            _moves.Answer(
-                turn,
-                Answer(search, stamp, item => _deliveries.Of(item.Partition).HandOut(item.Entry.Offset, stamp, until, member, canExhaust)));
+            _moves.Answer(turn, LockRecords(turn.Question, search, stamp));
         }
         else
         {
@@ -428,20 +424,34 @@ internal sealed partial class ActiveQueue
                 taken.Add(partition, entry.Offset);
             }
 
-            Acknowledge(search.Began, taken, turn, Answer(search, stamp, static _ => 1));
+            QueueRpcResponse response = Answer(search, (partition, entry) => new(new(partition, entry.Offset, stamp), Count: 1, entry));
+            Acknowledge(search.Began, taken, turn, response);
         }
 
         Account();
     }
 
+    /// <summary>Locks the selected records for the consumer, and returns its response.</summary>
+    private QueueRpcResponse LockRecords(QueueRpcRequest request, QueueSearch search, DeliveryStamp stamp)
+    {
+        TimeSpan until = Now + request.Visibility;
+        bool canExhaust = !request.KeepsExhausted || _owner.Context.View.State.Queues.Of(_key.Name.Value).DeadLetterTopic is not null;
+        return Answer(search, (partition, entry) =>
+        {
+            Deliveries part = _deliveries.Of(partition);
+            int count = part.HandOut(entry.Offset, stamp, until, request.Member, canExhaust, request.IsolatesSuspects);
+            bool isSuspect = request.IsolatesSuspects && part.Suspects.Contains(entry.Offset);
+            return new QueueDelivery(new DeliveryReceipt(partition, entry.Offset, stamp), count, entry) { IsSuspect = isSuspect };
+        });
+    }
+
     /// <summary>Builds the response, which takes ownership of the value buffers.</summary>
-    private static QueueRpcResponse Answer(
-        QueueSearch search, DeliveryStamp stamp, Func<(PartitionNumber Partition, Entry Entry), int> handOut)
+    private static QueueRpcResponse Answer(QueueSearch search, Func<PartitionNumber, Entry, QueueDelivery> deliver)
     {
         ImmutableArray<QueueDelivery>.Builder deliveries = ImmutableArray.CreateBuilder<QueueDelivery>(search.Found.Count);
-        foreach ((PartitionNumber Partition, Entry Entry) item in search.Found)
+        foreach ((PartitionNumber partition, Entry entry) in search.Found)
         {
-            deliveries.Add(new QueueDelivery(new DeliveryReceipt(item.Partition, item.Entry.Offset, stamp), handOut(item), item.Entry));
+            deliveries.Add(deliver(partition, entry));
         }
 
         return new QueueRpcResponse(CursorStatus.Done) { Deliveries = deliveries.MoveToImmutable(), Holds = search.PassOn() };

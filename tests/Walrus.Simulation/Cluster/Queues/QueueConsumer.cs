@@ -36,19 +36,30 @@ internal sealed class QueueConsumer(ClusterWorld world, QueueOracle oracle, IRea
             Visibility = TimeSpan.FromMilliseconds(QueueOracle.LockMs),
             IsWhole = true,
         };
+
+        // Half of the requests are those of the typed client.
+        bool isTyped = request.EntriesMax % 2 == 0 && world.Oracle.Metadata.Newest.Level >= FormatLevel.Five;
         QueueOracle.Moment asked = oracle.Now;
-        using QueueRpcResponse received = await CallAsync(request);
+        using QueueRpcResponse received = await CallAsync(request with { IsolatesSuspects = isTyped });
         foreach (QueueDelivery delivery in received.Deliveries)
         {
             oracle.Deliver(RecordOf(delivery.Receipt), delivery.Count, asked);
+        }
+
+        foreach (QueueDelivery suspect in received.Deliveries.Where(static delivery => delivery.IsSuspect))
+        {
+            _ = await CallAsync(request with { Verb = QueueVerb.Extend, Receipts = [suspect.Receipt], RunsAlone = true });
         }
 
         await ProcessAsync();
         foreach (IGrouping<QueueVerb, DeliveryReceipt> same in received.Deliveries.GroupBy(_ => Choose(), static one => one.Receipt))
         {
             DeliveryReceipt[] receipts = [.. same];
-            Array.ForEach(receipts, receipt => oracle.Sending(RecordOf(receipt), same.Key));
-            QueueRpcResponse response = await CallAsync(request with { Verb = same.Key, Receipts = [.. receipts] });
+            TimeSpan? delay = isTyped && same.Key == QueueVerb.Release ? request.Visibility : null;
+
+            // A delay of one lock duration withholds a record for as long as a renewal does.
+            Array.ForEach(receipts, receipt => oracle.Sending(RecordOf(receipt), delay is null ? same.Key : QueueVerb.Extend));
+            QueueRpcResponse response = await CallAsync(request with { Verb = same.Key, Receipts = [.. receipts], Delay = delay });
             foreach (DeliveryReceipt done in receipts.Where((_, at) => response.Status == CursorStatus.Done && !response.Late.Contains(at)))
             {
                 oracle.Confirmed(RecordOf(done), same.Key);

@@ -63,7 +63,7 @@ internal sealed class DeliveryCommands(DeliveryService deliveries) : ICommandHan
                 receipt.Offset.Value,
                 count,
                 isAcknowledged ? DeliveredEntry.NoReceipt : receipt.ToText(topic),
-                isWhole ? RecordBatchWriter.Write([entry.ToRecord()]) : entry.Value);
+                isWhole ? RecordBatchWriter.Write([entry.ToRecord()]) : entry.Value) { IsSuspect = deliveries[i].IsSuspect };
         }
 
         return entries;
