@@ -4,6 +4,7 @@ using Walrus.Samples.Recipes;
 Dictionary<string, Func<Task>> recipes = new(StringComparer.OrdinalIgnoreCase)
 {
     [nameof(Queues)] = Queues.RunAsync,
+    [nameof(Events)] = Events.RunAsync,
     [nameof(Transactions)] = Transactions.RunAsync,
     [nameof(Schemas)] = Schemas.RunAsync,
     [nameof(AvroValues)] = AvroValues.RunAsync,

@@ -8,6 +8,11 @@ public sealed partial class WalrusClient
     /// <summary>The state that <see cref="WalrusHealthCheck"/> keeps for this client.</summary>
     internal ClientHealth Health { get; } = new();
 
+    /// <summary>Shared by all queue consumers of this client, because a crash ends them all.</summary>
+    internal IsolationGate Isolation { get; } = new();
+
+    internal BlockedThreadWatch BlockedThreads { get; } = new();
+
     internal TimeProvider Time => _time;
 
     internal bool IsDisposed { get; private set; }
@@ -78,6 +83,30 @@ public sealed partial class WalrusClient
         {
             return await ReleaseAsync(topic, group, receipts, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Releases a record, which returns after the delay. Below format level 5, the group's backoff follows the delay.</summary>
+    internal async Task<SettledReceipts> ReleaseAfterAsync(Delivery delivery, TimeSpan delay)
+    {
+        TimeSpan rounded = TimeSpan.FromMilliseconds(Math.Ceiling(delay.TotalMilliseconds));
+        GroupRequest request = new() { Group = GroupOf(delivery.Group), Receipts = [delivery.Entry.Receipt], Delay = rounded };
+        try
+        {
+            return await SettleAsync(RequestKind.Release, delivery.Topic, request, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (ServerErrorException older) when (older.Code == ServerErrorCode.InvalidRequest)
+        {
+            TimeSpan visibility = rounded < Limits.GroupVisibilityMin ? Limits.GroupVisibilityMin : rounded;
+            return await ExtendAsync(delivery.Topic, delivery.Group, request.Receipts, visibility).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Renews the locks of suspect records, and reports that they now run alone.</summary>
+    internal Task<SettledReceipts> RunAloneAsync(
+        string topic, string group, IReadOnlyList<string> receipts, TimeSpan visibility, CancellationToken cancellationToken)
+    {
+        GroupRequest request = new() { Group = GroupOf(group), Receipts = Checked(receipts), Visibility = visibility, RunsAlone = true };
+        return SettleAsync(RequestKind.Extend, topic, request, cancellationToken);
     }
 
     private async Task<IReadOnlyDictionary<string, string>> ConfigsAsync(AdminRequest request, CancellationToken cancellationToken) =>

@@ -12,11 +12,12 @@ internal sealed class ClientHealth
     public bool IsMetricsDenied { get; set; }
 }
 
-/// <summary>The outcome of a hosted consumer's latest poll. Thread-safe.</summary>
+/// <summary>The outcome of a hosted consumer's latest poll, and the state of its handlers. Thread-safe.</summary>
 internal sealed class ConsumerHealth(string topic, string group)
 {
     private readonly TaskCompletionSource _polled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile WalrusException? _failure;
+    private volatile Exception? _failure;
+    private volatile string? _handlerProblem;
 
     /// <summary>Completes when the first poll has succeeded or failed.</summary>
     public Task Polled => _polled.Task;
@@ -26,7 +27,14 @@ internal sealed class ConsumerHealth(string topic, string group)
         ? $"The consumer of topic {topic} in group {group} cannot receive: {reason}"
         : null;
 
-    public void Report(WalrusException? failure)
+    /// <summary>Describes a handler that seems to hang, or is null.</summary>
+    public string? HandlerProblem
+    {
+        get => _handlerProblem;
+        set => _handlerProblem = value;
+    }
+
+    public void Report(Exception? failure)
     {
         _failure = failure;
         _polled.TrySetResult();

@@ -14,10 +14,18 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
     private static readonly TimeSpan UpgradeCheckInterval = TimeSpan.FromMinutes(1);
 
     private readonly PollDelay _pause = new(settings.TimeProvider, PauseMin, PauseMax);
-    private bool _brokerSendsWhole = options.IsWhole;
-    private bool _brokerKeeps = options.KeepsExhausted;
+    private ReceiveFeature _feature = FeatureOf(options);
     private long _downgradedAt;
     private bool _hasPolled;
+
+    /// <summary>The optional words of a request, in the order of the format levels that added them. Each includes the earlier.</summary>
+    private enum ReceiveFeature
+    {
+        None,
+        Whole,
+        Keep,
+        Isolate,
+    }
 
     public async IAsyncEnumerable<Delivery> ConsumeAsync(
         string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -83,7 +91,10 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             [
                 .. from index in Enumerable.Range(0, batch.Count)
                    where whole is null || whole[index] is not null
-                   select new Delivery(client, topic, request.Group.Value, batch[index], whole?[index]) { IsKept = _brokerKeeps },
+                   select new Delivery(client, topic, request.Group.Value, batch[index], whole?[index])
+                   {
+                       IsKept = _feature >= ReceiveFeature.Keep,
+                   },
             ];
         }
 
@@ -97,6 +108,13 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         return null;
     }
 
+    private static ReceiveFeature FeatureOf(GroupOptions options) => options switch
+    {
+        { IsForWorkers: true } => ReceiveFeature.Isolate,
+        { IsWhole: true } => ReceiveFeature.Whole,
+        _ => ReceiveFeature.None,
+    };
+
     /// <summary>
     /// Whether a retry is safe. RECEIVE can be retried even if its outcome is unknown, because unacknowledged entries are redelivered.
     /// </summary>
@@ -107,22 +125,29 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         IGroupRequests receiving, string topic, GroupRequest request, CancellationToken asking, CancellationToken cancellationToken)
     {
         IReadOnlyList<DeliveredEntry> batch;
-        if (options.KeepsExhausted && !_brokerKeeps && settings.TimeProvider.GetElapsedTime(_downgradedAt) >= UpgradeCheckInterval)
+        if (options.IsForWorkers && settings.TimeProvider.GetElapsedTime(_downgradedAt) >= UpgradeCheckInterval)
         {
-            (_brokerKeeps, _brokerSendsWhole) = (true, true);
+            _feature = ReceiveFeature.Isolate;
         }
 
         try
         {
             // An observer learns the outcome of the first poll at once.
             TimeSpan wait = options.Polled is null || _hasPolled ? request.Wait : TimeSpan.Zero;
-            request = request with { IsWhole = _brokerSendsWhole, KeepsExhausted = _brokerKeeps, Wait = wait };
+            request = request with
+            {
+                IsWhole = _feature >= ReceiveFeature.Whole,
+                KeepsExhausted = _feature >= ReceiveFeature.Keep,
+                IsolatesSuspects = _feature >= ReceiveFeature.Isolate,
+                Wait = wait,
+            };
             batch = await PersistAsync(receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (ServerErrorException older) when (request.IsWhole && older.Code == ServerErrorCode.InvalidRequest)
         {
-            (_brokerKeeps, _brokerSendsWhole, _downgradedAt) = (false, request.KeepsExhausted, settings.TimeProvider.GetTimestamp());
+            _feature--;
+            _downgradedAt = settings.TimeProvider.GetTimestamp();
             return await ReadAsync(receiving, topic, request, asking, cancellationToken).ConfigureAwait(false);
         }
 

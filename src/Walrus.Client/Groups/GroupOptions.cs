@@ -38,8 +38,11 @@ public sealed record GroupOptions
     /// </summary>
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Requests <see cref="Protocol.GroupRequest.KeepsExhausted"/> from brokers that support it.</summary>
-    internal bool KeepsExhausted { get; init; }
+    /// <summary>
+    /// Requests <see cref="Protocol.GroupRequest.KeepsExhausted"/> and <see cref="Protocol.GroupRequest.IsolatesSuspects"/> from brokers
+    /// that support them.
+    /// </summary>
+    internal bool IsForWorkers { get; init; }
 
     /// <summary>Called after each poll, with its error or null.</summary>
     internal Action<WalrusException?>? Polled { get; init; }

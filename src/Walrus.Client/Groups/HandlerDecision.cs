@@ -14,7 +14,11 @@ internal enum DeliveryOutcome
 }
 
 /// <summary>How a handler ended a delivery. <paramref name="Error"/> is the type of its exception.</summary>
-internal sealed record HandlerResult(DeliveryOutcome Outcome, string? Message = null, string? Error = null);
+internal sealed record HandlerResult(DeliveryOutcome Outcome, string? Message = null, string? Error = null)
+{
+    /// <summary>For a release: the delay that replaces the group's backoff, or null.</summary>
+    public TimeSpan? Delay { get; init; }
+}
 
 /// <summary>Holds the first result of one delivery. Later results are ignored. Thread-safe.</summary>
 internal sealed class HandlerDecision
@@ -24,5 +28,7 @@ internal sealed class HandlerDecision
     public HandlerResult? Made => Volatile.Read(ref _made);
 
     public bool TryMake(DeliveryOutcome outcome, string? message = null, string? error = null) =>
-        Interlocked.CompareExchange(ref _made, new HandlerResult(outcome, message, error), null) is null;
+        TryMake(new HandlerResult(outcome, message, error));
+
+    public bool TryMake(HandlerResult result) => Interlocked.CompareExchange(ref _made, result, null) is null;
 }

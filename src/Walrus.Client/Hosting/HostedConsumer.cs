@@ -5,13 +5,21 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Client.Hosting;
 
 /// <summary>A background service that runs a consumer, restarts it after an error, and reports its health.</summary>
+/// <remarks>A host stops its services one by one, so every consumer begins its shutdown earlier, when the host begins to stop.</remarks>
 internal sealed class HostedConsumer(
-    WalrusClient client, ConsumerSettings settings, ILogger log, Func<ConsumerSettings, CancellationToken, Task> run) : BackgroundService
+    IServiceProvider services, ConsumerSettings settings, ILogger log, Func<ConsumerSettings, CancellationToken, Task> run)
+    : BackgroundService, IHostedLifecycleService
 {
+    // Lets handlers that the host's timeout has cancelled return their records.
+    private static readonly TimeSpan CancellationGrace = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
     private readonly ConsumerHealth _health = new(settings.Topic, settings.Group);
+    private readonly WalrusClient _client = services.GetRequiredService<WalrusClient>();
+    private readonly CancellationToken _stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
+    private readonly CancellationTokenSource _hostTimeout = new();
+    private Task? _stopped;
 
     /// <summary>Resolves a handler in its own scope, and calls it.</summary>
     public static async Task CallAsync<THandler>(IServiceScopeFactory scopes, Func<THandler, Task> call)
@@ -39,36 +47,58 @@ internal sealed class HostedConsumer(
     }
 
     /// <inheritdoc/>
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        client.Health.Consumers[_health] = true;
+        _client.Health.Consumers[_health] = true;
         return base.StartAsync(cancellationToken);
     }
 
     /// <inheritdoc/>
-    public override Task StopAsync(CancellationToken cancellationToken)
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task StoppingAsync(CancellationToken cancellationToken)
     {
-        client.Health.Consumers.TryRemove(_health, out _);
-        return base.StopAsync(cancellationToken);
+        _stopped ??= ShutDownAsync(cancellationToken);
+        return Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    public override Task StopAsync(CancellationToken cancellationToken) => _stopped ??= ShutDownAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public override void Dispose()
+    {
+        base.Dispose();
+        _hostTimeout.Dispose();
     }
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        PollDelay pause = new(client.Time, PauseMin, PauseMax);
-        while (!stoppingToken.IsCancellationRequested)
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken, _stopping);
+        ConsumerSettings hosted = settings with { Health = _health, HostTimeout = _hostTimeout.Token };
+        PollDelay pause = new(_client.Time, PauseMin, PauseMax);
+        while (!either.IsCancellationRequested)
         {
+            long began = _client.Time.GetTimestamp();
             try
             {
-                await run(settings with { Polled = _health.Report }, stoppingToken).ConfigureAwait(false);
+                await run(hosted, either.Token).ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+            catch (OperationCanceledException) when (either.IsCancellationRequested)
             {
                 return;
             }
-            catch (WalrusException failure)
+            catch (Exception failure)
             {
-                if (_health.Problem is null)
+                if (_client.Time.GetElapsedTime(began) > PauseMax)
                 {
                     pause.Reset();
                 }
@@ -76,8 +106,20 @@ internal sealed class HostedConsumer(
                 _health.Report(failure);
                 Action<string, string, string> report = failure is QueueSetupException ? log.NotStarted : log.Interrupted;
                 report(settings.Topic, settings.Group, failure.Message);
-                await pause.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await pause.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
+        }
+    }
+
+    private async Task ShutDownAsync(CancellationToken hostTimeout)
+    {
+        _client.Health.Consumers.TryRemove(_health, out _);
+        await base.StopAsync(hostTimeout).ConfigureAwait(false);
+        if (ExecuteTask is { IsCompleted: false } running)
+        {
+            await _hostTimeout.CancelAsync().ConfigureAwait(false);
+            await running.WaitAsync(CancellationGrace, _client.Time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

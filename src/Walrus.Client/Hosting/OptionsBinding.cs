@@ -12,6 +12,8 @@ internal static class OptionsBinding
     public static void Bind(IConfiguration section, WalrusOptions options) => Bind(section, new Setters
     {
         [nameof(options.ConnectionString)] = key => options.ConnectionString = key.Value,
+        [nameof(options.User)] = key => options.User = key.Value,
+        [nameof(options.Password)] = key => options.Password = key.Value,
         [nameof(options.CreateTopics)] = key => options.CreateTopics = Flag(key),
         [nameof(options.ConnectTimeout)] = key => options.ConnectTimeout = Duration(key),
         [nameof(options.RequestTimeout)] = key => options.RequestTimeout = Duration(key),
@@ -27,6 +29,8 @@ internal static class OptionsBinding
         [nameof(options.MaxBackoff)] = key => options.MaxBackoff = Duration(key),
         [nameof(options.DeadLetterTopic)] = key => options.DeadLetterTopic = key.Value,
         [nameof(options.DropFailedRecords)] = key => options.DropFailedRecords = Flag(key),
+        [nameof(options.SkipUnhandledTypes)] = key => options.SkipUnhandledTypes = Flag(key),
+        [nameof(options.HandlerTimeout)] = key => options.HandlerTimeout = Duration(key),
         [nameof(options.LockDuration)] = key => options.LockDuration = Duration(key),
         [nameof(options.MaxPrefetch)] = key => options.MaxPrefetch = Number(key),
         [nameof(options.ShutdownTimeout)] = key => options.ShutdownTimeout = Duration(key),
@@ -37,7 +41,8 @@ internal static class OptionsBinding
     {
         if (section.GetSection(nameof(WalrusOptions.Security)) is var security && security.Exists())
         {
-            throw new InvalidOperationException($"The configuration section {security.Path} is not read. Use the connection string.");
+            throw new InvalidOperationException(
+                $"The configuration section {security.Path} is not read. Use the keys User and Password, or the connection string.");
         }
 
         foreach (IConfigurationSection key in section.GetChildren().Where(static key => !string.IsNullOrEmpty(key.Value)))

@@ -5,7 +5,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Options;
 using Walrus.Client.Hosting;
 
 namespace Walrus.Client;
@@ -21,46 +20,26 @@ public sealed class WalrusBuilder
     public IServiceCollection Services { get; }
 
     /// <summary>Runs a handler on a queue for as long as the host runs.</summary>
+    /// <remarks>
+    /// A topic and group can have one handler for each type that a common base type lists with <c>[JsonDerivedType]</c>. These handlers
+    /// share one queue, its options and its key order.
+    /// </remarks>
     /// <typeparam name="TValue">The type of the records' values.</typeparam>
     /// <typeparam name="THandler">The handler. It is registered as scoped, unless it is already registered.</typeparam>
     /// <param name="topic">The topic.</param>
     /// <param name="group">The group, which all instances of the application share.</param>
     /// <param name="configure">Changes the options, which are named <c>TOPIC/GROUP</c>.</param>
-    /// <exception cref="InvalidOperationException">The topic already has a handler in this group.</exception>
+    /// <exception cref="InvalidOperationException">The topic already has a handler for this type in this group.</exception>
     public WalrusBuilder AddQueueHandler<TValue, [DynamicallyAccessedMembers(Constructors)] THandler>(
         string topic, string group, Action<QueueOptions>? configure = null)
         where THandler : class, IRecordHandler<TValue>
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(group);
-        HandledQueue queue = new(new TopicName(topic), QueueConsumer.ParseGroup(group));
-        if (Services.Any(service => service.ServiceType == typeof(HandledQueue) && queue.Equals(service.ImplementationInstance)))
-        {
-            throw new InvalidOperationException(
-                $"Topic {topic} already has a handler in group {group}, and each would get only some records. Use another group.");
-        }
-
-        string name = $"{topic}/{group}";
-        Services.AddSingleton(queue).TryAddScoped<THandler>();
-        Services.AddOptions<QueueOptions>(name).Configure(options => configure?.Invoke(options)).ValidateOnStart();
-        Services.AddSingleton<IHostedService>(provider =>
-        {
-            WalrusConnection connection = provider.GetRequiredService<WalrusConnection>();
-            IServiceScopeFactory scopes = provider.GetRequiredService<IServiceScopeFactory>();
-            QueueOptions options = provider.GetRequiredService<IOptionsMonitor<QueueOptions>>().Get(name).Snapshot();
-            return new HostedConsumer(
-                provider.GetRequiredService<WalrusClient>(),
-                connection.Queues.SettingsOf<TValue>(topic, group, options),
-                connection.Log,
-                async (settings, stopping) =>
-                {
-                    await HostedConsumer.CheckHandlerAsync<THandler>(scopes).ConfigureAwait(false);
-                    await connection.Queues.RunAsync<TValue>(settings, options, HandleAsync, stopping).ConfigureAwait(false);
-                });
-
-            Task HandleAsync(QueueRecord<TValue> record, CancellationToken abort) =>
-                HostedConsumer.CallAsync<THandler>(scopes, handler => handler.HandleAsync(record, abort));
-        });
+        HostedQueue queue = FindOrAddQueue(new TopicName(topic), QueueConsumer.ParseGroup(group));
+        queue.Add<TValue, THandler>();
+        Services.TryAddScoped<THandler>();
+        Services.AddOptions<QueueOptions>(queue.Name).Configure(options => configure?.Invoke(options)).ValidateOnStart();
         return this;
     }
 
@@ -112,5 +91,18 @@ public sealed class WalrusBuilder
         return this;
     }
 
-    private sealed record HandledQueue(TopicName Topic, CursorName Group);
+    private HostedQueue FindOrAddQueue(TopicName topic, CursorName group)
+    {
+        HostedQueue added = new(topic.Value, group.Value);
+        HostedQueue? existing = Services.Where(static service => service.ServiceType == typeof(HostedQueue))
+            .Select(static service => (HostedQueue)service.ImplementationInstance!)
+            .FirstOrDefault(queue => queue.Name == added.Name);
+        if (existing is not null)
+        {
+            return existing;
+        }
+
+        Services.AddSingleton(added).AddSingleton<IHostedService>(added.CreateConsumer);
+        return added;
+    }
 }

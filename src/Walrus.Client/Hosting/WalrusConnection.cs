@@ -14,6 +14,7 @@ public sealed class WalrusConnection : IAsyncDisposable, IDisposable
 
     private readonly WalrusProducer _sender;
     private readonly RecordProducer _producer;
+    private bool _hasFlushTimedOut;
 
     /// <summary>Creates a connection with the default options. See <see cref="WalrusOptions.ConnectionString"/>.</summary>
     /// <exception cref="ArgumentException">The connection string is invalid.</exception>
@@ -61,12 +62,25 @@ public sealed class WalrusConnection : IAsyncDisposable, IDisposable
     /// <summary>Waits up to 10 seconds for records in flight, whose tasks fail after that, and closes. Stop consumers first.</summary>
     public async ValueTask DisposeAsync()
     {
-        using CancellationTokenSource timeout = new(FlushTimeout, Admin.Time);
-        await _producer.FlushAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await FlushAsync(CancellationToken.None).ConfigureAwait(false);
         await _sender.DisposeAsync().ConfigureAwait(false);
         await Admin.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>Starts <see cref="DisposeAsync"/> without waiting for it.</summary>
     public void Dispose() => _ = DisposeAsync().AsTask();
+
+    /// <summary>Waits for the records in flight at shutdown. After one timeout, it does not wait again.</summary>
+    internal async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        if (_hasFlushTimedOut)
+        {
+            return;
+        }
+
+        using CancellationTokenSource timeout = new(FlushTimeout, Admin.Time);
+        Task flushing = _producer.FlushAsync(timeout.Token).WaitAsync(cancellationToken);
+        await flushing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _hasFlushTimedOut = flushing.IsCanceled;
+    }
 }

@@ -4,8 +4,8 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Reports healthy if a broker is reachable, its cluster has a leader, and every hosted consumer can read its topic and group. Needs no
-/// grant. Requires <c>AddWalrus</c>.
+/// Reports healthy if a broker is reachable, its cluster has a leader, and every hosted consumer can read its topic and group. Reports
+/// degraded while a handler seems to hang. Needs no grant. Requires <c>AddWalrus</c>.
 /// </summary>
 public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
 {
@@ -20,12 +20,19 @@ public sealed class WalrusHealthCheck(WalrusClient client) : IHealthCheck
             // Connect explicitly, which tries each server only once. A request would keep retrying for longer than a health probe waits.
             await client.ConnectAsync(cancellationToken).ConfigureAwait(false);
             (string node, bool hasLeader) = await FindLeaderAsync(cancellationToken).ConfigureAwait(false);
-            string? problem = hasLeader
-                ? await FindConsumerProblemAsync(cancellationToken).ConfigureAwait(false)
-                : $"{node} cannot reach a cluster leader. Check that a majority of the nodes is running.";
-            return problem is null
-                ? HealthCheckResult.Healthy($"{node} is reachable.")
-                : new HealthCheckResult(context.Registration.FailureStatus, problem);
+            string? problem = $"{node} cannot reach a cluster leader. Check that a majority of the nodes is running.";
+            if (hasLeader)
+            {
+                problem = await FindConsumerProblemAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            if (problem is not null)
+            {
+                return new HealthCheckResult(context.Registration.FailureStatus, problem);
+            }
+
+            string? hung = client.Health.Consumers.Keys.Select(static one => one.HandlerProblem).OfType<string>().FirstOrDefault();
+            return hung is null ? HealthCheckResult.Healthy($"{node} is reachable.") : HealthCheckResult.Degraded(hung);
         }
         catch (WalrusException failure)
         {

@@ -10,6 +10,12 @@ public sealed class WalrusOptions
     /// <summary>Required: <c>node1:8080,node2:8080</c>, or <c>walrus://user:secret@node1:8080?tls=true&amp;ca=ca.crt</c>.</summary>
     public string? ConnectionString { get; set; }
 
+    /// <summary>The user for a login with <see cref="Password"/>. It overrides the connection string's.</summary>
+    public string? User { get; set; }
+
+    /// <summary>The password, for example from a secret store. It is not percent-encoded, and overrides the connection string's.</summary>
+    public string? Password { get; set; }
+
     /// <summary>Whether a missing topic is created on first use, with one partition. Default: true.</summary>
     public bool CreateTopics { get; set; } = true;
 
@@ -23,6 +29,7 @@ public sealed class WalrusOptions
     public TimeSpan DeliveryTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
     /// <summary>The JSON settings. Default: those of ASP.NET Core, with camel-case names and case-insensitive reading.</summary>
+    /// <remarks>Public fields are always included, unless they have <c>[JsonIgnore]</c>.</remarks>
     public JsonSerializerOptions Json { get; set; } =
         new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -37,13 +44,13 @@ public sealed class WalrusOptions
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 #pragma warning restore RS0030
 
-    internal Dictionary<Type, object> Serializers { get; } = [];
+    internal Dictionary<Type, CustomSerializer> Serializers { get; } = [];
 
     /// <summary>Uses a serializer instead of the default for values of exactly the type <typeparamref name="T"/>.</summary>
     public void AddSerializer<T>(IRecordSerializer<T> serializer)
     {
         ArgumentNullException.ThrowIfNull(serializer);
-        Serializers[typeof(T)] = serializer;
+        Serializers[typeof(T)] = CustomSerializer.Of(serializer);
     }
 
     /// <summary>Validates the options, and converts them to those of the underlying clients.</summary>
@@ -53,6 +60,7 @@ public sealed class WalrusOptions
         ArgumentNullException.ThrowIfNull(Json);
         ArgumentNullException.ThrowIfNull(Security);
         (IReadOnlyList<ServerAddress> servers, ClientSecurity security) = ParseConnectionString();
+        security = WithLogin(security);
         WalrusClientOptions client = new()
         {
             Servers = servers,
@@ -72,6 +80,29 @@ public sealed class WalrusOptions
             LoggerFactory = LoggerFactory,
         };
         return (client.Snapshot(), producer.Snapshot());
+    }
+
+    private ClientSecurity WithLogin(ClientSecurity security)
+    {
+        // A secret that is read from a file usually ends with a line break.
+        string? user = User?.Trim();
+        string? password = Password?.TrimEnd('\r', '\n');
+        if (string.IsNullOrEmpty(user) && string.IsNullOrEmpty(password))
+        {
+            return security;
+        }
+
+        ClientSecurity login = security with
+        {
+            User = string.IsNullOrEmpty(user) ? security.User : user,
+            Password = string.IsNullOrEmpty(password) ? security.Password : password,
+        };
+        return login switch
+        {
+            { User: null } => throw new ArgumentException($"{nameof(Password)} is set without a user. Set {nameof(User)} too."),
+            { Password: null } => throw new ArgumentException($"{nameof(User)} is set without a password. Set {nameof(Password)} too."),
+            _ => login,
+        };
     }
 
     private (IReadOnlyList<ServerAddress> Servers, ClientSecurity Security) ParseConnectionString()

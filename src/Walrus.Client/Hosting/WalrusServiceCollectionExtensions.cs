@@ -85,7 +85,7 @@ public static class WalrusServiceCollectionExtensions
             WalrusClient client = provider.GetRequiredService<WalrusClient>();
             IServiceScopeFactory scopes = provider.GetRequiredService<IServiceScopeFactory>();
             ILogger log = provider.GetService<ILoggerFactory>()?.CreateLogger(typeof(WalrusClient).FullName!) ?? NullLogger.Instance;
-            return new HostedConsumer(client, options.ToSettings(topic, group), log, async (settings, stopping) =>
+            return new HostedConsumer(provider, options.ToSettings(topic, group), log, async (settings, stopping) =>
             {
                 _ = await client.FindOrRegisterAsync(topic, stopping).ConfigureAwait(false);
                 await new QueueWorkers(client, settings, log, HandleAsync).RunAsync(stopping).ConfigureAwait(false);
@@ -110,6 +110,7 @@ public static class WalrusServiceCollectionExtensions
         services.TryAddSingleton(static provider => provider.GetRequiredService<WalrusConnection>().Consumer);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WalrusConnection>().Reader);
         services.TryAddSingleton(static provider => provider.GetRequiredService<WalrusConnection>().Admin);
+        services.AddHostedService<ProducerShutdown>();
         return new WalrusBuilder(services);
     }
 }

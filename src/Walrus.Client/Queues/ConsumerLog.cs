@@ -22,4 +22,22 @@ internal static partial class ConsumerLog
 
     [LoggerMessage(26, LogLevel.Error, "The consumer of {Topic} in group {Group} cannot start, and keeps trying: {Reason}")]
     public static partial void NotStarted(this ILogger log, string topic, string group, string reason);
+
+    [LoggerMessage(28, LogLevel.Error, "The consumer of {Topic} in group {Group} stops after an unexpected exception")]
+    public static partial void Faulted(this ILogger log, string topic, string group, Exception failure);
+
+    [LoggerMessage(
+        29,
+        LogLevel.Warning,
+        "The record at partition {Partition}, offset {Offset} of topic {Topic} may have crashed a consumer of group {Group}, so it runs "
+            + "alone while other records wait")]
+    public static partial void RunsAlone(this ILogger log, string topic, string group, int partition, long offset);
+
+    [LoggerMessage(
+        33,
+        LogLevel.Warning,
+        "The thread pool is blocked and cannot grow, so each handler for topic {Topic}, group {Group} now starts on its own thread. "
+            + "Handlers that block after an await can still lose their locks: remove the runtime setting ThreadPool.MinThreads, or raise "
+            + "it above Concurrency")]
+    public static partial void PoolIsFixed(this ILogger log, string topic, string group);
 }

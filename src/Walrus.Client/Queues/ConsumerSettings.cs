@@ -8,6 +8,16 @@ internal sealed record ConsumerSettings(string Topic, string Group, int Concurre
     /// <summary>Null cancels the handlers at once, and counts their attempts.</summary>
     public TimeSpan? ShutdownTimeout { get; init; }
 
+    /// <summary>Cancels the handlers before <see cref="ShutdownTimeout"/> has passed, because the host's own timeout is shorter.</summary>
+    public CancellationToken HostTimeout { get; init; }
+
+    public TimeSpan? HandlerTimeout { get; init; }
+
+    /// <summary>True if the group keeps each key's order, so that this consumer must never run two records of a key at once.</summary>
+    public bool OrdersByKey { get; init; }
+
+    public bool SkipsUnhandledTypes { get; init; }
+
     /// <summary>Lowers the group's delivery limit.</summary>
     public int? TriesMax { get; init; }
 
@@ -19,6 +29,6 @@ internal sealed record ConsumerSettings(string Topic, string Group, int Concurre
 
     public bool DropsFailedRecords { get; init; }
 
-    /// <summary>Called after each poll, with its error or null.</summary>
-    public Action<WalrusException?>? Polled { get; init; }
+    /// <summary>Null without a host.</summary>
+    public ConsumerHealth? Health { get; init; }
 }

@@ -36,7 +36,7 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
     {
         if (settings.RetryAfter is null && result.Outcome != DeliveryOutcome.Reject && delivery.Count < QueuePolicy.DeliveryLimitMin)
         {
-            return () => delivery.ReleaseAsync(CancellationToken.None); // No policy makes this the last attempt.
+            return () => ReleaseAsync(delivery, result); // No policy makes this the last attempt.
         }
 
         PollDelay pause = new(time, PauseMin, PauseMax);
@@ -71,7 +71,7 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
         if (!isLast)
         {
             return result.Outcome == DeliveryOutcome.Cancel || policy.HasBackoff || settings.RetryAfter is not { } delay
-                ? () => delivery.ReleaseAsync()
+                ? () => ReleaseAsync(delivery, result)
                 : () => delivery.ExtendAsync(delay);
         }
 
@@ -109,6 +109,9 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
         LogDead(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset, dead);
         return () => delivery.AckAsync();
     }
+
+    private Task ReleaseAsync(Delivery delivery, HandlerResult result) =>
+        result.Delay is { } delay ? client.ReleaseAfterAsync(delivery, delay) : delivery.ReleaseAsync(CancellationToken.None);
 
     private async Task RejectAsync(Delivery delivery, string reason)
     {

@@ -9,6 +9,9 @@ public interface IRecordHandler<T>
     /// letters. Delivery is at least once, so the handler must be idempotent.
     /// </summary>
     /// <param name="record">The record. Its lock is renewed while the handler runs.</param>
-    /// <param name="cancellationToken">Cancelled when a shutdown has lasted for <see cref="QueueOptions.ShutdownTimeout"/>.</param>
+    /// <param name="cancellationToken">
+    /// Cancelled after <see cref="QueueOptions.HandlerTimeout"/>, or when a shutdown has lasted for
+    /// <see cref="QueueOptions.ShutdownTimeout"/>.
+    /// </param>
     Task HandleAsync(QueueRecord<T> record, CancellationToken cancellationToken);
 }

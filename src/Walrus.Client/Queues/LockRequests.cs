@@ -12,23 +12,40 @@ internal sealed class LockRequests(WalrusClient client, ConsumerSettings setting
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
-    public async Task AcceptAsync(IEnumerable<Delivery> deliveries)
+    /// <summary>Returns the records whose accept the broker has not confirmed.</summary>
+    public async Task<HashSet<HeldRecord>> AcceptAsync(IEnumerable<HeldRecord> records)
     {
-        List<Delivery> late = await SendAsync(deliveries, receipts => client.AckAsync(settings.Topic, settings.Group, receipts, closed))
+        Unsettled unsettled = await SendAsync(records, receipts => client.AckAsync(settings.Topic, settings.Group, receipts, closed))
             .ConfigureAwait(false);
-        if (late.Count > 0)
+        if (unsettled.Late.Count > 0)
         {
-            log.AcceptedLate(settings.Topic, settings.Group, late.Count);
+            log.AcceptedLate(settings.Topic, settings.Group, unsettled.Late.Count);
         }
+
+        return [.. unsettled.Late, .. unsettled.Failed];
     }
 
     /// <summary>Releases records without counting their attempts.</summary>
-    public Task ReturnAsync(IEnumerable<Delivery> deliveries) =>
-        SendAsync(deliveries, receipts => client.ReleaseUnusedAsync(settings.Topic, settings.Group, receipts, closed));
+    public Task ReturnAsync(IEnumerable<HeldRecord> records) =>
+        SendAsync(records, receipts => client.ReleaseUnusedAsync(settings.Topic, settings.Group, receipts, closed));
 
     /// <summary>Returns the records whose locks have already ended.</summary>
-    public Task<List<Delivery>> RenewAsync(Delivery[] deliveries) =>
-        SendAsync(deliveries, receipts => client.ExtendAsync(settings.Topic, settings.Group, receipts, settings.LockDuration, closed));
+    public async Task<List<HeldRecord>> RenewAsync(HeldRecord[] records)
+    {
+        Unsettled unsettled = await SendAsync(
+            records, receipts => client.ExtendAsync(settings.Topic, settings.Group, receipts, settings.LockDuration, closed))
+            .ConfigureAwait(false);
+        return unsettled.Late;
+    }
+
+    /// <summary>Returns true if the broker now counts a crash against this record.</summary>
+    public async Task<bool> TryRunAloneAsync(HeldRecord record)
+    {
+        Unsettled unsettled = await SendAsync(
+            [record], receipts => client.RunAloneAsync(settings.Topic, settings.Group, receipts, settings.LockDuration, closed))
+            .ConfigureAwait(false);
+        return unsettled is { Late: [], Failed: [] };
+    }
 
     public async Task SendAsync(Func<Task> send)
     {
@@ -54,20 +71,29 @@ internal sealed class LockRequests(WalrusClient client, ConsumerSettings setting
         }
     }
 
-    private async Task<List<Delivery>> SendAsync(IEnumerable<Delivery> deliveries, Func<string[], Task<SettledReceipts>> send)
+    private async Task<Unsettled> SendAsync(IEnumerable<HeldRecord> records, Func<string[], Task<SettledReceipts>> send)
     {
-        List<Delivery> late = [];
-        foreach (Delivery[] chunk in deliveries.Chunk(Limits.GroupReceiptsMax))
+        Unsettled unsettled = new([], []);
+        foreach (HeldRecord[] chunk in records.Chunk(Limits.GroupReceiptsMax))
         {
-            string[] receipts = Array.ConvertAll(chunk, static delivery => delivery.Entry.Receipt);
+            string[] receipts = Array.ConvertAll(chunk, ReceiptOf);
             SettledReceipts? settled = null;
             await SendAsync(async () => settled = await send(receipts).ConfigureAwait(false)).ConfigureAwait(false);
-            if (settled is { Late.Count: > 0 })
+            if (settled is null)
             {
-                late.AddRange(chunk.IntersectBy(settled.Late, static delivery => delivery.Entry.Receipt, StringComparer.Ordinal));
+                unsettled.Failed.AddRange(chunk);
+            }
+            else if (settled.Late.Count > 0)
+            {
+                unsettled.Late.AddRange(chunk.IntersectBy(settled.Late, ReceiptOf, StringComparer.Ordinal));
             }
         }
 
-        return late;
+        return unsettled;
+
+        static string ReceiptOf(HeldRecord record) => record.Delivery.Entry.Receipt;
     }
+
+    /// <summary>The records whose locks had ended, and those whose request has failed.</summary>
+    private readonly record struct Unsettled(List<HeldRecord> Late, List<HeldRecord> Failed);
 }

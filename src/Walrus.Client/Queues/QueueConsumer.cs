@@ -12,9 +12,19 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
         string topic, string group, QueueOptions? options = null, CancellationToken cancellationToken = default)
     {
         options = (options ?? new()).Snapshot();
-        return options.Concurrency == 1
-            ? EnumerateAsync<T>(SettingsOf<T>(topic, group, options), options, cancellationToken)
-            : throw new ArgumentException("A loop handles one record at a time. For Concurrency, use ProcessAsync.", nameof(options));
+        if (options.Concurrency != 1)
+        {
+            throw new ArgumentException("A loop handles one record at a time. For Concurrency, use ProcessAsync.", nameof(options));
+        }
+
+        if (options.HandlerTimeout is not null)
+        {
+            throw new ArgumentException("A loop has no handler to cancel. For HandlerTimeout, use ProcessAsync.", nameof(options));
+        }
+
+        ConsumerSettings settings = SettingsOf(topic, group, options);
+        _ = serializers.For<T>();
+        return EnumerateAsync<T>(settings, options, cancellationToken);
     }
 
     public Task ProcessAsync<T>(
@@ -26,72 +36,99 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
     {
         ArgumentNullException.ThrowIfNull(handler);
         options = (options ?? new()).Snapshot();
-        return RunAsync(SettingsOf<T>(topic, group, options), options, handler, cancellationToken);
+        ConsumerSettings settings = SettingsOf(topic, group, options);
+        return RunAsync(settings, options, HandlerOf(settings, handler).HandleAsync, cancellationToken);
     }
 
     public static CursorName ParseGroup(string group) => CursorName.TryParse(group, out CursorName name)
         ? name
         : throw new ArgumentException($"'{group}' is not a valid group name. Use letters, digits, '.', '_' and '-'.", nameof(group));
 
-    /// <summary>Validates the names, and checks that the type has a serializer.</summary>
-    public ConsumerSettings SettingsOf<T>(string topic, string group, QueueOptions options)
+    /// <summary>Validates the names.</summary>
+    public static ConsumerSettings SettingsOf(string topic, string group, QueueOptions options)
     {
         ArgumentNullException.ThrowIfNull(topic);
         ArgumentNullException.ThrowIfNull(group);
-        _ = serializers.For<T>();
         return new(new TopicName(topic).Value, ParseGroup(group).Value, options.Concurrency, options.LockDuration)
         {
             MaxPrefetch = options.MaxPrefetch,
             ShutdownTimeout = options.ShutdownTimeout,
+            HandlerTimeout = options.HandlerTimeout,
             DropsFailedRecords = options.DropFailedRecords,
+            SkipsUnhandledTypes = options.SkipUnhandledTypes,
         };
     }
 
-    public async Task RunAsync<T>(
-        ConsumerSettings settings, QueueOptions options, Func<QueueRecord<T>, CancellationToken, Task> handler, CancellationToken stopping)
+    /// <summary>Adds deserialization to a handler. Throws if the type has no serializer.</summary>
+    public TypedHandler HandlerOf<T>(ConsumerSettings settings, Func<QueueRecord<T>, CancellationToken, Task> handler)
+    {
+        return new(typeof(T), serializers.NamesOf<T>(), HandleAsync);
+
+        async Task HandleAsync(Delivery delivery, HandlerDecision decision, CancellationToken cancellationToken)
+        {
+            if (await DeserializeAsync<T>(delivery, decision, settings, cancellationToken).ConfigureAwait(false) is { } record)
+            {
+                await handler(record, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    public async Task RunAsync(ConsumerSettings settings, QueueOptions options, DeliveryHandler handler, CancellationToken stopping)
     {
         try
         {
-            await _declaration.ApplyAsync(settings.Topic, settings.Group, options, stopping).ConfigureAwait(false);
-            await new QueueWorkers(client, settings, log, HandleAsync).RunAsync(stopping).ConfigureAwait(false);
+            settings = await _declaration.ApplyAsync(settings, options, stopping).ConfigureAwait(false);
+            await new QueueWorkers(client, settings, log, handler).RunAsync(stopping).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             // A shutdown is the normal end.
         }
+    }
 
-        async Task HandleAsync(Delivery delivery, HandlerDecision decision, CancellationToken abort) =>
-            await handler(await DeserializeAsync<T>(delivery, decision, abort).ConfigureAwait(false), abort).ConfigureAwait(false);
+    private static async ValueTask<HeldRecord> NextAsync(QueueSession session)
+    {
+        try
+        {
+            return await session.NextAsync().ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            session.Faults.ThrowIfAny();
+            throw;
+        }
     }
 
     private async IAsyncEnumerable<QueueRecord<T>> EnumerateAsync<T>(
         ConsumerSettings settings, QueueOptions options, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await _declaration.ApplyAsync(settings.Topic, settings.Group, options, cancellationToken).ConfigureAwait(false);
+        settings = await _declaration.ApplyAsync(settings, options, cancellationToken).ConfigureAwait(false);
         QueueSession session = new(client, settings, log, cancellationToken);
         await using ConfiguredAsyncDisposable closing = session.ConfigureAwait(false);
         while (true)
         {
-            Delivery delivery = await session.NextAsync().ConfigureAwait(false);
-            long began = client.Time.GetTimestamp();
-            HandlerDecision decision = new();
+            HeldRecord held = await NextAsync(session).ConfigureAwait(false);
             try
             {
-                QueueRecord<T> record;
+                QueueRecord<T>? record = null;
                 try
                 {
-                    record = await DeserializeAsync<T>(delivery, decision, cancellationToken).ConfigureAwait(false);
+                    record = await DeserializeAsync<T>(held.Delivery, held.Decision, settings, cancellationToken).ConfigureAwait(false);
                 }
                 catch (Exception failure) when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
                 {
-                    QueueWorkers.Fail(delivery, decision, failure, log);
+                    QueueWorkers.Fail(held, failure, log);
+                }
+
+                if (record is null)
+                {
                     continue;
                 }
 
                 yield return record;
 
                 // Accepting it here would lose records in a caller that buffers them, such as Parallel.ForEachAsync.
-                if (decision.Made is null)
+                if (held.Decision.Made is null)
                 {
                     throw new InvalidOperationException(
                         $"The record at partition {record.Partition}, offset {record.Offset} of topic {record.Topic} has no outcome. "
@@ -100,14 +137,15 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
             }
             finally
             {
-                decision.TryMake(cancellationToken.IsCancellationRequested ? DeliveryOutcome.Cancel : DeliveryOutcome.Release);
-                await session.FinishAsync(delivery, decision.Made!, client.Time.GetElapsedTime(began)).ConfigureAwait(false);
+                held.Decision.TryMake(cancellationToken.IsCancellationRequested ? DeliveryOutcome.Cancel : DeliveryOutcome.Release);
+                session.Finish(held);
             }
         }
     }
 
-    private async ValueTask<QueueRecord<T>> DeserializeAsync<T>(
-        Delivery delivery, HandlerDecision decision, CancellationToken cancellationToken)
+    /// <summary>Returns null for a record that is skipped because of its type.</summary>
+    private async ValueTask<QueueRecord<T>?> DeserializeAsync<T>(
+        Delivery delivery, HandlerDecision decision, ConsumerSettings settings, CancellationToken cancellationToken)
     {
         RecordContext context = new(delivery.Topic, new(delivery.Data.Headers));
         _ = context.Headers.Remove(DeadLetter.OnlyGroupHeader); // Copied to another topic, it would make that topic's groups skip a record.
@@ -119,7 +157,11 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
         }
         catch (RecordDeserializationException invalid)
         {
-            decision.TryMake(DeliveryOutcome.Reject, invalid.Message);
+            if (TypeRouter.SkipOrReject(invalid, decision, settings))
+            {
+                return null;
+            }
+
             throw;
         }
     }

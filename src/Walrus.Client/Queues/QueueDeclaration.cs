@@ -1,86 +1,126 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
 
-/// <summary>Creates a queue's topics, and sets the configs that the options declare and the group lacks.</summary>
+/// <summary>Creates a queue's topics, and sets the configs of its <see cref="GroupConfigPlan"/>.</summary>
 internal sealed partial class QueueDeclaration(WalrusClient client, bool createsTopics, ILogger log)
 {
-    private const string Order = "walrus.share.order";
-    private const string Backoff = "walrus.share.backoff.ms";
-    private const string DeadLetterTopic = "errors.deadletterqueue.topic.name";
     private const string AcceptsLetters = "errors.deadletterqueue.group.enable";
 
-    /// <summary>Throws a <see cref="WalrusException"/> if the consumer must not start.</summary>
-    public async Task ApplyAsync(string topic, string group, QueueOptions options, CancellationToken cancellationToken)
+    /// <summary>Adds the group's order to the settings. Throws a <see cref="WalrusException"/> if the consumer must not start.</summary>
+    public async Task<ConsumerSettings> ApplyAsync(ConsumerSettings settings, QueueOptions options, CancellationToken cancellationToken)
     {
-        _ = await client.FindTopicAsync(topic, createsTopics, cancellationToken).ConfigureAwait(false);
-        IReadOnlyDictionary<string, string> existing = await ReadConfigsAsync(group, cancellationToken).ConfigureAwait(false);
-        Dictionary<string, string?> missing = FindMissing(group, options, existing);
-        string? dead = missing.GetValueOrDefault(DeadLetterTopic) ?? existing.GetValueOrDefault(DeadLetterTopic);
-        if (dead == topic)
+        string group = settings.Group;
+        _ = await client.FindTopicAsync(settings.Topic, createsTopics, cancellationToken).ConfigureAwait(false);
+        IReadOnlyDictionary<string, string> before = await ReadConfigsAsync(group, cancellationToken).ConfigureAwait(false);
+        bool isNew = await IsNewAsync(settings, before, cancellationToken).ConfigureAwait(false);
+        GroupConfigPlan plan = new(group, options, before, isNew);
+        if (plan.FindConflict(settings.Topic) is { } conflict)
         {
-            throw new QueueSetupException($"Group {group} cannot consume its own dead-letter topic {topic}. Use another group.");
+            throw new QueueSetupException(conflict);
         }
 
-        if (dead is { Length: > 0 })
+        if (plan.ValueOf(GroupConfigPlan.DeadLetterTopic) is { } dead)
         {
             await PrepareDeadLetterTopicAsync(group, dead, cancellationToken).ConfigureAwait(false);
         }
 
-        try
+        if (plan.Changes.Count > 0 && await TryConfigureAsync(group, plan, cancellationToken).ConfigureAwait(false))
         {
-            existing = missing.Count == 0
-                ? existing
-                : await client.ConfigureGroupAsync(group, missing, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ServerErrorException rejected) when (!rejected.IsTransient)
-        {
-            if (missing.ContainsKey(DeadLetterTopic) || missing.ContainsKey(Order))
+            foreach ((string name, string? value) in plan.Changes.Where(change => before.ContainsKey(change.Key)))
             {
-                string configs = string.Join(' ', missing.Select(static config => $"{config.Key}={config.Value}"));
-                string fix = rejected.Code == ServerErrorCode.AccessDenied
-                    ? $" An operator can do it with `walrus-cli groups config {group} {configs}`."
-                    : rejected.Message.Contains(Order, StringComparison.Ordinal) ? " OrderByKey needs a cluster at format level 4."
-                    : "";
-                throw new QueueSetupException($"Group {group} cannot be configured: {rejected.Message}.{fix}", rejected);
+                LogChange(group, name, before[name], value);
             }
         }
 
-        foreach ((string name, string? declared) in Declared(options))
+        LogOverriddenOptions(group, plan, options);
+        return settings with { OrdersByKey = plan.OrdersByKey };
+    }
+
+    private void LogOverriddenOptions(string group, GroupConfigPlan plan, QueueOptions options)
+    {
+        foreach ((string name, string declared) in plan.Declared)
         {
-            if (!string.Equals(existing.GetValueOrDefault(name), declared, StringComparison.OrdinalIgnoreCase))
+            if (!GroupConfigPlan.IsEqual(plan.ValueOf(name), declared))
             {
-                LogDifference(group, name, existing.GetValueOrDefault(name, "(default)"), declared);
+                LogDifference(group, name, plan.ValueOf(name), declared, $"walrus-cli groups config {group} {name}=");
             }
+        }
+
+        // Another queue or service of this group may depend on the order, so only an operator can end it.
+        if (options.DeclaredOrderByKey == false && plan.OrdersByKey)
+        {
+            LogDifference(group, GroupConfigPlan.Order, "key", "none", $"walrus-cli groups config {group} {GroupConfigPlan.Order}=");
         }
     }
 
-    private static Dictionary<string, string?> Declared(QueueOptions options) => new Dictionary<string, string?>(StringComparer.Ordinal)
+    /// <summary>A group is new until it has a dead-letter topic and has consumed. An operator may have named that topic first.</summary>
+    private async Task<bool> IsNewAsync(
+        ConsumerSettings settings, IReadOnlyDictionary<string, string> configs, CancellationToken cancellationToken)
     {
-        [Order] = options.OrderByKey ? "key" : null,
-        ["share.delivery.count.limit"] = options.DeliveryLimit?.ToString(CultureInfo.InvariantCulture),
-        [Backoff] = options.Backoff?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture),
-        ["walrus.share.backoff.max.ms"] = options.MaxBackoff?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture),
-        [DeadLetterTopic] = options.DeadLetterTopic,
-    }.Where(static config => config.Value is not null).ToDictionary(StringComparer.Ordinal);
-
-    /// <summary>A group with a dead-letter topic has been set up before, so it does not get the client's defaults.</summary>
-    private static Dictionary<string, string?> FindMissing(string group, QueueOptions options, IReadOnlyDictionary<string, string> existing)
-    {
-        Dictionary<string, string?> wanted = Declared(options);
-        if (!existing.ContainsKey(DeadLetterTopic))
+        if (!configs.ContainsKey(GroupConfigPlan.DeadLetterTopic))
         {
-            wanted.TryAdd(Backoff, "1000");
-            if (!options.DropFailedRecords)
-            {
-                wanted.TryAdd(DeadLetterTopic, $"{group}.dead");
-                wanted.Add("errors.deadletterqueue.copy.record.enable", "true");
-            }
+            return true;
         }
 
-        return wanted.Where(config => !existing.ContainsKey(config.Key)).ToDictionary(StringComparer.Ordinal);
+        if (configs.ContainsKey(GroupConfigPlan.DeclaredConfigs))
+        {
+            return false;
+        }
+
+        IReadOnlyList<GroupDetailDocument> found =
+            await client.DescribeGroupAsync(settings.Group, settings.Topic, cancellationToken).ConfigureAwait(false);
+        return found.Count == 0;
+    }
+
+    /// <summary>Returns false if the broker has rejected changes that the consumer can run without.</summary>
+    private async Task<bool> TryConfigureAsync(string group, GroupConfigPlan plan, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ConfigureAsync(group, plan, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (ServerErrorException rejected) when (!rejected.IsTransient)
+        {
+            string configs = string.Join(' ', plan.Changes.Select(static config => $"{config.Key}={config.Value}"));
+            string problem = $"Group {group} cannot be configured: {rejected.Message}.";
+            if (rejected.Code == ServerErrorCode.AccessDenied)
+            {
+                problem += $" An operator can do it with `walrus-cli groups config {group} {configs}`.";
+            }
+            else if (rejected.Message.Contains($"{GroupConfigPlan.Order} needs", StringComparison.Ordinal)
+                || rejected.Message.Contains($"config {GroupConfigPlan.Order}", StringComparison.Ordinal))
+            {
+                problem += " OrderByKey needs a cluster at format level 4.";
+            }
+
+            if (plan.HasRequiredChanges)
+            {
+                throw new QueueSetupException(problem, rejected);
+            }
+
+            LogNotApplied(configs, problem);
+            return false;
+        }
+    }
+
+    private async Task ConfigureAsync(string group, GroupConfigPlan plan, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string?> listed = new(plan.Changes, StringComparer.Ordinal)
+        {
+            [GroupConfigPlan.DeclaredConfigs] = plan.OwnedAfterChanges,
+        };
+        try
+        {
+            _ = await client.ConfigureGroupAsync(group, listed, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ServerErrorException older) when (older.Message.Contains(GroupConfigPlan.DeclaredConfigs, StringComparison.Ordinal))
+        {
+            // The cluster is below format level 5.
+            _ = await client.ConfigureGroupAsync(group, plan.Changes, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private async Task<IReadOnlyDictionary<string, string>> ReadConfigsAsync(string group, CancellationToken cancellationToken)
@@ -137,8 +177,10 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
     {
         try
         {
-            await (createsTopics ? client.CreateTopicAsync(topic, partitions: 1, settings, cancellationToken) : Task.CompletedTask)
-                .ConfigureAwait(false);
+            if (createsTopics)
+            {
+                await client.CreateTopicAsync(topic, partitions: 1, settings, cancellationToken).ConfigureAwait(false);
+            }
         }
         catch (ServerErrorException rejected) when (rejected.Code is ServerErrorCode.TopicAlreadyExists or ServerErrorCode.AccessDenied)
         {
@@ -151,6 +193,13 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
     [LoggerMessage(
         24,
         LogLevel.Warning,
-        "Group {Group} keeps {Config}={Actual}, although the application declares {Declared}. Change it with `walrus-cli groups config`")]
-    private partial void LogDifference(string group, string config, string actual, string? declared);
+        "Group {Group} keeps {Config}={Actual}, although the application declares {Declared}. To let the application decide, run "
+            + "`{Command}` and restart it")]
+    private partial void LogDifference(string group, string config, string? actual, string declared, string command);
+
+    [LoggerMessage(31, LogLevel.Warning, "The application changes {Config} of group {Group} from {Before} to {After}")]
+    private partial void LogChange(string group, string config, string before, string? after);
+
+    [LoggerMessage(32, LogLevel.Warning, "The consumer runs without {Configs}. {Problem}")]
+    private partial void LogNotApplied(string configs, string problem);
 }

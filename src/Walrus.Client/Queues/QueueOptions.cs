@@ -2,8 +2,8 @@ namespace Walrus.Client;
 
 /// <summary>Options for a queue's consumer.</summary>
 /// <remarks>
-/// Order, retries and dead letters are configs of the group, on the broker. The consumer sets those that the group lacks. An existing
-/// config wins, and the difference is logged.
+/// Order, retries and dead letters are configs of the group, on the broker. At its start, the consumer sets each option that is not null,
+/// unless an operator has set that config. It then logs the difference.
 /// </remarks>
 public sealed class QueueOptions
 {
@@ -16,14 +16,21 @@ public sealed class QueueOptions
     /// Whether a record waits until the earlier ones with its key are accepted or dead-lettered, in all consumers of the group. Declares
     /// <c>walrus.share.order=key</c>. Default: false, which declares nothing.
     /// </summary>
-    public bool OrderByKey { get; set; }
+    public bool OrderByKey
+    {
+        get => DeclaredOrderByKey ?? false;
+        set => DeclaredOrderByKey = value;
+    }
 
-    /// <summary>The attempts per record, from 2 to 1,000. Declares <c>share.delivery.count.limit</c>. Default: the group's, or 5.</summary>
+    /// <summary>
+    /// The attempts per record, from 2 to 1,000. Declares <c>share.delivery.count.limit</c>. Default: the group's, or 11 for a new group.
+    /// With the default backoff, they last 17 minutes.
+    /// </summary>
     public int? DeliveryLimit { get; set; }
 
     /// <summary>
     /// The delay after the first failed attempt, which doubles each time. Declares <c>walrus.share.backoff.ms</c>. Default: the group's, or
-    /// 1 second for a group that has no dead-letter topic yet.
+    /// 1 second for a new group.
     /// </summary>
     public TimeSpan? Backoff { get; set; }
 
@@ -39,6 +46,17 @@ public sealed class QueueOptions
     /// <summary>Whether to run without a dead-letter topic, and lose rejected and exhausted records. Default: false.</summary>
     public bool DropFailedRecords { get; set; }
 
+    /// <summary>
+    /// Whether to accept a record that names a type without a handler, or an unknown type. Default: false, which makes it a dead letter.
+    /// </summary>
+    public bool SkipUnhandledTypes { get; set; }
+
+    /// <summary>
+    /// How long a handler may run, up to 12 hours. Its token is then cancelled, and the attempt has failed. A handler that still runs after
+    /// another <see cref="LockDuration"/> is abandoned. Default: null, which only reports a handler after two lock durations.
+    /// </summary>
+    public TimeSpan? HandlerTimeout { get; set; }
+
     /// <summary>How long a crashed consumer's records stay locked, from 1 second to 12 hours. Default: 30 seconds.</summary>
     public TimeSpan LockDuration { get; set; } = TimeSpan.FromSeconds(30);
 
@@ -51,6 +69,9 @@ public sealed class QueueOptions
     /// <summary>How long a shutdown lets handlers run before it cancels their token. Default: 20 seconds.</summary>
     public TimeSpan ShutdownTimeout { get; set; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>Null if the application has not set <see cref="OrderByKey"/>.</summary>
+    internal bool? DeclaredOrderByKey { get; private set; }
+
     /// <summary>Validates the options and returns a copy.</summary>
     /// <exception cref="ArgumentException">An option is invalid; the message names it.</exception>
     internal QueueOptions Snapshot()
@@ -61,6 +82,7 @@ public sealed class QueueOptions
         Require(MaxBackoff, TimeSpan.Zero, Limits.GroupVisibilityMax, nameof(MaxBackoff));
         Require(Backoff, TimeSpan.Zero, MaxBackoff ?? MaxBackoffDefault, $"{nameof(Backoff)}, which {nameof(MaxBackoff)} limits,");
         Require<TimeSpan>(LockDuration, TimeSpan.FromSeconds(1), Limits.GroupVisibilityMax, nameof(LockDuration));
+        Require(HandlerTimeout, TimeSpan.FromMilliseconds(1), Limits.GroupVisibilityMax, nameof(HandlerTimeout));
         Require<TimeSpan>(ShutdownTimeout, TimeSpan.Zero, Limits.GroupVisibilityMax, nameof(ShutdownTimeout));
         if (DeadLetterTopic is not null && (!TopicName.TryParse(DeadLetterTopic, out TopicName name) || name.IsReserved))
         {

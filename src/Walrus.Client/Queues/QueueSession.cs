@@ -1,198 +1,215 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
-using Walrus.Protocol;
 
 namespace Walrus.Client;
 
 /// <summary>
-/// One consumer's use of a queue. Three loops receive records, renew their locks and send accepts in batches. Each record from
-/// <see cref="NextAsync"/> must be passed to <see cref="FinishAsync"/> before disposal. Thread-safe.
+/// One consumer's use of a queue. It receives records, decides when each may start, renews their locks and sends their outcomes. Each
+/// record from <see cref="NextAsync"/> must be passed to <see cref="Finish"/> before disposal. Thread-safe.
 /// </summary>
 internal sealed class QueueSession : IAsyncDisposable
 {
-    // Half of the default prefetch, so that one response is processed while the next is in flight.
-    private const int PollRecordsMax = 500;
-
-    // A shutdown awaits the poll in flight, because the records of an abandoned poll would stay locked and lose an attempt.
-    private static readonly TimeSpan PollWait = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
-    // HeldRecords bounds both channels.
-    private readonly Channel<Delivery> _prefetched = Channel.CreateUnbounded<Delivery>();
-    private readonly Channel<Delivery> _accepted = Channel.CreateUnbounded<Delivery>(new() { SingleReader = true });
+    private readonly Turns _turns = new();
+    private readonly WalrusClient _client;
     private readonly ConsumerSettings _settings;
-    private readonly HeldRecords _held;
-    private readonly LockRequests _requests;
-    private readonly FailedDeliveries _failed;
+    private readonly ILogger _log;
     private readonly CancellationTokenSource _stopping;
     private readonly CancellationTokenSource _closed;
-    private readonly PeriodicTimer _renewals;
+    private readonly HeldRecords _held;
+    private readonly FinishedRecords _finished;
+    private readonly LockRequests _requests;
+    private readonly FailedDeliveries _failed;
+    private readonly OutcomeSender _outcomes;
+    private readonly RecordReceiver _receiver;
     private readonly Task _receiving;
-    private readonly Task _sending;
+    private readonly List<Task> _timers = [];
 
     public QueueSession(WalrusClient client, ConsumerSettings settings, ILogger log, CancellationToken stopping)
     {
+        _client = client;
         _settings = settings;
+        _log = log;
         _stopping = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _closed = new(Timeout.InfiniteTimeSpan, client.Time);
-        _held = new(settings.Concurrency, settings.MaxPrefetch);
+        Faults = new(settings, log, _stopping);
+        _held = new(settings.Concurrency, settings.MaxPrefetch, client.Isolation);
+        _finished = new(settings.LockDuration, client.Time);
         _requests = new(client, settings, log, _closed.Token);
         _failed = new(client, settings, client.Time, log);
-        _renewals = new(settings.LockDuration / 3, client.Time);
-        _receiving = ReceiveAsync(client);
-        _sending = Task.WhenAll(SendAcceptsAsync(), RenewAsync());
+        _outcomes = new(_held, _finished, _requests, Faults);
+        _receiver = new(client, settings, _held, _outcomes);
+        _receiving = ReceiveAsync();
+        _timers.Add(RepeatAsync(settings.LockDuration / 3, () => _held.RenewAsync(_requests.RenewAsync)));
+        Repeat(RecordReceiver.CheckInterval, _receiver.ReturnStale);
     }
 
+    public SessionFaults Faults { get; }
+
+    /// <summary>Calls <paramref name="check"/> periodically until the session has closed. Not thread-safe.</summary>
+    public void Repeat(TimeSpan interval, Action check) => _timers.Add(RepeatAsync(interval, () =>
+    {
+        check();
+        return Task.CompletedTask;
+    }));
+
     /// <summary>Returns the next record for the application.</summary>
-    /// <exception cref="OperationCanceledException">The session is stopping.</exception>
-    /// <exception cref="WalrusException">The queue cannot be read.</exception>
-    public async ValueTask<Delivery> NextAsync()
+    /// <exception cref="OperationCanceledException">The session is stopping, perhaps because it has <see cref="Faults"/>.</exception>
+    public async ValueTask<HeldRecord> NextAsync()
     {
         while (true)
         {
             _stopping.Token.ThrowIfCancellationRequested();
-            if (!_prefetched.Reader.TryRead(out Delivery? delivery))
+            if (await _receiver.ReadAsync().ConfigureAwait(false) is not { } record)
             {
-                if (!await _prefetched.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
+                throw new OperationCanceledException(_stopping.Token);
+            }
+
+            DeliveryOutcome? outcome = DeliveryOutcome.Cancel;
+            try
+            {
+                outcome = await AdmitAsync(record).ConfigureAwait(false);
+            }
+            finally
+            {
+                if (outcome is { } withoutHandler)
                 {
-                    await _receiving.WaitAsync(_stopping.Token).ConfigureAwait(false);
+                    Skip(record, withoutHandler);
                 }
             }
-            else if (!_held.IsLocked(delivery))
+
+            if (outcome is null)
             {
-                _held.Remove([delivery]);
-            }
-            else if (delivery.Data.FindHeader(DeadLetter.OnlyGroupHeader) is { } only && only != _settings.Group)
-            {
-                _accepted.Writer.TryWrite(delivery);
-            }
-            else if (await _failed.IsExhaustedAsync(delivery).ConfigureAwait(false))
-            {
-                await FailAsync(delivery, new(DeliveryOutcome.Release)).ConfigureAwait(false);
-            }
-            else
-            {
-                return delivery;
+                record.StartedAt = _client.Time.GetTimestamp();
+                return record;
             }
         }
     }
 
-    public Task FinishAsync(Delivery delivery, HandlerResult result, TimeSpan handlerTime)
+    /// <summary>Sends a record's outcome. A record without one returns to the queue.</summary>
+    public void Finish(HeldRecord record)
     {
         // A broker without `keep` also lacks the unused release, so prefetched records would lose attempts there.
-        if (delivery.IsKept)
+        if (record.Delivery.IsKept)
         {
-            _held.Observe(handlerTime);
+            _held.Observe(_client.Time.GetElapsedTime(record.StartedAt));
         }
 
+        HandlerResult result = record.Decision.Made ?? new(DeliveryOutcome.Cancel);
         if (result.Outcome == DeliveryOutcome.Accept)
         {
-            _accepted.Writer.TryWrite(delivery);
-            return Task.CompletedTask;
+            _outcomes.Accept(record);
+        }
+        else if (result.Outcome == DeliveryOutcome.Cancel && _settings.ShutdownTimeout is not null)
+        {
+            _outcomes.Return([record]);
+        }
+        else
+        {
+            Fail(record, result);
         }
 
-        return result.Outcome == DeliveryOutcome.Cancel && _settings.ShutdownTimeout is not null
-            ? ReturnAsync([delivery])
-            : FailAsync(delivery, result);
+        record.Turn?.Dispose();
     }
 
-    /// <summary>Sends the remaining accepts and releases the prefetched records.</summary>
+    /// <summary>Sends the remaining outcomes and releases the prefetched records. Waits up to 5 seconds for the broker.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync().ConfigureAwait(false);
         _closed.CancelAfter(CloseTimeout);
-        _accepted.Writer.Complete();
         await _receiving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _renewals.Dispose();
-        await _sending.ConfigureAwait(false);
+        await _outcomes.CompleteAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _closed.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_timers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping.Dispose();
         _closed.Dispose();
     }
 
-    private static List<Delivery> Drain(Channel<Delivery> channel)
+    /// <summary>Waits until a record may start. Returns null if its handler must run, and otherwise its outcome.</summary>
+    private async ValueTask<DeliveryOutcome?> AdmitAsync(HeldRecord record)
     {
-        List<Delivery> all = [];
-        while (channel.Reader.TryRead(out Delivery? delivery))
+        Delivery delivery = record.Delivery;
+        if (delivery.Data.FindHeader(DeadLetter.OnlyGroupHeader) is { } only && only != _settings.Group)
         {
-            all.Add(delivery);
+            return DeliveryOutcome.Accept;
         }
 
-        return all;
+        // The broker keeps each key's order, but forgets a running handler whose lock has ended.
+        record.Turn = _turns.Join(record.LineOf(_settings.OrdersByKey));
+        await record.Turn.Ready.WaitAsync(_stopping.Token).ConfigureAwait(false);
+        if (_finished.IsRedelivery(delivery))
+        {
+            return DeliveryOutcome.Accept;
+        }
+
+        if (await _failed.IsExhaustedAsync(delivery).WaitAsync(_stopping.Token).ConfigureAwait(false))
+        {
+            return DeliveryOutcome.Release;
+        }
+
+        bool mayStart = !_client.Isolation.IsClosed;
+        if (record.IsSuspect)
+        {
+            record.Isolation =
+                await _client.Isolation.IsolateAsync(_settings.LockDuration, _client.Time, _stopping.Token).ConfigureAwait(false);
+            _log.RunsAlone(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
+            mayStart = await _requests.TryRunAloneAsync(record).WaitAsync(_stopping.Token).ConfigureAwait(false);
+        }
+
+        return mayStart && _held.IsLocked(record) && !_stopping.IsCancellationRequested ? null : DeliveryOutcome.Cancel;
     }
 
-    private async Task ReceiveAsync(WalrusClient client)
+    private void Skip(HeldRecord record, DeliveryOutcome outcome)
     {
-        GroupOptions options = new()
+        switch (outcome)
         {
-            Follow = true,
-            IsWhole = true,
-            KeepsExhausted = true,
-            Visibility = _settings.LockDuration,
-            Wait = PollWait,
-            RetryFor = TimeSpan.MaxValue,
-            Polled = _settings.Polled,
-        };
-        (GroupConsumer consumer, GroupRequest request) = client.CreateConsumer(RequestKind.Receive, _settings.Group, options);
-        IGroupRequests connection = ((IGroupRequests)client).CreateDedicated();
-        using CancellationTokenSource abandon = new(Timeout.InfiniteTimeSpan, client.Time);
-        using CancellationTokenRegistration stopping = _stopping.Token.Register(
-            () => abandon.CancelAfter(connection.IsConnected ? PollWait + Limits.ClientLastEntryWait : TimeSpan.Zero));
+            case DeliveryOutcome.Accept:
+                _outcomes.Accept(record);
+                break;
+            case DeliveryOutcome.Cancel:
+                _outcomes.Return([record]);
+                break;
+            default:
+                Fail(record, new(outcome));
+                break;
+        }
+
+        record.Turn?.Dispose();
+    }
+
+    private void Fail(HeldRecord record, HandlerResult result) =>
+        _outcomes.Fail(record, () => _failed.PrepareAsync(record.Delivery, result, _stopping.Token).WaitAsync(_closed.Token));
+
+    private async Task ReceiveAsync()
+    {
         try
         {
-            while (true)
-            {
-                int capacity = await _held.WaitForCapacityAsync(_stopping.Token).ConfigureAwait(false);
-                ObjectDisposedException.ThrowIf(client.IsDisposed, client);
-                request = request with { EntriesMax = Math.Min(capacity, PollRecordsMax) };
-                if (await consumer.PollAsync(connection, _settings.Topic, request, abandon.Token, _stopping.Token).ConfigureAwait(false)
-                    is { } batch)
-                {
-                    _held.Add(batch);
-                    batch.ForEach(delivery => _prefetched.Writer.TryWrite(delivery));
-                }
-            }
+            // The buffered records return at once, without waiting for the poll in flight.
+            using CancellationTokenRegistration returning = _stopping.Token.Register(_receiver.ReturnAll);
+            await Faults.RunAsync(() => _receiver.RunAsync(OnPolled, _stopping.Token)).ConfigureAwait(false);
         }
         finally
         {
-            _prefetched.Writer.Complete();
-            await connection.DisposeAsync().ConfigureAwait(false);
-            await ReturnAsync(Drain(_prefetched)).ConfigureAwait(false);
+            _receiver.Close();
         }
     }
 
-    private async Task SendAcceptsAsync()
+    private void OnPolled(WalrusException? failure)
     {
-        while (await _accepted.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
+        Faults.ReportPoll(failure);
+        if (failure is null)
         {
-            List<Delivery> batch = Drain(_accepted);
-            await _requests.AcceptAsync(batch).ConfigureAwait(false);
-            _held.Remove(batch);
+            _finished.Expire();
         }
     }
 
-    private async Task RenewAsync()
+    private async Task RepeatAsync(TimeSpan interval, Func<Task> step)
     {
-        while (await _renewals.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
+        using PeriodicTimer timer = new(interval, _client.Time);
+        using CancellationTokenRegistration ending = _closed.Token.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
         {
-            await _held.RenewAsync(_requests.RenewAsync).ConfigureAwait(false);
-            if (_held.DetectStall())
-            {
-                await ReturnAsync(Drain(_prefetched)).ConfigureAwait(false);
-            }
+            await Faults.RunAsync(step).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-    }
-
-    private async Task ReturnAsync(List<Delivery> deliveries)
-    {
-        await _requests.ReturnAsync(deliveries).ConfigureAwait(false);
-        _held.Remove(deliveries);
-    }
-
-    private async Task FailAsync(Delivery delivery, HandlerResult result)
-    {
-        Func<Task> end = await _failed.PrepareAsync(delivery, result, _stopping.Token).ConfigureAwait(false);
-        await _held.StopRenewingAsync(delivery).ConfigureAwait(false);
-        await _requests.SendAsync(end).ConfigureAwait(false);
-        _held.Remove([delivery]);
     }
 }

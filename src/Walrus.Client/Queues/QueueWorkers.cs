@@ -3,63 +3,170 @@ using Walrus.Client.Telemetry;
 
 namespace Walrus.Client;
 
+/// <summary>Processes a delivery. Returning without a decision accepts it.</summary>
+internal delegate Task DeliveryHandler(Delivery delivery, HandlerDecision decision, CancellationToken cancellationToken);
+
 /// <summary>Runs a handler concurrently on the records of a <see cref="QueueSession"/>.</summary>
-internal sealed class QueueWorkers(
-    WalrusClient client, ConsumerSettings settings, ILogger log, Func<Delivery, HandlerDecision, CancellationToken, Task> handler)
+internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings settings, ILogger log, DeliveryHandler handler)
 {
+    private readonly RunningHandlers _running = new(settings, client.Time, log);
+    private bool _hasReportedPool;
+
     /// <summary>Logs an exception from a handler or a serializer, and derives the outcome unless one was decided.</summary>
-    public static void Fail(Delivery delivery, HandlerDecision decision, Exception failure, ILogger log)
+    public static void Fail(HeldRecord record, Exception failure, ILogger log)
     {
+        // The attempt also counts if the exception's members or the logger throw.
+        string message = "";
+        try
+        {
+            string cause = failure.GetBaseException().Message;
+            message = failure.Message.Contains(cause, StringComparison.Ordinal) ? failure.Message : $"{failure.Message} ({cause})";
+        }
+        finally
+        {
+            record.Decision.TryMake(DeliveryOutcome.Fail, message, failure.GetType().FullName);
+        }
+
+        Delivery delivery = record.Delivery;
         log.HandlerFailed(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset, delivery.Count, failure);
-        string cause = failure.GetBaseException().Message;
-        string message = failure.Message.Contains(cause, StringComparison.Ordinal) ? failure.Message : $"{failure.Message} ({cause})";
-        decision.TryMake(DeliveryOutcome.Fail, message, failure.GetType().FullName);
     }
 
-    /// <summary>Runs until cancellation, and ends only after all handlers have.</summary>
+    /// <summary>Runs until cancellation or a fault. Ends only after all handlers have, except those abandoned after a timeout.</summary>
     /// <exception cref="WalrusException">The queue cannot be read.</exception>
     public async Task RunAsync(CancellationToken stopping)
     {
         using CancellationTokenSource abort = new(Timeout.InfiniteTimeSpan, client.Time);
         using CancellationTokenRegistration deadline = stopping.Register(() => abort.CancelAfter(settings.ShutdownTimeout ?? default));
+        using CancellationTokenRegistration hostDeadline = settings.HostTimeout.Register(() => abort.CancelAfter(TimeSpan.Zero));
         QueueSession session = new(client, settings, log, stopping);
-        await using (session.ConfigureAwait(false))
+        await using var closing = session.ConfigureAwait(false);
+        if (settings.HandlerTimeout is null)
         {
-            await Task.WhenAll(Enumerable.Range(0, settings.Concurrency)
-                .Select(_ => Task.Run(() => WorkAsync(session, abort.Token), CancellationToken.None))).ConfigureAwait(false);
+            session.Repeat(settings.LockDuration / 3, _running.ReportSlow);
         }
+
+        client.BlockedThreads.AddConsumer();
+        try
+        {
+            IEnumerable<Task> workers = Enumerable.Range(0, settings.Concurrency)
+                .Select(_ => Task.Run(() => session.Faults.RunAsync(() => WorkAsync(session, abort.Token)), CancellationToken.None));
+            await Task.WhenAll(workers).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        finally
+        {
+            client.BlockedThreads.RemoveConsumer();
+        }
+
+        session.Faults.ThrowIfAny();
     }
 
     private async Task WorkAsync(QueueSession session, CancellationToken abort)
     {
         while (true)
         {
-            Delivery delivery = await session.NextAsync().ConfigureAwait(false);
-            long began = client.Time.GetTimestamp();
-            HandlerDecision decision = new();
+            HeldRecord record = await session.NextAsync().ConfigureAwait(false);
             try
             {
-                await (ClientTelemetry.IsProcessOn ? MeasureAsync(delivery, decision, abort) : handler(delivery, decision, abort))
-                    .ConfigureAwait(false);
-                decision.TryMake(DeliveryOutcome.Accept);
+                if (settings.HandlerTimeout is { } timeout)
+                {
+                    await CallWithTimeoutAsync(record, timeout, abort).ConfigureAwait(false);
+                }
+                else if (client.BlockedThreads.IsPoolFixed)
+                {
+                    await StartAsync(record, abort, abort).ConfigureAwait(false);
+                }
+                else
+                {
+                    await CallAsync(record, abort, abort).ConfigureAwait(false);
+                }
             }
-            catch (OperationCanceledException) when (abort.IsCancellationRequested)
+            finally
             {
-                decision.TryMake(DeliveryOutcome.Cancel);
+                session.Finish(record);
             }
-            catch (Exception failure)
-            {
-                Fail(delivery, decision, failure, log);
-            }
-
-            await session.FinishAsync(delivery, decision.Made!, client.Time.GetElapsedTime(began)).ConfigureAwait(false);
         }
     }
 
-    private Task MeasureAsync(Delivery delivery, HandlerDecision decision, CancellationToken abort) => ClientTelemetry.ProcessAsync(
-        (delivery.Topic, delivery.Partition, delivery.Offset),
-        delivery.Group,
-        delivery.Data.FindHeader,
-        client.Time,
-        () => handler(delivery, decision, abort));
+    /// <summary>A handler that ignores its token keeps its record for one lock duration, as a crashed consumer would.</summary>
+    private async Task CallWithTimeoutAsync(HeldRecord record, TimeSpan timeout, CancellationToken abort)
+    {
+        using CancellationTokenSource cancellation = CancellationTokenSource.CreateLinkedTokenSource(abort);
+        Task call = StartAsync(record, cancellation.Token, abort);
+        await call.WaitAsync(timeout, client.Time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!call.IsCompleted)
+        {
+            Fail(record, new TimeoutException($"The handler did not finish within the HandlerTimeout of {timeout}."), log);
+            _ = cancellation.CancelAsync(); // The handler's callbacks may block too.
+            await call.WaitAsync(settings.LockDuration, client.Time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (call.IsCompleted || !_running.TryAbandon(record))
+        {
+            await call.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Calls the handler on another thread, which it may block.</summary>
+    private Task StartAsync(HeldRecord record, CancellationToken cancellationToken, CancellationToken abort)
+    {
+        TaskCreationOptions thread = TaskCreationOptions.DenyChildAttach;
+        if (client.BlockedThreads.IsPoolFixed)
+        {
+            thread |= TaskCreationOptions.LongRunning;
+            if (!Interlocked.Exchange(ref _hasReportedPool, true))
+            {
+                log.PoolIsFixed(settings.Topic, settings.Group);
+            }
+        }
+
+        return Task.Factory
+            .StartNew(() => CallAsync(record, cancellationToken, abort), CancellationToken.None, thread, TaskScheduler.Default)
+            .Unwrap();
+    }
+
+    private async Task CallAsync(HeldRecord record, CancellationToken cancellationToken, CancellationToken abort)
+    {
+        _running.Add(record);
+        client.BlockedThreads.AddHandler();
+        try
+        {
+            await InvokeAsync(record.Delivery, record.Decision, cancellationToken).ConfigureAwait(false);
+            record.Decision.TryMake(DeliveryOutcome.Accept);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            record.Decision.TryMake(DeliveryOutcome.Cancel); // A timeout has already decided the outcome.
+        }
+        catch (Exception failure)
+        {
+            // Some libraries report a cancellation with an exception of their own.
+            if (abort.IsCancellationRequested && settings.ShutdownTimeout is not null)
+            {
+                record.Decision.TryMake(DeliveryOutcome.Cancel);
+            }
+
+            Fail(record, failure, log);
+        }
+        finally
+        {
+            client.BlockedThreads.RemoveHandler();
+            _running.Remove(record);
+        }
+    }
+
+    private Task InvokeAsync(Delivery delivery, HandlerDecision decision, CancellationToken cancellationToken)
+    {
+        if (!ClientTelemetry.IsProcessOn)
+        {
+            return handler(delivery, decision, cancellationToken);
+        }
+
+        return ClientTelemetry.ProcessAsync(
+            (delivery.Topic, delivery.Partition, delivery.Offset),
+            delivery.Group,
+            delivery.Data.FindHeader,
+            client.Time,
+            () => handler(delivery, decision, cancellationToken));
+    }
 }

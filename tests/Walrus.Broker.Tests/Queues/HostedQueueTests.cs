@@ -73,7 +73,9 @@ public sealed class HostedQueueTests
         await using WalrusClient client = Connect(broker.Address);
         await client.SetAsync($"{Limit}=2");
         await client.AddAsync("hang");
-        for (int attempt = 1; attempt <= 2; attempt++)
+
+        // The last attempt is repeated twice, with the record running alone.
+        for (int crash = 1; crash <= 4; crash++)
         {
             using IHost crashing = Application(broker.Address);
             await crashing.StartAsync();

@@ -91,6 +91,9 @@ public sealed class QueueConsumerTests : TypedClientFixture
         (await Should.ThrowAsync<QueueSetupException>(FirstAsync)).Message.ShouldMention("groups config workers", Letters);
 
         await admin.Admin.SetAsync(DeadLetters);
+        (await Should.ThrowAsync<QueueSetupException>(FirstAsync)).Message.ShouldMention("copy.record.enable=true");
+
+        await admin.Admin.SetAsync("errors.deadletterqueue.copy.record.enable=true");
         (await FirstAsync()).Value.ShouldBe(7);
 
         Task<QueueRecord<int>> FirstAsync() => shop.Consumer.ReceiveAsync<int>(Topic, Group, _options).FirstAsync().Soon();
@@ -128,7 +131,7 @@ public sealed class QueueConsumerTests : TypedClientFixture
     [Fact]
     public async Task Prefetch_BehindAStuckHandler_ReturnsToOtherConsumers()
     {
-        _options.LockDuration = TimeSpan.FromSeconds(2);
+        _options.LockDuration = TimeSpan.FromHours(1);
         await ProduceAsync([.. Enumerable.Range(0, 102)]);
         await using var records = Connection.Consumer.ReceiveAsync<int>(Topic, Group, _options).GetAsyncEnumerator();
         while (await records.MoveNextAsync().Soon() && records.Current.Value < 100)
@@ -150,7 +153,11 @@ public sealed class QueueConsumerTests : TypedClientFixture
         await ProduceAsync([.. Enumerable.Range(0, 105)]);
         (TaskCompletionSource running, TaskCompletionSource finish) = (Signal(), Signal());
         using CancellationTokenSource stop = new();
-        Task consumer = Connection.Consumer.ProcessAsync<int>(
+
+        // If time elapsed, the prefetched records would return before the shutdown.
+        NoElapsedTime time = new();
+        await using WalrusConnection frozen = new(new WalrusOptions { ConnectionString = Server.Address, TimeProvider = time });
+        Task consumer = frozen.Consumer.ProcessAsync<int>(
             Topic,
             Group,
             (record, abort) => record.Value == 100 && running.TrySetResult() ? finish.Task.WaitAsync(abort) : Task.CompletedTask,
@@ -197,5 +204,11 @@ public sealed class QueueConsumerTests : TypedClientFixture
             handle?.Invoke(record);
             return Task.CompletedTask;
         }
+    }
+
+    /// <summary>Timers still fire.</summary>
+    private sealed class NoElapsedTime : TimeProvider
+    {
+        public override long GetTimestamp() => 1;
     }
 }

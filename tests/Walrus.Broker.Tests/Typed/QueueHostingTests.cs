@@ -35,7 +35,9 @@ public sealed class QueueHostingTests : TypedClientFixture
         (await Connection.Admin.GetGroupConfigsAsync(Group)).Select(static config => $"{config.Key}={config.Value}").ShouldBe(
             [
                 "errors.deadletterqueue.copy.record.enable=true", "errors.deadletterqueue.topic.name=failed",
-                "walrus.share.backoff.max.ms=60000", "walrus.share.backoff.ms=1000",
+                "share.delivery.count.limit=11", "walrus.share.backoff.max.ms=60000", "walrus.share.backoff.ms=1000",
+                "walrus.share.declared.configs=errors.deadletterqueue.copy.record.enable,errors.deadletterqueue.topic.name,"
+                    + "share.delivery.count.limit,walrus.share.backoff.max.ms,walrus.share.backoff.ms",
             ],
             ignoreOrder: true);
     }
@@ -49,6 +51,9 @@ public sealed class QueueHostingTests : TypedClientFixture
     [InlineData("Walrus:Jobs:Backoff=5", "00:00:30")]
     [InlineData("Walrus:Jobs:Backoff=00:30:00", "MaxBackoff")]
     [InlineData("Walrus:Security:User=shop", "Walrus:Security")]
+    [InlineData("Walrus:Password=hidden", "Set User")]
+    [InlineData("Walrus:User=shop", "Set Password")]
+    [InlineData("Walrus:Jobs:HandlerTimeout=00:00:00", "HandlerTimeout")]
     [InlineData("Section=Walrus:Typo", "Walrus:Typo")]
     [InlineData("Walrus:Jobs:OrderByKeys=true", "Walrus:Jobs:OrderByKeys")]
     [InlineData("Walrus:Jobs:OrderByKey=yes", "true or false")]
@@ -93,6 +98,22 @@ public sealed class QueueHostingTests : TypedClientFixture
         await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Entries["walrus"].Description!.Contains("cannot be created"));
         (await Connection.Admin.ListGroupsAsync()).ShouldBeEmpty();
         await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("walrus://", "admin")]
+    [InlineData("walrus://admin@", "")]
+    [InlineData("walrus://other:outdated@", "admin")]
+    public async Task Password_InItsOwnKey_LogsInWithoutEncoding(string login, string user)
+    {
+        const string Password = "p@ss:word%41/?#";
+        await using WalrusBroker secure = await WalrusBroker.StartAsync(new() { AdminPassword = Password });
+        using IHost host =
+            Build($"Walrus:ConnectionString={login}{secure.Address}", $"Walrus:User={user}", $"Walrus:Password={Password}\n");
+
+        RecordPosition stored = await host.Services.GetRequiredService<IRecordProducer>().ProduceAsync(Topic, "key", 7);
+
+        stored.Offset.ShouldBe(0);
     }
 
     [Fact]

@@ -1,18 +1,17 @@
 namespace Walrus.Client;
 
 /// <summary>The records that a consumer has received, until the broker has confirmed their outcomes. Thread-safe.</summary>
-internal sealed class HeldRecords(int concurrency, int maxPrefetch)
+internal sealed class HeldRecords(int concurrency, int maxPrefetch, IsolationGate isolation)
 {
     private const long PrefetchBytesMax = 32 * 1024 * 1024;
 
     private readonly Lock _gate = new();
     private readonly PrefetchWindow _window = new(concurrency, maxPrefetch);
-    private readonly HashSet<Delivery> _locked = [];
+    private readonly HashSet<HeldRecord> _locked = [];
     private TaskCompletionSource? _freed;
     private Task _renewal = Task.CompletedTask;
     private int _count;
     private long _bytes;
-    private bool _hasProgress = true;
 
     /// <summary>Waits until more records may be received, and returns how many. Only one caller may wait.</summary>
     public async ValueTask<int> WaitForCapacityAsync(CancellationToken cancellationToken)
@@ -37,30 +36,41 @@ internal sealed class HeldRecords(int concurrency, int maxPrefetch)
         }
     }
 
-    public void Add(IReadOnlyCollection<Delivery> deliveries)
+    public void Add(IReadOnlyCollection<HeldRecord> records)
     {
         lock (_gate)
         {
-            _locked.UnionWith(deliveries);
-            (_count, _bytes, _hasProgress) = (_count + deliveries.Count, _bytes + deliveries.Sum(BytesOf), true);
+            _locked.UnionWith(records);
+            _count += records.Count;
+            _bytes += records.Sum(BytesOf);
         }
+
+        isolation.Add(records.Count(static record => !record.IsSuspect));
     }
 
-    public void Remove(IReadOnlyCollection<Delivery> deliveries)
+    /// <summary>Call once for each record.</summary>
+    public void Remove(IReadOnlyCollection<HeldRecord> records)
     {
         lock (_gate)
         {
-            _locked.ExceptWith(deliveries);
-            (_count, _bytes) = (_count - deliveries.Count, _bytes - deliveries.Sum(BytesOf));
+            _locked.ExceptWith(records);
+            _count -= records.Count;
+            _bytes -= records.Sum(BytesOf);
             _freed?.TrySetResult();
         }
+
+        isolation.Exit(records.Count(static record => !record.IsSuspect));
+        foreach (HeldRecord record in records)
+        {
+            record.Isolation?.Dispose();
+        }
     }
 
-    public bool IsLocked(Delivery delivery)
+    public bool IsLocked(HeldRecord record)
     {
         lock (_gate)
         {
-            return _locked.Contains(delivery);
+            return _locked.Contains(record);
         }
     }
 
@@ -69,38 +79,31 @@ internal sealed class HeldRecords(int concurrency, int maxPrefetch)
         lock (_gate)
         {
             _window.Observe(handlerTime);
-            _hasProgress = true;
         }
     }
 
-    /// <summary>Stops the prefetch and returns true if no record has arrived or finished since the last call.</summary>
-    public bool DetectStall()
+    public void StopPrefetch()
     {
         lock (_gate)
         {
-            (bool isStalled, _hasProgress) = (!_hasProgress, false);
-            if (isStalled)
-            {
-                _window.Reset();
-            }
-
-            return isStalled;
+            _window.Reset();
         }
     }
 
     /// <summary>Passes the locked records to <paramref name="renew"/>, which returns those whose locks have ended.</summary>
-    public async Task RenewAsync(Func<Delivery[], Task<List<Delivery>>> renew)
+    public async Task RenewAsync(Func<HeldRecord[], Task<List<HeldRecord>>> renew)
     {
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Delivery[] locked;
+        HeldRecord[] locked;
         lock (_gate)
         {
-            (locked, _renewal) = ([.. _locked], done.Task);
+            locked = [.. _locked];
+            _renewal = done.Task;
         }
 
         try
         {
-            List<Delivery> lost = await renew(locked).ConfigureAwait(false);
+            List<HeldRecord> lost = await renew(locked).ConfigureAwait(false);
             lock (_gate)
             {
                 _locked.ExceptWith(lost);
@@ -113,15 +116,19 @@ internal sealed class HeldRecords(int concurrency, int maxPrefetch)
     }
 
     /// <summary>Completes when no renewal can change the record's lock any more.</summary>
-    public Task StopRenewingAsync(Delivery delivery)
+    public Task StopRenewingAsync(HeldRecord record)
     {
         lock (_gate)
         {
-            _locked.Remove(delivery);
+            _locked.Remove(record);
             return _renewal;
         }
     }
 
-    private static long BytesOf(Delivery delivery) => delivery.Payload.Length + delivery.Data.Key.GetValueOrDefault().Length
-        + delivery.Data.Headers.Sum(static header => header.Key.Length + header.Value.GetValueOrDefault().Length);
+    private static long BytesOf(HeldRecord record)
+    {
+        EntryData data = record.Delivery.Data;
+        long headers = data.Headers.Sum(static header => header.Key.Length + header.Value.GetValueOrDefault().Length);
+        return record.Delivery.Payload.Length + data.Key.GetValueOrDefault().Length + headers;
+    }
 }

@@ -23,5 +23,10 @@ internal sealed class PrefetchWindow(int concurrency, int max)
         _prefetch = (int)Math.Min(Math.Min(_prefetch + 1, max), concurrency * Horizon.Ticks / Math.Max(_meanTicks, 1));
     }
 
-    public void Reset() => _prefetch = 0;
+    /// <summary>Stops the prefetch, and forgets the handlers' earlier speed.</summary>
+    public void Reset()
+    {
+        _prefetch = 0;
+        _samples = 0;
+    }
 }

@@ -1,0 +1,150 @@
+using System.Globalization;
+
+namespace Walrus.Client;
+
+/// <summary>
+/// Decides which of a group's configs a consumer sets at its start (docs/internals/decisions/0056-typed-client.md). It may change those
+/// that an application has set, which the group lists in <see cref="DeclaredConfigs"/>. All others belong to an operator. No I/O.
+/// </summary>
+internal sealed class GroupConfigPlan
+{
+    public const string DeclaredConfigs = "walrus.share.declared.configs";
+    public const string Order = "walrus.share.order";
+    public const string DeadLetterTopic = "errors.deadletterqueue.topic.name";
+    public const string CopiesRecords = "errors.deadletterqueue.copy.record.enable";
+
+    private const string DeliveryLimit = "share.delivery.count.limit";
+    private const string Backoff = "walrus.share.backoff.ms";
+    private const string MaxBackoff = "walrus.share.backoff.max.ms";
+
+    // Ten doubling delays last 17 minutes, so a record outlasts an outage of ten.
+    private const string DeliveryLimitDefault = "11";
+    private const int BackoffMsDefault = 1_000;
+
+    private readonly string _group;
+    private readonly QueueOptions _options;
+    private readonly IReadOnlyDictionary<string, string> _stored;
+    private readonly SortedSet<string> _owned;
+
+    /// <summary>Compares the options with the stored configs.</summary>
+    /// <param name="group">The group's name.</param>
+    /// <param name="options">The application's options.</param>
+    /// <param name="stored">The configs that the group has.</param>
+    /// <param name="isNew">True if the group gets the client's defaults for retries.</param>
+    public GroupConfigPlan(string group, QueueOptions options, IReadOnlyDictionary<string, string> stored, bool isNew)
+    {
+        _group = group;
+        _options = options;
+        _stored = stored;
+        _owned = new(FindOwned(), StringComparer.Ordinal);
+        Declare(Order, options.OrderByKey ? "key" : null);
+        Declare(DeliveryLimit, options.DeliveryLimit?.ToString(CultureInfo.InvariantCulture));
+        Declare(Backoff, Milliseconds(options.Backoff));
+        Declare(MaxBackoff, Milliseconds(options.MaxBackoff));
+        Declare(DeadLetterTopic, options.DeadLetterTopic);
+        if (isNew)
+        {
+            long backoffMax = long.Parse(ValueOf(MaxBackoff) ?? $"{BackoffMsDefault}", CultureInfo.InvariantCulture);
+            SetIfMissing(Backoff, Math.Min(BackoffMsDefault, backoffMax).ToString(CultureInfo.InvariantCulture));
+            SetIfMissing(DeliveryLimit, DeliveryLimitDefault);
+        }
+
+        if (!options.DropFailedRecords)
+        {
+            SetIfMissing(DeadLetterTopic, $"{group}.dead");
+            SetIfMissing(CopiesRecords, "true");
+        }
+    }
+
+    /// <summary>The configs that the options specify.</summary>
+    public Dictionary<string, string> Declared { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The configs to set.</summary>
+    public Dictionary<string, string?> Changes { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The value of <see cref="DeclaredConfigs"/> after the changes.</summary>
+    public string OwnedAfterChanges => string.Join(',', _owned.Union(Changes.Keys, StringComparer.Ordinal).Order(StringComparer.Ordinal));
+
+    /// <summary>True if the consumer must not start without the changes.</summary>
+    public bool HasRequiredChanges =>
+        Changes.ContainsKey(Order) || Changes.ContainsKey(CopiesRecords)
+        || (Changes.ContainsKey(DeadLetterTopic) && !_stored.ContainsKey(DeadLetterTopic));
+
+    public bool OrdersByKey => IsEqual(ValueOf(Order), "key");
+
+    public static bool IsEqual(string? value, string other) => string.Equals(value, other, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns a config's value after the changes, or null.</summary>
+    public string? ValueOf(string name) => Changes.GetValueOrDefault(name) ?? _stored.GetValueOrDefault(name);
+
+    /// <summary>Returns why the consumer must not start on a topic, or null.</summary>
+    public string? FindConflict(string topic)
+    {
+        if (ValueOf(DeadLetterTopic) == topic)
+        {
+            return $"Group {_group} cannot consume its own dead-letter topic {topic}. Use another group.";
+        }
+
+        if (_options.OrderByKey && !OrdersByKey)
+        {
+            return $"Group {_group} has {Order}={ValueOf(Order)}, but the application needs OrderByKey. "
+                + $"Run `walrus-cli groups config {_group} {Order}=key`.";
+        }
+
+        if (!_options.DropFailedRecords && !IsEqual(ValueOf(CopiesRecords), "true"))
+        {
+            return $"Group {_group} has {CopiesRecords}={ValueOf(CopiesRecords)}, so its dead letters would have no key or value. "
+                + $"Run `walrus-cli groups config {_group} {CopiesRecords}=true`.";
+        }
+
+        return null;
+    }
+
+    private static string? Milliseconds(TimeSpan? time) => time?.TotalMilliseconds.ToString("F0", CultureInfo.InvariantCulture);
+
+    /// <summary>Below format level 5, a group has no list. The client's own defaults can still be recognized.</summary>
+    private List<string> FindOwned()
+    {
+        if (_stored.TryGetValue(DeclaredConfigs, out string? listed))
+        {
+            return [.. listed.Split(',').Where(_stored.ContainsKey)];
+        }
+
+        List<string> owned = [];
+        bool isSetUpByClient = _stored.GetValueOrDefault(DeadLetterTopic) == (_options.DeadLetterTopic ?? $"{_group}.dead")
+            && _stored.GetValueOrDefault(CopiesRecords) == "true";
+        if (isSetUpByClient && _stored.GetValueOrDefault(Backoff) == $"{BackoffMsDefault}")
+        {
+            owned.Add(Backoff);
+        }
+
+        if (isSetUpByClient && _stored.GetValueOrDefault(DeliveryLimit) == DeliveryLimitDefault)
+        {
+            owned.Add(DeliveryLimit);
+        }
+
+        return owned;
+    }
+
+    private void Declare(string name, string? value)
+    {
+        if (value is null)
+        {
+            return;
+        }
+
+        Declared[name] = value;
+        if (!_stored.TryGetValue(name, out string? stored) || (stored != value && _owned.Contains(name)))
+        {
+            Changes[name] = value;
+        }
+    }
+
+    private void SetIfMissing(string name, string value)
+    {
+        if (ValueOf(name) is null)
+        {
+            Changes[name] = value;
+        }
+    }
+}

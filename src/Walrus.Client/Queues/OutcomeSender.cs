@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+
+namespace Walrus.Client;
+
+/// <summary>
+/// Sends the outcomes of a session's records in the background, so that no worker waits for the broker. Accepts go in batches. Each record
+/// leaves <see cref="HeldRecords"/> afterwards, which therefore bounds this work. Thread-safe.
+/// </summary>
+internal sealed class OutcomeSender
+{
+    private readonly Channel<HeldRecord> _accepted = Channel.CreateUnbounded<HeldRecord>(new() { SingleReader = true });
+    private readonly ConcurrentDictionary<Task, bool> _sending = [];
+    private readonly HeldRecords _held;
+    private readonly FinishedRecords _finished;
+    private readonly LockRequests _requests;
+    private readonly SessionFaults _faults;
+    private readonly Task _accepting;
+
+    public OutcomeSender(HeldRecords held, FinishedRecords finished, LockRequests requests, SessionFaults faults)
+    {
+        _held = held;
+        _finished = finished;
+        _requests = requests;
+        _faults = faults;
+        _accepting = SendAcceptsAsync();
+    }
+
+    public void Accept(HeldRecord record)
+    {
+        _finished.Add(record.Delivery);
+        _accepted.Writer.TryWrite(record);
+    }
+
+    /// <summary>Releases records without counting their attempts.</summary>
+    public void Return(List<HeldRecord> records)
+    {
+        if (records.Count > 0)
+        {
+            Track(SettleAsync(records, () => _requests.ReturnAsync(records)));
+        }
+    }
+
+    /// <summary>Sends the request that <paramref name="prepare"/> returns. The record's lock is renewed until then.</summary>
+    public void Fail(HeldRecord record, Func<Task<Func<Task>>> prepare) => Track(SettleAsync([record], async () =>
+    {
+        Func<Task> end = await prepare().ConfigureAwait(false);
+        await _held.StopRenewingAsync(record).ConfigureAwait(false);
+        await _requests.SendAsync(end).ConfigureAwait(false);
+    }));
+
+    /// <summary>Completes when every outcome has been sent or has failed. No further outcome may follow.</summary>
+    public Task CompleteAsync()
+    {
+        _accepted.Writer.Complete();
+        return Task.WhenAll([_accepting, .. _sending.Keys]);
+    }
+
+    private async Task SendAcceptsAsync()
+    {
+        while (await _accepted.Reader.WaitToReadAsync(CancellationToken.None).ConfigureAwait(false))
+        {
+            List<HeldRecord> batch = [];
+            while (_accepted.Reader.TryRead(out HeldRecord? record))
+            {
+                batch.Add(record);
+            }
+
+            await SettleAsync(batch, () => AcceptAsync(batch)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task AcceptAsync(List<HeldRecord> batch)
+    {
+        HashSet<HeldRecord> unconfirmed = await _requests.AcceptAsync(batch).ConfigureAwait(false);
+        _finished.Settle(batch, unconfirmed);
+    }
+
+    private async Task SettleAsync(List<HeldRecord> records, Func<Task> send)
+    {
+        try
+        {
+            await _faults.RunAsync(send).ConfigureAwait(false);
+        }
+        finally
+        {
+            _held.Remove(records);
+        }
+    }
+
+    private void Track(Task sending)
+    {
+        _sending[sending] = true;
+        _ = sending.ContinueWith(
+            done => _sending.TryRemove(done, out _), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+    }
+}
