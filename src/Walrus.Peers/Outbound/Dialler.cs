@@ -10,7 +10,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
 {
     /// <summary>
     /// Makes one connection attempt. <see cref="PeerOptions.HandshakeTimeout"/> applies separately to connecting and to the handshake. The
-    /// caller runs and releases the connection, which is null on failure.
+    /// caller runs and releases the connection, which is null on failure. The text of a failure omits the address.
     /// </summary>
     public async Task<(OutboundConnection? Connection, Verdict Verdict)> ConnectAsync(
         PeerAddress address, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
@@ -22,13 +22,14 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             socket = await connections.ConnectAsync(address.ToEndPoint(), either.Token);
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException late) when (!cancellationToken.IsCancellationRequested)
         {
-            return (null, new Verdict(HandshakeError.TimedOut, $"the connection to {address} timed out"));
+            string cause = late.InnerException is SocketException lookup ? SocketErrorText.Of(lookup) : "the connection timed out";
+            return (null, new Verdict(HandshakeError.TimedOut, cause));
         }
         catch (Exception broken) when (broken is SocketException or IOException)
         {
-            return (null, new Verdict(HandshakeError.Unreachable, $"{address}: {SocketErrorText.Of(broken)}"));
+            return (null, new Verdict(HandshakeError.Unreachable, SocketErrorText.Of(broken)));
         }
 
         SecuredTransport transport = default;

@@ -33,7 +33,7 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
     /// Counts a failed connection attempt. Also logs it and notifies observers if <paramref name="isNew"/> is true, which means that the
     /// previous attempt had a different result.
     /// </summary>
-    public void Rejected(Verdict verdict, bool isNew)
+    public void Rejected(PeerAddress address, Verdict verdict, bool isNew)
     {
         context.Meter.Rejected(verdict.Rejection, verdict.IsOurs);
         if (isNew)
@@ -42,6 +42,7 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
                 context.Log,
                 verdict.Rejection == HandshakeError.Stopping ? LogLevel.Information : LogLevel.Warning,
                 peer.Value,
+                address,
                 lane,
                 verdict.Rejection,
                 verdict.IsOurs ? "this node" : "the other side",
@@ -75,9 +76,10 @@ internal sealed partial class LinkEvents(NodeId peer, PeerLane lane, PeerContext
         3001, LogLevel.Information, "Connection to node {Peer}, traffic class {Lane}, ended: {Reason}; {Lost} messages were queued")]
     private static partial void LogDisconnected(ILogger logger, long peer, PeerLane lane, LinkEndReason reason, int lost);
 
-    [LoggerMessage(EventId = 3002, Message = "No connection to node {Peer}, traffic class {Lane}: {Refusal} by {Side}: {Text}")]
+    [LoggerMessage(
+        EventId = 3002, Message = "No connection to node {Peer} at {Address}, traffic class {Lane}: {Refusal} by {Side}: {Text}")]
     private static partial void LogRefused(
-        ILogger logger, LogLevel level, long peer, PeerLane lane, HandshakeError refusal, string side, string text);
+        ILogger logger, LogLevel level, long peer, PeerAddress address, PeerLane lane, HandshakeError refusal, string side, string text);
 
     [LoggerMessage(3003, LogLevel.Error, "Unexpected exception on the link to node {Peer}, traffic class {Lane}")]
     private static partial void LogDefect(ILogger logger, long peer, PeerLane lane, Exception exception);

@@ -137,7 +137,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
         _lastRejection = (verdict.Rejection, verdict.IsOurs);
         if (connection is null)
         {
-            _events.Rejected(verdict, isNew);
+            _events.Rejected(address, verdict, isNew);
             return TimeSpan.Zero;
         }
 

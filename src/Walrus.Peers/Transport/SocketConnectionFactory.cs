@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Peers;
 
-/// <summary>Opens TCP connections to IP or DNS endpoints.</summary>
+/// <summary>Opens TCP connections. A node resolves names first, with <see cref="ResolvingConnectionFactory"/>.</summary>
 public sealed class SocketConnectionFactory : IConnectionFactory
 {
     /// <summary>Opens a connection, which the caller disposes.</summary>

@@ -15,6 +15,7 @@ namespace Walrus.Broker.Node.Links;
 internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
 {
     private readonly IConnectionFactory _connections;
+    private readonly IConnectionFactory _guestConnections;
     private readonly PeerListener _listener;
     private readonly NodeCertificates? _certificates;
     private readonly ClusterTimeouts _timeouts;
@@ -24,8 +25,18 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
 
     private NodeLinks(PeerListener listener, NodeCertificates? certificates, NodeOptions options, TimeProvider time, ILoggerFactory logging)
     {
-        SocketConnectionFactory sockets = new();
-        _connections = options.Faults is { } faults ? faults.Links.For(faults.Node, sockets) : sockets;
+        IConnectionFactory sockets = new SocketConnectionFactory();
+        if (options.Faults is { } faults)
+        {
+            sockets = faults.Links.For(faults.Node, sockets);
+        }
+
+        HostResolver resolver = new();
+        ILogger log = logging.CreateLogger<ResolvingConnectionFactory>();
+        _connections = new ResolvingConnectionFactory(sockets, resolver, time, log) { UsesLastAddresses = true };
+
+        // A guest expects no particular node or cluster, so it could join a stranger at an outdated address.
+        _guestConnections = new ResolvingConnectionFactory(sockets, resolver, time, log);
         options.Faults?.Links.Listens(options.Faults.Node, listener.EndPoint.Port);
         _listener = listener;
         _certificates = certificates;
@@ -66,7 +77,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
 
     /// <inheritdoc/>
     public BootstrapClient Guest(PeerAddress advertised) =>
-        new(Options(new PeerIdentity(ClusterId.None, NodeId.None, default, advertised)), _connections, _time);
+        new(Options(new PeerIdentity(ClusterId.None, NodeId.None, default, advertised)), _guestConnections, _time);
 
     /// <inheritdoc/>
     public IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service)
