@@ -84,9 +84,10 @@ public sealed class ImageTests
         container.Mounts["/etc"] = engine.CreateDirectory("755");
 
         string line = await engine.Start(Node, "--join", "node2:6000").Errors
-            .FindAsync(static line => line.Contains("node2:6000:", StringComparison.Ordinal));
+            .FindAsync(static line => line.Contains("node2:6000 failed", StringComparison.Ordinal));
 
         line.ShouldMention("DNS lookup failed");
+        line.Split("node2").Length.ShouldBe(2, "the line has the address once");
     }
 
     [SkippableFact]

@@ -104,7 +104,7 @@ public sealed class RefusedNodesTests
 
     [Fact]
     [Trait("Run", "long")]
-    public async Task Node_WhoseAdvertisedHostNobodyCanResolve_IsToldWhichFlagToSet()
+    public async Task Node_WhoseAdvertisedHostNeverResolves_WaitsAndIsToldWhichFlagToSet()
     {
         await using TestCluster cluster = await StartAsync(1);
         NodeSettings stranger = cluster.StrangerOf(member: 1, node: 2);
@@ -113,7 +113,7 @@ public sealed class RefusedNodesTests
 
         refused.ExitCode.ShouldBe(1);
         refused.Errors.ShouldContain("no-such-host.invalid");
-        refused.Errors.ShouldMention("--raft-advertise-host");
+        refused.Errors.ShouldMention("within 60 s", "--raft-advertise-host");
         await cluster[1].FindLogAsync(line =>
             line.Contains("Rejected the join", StringComparison.Ordinal)
                 && line.Contains("no-such-host.invalid", StringComparison.Ordinal));

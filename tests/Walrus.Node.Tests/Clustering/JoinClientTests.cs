@@ -17,6 +17,8 @@ public sealed class JoinClientTests : IAsyncLifetime
 
     private static readonly ClusterId Cluster = new(new Guid("11111111-2222-3333-4444-555555555555"));
 
+    private static readonly JoinRegistration NewPod = new(4, Guid.NewGuid(), 1, "node-4", "pod-4", 8080, "pod-4", 6000);
+
     private readonly MemoryNetwork _memory = new();
     private readonly ManualTime _time = new();
     private readonly List<PeerNetwork> _networks = [];
@@ -107,6 +109,51 @@ public sealed class JoinClientTests : IAsyncLifetime
 
         (await client.FindAsync(Cluster, "/data", CancellationToken.None).WaitAsync(Patience)).Asked.ShouldBeEmpty();
     }
+
+    [Theory]
+    [InlineData("node 2 cannot resolve the joining node's address pod-4:6000 yet", true)]
+    [InlineData("the joining node advertises pod-4:6000, which node 2 cannot resolve (no address); set --raft-advertise-host", false)]
+    public async Task Join_WhileThisOrAnOlderReleaseCannotResolveTheNode_WaitsAndJoins(string rejection, bool isRetriable)
+    {
+        JoinResponse accepted = new() { Cluster = Cluster.Value };
+        JoinResponse rejected = accepted with { Refusal = rejection, MayPass = isRetriable };
+        int requests = 0;
+        JoinClient client = Client(Node(2, Cluster, new Handler(() => Reply(++requests == 1 ? rejected : accepted))));
+
+        Task<JoinResponse> joining = client.JoinAsync(NewPod, CancellationToken.None);
+        await Wait.UntilAsync(() => joining.IsCompleted || _time.IsArmedFor(Limits.JoinPauseMin));
+        _time.Advance(Limits.JoinPauseMin);
+
+        (await joining.Soon()).Refusal.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task Join_RejectedUntilTheTimeoutWhileAnotherMemberIsDown_ReportsTheRejection()
+    {
+        JoinResponse rejected = new() { Cluster = Cluster.Value, Refusal = "cannot resolve pod-4:6000", MayPass = true };
+        PeerAddress down = new("10.0.0.3", 6000);
+        JoinClient client = Client(Node(2, Cluster, new Handler(() => Reply(rejected))), down);
+        _memory.OnAttempt = endpoint => _time.Advance(endpoint.Equals(down.ToEndPoint()) ? Limits.JoinWaitMax * 2 : TimeSpan.Zero);
+
+        NodeStartException failure = await Should.ThrowAsync<NodeStartException>(client.JoinAsync(NewPod, CancellationToken.None).Soon());
+
+        failure.Message.ShouldMention("10.0.0.2:6000", "pod-4:6000");
+        failure.Message.ShouldNotContain("--join");
+    }
+
+    [Fact]
+    public async Task Join_AtAnUnreachableMember_ReportsItsAddressOnce()
+    {
+        JoinClient client = Client(new PeerAddress("pod-1", 6000));
+        _memory.OnAttempt = _ => _time.Advance(Limits.JoinWaitMax * 2);
+
+        NodeStartException failure = await Should.ThrowAsync<NodeStartException>(client.JoinAsync(NewPod, CancellationToken.None).Soon());
+
+        failure.Message.Split("pod-1:6000").Length.ShouldBe(2, failure.Message);
+    }
+
+    private static Task<PeerReply> Reply(JoinResponse response) =>
+        Task.FromResult(PeerReply.Answer(JsonSerializer.SerializeToUtf8Bytes(response, JoinJson.Default.JoinResponse)));
 
     private JoinClient Client(params PeerAddress[] members)
     {

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -5,6 +7,7 @@ using Walrus.Broker.Node.Joining;
 using Walrus.Cluster;
 using Walrus.Peers;
 using Walrus.Security;
+using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Clustering;
 
@@ -106,6 +109,60 @@ public sealed class JoinServiceTests
 
         (answer.NeedsLogin, answer.Secret, answer.Members.Length).ShouldBe((true, null, 0));
         (await SendAsync(service, new() { MemberToken = view.State.Secret!.Sign(JoinRequest.MemberLabel) })).Members.Length.ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task Registration_BeforeItsNameResolves_IsRetriableAndSucceedsLater()
+    {
+        bool isPublished = false;
+        JoinService service = Member(
+            TimeProvider.System, _ => isPublished ? [IPAddress.Loopback] : throw new SocketException((int)SocketError.HostNotFound));
+
+        JoinResponse early = await SendAsync(service, RequestOfNewPod());
+        isPublished = true;
+        JoinResponse late = await SendAsync(service, RequestOfNewPod());
+
+        early.MayPass.ShouldBeTrue();
+        early.Refusal.ShouldMention("cannot resolve", "pod-2:6000");
+        late.Refusal.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task Registration_WhileTheLookupHangs_IsRetriableAndNamesDns()
+    {
+        ManualTime time = new();
+        TaskCompletionSource<IPAddress[]> dns = new();
+        JoinService service = Member(time, _ => dns.Task.Result);
+
+        JoinResponse response = await Wait.AdvancingAsync(SendAsync(service, RequestOfNewPod()), time, Limits.JoinProposalMax);
+        dns.SetResult([]);
+
+        response.MayPass.ShouldBeTrue();
+        response.Refusal.ShouldMention("pod-2:6000", "DNS lookup failed");
+    }
+
+    [Fact]
+    public void RejectionLog_OfNodesThatRetry_HasEachRejectionOncePerInterval()
+    {
+        RejectionLogFilter filter = new();
+
+        filter.ShouldLog(2, "unresolved", TimeSpan.Zero).ShouldBeTrue();
+        filter.ShouldLog(3, "unresolved", TimeSpan.Zero).ShouldBeTrue();
+        filter.ShouldLog(2, "unresolved", RejectionLogFilter.RepeatInterval / 2).ShouldBeFalse();
+        filter.ShouldLog(3, "no leader", RejectionLogFilter.RepeatInterval / 2).ShouldBeTrue();
+        filter.ShouldLog(2, "unresolved", RejectionLogFilter.RepeatInterval).ShouldBeTrue();
+    }
+
+    private static JoinRequest RequestOfNewPod() => new() { Register = new(2, Guid.NewGuid(), 1, "node-2", "pod-2", 8080, "pod-2", 6000) };
+
+    private static JoinService Member(TimeProvider time, Func<string, IPAddress[]> lookUp)
+    {
+        MetadataFeed feed = new();
+        Machine machine = new(feed);
+        machine.Do(new BootstrapCluster(machine.Cluster, ClusterConfiguration.Default));
+        machine.Do(machine.Register(1, Guid.NewGuid(), 1));
+        ClusterView view = new(new NodeIncarnation(new NodeId(1), new Incarnation(1)), feed, new PeerLiveness());
+        return new(view, machine, () => [], static _ => new(true), time, NullLoggerFactory.Instance) { Resolver = new(lookUp) };
     }
 
     /// <summary>What a node with a new store is told that comes as node 2, which is registered as incarnation 7 with another one.</summary>

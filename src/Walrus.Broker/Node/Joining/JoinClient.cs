@@ -33,10 +33,11 @@ internal sealed partial class JoinClient(
         long began = time.GetTimestamp();
         while (true)
         {
-            string problem = "no address of a cluster member is configured";
+            string lastError = "no address of a cluster member is configured";
+            string? lastRejection = null;
             foreach (PeerAddress member in members)
             {
-                (JoinResponse? response, problem) = await RegisterAsync(member, registration, cancellationToken);
+                (JoinResponse? response, string problem) = await RegisterAsync(member, registration, cancellationToken);
                 if (response is { Refusal: null } && response.Cluster != Guid.Empty)
                 {
                     LogTaken(registration.Node, response.Cluster, member);
@@ -49,11 +50,15 @@ internal sealed partial class JoinClient(
                     return response;
                 }
 
-                bool isPermanent = response is { MayPass: false }
-                    || (response is { IsIdInUse: true } && time.GetElapsedTime(began) > Limits.FormerStoreWaitMax);
-                if (isPermanent)
+                if (response is not null && IsPermanent(response, time.GetElapsedTime(began)))
                 {
-                    throw new NodeStartException($"--join: the member at {member} rejected node {registration.Node}: {response!.Refusal}.");
+                    throw new NodeStartException($"The member at {member} rejected node {registration.Node}: {response.Refusal}.");
+                }
+
+                lastError = $"{member}: {problem}";
+                if (response is { IsWaiting: false })
+                {
+                    lastRejection = lastError;
                 }
 
                 LogProblemOnce(member, problem, isWaiting: response is { IsWaiting: true });
@@ -61,8 +66,10 @@ internal sealed partial class JoinClient(
 
             if (time.GetElapsedTime(began) > Limits.JoinWaitMax)
             {
+                // A member's rejection explains more than another member's silence.
                 throw new NodeStartException(
-                    $"--join: no member accepted this node within {Limits.JoinWaitMax.TotalSeconds:F0} s; last error: {problem}.");
+                    $"No member accepted this node within {Limits.JoinWaitMax.TotalSeconds:F0} s; last error: "
+                        + $"{lastRejection ?? lastError}.");
             }
 
             await PauseAsync(began, cancellationToken);
@@ -134,7 +141,7 @@ internal sealed partial class JoinClient(
 
                 if (response is null)
                 {
-                    problem = reason;
+                    problem = $"{member}: {reason}";
                     LogProblemOnce(member, reason, isWaiting: false);
                 }
                 else
@@ -159,6 +166,18 @@ internal sealed partial class JoinClient(
         }
 
         return false;
+    }
+
+    private static bool IsPermanent(JoinResponse rejection, TimeSpan waited)
+    {
+        if (rejection.IsIdInUse && waited > Limits.FormerStoreWaitMax)
+        {
+            return true;
+        }
+
+        // Releases up to 0.2 report a name that does not resolve yet as a permanent error. Only its text identifies it.
+        bool isUnresolved = rejection.Refusal?.Contains(" cannot resolve (", StringComparison.Ordinal) == true;
+        return !rejection.MayPass && !isUnresolved;
     }
 
     /// <summary>
@@ -244,17 +263,17 @@ internal sealed partial class JoinClient(
 
             if (!response.IsAnswered)
             {
-                return (null, identity, $"{member}: {(problem.Length > 0 ? problem : response.Text)}");
+                return (null, identity, problem.Length > 0 ? problem : response.Text);
             }
 
             try
             {
                 JoinResponse? read = JsonSerializer.Deserialize(response.Payload.Span, JoinJson.Default.JoinResponse);
-                return (read, identity, $"{member}: {read?.Refusal}");
+                return (read, identity, read?.Refusal ?? "");
             }
             catch (JsonException)
             {
-                return (null, identity, $"{member}: the response is malformed");
+                return (null, identity, "the response is malformed");
             }
         }
     }

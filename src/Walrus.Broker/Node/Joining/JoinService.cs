@@ -31,6 +31,11 @@ internal sealed partial class JoinService(
     private readonly JoinAuthorizer _authorizer = new(RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes));
     private readonly ILogger _log = logging.CreateLogger<JoinService>();
     private readonly ILogger _audit = logging.CreateLogger(AuditLog.Category);
+    private readonly RejectionLogFilter _logFilter = new();
+    private readonly long _started = time.GetTimestamp();
+
+    /// <summary>Checks the host names that joining nodes advertise.</summary>
+    public HostResolver Resolver { get; init; } = new();
 
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
@@ -48,7 +53,7 @@ internal sealed partial class JoinService(
             isRegistered = response.Refusal is null;
             if (response is { Refusal: { } rejection, ComeAs: null, NeedsLogin: false })
             {
-                LogRefused(_log, registration.Node, request.From.Advertised.Host, request.From.Advertised.Port, rejection);
+                LogRejection(registration.Node, request.From.Advertised, rejection);
             }
         }
 
@@ -78,6 +83,23 @@ internal sealed partial class JoinService(
 
     private static JoinResponse Reject(JoinResponse response, string why, bool mayPass = false) =>
         response with { Refusal = why, MayPass = mayPass };
+
+    private void LogRejection(long node, PeerAddress advertised, string rejection)
+    {
+        if (!_logFilter.ShouldLog(node, rejection, time.GetElapsedTime(_started)))
+        {
+            return;
+        }
+
+        if (rejection.Contains(advertised.ToString(), StringComparison.Ordinal))
+        {
+            LogAddressRejected(_log, node, rejection);
+        }
+        else
+        {
+            LogRefused(_log, node, advertised.Host, advertised.Port, rejection);
+        }
+    }
 
     private async Task<JoinResponse> JoinAsync(
         PeerMessage sender, JoinRegistration asked, JoinLogin? login, JoinResponse response, CancellationToken cancellationToken)
@@ -139,9 +161,12 @@ internal sealed partial class JoinService(
 
         if (await ResolveAsync(peer.Host, cancellationToken) is { } unresolved)
         {
+            // DNS publishes a new pod's name some seconds after the pod has started.
             return Reject(
                 response,
-                $"the joining node advertises {peer}, which node {view.Own.Node} cannot resolve ({unresolved}); set --raft-advertise-host");
+                $"node {view.Own.Node} cannot resolve the joining node's address {peer} yet ({unresolved}); if that name is wrong, set "
+                    + "--raft-advertise-host",
+                mayPass: true);
         }
 
         if (asked.Replaces && IsOfAnotherStore(asked) && view.IsLive(new NodeId(asked.Node)))
@@ -199,8 +224,8 @@ internal sealed partial class JoinService(
     private bool IsOfAnotherStore(JoinRegistration asked) =>
         view.State.FindNode(new NodeId(asked.Node)) is { } known && known.Store.Value != asked.Store;
 
-    /// <summary>Returns null if the host name resolves, otherwise the reason.</summary>
-    private static async Task<string?> ResolveAsync(string host, CancellationToken cancellationToken)
+    /// <summary>Returns null if the host name resolves before the token is cancelled, otherwise the reason.</summary>
+    private async Task<string?> ResolveAsync(string host, CancellationToken cancellationToken)
     {
         if (IPAddress.TryParse(host, out _))
         {
@@ -209,16 +234,20 @@ internal sealed partial class JoinService(
 
         try
         {
-            return (await Dns.GetHostAddressesAsync(host, cancellationToken)).Length > 0 ? null : "DNS returned no IP address";
+            HostLookup lookup = await Resolver.ResolveAsync(host).WaitAsync(cancellationToken);
+            return lookup.Error == SocketError.Success ? null : SocketErrorText.Of(new SocketException((int)lookup.Error));
         }
-        catch (SocketException problem)
+        catch (OperationCanceledException)
         {
-            return SocketErrorText.Of(problem);
+            return SocketErrorText.Of(new SocketException((int)SocketError.TryAgain));
         }
     }
 
     [LoggerMessage(1302, LogLevel.Warning, "Rejected the join request of node {Node}, advertised at {Host}:{Port}: {Refusal}")]
     private static partial void LogRefused(ILogger logger, long node, string host, int port, string refusal);
+
+    [LoggerMessage(1307, LogLevel.Warning, "Rejected the join request of node {Node}: {Rejection}")]
+    private static partial void LogAddressRejected(ILogger logger, long node, string rejection);
 
     [LoggerMessage(1306, LogLevel.Warning, "Denied the registration of node {Node}, advertised at {Address}: {Reason}")]
     private static partial void LogDenied(ILogger logger, long node, PeerAddress address, string reason);
