@@ -51,18 +51,17 @@ static bool IsInTerminal() => !Console.IsInputRedirected || !Console.IsOutputRed
 
 static async Task<int> HostAsync(NodeOptions options, Action<string> report, CancellationToken stop)
 {
+    using LookupThreads lookupThreads = LookupThreads.Start();
     try
     {
-        await using NodeHost host = await NodeHost.StartAsync(options, TimeProvider.System, stop);
-        Task stopping = host.WaitForStopRequestAsync().WaitAsync(stop);
-        Task status = StatusFile.RunAsync(host, options, stopping, TimeProvider.System);
-        string ready = $"walrus ready client={host.Client} raft={host.Raft}";
-        Console.Out.WriteLine(host.Http is { } http ? $"{ready} http={http}" : ready);
-        string? manager = System.Environment.GetEnvironmentVariable("NOTIFY_SOCKET");
-        SystemdNotice.Tell(SystemdNotice.Ready, manager);
-        await stopping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        SystemdNotice.Tell(SystemdNotice.Stopping, manager);
-        return await StopAsync(host, status, report) ? Success : Failure;
+        if (await ServeAsync(options, report, stop) is not { } cause)
+        {
+            return Success;
+        }
+
+        // The log has been flushed, so the cause is the last line. Kubernetes keeps only the last 2 KB as the termination message.
+        report(cause);
+        return Failure;
     }
     catch (OperationCanceledException)
     {
@@ -73,6 +72,26 @@ static async Task<int> HostAsync(NodeOptions options, Action<string> report, Can
         report(line + PermissionAdvice.For(problem, options.DataDirectory));
         return Failure;
     }
+}
+
+// Runs a node until it stops. Returns the cause if it failed.
+static async Task<string?> ServeAsync(NodeOptions options, Action<string> report, CancellationToken stop)
+{
+    await using NodeHost host = await NodeHost.StartAsync(options, TimeProvider.System, stop);
+    Task stopping = host.WaitForStopRequestAsync().WaitAsync(stop);
+    Task status = StatusFile.RunAsync(host, options, stopping, TimeProvider.System);
+    string ready = $"walrus ready client={host.Client} raft={host.Raft}";
+    Console.Out.WriteLine(host.Http is { } http ? $"{ready} http={http}" : ready);
+    string? manager = System.Environment.GetEnvironmentVariable("NOTIFY_SOCKET");
+    SystemdNotice.Tell(SystemdNotice.Ready, manager);
+    await stopping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    SystemdNotice.Tell(SystemdNotice.Stopping, manager);
+    if (await StopAsync(host, status, report))
+    {
+        return null;
+    }
+
+    return host.Failure ?? "The store did not close cleanly, so the next start recovers it. Check the data disk.";
 }
 
 // Components wait for their last writes, which a hung disk never completes. Disposing the host would wait too.

@@ -66,6 +66,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
 
     public IServiceProvider Services => _app.Services;
 
+    /// <summary>The fatal error that stopped this node, or null.</summary>
+    public string? Failure { get; private set; }
+
     /// <summary>
     /// Starts a node and returns when it is ready. Releases all resources on failure. Tests use <paramref name="openEngine"/> to inject
     /// disk faults.
@@ -319,6 +322,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
             return true;
         }
 
+        Failure = cause.Message;
         Log.Ended(_log, cause.Message);
         if (runtime.IsAlone)
         {

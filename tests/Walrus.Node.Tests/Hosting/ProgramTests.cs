@@ -89,6 +89,23 @@ public sealed class ProgramTests
     }
 
     [Fact]
+    [SupportedOSPlatform("linux")]
+    public async Task Run_FatalErrorWithALogFile_EndsWithOneAndTheCauseOnStderr()
+    {
+        using TempDirectory directory = new();
+        using TempDirectory logs = new();
+        using Process process = Start([.. Small(directory), "--log-file", logs.File("walrus.log")]);
+        Task<string> error = process.StandardError.ReadToEndAsync();
+        (await process.StandardOutput.ReadLineAsync().Soon())!.ShouldStartWith("walrus ready");
+
+        Directory.Delete(directory.File("data"), recursive: true);
+        await process.WaitForExitAsync().Soon();
+
+        process.ExitCode.ShouldBe(1);
+        (await error).TrimEnd().Split('\n')[^1].ShouldMention("walrus:", directory.File("data"));
+    }
+
+    [Fact]
     public async Task Run_PortForNodesTaken_EndsWithOneAndOneLineThatNamesIt()
     {
         using TempDirectory directory = new();
