@@ -97,6 +97,7 @@ spec:
       containers:
         - name: walrus
           image: "walrus"
+          terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -152,9 +153,6 @@ spec:
               memory: 1Gi
           volumeMounts:
             - {name: data, mountPath: /data}
-            - {name: tmp, mountPath: /tmp}
-      volumes:
-        - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
         name: data

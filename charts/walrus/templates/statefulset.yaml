@@ -58,6 +58,7 @@ spec:
       containers:
         - name: walrus
           image: {{ quote .Values.image }}
+          terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -144,15 +145,15 @@ spec:
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /data}
-            - {name: tmp, mountPath: /tmp}
             {{- if .Values.tls.secretName }}
             - {name: tls, mountPath: /etc/walrus/tls, readOnly: true}
             {{- end }}
             {{- if .Values.tier.secretName }}
             - {name: tier, mountPath: /etc/walrus/tier, readOnly: true}
             {{- end }}
+      {{- /* No emptyDir, not even for /tmp: kubectl drain rejects a pod that has one. */}}
+      {{- if or .Values.tls.secretName .Values.tier.secretName }}
       volumes:
-        - {name: tmp, emptyDir: {}}
         {{- with .Values.tls.secretName }}
         - name: tls
           secret:
@@ -165,6 +166,7 @@ spec:
             secretName: {{ quote . }}
             items: [{key: credentials, path: credentials}]
         {{- end }}
+      {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

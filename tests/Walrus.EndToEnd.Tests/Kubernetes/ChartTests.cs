@@ -22,6 +22,34 @@ public sealed class ChartTests
     }
 
     [SkippableTheory]
+    [InlineData("replicas=3")]
+    [InlineData("tls.secretName=tls")]
+    [InlineData("tier.url=s3://bucket/walrus,tier.secretName=tier")]
+    public async Task Pods_WithAnyVolumes_CanBeDrainedAndShowWhyTheyExited(string values)
+    {
+        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        await using ApiServer tools = new();
+
+        string rendered = await tools.RunAsync("helm", "template", "walrus", Chart, "--set", values);
+
+        rendered.ShouldNotContain("emptyDir");
+        rendered.ShouldContain("terminationMessagePolicy: FallbackToLogsOnError");
+    }
+
+    [SkippableTheory]
+    [InlineData("replicas=3", "http://log.shop.svc:8081", "8080 cluster status")]
+    [InlineData("tls.secretName=tls,auth.secretName=admin", "https://log.shop.svc:8081", "ca.crt --user admin cluster status")]
+    public async Task Install_WithOrWithoutTls_PrintsTheAddressesAndAFirstCommand(string values, string registry, string command)
+    {
+        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        await using ApiServer tools = new();
+
+        string printed = await tools.RunAsync("helm", "install", "log", Chart, "--namespace=shop", "--dry-run=client", "--set", values);
+
+        printed.ShouldMention("NOTES:", "log.shop.svc:8080", registry, "port-forward log-0", command);
+    }
+
+    [SkippableTheory]
     [InlineData("replica=5", "replica")]
     [InlineData("tls.secret=walrus-tls", "secret")]
     [InlineData("zones.enabled=true", "1.35")]

@@ -15,6 +15,7 @@ internal sealed class Kubelet(ApiServer api, NodeNetwork network) : IAsyncDispos
 {
     public const string Domain = $"walrus-nodes.{ApiServer.Namespace}.svc";
     public const string Service = $"walrus.{ApiServer.Namespace}.svc";
+    public const string ServiceNames = $"walrus walrus.{ApiServer.Namespace} {Service} {Service}.cluster.local";
     public const string ExternalDomain = "example.test";
 
     private const int ClientSlot = 1;
@@ -96,6 +97,7 @@ internal sealed class Kubelet(ApiServer api, NodeNetwork network) : IAsyncDispos
         string name = $"walrus-{ordinal}";
         JsonNode pod = (await api.GetAsync("statefulset/walrus"))["spec"]!["template"]!;
         (pod["apiVersion"], pod["kind"], pod["metadata"]!["name"]) = ("v1", "Pod", name);
+        pod["spec"]!["volumes"] ??= new JsonArray();
         pod["spec"]!["volumes"]!.AsArray()
             .Add(JsonNode.Parse($$"""{"name": "data", "persistentVolumeClaim": {"claimName": "data-{{name}}"} }"""));
         string zone = $"topology.kubernetes.io/zone: zone-{ordinal % 3}";
@@ -168,9 +170,9 @@ internal sealed class Kubelet(ApiServer api, NodeNetwork network) : IAsyncDispos
     private void PublishNames()
     {
         IEnumerable<string> lines = _pods.Select(pod =>
-            $"{network.PeerHostOf(pod.Value.Slot)} walrus-{pod.Key}.{Domain} walrus-{pod.Key}.{ExternalDomain} {Service}\n");
+            $"{network.PeerHostOf(pod.Value.Slot)} walrus-{pod.Key}.{Domain} walrus-{pod.Key}.{ExternalDomain} {ServiceNames}\n");
         using FileStream hosts = File.OpenWrite(_folder.File("hosts"));
-        hosts.Write(Encoding.ASCII.GetBytes(string.Concat(lines).PadRight(1024, '\n')));
+        hosts.Write(Encoding.ASCII.GetBytes(string.Concat(lines).PadRight(2048, '\n')));
     }
 
     private async Task<bool> ProbeAsync(Pod pod, string probe)

@@ -154,6 +154,12 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
         (await RunAsync($"{Curl} https://{Kubelet.Service}:8081/subjects")).ShouldBe("[]");
         (await RunAsync($"curl -s --cacert /files/ca.crt https://{Kubelet.Service}:8081/subjects")).ShouldContain("401");
         (await RunAsync($"{Kcat} -b walrus-0.{Kubelet.ExternalDomain}:9094 -L")).ShouldContain($"walrus-2.{Kubelet.ExternalDomain}:9094");
+        await RunAsync($"for host in {Kubelet.ServiceNames}; do {Curl} https://$host:8081/subjects; {Kcat} -b $host:8080 -L; done");
+
+        // The client's pod has the CA at another path.
+        string notes = await _api.RunAsync("helm", "get", "notes", "walrus");
+        string firstCommand = notes.Split('\n').Single(static line => line.Contains(" exec ", StringComparison.Ordinal)).Split(" -- ")[1];
+        await RunAsync($"WALRUS_PASSWORD={Password} {firstCommand.Replace("/etc/walrus/tls", "/files", StringComparison.Ordinal)}");
     }
 
     private async Task StartAsync()
@@ -167,14 +173,19 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
 
     private async Task CreateSecretsAsync()
     {
-        await WalrusCli.RunAsync("certs", "new", Files, "--node",
-            $"1=walrus-node-2,walrus-node-3,walrus-node-4,walrus-node-104,*.{Kubelet.Domain},{Kubelet.Service},*.{Kubelet.ExternalDomain}");
+        await WalrusCli.RunAsync(
+            "certs", "new", Files, "--node", $"1={NamesInTheManual()},walrus-node-4,walrus-node-104,*.{Kubelet.ExternalDomain}");
         await CreateAsync("tls", $"--from-file=tls.crt={Files}/node-1/node.crt,tls.key={Files}/node-1/node.key,{Files}/ca.crt");
         await CreateAsync("admin", $"--from-literal=admin-password={Password}");
         await CreateAsync("tier", "--from-literal=credentials=aws_access_key_id = test\naws_secret_access_key = test");
 
         Task CreateAsync(string name, string content) => _api.RunAsync("kubectl", "create", "secret", "generic", name, content);
     }
+
+    /// <summary>The value that the manual's commands give the shell variable "names".</summary>
+    private static string NamesInTheManual() => string.Concat(RepositoryFile.Read("docs/kubernetes.md").Split('\n')
+        .Where(static line => line.StartsWith("names", StringComparison.Ordinal))
+        .Select(static line => line.Split('\'')[1]));
 
     private Task<string> UpgradeAsync(string values) =>
         _api.RunAsync("helm", "upgrade", "walrus", ChartTests.Chart, "--reuse-values", "--set", values);
