@@ -16,6 +16,7 @@ internal static class WaitRules
         "tests/Walrus.EndToEnd.Tests/Load/HistoryReader.cs",
         "tests/Walrus.EndToEnd.Tests/Load/SequenceWriter.cs",
         "tests/Walrus.EndToEnd.Tests/Load/SharedConsumer.cs",
+        "tests/Walrus.EndToEnd.Tests/Workers/ShopWorker.cs", // Simulates slow handlers.
         "tests/Walrus.Simulation/Cluster/ClusterCampaign.cs",
         "tests/Walrus.Testing/Transcripts/Transcript.cs",
         "tests/Walrus.Testing/Network/FaultyProxy.cs", // Simulates network latency.

@@ -2,7 +2,14 @@ using Walrus.Broker.Tests;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.EndToEnd.Tests.Releases;
+using Walrus.EndToEnd.Tests.Workers;
 using Walrus.Testing.Processes;
+
+if (args is [ShopWorker.Command, var servers, var order])
+{
+    await ShopWorker.RunAsync(servers, ordersByKey: order != ShopWorker.Unordered);
+    return 0;
+}
 
 // eng/release-stores runs this: has a walrus write stores and answer what later builds are asked, and keeps both.
 if (args is not [var program, var folder, var backupArchive])

@@ -50,6 +50,9 @@ public sealed class FaultyProxy : IAsyncDisposable
     /// <summary>The delay in each direction. It does not limit the throughput, so the bytes in flight are kept in memory.</summary>
     public TimeSpan Latency { get; set; }
 
+    /// <summary>Changes each block of bytes that a client sends, in place.</summary>
+    public Action<Span<byte>>? Rewrite { get; set; }
+
     /// <summary>Connections that exist now.</summary>
     public int Connections
     {
@@ -214,6 +217,10 @@ public sealed class FaultyProxy : IAsyncDisposable
                 }
 
                 bytes = buffer.AsMemory(0, await from.ReceiveAsync(buffer, _stopping.Token));
+                if (toTarget)
+                {
+                    Rewrite?.Invoke(buffer.AsSpan(0, bytes.Length));
+                }
             }
             while (!bytes.IsEmpty);
 
