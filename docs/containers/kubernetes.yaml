@@ -23,6 +23,7 @@ kind: PodDisruptionBudget
 metadata:
   name: walrus
 spec:
+  # Do not add unhealthyPodEvictionPolicy: AlwaysAllow. One of several unready pods can have the last replica of a segment.
   maxUnavailable: 1
   selector:
     matchLabels: {app: walrus}
@@ -137,9 +138,11 @@ spec:
             - {name: clients, containerPort: 8080}
             - {name: http, containerPort: 8081}
             - {name: nodes, containerPort: 6000}
+          # Passes once the pod has its replicas back. Until then, the disruption budget protects the other pods.
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: "/readyz?replicas", port: http}
             periodSeconds: 2
+            timeoutSeconds: 5
           # Not /readyz: a restart does not help a node that cannot reach a majority.
           livenessProbe:
             httpGet: {path: /healthz, port: http}

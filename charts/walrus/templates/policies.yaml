@@ -20,6 +20,7 @@ kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
 spec:
+  # Do not add unhealthyPodEvictionPolicy: AlwaysAllow. One of several unready pods can have the last replica of a segment.
   maxUnavailable: 1
   selector:
     matchLabels: {app: {{ $name }}}

@@ -36,6 +36,8 @@ metadata:
   annotations: {{ merge $host $.Values.external.annotations | toJson }}
 spec:
   type: LoadBalancer
+  # A pod leads partitions while it copies its replicas back.
+  publishNotReadyAddresses: true
   selector: {statefulset.kubernetes.io/pod-name: {{ $pod }}}
   ports:
     - {name: external, port: {{ $.Values.external.port }}, targetPort: external}

@@ -134,9 +134,11 @@ spec:
             {{- if .Values.external.domain }}
             - {name: external, containerPort: 9094}
             {{- end }}
+          # Passes once the pod has its replicas back. Until then, the disruption budget protects the other pods.
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: "/readyz?replicas", port: http}
             periodSeconds: 2
+            timeoutSeconds: 5
           # Not /readyz: a restart does not help a node that cannot reach a majority.
           livenessProbe:
             httpGet: {path: /healthz, port: http}

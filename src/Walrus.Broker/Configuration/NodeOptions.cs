@@ -168,6 +168,9 @@ internal sealed record NodeOptions
     /// <summary>Configures the background checksum verification of sealed replicas.</summary>
     public ScrubOptions Scrub { get; init; } = ScrubOptions.Default;
 
+    /// <summary>The maximum rate at which this node copies replicas from other nodes.</summary>
+    public long RepairBytesPerSecond { get; init; } = Limits.RepairBytesPerSecond;
+
     /// <summary>The rate of disk balancing while this node is the metadata leader. Zero disables it.</summary>
     public long BalanceBytesPerSecond { get; init; } = BalanceBytesPerSecondDefault;
 

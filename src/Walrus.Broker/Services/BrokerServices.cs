@@ -30,8 +30,9 @@ internal sealed class BrokerServices
         Access = new AccessService(view, Log.Metadata, node.CatchUpAsync, data.Budgets, options.Tokens);
         Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync) { IsReadOnly = options.SchemaRegistry == ConsoleMode.ReadOnly };
         Secret = new SecretService(view, lookup, Log.Metadata);
-        Status = new ClusterStatusService(
-            node.Group, view, data.ReportAsync, node.LevelOf)
+        RepairReports repairReports = new(view, data.ReportAsync);
+        Readiness = new ReadinessService(node.Group, view, repairReports, time);
+        Status = new ClusterStatusService(node.Group, view, repairReports, node.LevelOf)
         {
             Warnings = () => [.. node.SecurityWarnings.Current.Append(Secret.Warning).OfType<string>()],
             Tier = new TierStatus(view, data.Tier, data.Tiering?.Ownership, data.Budgets.Segments, time),
@@ -80,6 +81,8 @@ internal sealed class BrokerServices
     public SecretService Secret { get; }
 
     public ClusterStatusService Status { get; }
+
+    public ReadinessService Readiness { get; }
 
     public ClusterAdminService Admin { get; }
 

@@ -20,11 +20,17 @@ internal static class ClusterFaults
             $"node {node.Id} ({node.Name}) cannot vote yet: let it catch up before you stop another node, or run `node remove {node.Id}`")),
         .. cluster.Nodes.Where(static node => node.Damaged > 0).Select(static node =>
             Line($"node {node.Id} ({node.Name}) has {node.Damaged} corrupt replicas, which are replaced if an intact replica exists")),
-        .. cluster.UnderReplicatedSegments > 0
-            ? [Line($"{cluster.UnderReplicatedSegments} of {cluster.Segments} segments are under-replicated")]
+        .. cluster.Nodes.Where(node => node.Backlog is not null && !LacksVote(cluster, node)).Select(static node =>
+            Line($"node {node.Id} ({node.Name}) {node.Backlog}: stop no other node until it has caught up")),
+        .. UnavailableText.Of(cluster.Unavailable),
+        .. UnderReplicated(cluster) > 0
+            ? [Line($"{UnderReplicated(cluster)} of {cluster.Segments} segments are under-replicated")]
             : Array.Empty<string>(),
         .. cluster.Tier?.OwnershipConflict is { } conflict ? [$"tiered storage is stopped: {conflict}"] : Array.Empty<string>(),
     ];
+
+    /// <summary>The number of under-replicated segments, without those that no running node has.</summary>
+    public static long UnderReplicated(ClusterDocument cluster) => cluster.UnderReplicatedSegments - (cluster.Unavailable?.Segments ?? 0);
 
     /// <summary>Whether a node with the status <c>alive</c> or <c>draining</c> is unreachable for no known reason.</summary>
     public static bool IsSilent(ClusterNodeDocument node) => node is { IsLive: false, Problem: null, Status: "alive" or "draining" };

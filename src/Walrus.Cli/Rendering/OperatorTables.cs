@@ -13,9 +13,13 @@ internal static class OperatorTables
         var raft = cluster.Raft;
         var leader = raft.Leader is { } id ? $"leader {id}" : "[red]no leader known[/]";
         var learners = raft.Learners.Count == 0 ? string.Empty : $", learners {List(raft.Learners)}";
-        var lacking = cluster.UnderReplicatedSegments == 0
-            ? "[green]0[/]"
-            : $"[yellow]{Quantity.Count(cluster.UnderReplicatedSegments)}[/]";
+        var underReplicated = ClusterFaults.UnderReplicated(cluster);
+        var lacking = underReplicated == 0 ? "[green]0[/]" : $"[yellow]{Quantity.Count(underReplicated)}[/]";
+        if (cluster.Unavailable is { } unavailable)
+        {
+            lacking += $", on no running node: [red]{Quantity.Count(unavailable.Segments)}[/]";
+        }
+
         string[] lines =
         [
             $"[bold]cluster[/] {cluster.ClusterId.EscapeMarkup()}, as reported by node {cluster.AnsweredBy}",

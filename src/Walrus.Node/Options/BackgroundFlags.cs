@@ -4,9 +4,13 @@ using Walrus.Cluster;
 
 namespace Walrus.Node.Options;
 
-/// <summary>The flags of disk balancing, compaction and checksum verification.</summary>
+/// <summary>The flags of repair, disk balancing, compaction and checksum verification.</summary>
 internal sealed class BackgroundFlags
 {
+    private readonly Option<long> _repairRate = Flags.Number(
+        "--repair-rate", "BYTES", "Maximum rate at which this node copies sealed replicas from other nodes, in bytes per second.",
+        Limits.RepairBytesPerSecond, 1 << 20, 1L << 40);
+
     private readonly Option<long> _balanceRate = Flags.Number(
         "--balance-rate", "BYTES", "Rate at which sealed replicas move from fuller to emptier disks, in bytes per second. 0 disables it.",
         NodeOptions.BalanceBytesPerSecondDefault, 0, Limits.RepairBytesPerSecond);
@@ -35,10 +39,11 @@ internal sealed class BackgroundFlags
         "a time from 100ms to 366d such as 12h",
         TryScrubEvery);
 
-    public Option[] All => [_balanceRate, _compactionRate, _compactionMemoryBytes, _scrubRate, _scrubEvery];
+    public Option[] All => [_repairRate, _balanceRate, _compactionRate, _compactionMemoryBytes, _scrubRate, _scrubEvery];
 
     public NodeOptions Apply(ParseResult parsed, NodeOptions options) => options with
     {
+        RepairBytesPerSecond = parsed.GetValue(_repairRate),
         BalanceBytesPerSecond = parsed.GetValue(_balanceRate),
         CompactionBytesPerSecond = parsed.GetValue(_compactionRate),
         CompactionMemoryBytes = parsed.GetValue(_compactionMemoryBytes) is > 0 and var keyMap ? keyMap : null,

@@ -57,7 +57,30 @@ public sealed record ClusterDocument
     /// <summary>The progress of disk balancing. Null, and absent from the JSON, unless the metadata leader reports a round.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClusterBalancingDocument? Balancing { get; init; }
+
+    /// <summary>
+    /// The segments that no running node has. <see cref="UnderReplicatedSegments"/> includes them. Null, and absent from the JSON, if there
+    /// are none, or if the responding node cannot reach a majority.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClusterUnavailableDocument? Unavailable { get; init; }
 }
+
+/// <summary>The segments of which neither a running node nor the object store has an intact replica.</summary>
+/// <param name="Segments">The number of such segments.</param>
+/// <param name="Ranges">Their offsets, at most 100 ranges.</param>
+/// <param name="IsTruncated">Whether there are more ranges.</param>
+public sealed record ClusterUnavailableDocument(long Segments, IReadOnlyList<UnavailableRangeDocument> Ranges, bool IsTruncated);
+
+/// <summary>Consecutive offsets that no running node has.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Partition">The partition's number.</param>
+/// <param name="Start">The first offset.</param>
+/// <param name="End">The end offset (exclusive), or null if the range includes the open segment.</param>
+/// <param name="NextSegment">The number of the segment after the range, or null if the range includes the open segment.</param>
+/// <param name="DownNodes">The nodes that are down and may have the records. Empty if the records are lost.</param>
+public sealed record UnavailableRangeDocument(
+    string Topic, int Partition, long Start, long? End, int? NextSegment, IReadOnlyList<long> DownNodes);
 
 /// <summary>One zone of the cluster.</summary>
 /// <param name="Rack">The zone's name.</param>

@@ -58,4 +58,11 @@ public sealed record ClusterNodeDocument
     /// <summary>The disk or network problem of a running node and its fix, as a phrase that follows the node's name, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
+
+    /// <summary>
+    /// What a running node must still get before another node may be stopped, as a phrase that follows the node's name. Null, and absent
+    /// from the JSON, if there is nothing.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Backlog { get; init; }
 }

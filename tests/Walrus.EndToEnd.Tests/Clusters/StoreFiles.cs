@@ -34,6 +34,12 @@ internal sealed class StoreFiles
         return 0;
     }
 
+    /// <summary>The readable records of all topics whose names start with <paramref name="prefix"/>.</summary>
+    public long EntriesOfTopics(string prefix) => _inspection.GetProperty("topics").EnumerateArray()
+        .Select(static topic => topic.GetProperty("name").GetString()!)
+        .Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
+        .Sum(EntriesOf);
+
     /// <summary>Damage that touches the topic.</summary>
     public int DamagesOf(string topic) => _inspection.GetProperty("damages").EnumerateArray()
         .Count(damage =>

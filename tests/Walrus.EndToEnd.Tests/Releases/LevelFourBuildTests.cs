@@ -1,4 +1,8 @@
+using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
+using Walrus.EndToEnd.Tests.Kubernetes;
+using Walrus.EndToEnd.Tests.Load;
+using Walrus.Protocol;
 using Walrus.Testing.Programs;
 
 namespace Walrus.EndToEnd.Tests.Releases;
@@ -17,6 +21,29 @@ public sealed class LevelFourBuildTests(LevelFourBuild older) : MixedBuildsTests
         await SwitchAsync(cluster, 1, OlderProgram);
 
         await LevelFourData.CheckStoreAsync(cluster);
+    }
+
+    [Fact]
+    public async Task ChartProbe_OfAWipedNodeAmongReleasedOnes_PassesOnlyWithItsReplicas()
+    {
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(3, settings => settings with { Program = OlderProgram, SegmentEntries = 10 });
+        await using WalrusClient client = cluster[1].Connect();
+        await cluster.RegisterAsync(client, "archive");
+        DescriptionDocument topic = await client.DescribeAsync("archive");
+        await using Writing archive = Writing.Start(cluster, "archive", [[1]], bytes: 50_000);
+        await archive.MoreAsync(120);
+        await archive.StopAsync();
+        await cluster.StopAsync(3);
+        cluster.DeleteDirectory(3);
+
+        cluster.Configure(3, static settings => settings with { Program = null, Flags = ["--repair-rate", "1048576"] });
+        await cluster.RestartAsync(3);
+        await ChartProbe.WaitForBudgetAsync(cluster);
+
+        await cluster.KillAsync(1, 2, 3);
+        StoreFiles store = await StoreFiles.InspectAsync(cluster.SettingsOf(3).DataDirectory);
+        store.EntriesOfTopics($"__seg.{topic.Id}.").ShouldBe(archive.Ledgers[0].Acknowledged);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node;
 using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Services;
 using Walrus.Broker.Telemetry;
 
 namespace Walrus.Broker.Frontends.Http;
@@ -14,6 +15,7 @@ namespace Walrus.Broker.Frontends.Http;
 internal sealed class HttpEndpoints(
     LifecycleState lifecycle,
     ClusterNodeHandle cluster,
+    Lazy<BrokerServices> services,
     PrometheusExporter exporter,
     Lazy<HttpLogin> login,
     RegistryEndpoints registry,
@@ -42,6 +44,7 @@ internal sealed class HttpEndpoints(
         return path switch
         {
             "/healthz" => WriteHealthAsync(context, health.IsAlive, health.IsAlive ? "ok" : health.Reason),
+            "/readyz" when health.IsReady && context.Request.Query.ContainsKey("replicas") => WriteReplicaReadinessAsync(context),
             "/readyz" => WriteHealthAsync(context, health.IsReady, health.Reason),
             _ => WriteMetricsAsync(context),
         };
@@ -59,6 +62,12 @@ internal sealed class HttpEndpoints(
     {
         context.Response.Headers.CacheControl = "no-store";
         return WriteAsync(context, isGood ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, PlainText, text + "\n");
+    }
+
+    private async Task WriteReplicaReadinessAsync(HttpContext context)
+    {
+        string? problem = await services.Value.Readiness.CheckAsync();
+        await WriteHealthAsync(context, isGood: problem is null, problem ?? "ok");
     }
 
     private async Task WriteMetricsAsync(HttpContext context)

@@ -222,6 +222,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         }
 
         await Data.StartAsync(_network, cancellationToken);
+        _loops.Run("catching up after the start", Data.TrackCatchUp().RunAsync);
         _context.Links.Start();
         if (plan.IsAlone)
         {

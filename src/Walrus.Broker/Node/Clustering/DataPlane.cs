@@ -5,6 +5,7 @@ using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Node.Schedules;
 using Walrus.Broker.Node.Transactions;
 using Walrus.Cluster;
+using Walrus.Cluster.Replication;
 using Walrus.Cluster.Replication.Producers;
 using Walrus.Consensus.Runtime;
 using Walrus.Peers;
@@ -154,6 +155,14 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     /// <summary>Queries a node's missing replicas and repair progress. Returns null on timeout.</summary>
     public ValueTask<ReplicaRepairReport?> ReportAsync(NodeId node, CancellationToken cancellationToken) =>
         _peers.ReportAsync(node, cancellationToken);
+
+    /// <summary>Makes this node's reports wait for its catch-up, which the caller must run. Call before the network starts.</summary>
+    public StartupCatchUp TrackCatchUp()
+    {
+        StartupCatchUp catchUp = Segments.CreateCatchUp(_view, _peers);
+        _peers.ReportBehind(catchUp.FindBehind);
+        return catchUp;
+    }
 
     /// <summary>Routes native consumer group requests to their coordinator.</summary>
     public QueueRouter Groups { get; }
@@ -313,7 +322,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
     }
 
     private static SegmentPeers CreatePeers(NodeDependencies context, IClusterView view, ISegmentReplicas replicas) =>
-        new(view, replicas, context.Time, context.Logging)
+        new(view, replicas, context.Options.RepairBytesPerSecond, context.Time, context.Logging)
         {
             Fill =
             {

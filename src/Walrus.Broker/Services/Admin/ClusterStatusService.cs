@@ -13,7 +13,7 @@ namespace Walrus.Broker.Services;
 internal sealed class ClusterStatusService(
     RaftHost group,
     IClusterView view,
-    Func<NodeId, CancellationToken, ValueTask<ReplicaRepairReport?>> report,
+    RepairReports repairReports,
     Func<NodeId, FormatLevel?> levelOf)
 {
     /// <summary>Returns the current security warnings.</summary>
@@ -31,18 +31,7 @@ internal sealed class ClusterStatusService(
         Task<ClusterBalancingDocument?> balancing = GetBalancingAsync();
         Task<NodeReportDocument?[]> capacity =
             Task.WhenAll(view.State.Nodes.Keys.Where(view.IsLive).Select(node => Stats.ReportAsync(node, ReportScope.Warnings)));
-        IEnumerable<Task<(NodeId Node, ReplicaRepairReport? Report)>> asked = view.State.Nodes.Values
-            .Where(node => node.Status != NodeStatus.Removed && view.IsLive(node.Id))
-            .Select(node => AskAsync(node.Id));
-        Dictionary<NodeId, ReplicaRepairReport> reports = [];
-        foreach ((NodeId node, ReplicaRepairReport? told) in await Task.WhenAll(asked))
-        {
-            if (told is not null)
-            {
-                reports[node] = told;
-            }
-        }
-
+        Dictionary<NodeId, ReplicaRepairReport> reports = await repairReports.CollectAsync();
         string[] warnings = [.. Warnings?.Invoke() ?? [], .. (await capacity).SelectMany(static node => node?.Warnings ?? [])];
         ClusterDocument cluster = Describe(view, group.Status, reports, levelOf);
         return cluster with
@@ -66,26 +55,9 @@ internal sealed class ClusterStatusService(
     {
         ClusterMetadata state = view.State;
         ReplicationHealth health = new(state, view.IsLive, reports);
-
-        // A segment is not expected to have more replicas than there are active nodes.
-        int members = state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
-        Dictionary<NodeId, long> led = [];
-        Dictionary<NodeId, long> held = [];
-        foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
-        {
-            int wanted = Math.Min(state.SettingsOf(topic).ReplicationFactor, Math.Max(members, 1));
-            led[partition.Last.Leader.Node] = led.GetValueOrDefault(partition.Last.Leader.Node) + 1;
-            foreach (SegmentMetadata segment in partition.Segments.Where(static segment => !segment.IsRemote))
-            {
-                foreach (NodeId node in segment.Replicas.Nodes)
-                {
-                    held[node] = held.GetValueOrDefault(node) + 1;
-                }
-
-                health.Count(new SegmentId(id, segment.Number), segment.Replicas, wanted);
-            }
-        }
-
+        UnavailableRanges unavailable = new(state, health);
+        (Dictionary<NodeId, long> led, Dictionary<NodeId, long> held) = CountSegments(state, health, unavailable);
+        BacklogPolicy backlogs = new(state, status.Members, health, [.. new ReplicaAssignments(state).FindUnderAssigned()]);
         ClusterHealth conditions = view.Health;
         ZoneReport zones = ZoneReport.Of(
             state, [.. status.Members.Voters.Select(RaftMember.NodeOf)], node => view.IsLive(node) && !conditions.HasDiskFault(node));
@@ -112,16 +84,50 @@ internal sealed class ClusterStatusService(
                         Level = levelOf(node.Id)?.Value,
                         Condition = NodeConditionText.NameOf(conditions, node.Id),
                         Problem = NodeConditionText.ProblemOf(conditions, node.Id, view.Own.Node),
+                        Backlog = node.Status != NodeStatus.Removed && health.IsRunning(node.Id) ? backlogs.Of(node.Id).Describe() : null,
                     }),
             ],
             Topics = state.Topics.Values.LongCount(topic => !topic.IsInternal),
             Segments = state.SegmentCount,
             UnderReplicatedSegments = health.Lacking,
             Repair = health.Repair,
+
+            // A node without a majority cannot tell which nodes are running.
+            Unavailable = view.HasMajority ? unavailable.Document : null,
             Zones = zones.Zones.IsEmpty ? null : [.. zones.Zones.Select(Describe)],
             MisplacedSegments = zones.Zones.IsEmpty ? null : zones.MisplacedSegments,
             MaxVoters = zones.Zones.IsEmpty ? null : VoterPolicy.TargetCount(state.Nodes),
         };
+    }
+
+    /// <summary>Passes every local segment to the two collectors, and returns each node's leaderships and replicas.</summary>
+    private static (Dictionary<NodeId, long> Led, Dictionary<NodeId, long> Held) CountSegments(
+        ClusterMetadata state, ReplicationHealth health, UnavailableRanges unavailable)
+    {
+        ReplicaAssignments assignments = new(state);
+        Dictionary<NodeId, long> led = [];
+        Dictionary<NodeId, long> held = [];
+        foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
+        {
+            int wanted = assignments.WantedOf(topic);
+            led[partition.Last.Leader.Node] = led.GetValueOrDefault(partition.Last.Leader.Node) + 1;
+            foreach (SegmentMetadata segment in partition.Segments.Where(static segment => !segment.IsRemote))
+            {
+                foreach (NodeId node in segment.Replicas.Nodes)
+                {
+                    held[node] = held.GetValueOrDefault(node) + 1;
+                }
+
+                SegmentId segmentId = new(id, segment.Number);
+                health.Count(segmentId, segment.Replicas, wanted);
+                if (unavailable.TryAdd(topic, partition, segmentId, segment))
+                {
+                    health.ExcludeRepairs(segmentId, segment.Replicas);
+                }
+            }
+        }
+
+        return (led, held);
     }
 
     private ClusterNodeDocument WithMismatch(ClusterNodeDocument node) =>
@@ -136,9 +142,6 @@ internal sealed class ClusterStatusService(
         group.Status.Leader is { IsNone: false } leader && await Stats.AskAsync(RaftMember.NodeOf(leader)) is { Balancing: { } round }
             ? new ClusterBalancingDocument(round.MovedReplicas, round.MovedBytes, round.PendingReplicas, round.PendingBytes)
             : null;
-
-    private async Task<(NodeId Node, ReplicaRepairReport? Report)> AskAsync(NodeId node) =>
-        (node, await report(node, CancellationToken.None));
 
     private static ClusterNodeDocument Describe(
         NodeMetadata node, bool isLive, MemberSet members, (long Led, long Held) segments, ReplicaRepairReport? report) => new()

@@ -5,7 +5,7 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Repairs this node's incomplete, missing or corrupt replicas of sealed segments from other replicas. Throttled to
-/// <see cref="Limits.RepairBytesPerSecond"/>.
+/// <c>--repair-rate</c>.
 /// </summary>
 internal sealed class GapFiller(
     IClusterView view, ISegmentReplicas replicas, ISealedReplicas copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers)

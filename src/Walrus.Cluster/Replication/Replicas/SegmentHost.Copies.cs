@@ -21,6 +21,8 @@ public sealed partial class SegmentHost
     /// <inheritdoc/>
     public void MarkDamaged(SegmentId segment, StorageException damage) => _sealed.MarkDamaged(segment, damage);
 
+    internal StartupCatchUp CreateCatchUp(IClusterView view, ISegmentPeers peers) => new(_catalog, view, peers, _options.Time);
+
     /// <summary>
     /// Returns the ID of a local replica whose topic or segment number has not been allocated yet in <paramref name="state"/>, or null. If
     /// <paramref name="state"/> is up to date, such a replica shows that metadata was lost.

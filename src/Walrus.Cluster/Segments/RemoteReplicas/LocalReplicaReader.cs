@@ -122,17 +122,23 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
         }
     }
 
+    /// <summary>Returns the unsealed segments in which this node has not caught up since its start, or null if that is unknown.</summary>
+    public Func<IReadOnlyList<SegmentId>?> FindBehind { get; set; } = static () => [];
+
     /// <summary>Reports this node's missing replicas and repair progress.</summary>
     public ReplicaRepairReport Report()
     {
+        // Read these first: a segment that is sealed meanwhile moves from this list to the gaps.
+        IReadOnlyList<SegmentId>? behind = FindBehind();
+        bool isSettled = behind is not null && replicas.IsSettled;
         IReadOnlyList<ReplicaGap> gaps = replicas.Gaps;
         IReadOnlyList<SegmentId> damaged = replicas.Damaged;
         (int moves, int underWay, long done, long bytes) = progress.Read();
         ImmutableArray<SegmentId> segments =
-            [.. gaps.Where(gap => gap.From < gap.SealedEnd).Select(gap => gap.Segment).Concat(damaged).Distinct()];
+            [.. gaps.Where(gap => gap.From < gap.SealedEnd).Select(gap => gap.Segment).Concat(damaged).Concat(behind ?? []).Distinct()];
         int waiting = Math.Max(0, segments.Length + moves - underWay);
         ImmutableArray<SegmentId> named = [.. segments.Take(Limits.RepairReportSegmentsMax)];
-        return new ReplicaRepairReport(replicas.IsSettled, Lacking: segments.Length, waiting, underWay, done, bytes, damaged.Count, named);
+        return new ReplicaRepairReport(isSettled, Lacking: segments.Length, waiting, underWay, done, bytes, damaged.Count, named);
     }
 
     private ReplicaReadHeader Extent(in WaitRequest request) => replicas.Find(request.Segment) is { } extent

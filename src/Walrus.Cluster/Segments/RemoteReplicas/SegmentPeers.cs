@@ -23,6 +23,12 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
 
     /// <summary>Creates the service for the local replicas.</summary>
     public SegmentPeers(IClusterView view, ISegmentReplicas replicas, TimeProvider time, ILoggerFactory loggers)
+        : this(view, replicas, Limits.RepairBytesPerSecond, time, loggers)
+    {
+    }
+
+    internal SegmentPeers(
+        IClusterView view, ISegmentReplicas replicas, long repairBytesPerSecond, TimeProvider time, ILoggerFactory loggers)
     {
         _own = view.Own.Node;
         _view = view;
@@ -31,8 +37,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         Log = ReadLog.Of(view.Meters, loggers);
         _copies = new LocalReplicaReader(replicas, Progress, Log, time);
         _reads = new ReadService(_copies, new WatchService(replicas, time));
-        Fill = new SegmentFill(
-            view, replicas, this, new RepairThrottle(Limits.RepairBytesPerSecond, time), Log, time) { Progress = Progress };
+        Fill = new SegmentFill(view, replicas, this, new RepairThrottle(repairBytesPerSecond, time), Log, time) { Progress = Progress };
         _copyWork = new CopyWork(replicas, Fill, time);
         _seals = new SealService(view, replicas, _copyWork, loggers);
     }
@@ -46,6 +51,9 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
 
     /// <summary>This node's repair progress.</summary>
     internal RepairProgress Progress { get; } = new();
+
+    /// <summary>Includes unsealed segments in this node's reports. See <see cref="LocalReplicaReader.FindBehind"/>.</summary>
+    internal void ReportBehind(Func<IReadOnlyList<SegmentId>?> findBehind) => _copies.FindBehind = findBehind;
 
     /// <summary>Registers the peer request handlers.</summary>
     public void RegisterWith(PeerServices services)

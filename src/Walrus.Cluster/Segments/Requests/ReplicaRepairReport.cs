@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>A node's repair status, which the <c>CLUSTER</c> command aggregates.</summary>
-/// <param name="IsSettled">False until the node has applied metadata and knows its assignments.</param>
+/// <param name="IsSettled">False until the node has applied the metadata up to its start, and so knows its assignments.</param>
 /// <param name="Lacking">The number of missing, incomplete or corrupt replicas.</param>
 /// <param name="Waiting">Repair jobs not started yet.</param>
 /// <param name="UnderWay">Repair jobs in progress.</param>

@@ -66,6 +66,7 @@ export interface Cluster {
         topics: number;
         segments: number;
         under_replicated_segments: number;
+        unavailable?: { segments: number; ranges: { topic: string }[] };
         repair: Repair | null;
         warnings?: string[];
         tier?: Tier;

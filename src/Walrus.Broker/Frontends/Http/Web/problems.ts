@@ -81,9 +81,17 @@ function* replicaProblems(cluster: Cluster["cluster"], nodes: Node[]): Generator
         yield problem("bad", `${node.name} has ${count(node.damaged!, "corrupt replica")}`, detail, linksTo([node]));
     }
 
-    if (cluster.under_replicated_segments > 0) {
+    if (cluster.unavailable !== undefined) {
+        const title = `No running node has ${count(cluster.unavailable.segments, "segment")}`;
+        const detail = "Start the nodes that are down. walrus-cli cluster status lists the offsets and the recovery steps.";
+        const topics = [...new Set(cluster.unavailable.ranges.map(range => range.topic))].slice(0, 5);
+        yield problem("bad", title, detail, topics.map((topic): Link => [topic, topicLink(topic)]));
+    }
+
+    const underReplicated = cluster.under_replicated_segments - (cluster.unavailable?.segments ?? 0);
+    if (underReplicated > 0) {
         const down = nodes.filter(node => !node.is_live);
-        const title = `${count(cluster.under_replicated_segments, "segment is", "segments are")} under-replicated`;
+        const title = `${count(underReplicated, "segment is", "segments are")} under-replicated`;
         const cause = down.length > 0 ? `${subject(down)} down` : "Replicas are still being copied";
         yield problem("bad", title, `${cause}. Stop no other node until this is resolved.`, [
             ["Affected topics", "/topics?only=under-replicated"],
