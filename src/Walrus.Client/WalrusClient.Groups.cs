@@ -192,6 +192,19 @@ public sealed partial class WalrusClient : IGroupRequests
         return wait < half ? wait : half;
     }
 
+    /// <summary>Caps a follower's long poll, so that an idle consumer gets a response before it would probe its node.</summary>
+    private TimeSpan FollowerWait(TimeSpan wanted)
+    {
+        TimeSpan wait = wanted < Limits.GroupWaitMax ? wanted : Limits.GroupWaitMax;
+        if (_settings.SilenceTimeout == Timeout.InfiniteTimeSpan)
+        {
+            return wait;
+        }
+
+        TimeSpan unprobed = _settings.SilenceTimeout / SilencePolicy.TicksPerTimeout * SilencePolicy.LongPollTicks;
+        return wait < unprobed ? wait : unprobed;
+    }
+
     private async Task<IReadOnlyList<Delivery>> ReadBatchAsync(
         RequestKind kind, string topic, GroupRequest request, CancellationToken cancellationToken)
     {
@@ -216,7 +229,7 @@ public sealed partial class WalrusClient : IGroupRequests
     internal (GroupConsumer Consumer, GroupRequest Request) CreateConsumer(RequestKind kind, string group, GroupOptions options)
     {
         options.Check();
-        TimeSpan wait = !options.Follow ? TimeSpan.Zero : options.Wait < Limits.GroupWaitMax ? options.Wait : Limits.GroupWaitMax;
+        TimeSpan wait = options.Follow ? FollowerWait(options.Wait) : TimeSpan.Zero;
         GroupRequest request = new()
         {
             Group = GroupOf(group),

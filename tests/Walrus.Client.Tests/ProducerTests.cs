@@ -410,6 +410,7 @@ public sealed class ProducerTests
         BatchBytes = batchBytes,
         DeliveryTimeout = TimeSpan.FromSeconds(60),
         ConnectTimeout = TimeSpan.FromHours(1),
+        SilenceTimeout = Timeout.InfiniteTimeSpan,
         // Every request is answered, or its connection ends; a machine that stands still must not look like neither.
         RequestTimeout = TimeSpan.FromHours(1),
         RetryDelayMin = TimeSpan.FromMilliseconds(1),

@@ -154,6 +154,7 @@ public sealed class RejectedBatchTests
         Servers = [new ServerAddress("127.0.0.1", server.Port)],
         BatchBytes = batchBytes,
         ConnectTimeout = TimeSpan.FromHours(1),
+        SilenceTimeout = Timeout.InfiniteTimeSpan,
         RequestTimeout = TimeSpan.FromHours(1),
         RetryDelayMin = TimeSpan.FromMilliseconds(1),
         RetryDelayMax = TimeSpan.FromMilliseconds(1),

@@ -5,6 +5,10 @@ namespace Walrus.Client;
 /// <summary>Options for <see cref="WalrusClient"/>. The client copies them at construction.</summary>
 public sealed class WalrusClientOptions
 {
+    internal static readonly TimeSpan DefaultSilenceTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan SilenceTimeoutMin = TimeSpan.FromSeconds(1);
+
     private string _host = default(ServerAddress).Host;
     private int _port = default(ServerAddress).Port;
     private IReadOnlyList<ServerAddress> _servers = [];
@@ -65,6 +69,13 @@ public sealed class WalrusClientOptions
     /// </summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// How soon the client leaves a node that has stopped responding, if another node responds. A slow request does not count, because the
+    /// client probes the node on a second connection. At least 1 second, or <see cref="Timeout.InfiniteTimeSpan"/> to disable the probes.
+    /// Default: 5 seconds.
+    /// </summary>
+    public TimeSpan SilenceTimeout { get; set; } = DefaultSilenceTimeout;
+
     /// <summary>The initial reconnect backoff, which doubles after each failure. Default: 50 ms.</summary>
     public TimeSpan ReconnectDelayMin { get; set; } = TimeSpan.FromMilliseconds(50);
 
@@ -96,6 +107,12 @@ public sealed class WalrusClientOptions
     /// <summary>Receives connection events. Null disables logging.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
+    /// <summary>Never null in a snapshot. Clients that are created from one snapshot share it.</summary>
+    internal ServerEndpoints? Endpoints { get; set; }
+
+    /// <summary>All servers of a producer, which has a client for each. Null if <see cref="Servers"/> is complete.</summary>
+    internal IReadOnlyList<ServerAddress>? AllServers { get; init; }
+
     /// <summary>Validates the options and returns a copy.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range; the message names it.</exception>
     internal WalrusClientOptions Snapshot()
@@ -115,11 +132,21 @@ public sealed class WalrusClientOptions
                 $"{nameof(ReconnectDelayMax)} must not be less than {nameof(ReconnectDelayMin)}.", nameof(ReconnectDelayMax));
         }
 
+        if (SilenceTimeout != Timeout.InfiniteTimeSpan && (SilenceTimeout < SilenceTimeoutMin || SilenceTimeout > Limits.ClientWaitMax))
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(SilenceTimeout),
+                SilenceTimeout,
+                $"{nameof(SilenceTimeout)} must be from {SilenceTimeoutMin} to {Limits.ClientWaitMax}, or infinite.");
+        }
+
         RequireRange(MaxInFlight, Limits.ClientInFlightRequestsMax, nameof(MaxInFlight));
         RequireRange(MaxFrameBytes, Limits.DroppedFrameBytesMax, nameof(MaxFrameBytes));
         ArgumentNullException.ThrowIfNull(TimeProvider);
         ArgumentNullException.ThrowIfNull(Security);
-        return (WalrusClientOptions)MemberwiseClone();
+        WalrusClientOptions copy = (WalrusClientOptions)MemberwiseClone();
+        copy.Endpoints ??= new ServerEndpoints(TimeProvider);
+        return copy;
     }
 
     private static void RequirePositive(TimeSpan value, string name)

@@ -25,6 +25,9 @@ public sealed class WalrusProducerOptions
     /// <summary>How long one attempt to connect may take.</summary>
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>As <see cref="WalrusClientOptions.SilenceTimeout"/>.</summary>
+    public TimeSpan SilenceTimeout { get; set; } = WalrusClientOptions.DefaultSilenceTimeout;
+
     /// <summary>The first pause after a failed attempt; it doubles with each further one.</summary>
     public TimeSpan RetryDelayMin { get; set; } = TimeSpan.FromMilliseconds(20);
 
@@ -58,6 +61,9 @@ public sealed class WalrusProducerOptions
     /// <summary>Receives connection events. Null disables logging.</summary>
     public ILoggerFactory? LoggerFactory { get; set; }
 
+    /// <inheritdoc cref="WalrusClientOptions.Endpoints"/>
+    internal ServerEndpoints? Endpoints { get; set; }
+
     /// <summary>Validates the options and returns a copy.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range; the message names it.</exception>
     internal WalrusProducerOptions Snapshot()
@@ -76,6 +82,7 @@ public sealed class WalrusProducerOptions
         _ = ClientOptions(Servers[0]).Snapshot();
         WalrusProducerOptions copy = (WalrusProducerOptions)MemberwiseClone();
         copy.Servers = [.. Servers];
+        copy.Endpoints ??= new ServerEndpoints(TimeProvider);
         return copy;
     }
 
@@ -83,6 +90,9 @@ public sealed class WalrusProducerOptions
     internal WalrusClientOptions ClientOptions(ServerAddress server) => new()
     {
         Servers = [server],
+        AllServers = Servers,
+        Endpoints = Endpoints,
+        SilenceTimeout = SilenceTimeout,
         ConnectTimeout = ConnectTimeout,
         RequestTimeout = RequestTimeout,
         MaxFrameBytes = MaxFrameBytes,

@@ -21,6 +21,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     private readonly Lock _lock = new();
     private Task? _loop;
     private Connection? _connection;
+    private Wire? _replacement;
     private TaskCompletionSource? _attempt;
     private TaskCompletionSource? _pause;
     private volatile ConnectionFailedException? _lastFailure;
@@ -171,6 +172,7 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
         finally
         {
+            _replacement?.Dispose();
             TakeAttempt()?.TrySetException(_death is null ? Disposed() : Dead(_death));
         }
     }
@@ -212,10 +214,11 @@ internal sealed class BrokerLink : IAsyncDisposable
             request => isRejected || (isViolation && request.IsRepeatable) ? cause : UnknownOutcome(address, request, cause));
         if (_isStopping)
         {
+            connection.Replacement?.Dispose();
             return;
         }
 
-        GoToNext();
+        GoToNext(connection.Replacement, cause);
         if (isViolation)
         {
             Log.ProtocolViolated(_logger, address, cause.Message);
@@ -225,7 +228,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             Log.ConnectionLost(_logger, address, cause.Message);
         }
 
-        if (connection.HasAnswered && !isViolation)
+        if (connection.Replacement is not null || (connection.HasAnswered && !isViolation))
         {
             _backoff.Reset();
         }
@@ -250,8 +253,7 @@ internal sealed class BrokerLink : IAsyncDisposable
 
             string reason = failure is OperationCanceledException ? $"no response within {_connectTimeout}" : failure!.Message;
             ConnectionFailedException failed = new(address, reason, failure);
-            GoToNext();
-            if (tried >= _servers.Count || _isStopping)
+            if ((tried >= _servers.Count && _replacement is null) || _isStopping)
             {
                 return (null, failed);
             }
@@ -260,18 +262,39 @@ internal sealed class BrokerLink : IAsyncDisposable
         }
     }
 
-    private void GoToNext() => Volatile.Write(ref _present, (_present + 1) % _servers.Count);
+    /// <summary>Selects the server of <paramref name="replacement"/>, or the next one if there is none.</summary>
+    private void GoToNext(Wire? replacement, Exception cause)
+    {
+        int next = (_present + 1) % _servers.Count;
+        if (replacement is not null && _servers.Contains(replacement.Address))
+        {
+            next = _servers.Index().First(server => server.Item == replacement.Address).Index;
+            _replacement = replacement;
+        }
+        else if (replacement is not null)
+        {
+            // The owner has another client for that server, and moves to it when its requests fail.
+            replacement.Dispose();
+            _queue.FailWaiting(() => new ConnectionFailedException(Address, cause.Message, cause));
+        }
 
+        Volatile.Write(ref _present, next);
+    }
+
+    /// <summary>Connects to one server. Selects another after a failure.</summary>
     private async Task<(Connection? Connection, Exception? Failure)> TryConnectAsync(ServerAddress address)
     {
-        using CancellationTokenSource timeout = new(_connectTimeout, _time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stop.Token);
+        using ConnectAttempt attempt = new(_options, _stop.Token);
+        Wire? probed = _replacement;
+        _replacement = null;
         try
         {
-            return (await Connection.OpenAsync(address, _options, _queue, _work, either.Token).ConfigureAwait(false), null);
+            Wire wire = await attempt.RunAsync(address, probed).ConfigureAwait(false);
+            return (new Connection(wire, _options, _queue, _work), null);
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException or IOException or LoginFailedException)
         {
+            GoToNext(attempt.Replacement, failure);
             return (null, failure);
         }
     }
@@ -312,7 +335,7 @@ internal sealed class BrokerLink : IAsyncDisposable
     {
         lock (_lock)
         {
-            return _attempt is not null || _queue.HasWaiting;
+            return _attempt is not null || _replacement is not null || _queue.HasWaiting;
         }
     }
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
@@ -9,67 +8,38 @@ namespace Walrus.Client;
 /// One TCP connection, with a write loop that coalesces requests and a read loop for responses. Owns the socket and closes when either loop
 /// fails.
 /// </summary>
-internal sealed class Connection : IDisposable
+internal sealed class Connection : IWatchedConnection, IDisposable
 {
     private readonly Wire _wire;
     private readonly RequestQueue _queue;
     private readonly WakeSignal _work;
     private readonly TimeProvider _time;
+    private readonly WalrusClientOptions _options;
+    private readonly ClientSecurity _security;
+    private readonly bool _hasOtherServers;
     private volatile bool _isClosed;
     private volatile bool _isDraining;
     private volatile Exception? _abortCause;
 
-    private ClientSecurity _security = ClientSecurity.None;
-    private bool _hasOtherServers;
-
-    private Connection(Wire wire, RequestQueue queue, WakeSignal work, TimeProvider time)
+    /// <summary>Takes ownership of a <paramref name="wire"/> that is logged in.</summary>
+    public Connection(Wire wire, WalrusClientOptions options, RequestQueue queue, WakeSignal work)
     {
         _wire = wire;
         _queue = queue;
         _work = work;
-        _time = time;
+        _time = options.TimeProvider;
+        _options = options;
+        _security = options.Security;
+        _hasOtherServers = options.Servers.Count > 1;
     }
 
     /// <summary>True once a valid response has arrived on this connection. The reconnect backoff is then reset.</summary>
     public bool HasAnswered { get; private set; }
 
-    /// <summary>Connects and authenticates.</summary>
-    /// <exception cref="SocketException">The host is unreachable.</exception>
-    /// <exception cref="IOException">The connection ended during the login, or the broker does not speak TLS.</exception>
-    /// <exception cref="LoginFailedException">The login or the certificate validation failed.</exception>
-    /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
-    public static async Task<Connection> OpenAsync(
-        ServerAddress address, WalrusClientOptions options, RequestQueue queue, WakeSignal work, CancellationToken cancellationToken)
-    {
-        Wire? wire = null;
-        try
-        {
-            wire = await Wire.OpenAsync(address, options.RequestTimeout, options.Security, cancellationToken).ConfigureAwait(false);
-            if (options.Security.Token is { } token)
-            {
-                await Login.ShowAsync(wire, address, token, cancellationToken).ConfigureAwait(false);
-            }
-            else if (options.Security is { User: { } user, Password: { } password })
-            {
-                await Login.RunAsync(wire, address, user, password, cancellationToken).ConfigureAwait(false);
-            }
+    /// <summary>Set if the connection has ended because the node is silent. See <see cref="SilenceWatch.StopAsync"/>.</summary>
+    public Wire? Replacement { get; private set; }
 
-            return new Connection(wire, queue, work, options.TimeProvider)
-            {
-                _security = options.Security,
-                _hasOtherServers = options.Servers.Count > 1,
-            };
-        }
-        catch (AuthenticationException untrusted)
-        {
-            throw new LoginFailedException(address, $"the broker's certificate is not trusted ({untrusted.Message})", untrusted);
-        }
-        catch
-        {
-            wire?.Dispose();
-            throw;
-        }
-    }
+    bool IWatchedConnection.AwaitsResponse => _queue.SilentAt is not null;
 
     /// <summary>
     /// Runs until the connection closes and returns the cause. A <see cref="ServerErrorException"/> means that the broker was at its
@@ -78,10 +48,12 @@ internal sealed class Connection : IDisposable
     public async Task<Exception> RunAsync()
     {
         Task<Exception> reading = ReadAnswersAsync();
-        Task<Exception> writing = WriteRequestsAsync();
+        using SilenceWatch watch = new(_options, _wire, this);
+        Task<Exception> writing = WriteRequestsAsync(watch);
         Task<Exception> ended = await Task.WhenAny(reading, writing).ConfigureAwait(false);
         Dispose();
         Exception[] causes = await Task.WhenAll(reading, writing).ConfigureAwait(false);
+        Replacement = await watch.StopAsync().ConfigureAwait(false);
         // Prefer the reader's error, because the broker may have sent a reason before closing.
         return _abortCause ?? causes[0] as WalrusException ?? await ended.ConfigureAwait(false);
     }
@@ -101,7 +73,9 @@ internal sealed class Connection : IDisposable
         _work.Raise();
     }
 
-    private async Task<Exception> WriteRequestsAsync()
+    void IWatchedConnection.OnUploadProgress() => _queue.Heard(_time.GetTimestamp());
+
+    private async Task<Exception> WriteRequestsAsync(SilenceWatch watch)
     {
         using FrameBuffer output = new(Limits.ClientWriteBytesTarget);
         try
@@ -125,6 +99,7 @@ internal sealed class Connection : IDisposable
                     continue;
                 }
 
+                watch.Wake();
                 ReadOnlyMemory<byte> rest = output.WrittenMemory;
                 while (!rest.IsEmpty)
                 {

@@ -91,14 +91,9 @@ internal static class Login
     {
         ArrayBufferWriter<byte> request = new();
         RequestWriter.WriteAuth(request, word, message);
-        ReadOnlyMemory<byte> rest = request.WrittenMemory;
-        while (!rest.IsEmpty)
-        {
-            rest = rest[await wire.SendAsync(rest, cancellationToken).ConfigureAwait(false)..];
-        }
-
-        Response response = ResponseParser.Parse(
-            RequestKind.Auth, new ReadOnlySequence<byte>(await ReceiveAsync(wire, cancellationToken).ConfigureAwait(false)));
+        byte[] body = await FrameExchange.RunAsync(wire, request.WrittenMemory, cancellationToken).ConfigureAwait(false)
+            ?? throw new IOException("the broker closed the connection during the login");
+        Response response = ResponseParser.Parse(RequestKind.Auth, new ReadOnlySequence<byte>(body));
         string text = Encoding.UTF8.GetString(response.Payload);
         text = text.StartsWith(LoginWords.Continue, StringComparison.Ordinal) ? text[LoginWords.Continue.Length..].Trim() : text;
         byte[] bytes = new byte[text.Length];
@@ -108,35 +103,5 @@ internal static class Login
             ResponseKind.Error => (null, response.ErrorMessage),
             _ => (null, "the server does not speak Walrus's client protocol"),
         };
-    }
-
-    /// <summary>Reads one frame body. The broker sends nothing further until the next request.</summary>
-    private static async Task<byte[]> ReceiveAsync(Wire wire, CancellationToken cancellationToken)
-    {
-        byte[] bytes = new byte[Limits.LoginBytesMax * 2];
-        int filled = 0;
-        while (filled < bytes.Length)
-        {
-            int received = await wire.ReceiveAsync(bytes.AsMemory(filled), cancellationToken).ConfigureAwait(false);
-            if (received == 0)
-            {
-                break;
-            }
-
-            filled += received;
-            ReadOnlySequence<byte> come = new(bytes, 0, filled);
-            FrameReadStatus status = new FrameReader(bytes.Length).TryRead(ref come, out ReadOnlySequence<byte> body);
-            if (status == FrameReadStatus.Frame)
-            {
-                return body.ToArray();
-            }
-
-            if (status != FrameReadStatus.NeedMore)
-            {
-                break;
-            }
-        }
-
-        throw new IOException("the broker closed the connection during the login");
     }
 }

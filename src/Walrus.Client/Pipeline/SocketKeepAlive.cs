@@ -12,13 +12,20 @@ internal static class SocketKeepAlive
     public static void Set(Socket socket, TimeSpan silenceMax)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, (int)Limits.ClientProbeAfter.TotalSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, (int)Limits.ClientProbeEvery.TotalSeconds);
+        SetPace(socket, isFast: false);
         if (OperatingSystem.IsLinux())
         {
             Span<byte> milliseconds = stackalloc byte[sizeof(int)];
             BitConverter.TryWriteBytes(milliseconds, (int)Math.Min(silenceMax.TotalMilliseconds, int.MaxValue));
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, milliseconds);
         }
+    }
+
+    public static void SetPace(Socket socket, bool isFast)
+    {
+        int intervalSeconds = isFast ? 1 : (int)Limits.ClientProbeEvery.TotalSeconds;
+        int idleSeconds = isFast ? 1 : (int)Limits.ClientProbeAfter.TotalSeconds;
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, intervalSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, idleSeconds);
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -5,46 +6,62 @@ using System.Security.Authentication;
 namespace Walrus.Client;
 
 /// <summary>Sends and receives bytes on one connection, with or without TLS. Owns the socket.</summary>
-internal sealed class Wire : IDisposable
+internal sealed class Wire(ServerAddress address, IPEndPoint endpoint) : IDisposable
 {
-    private readonly Socket _socket;
+    private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private SslStream? _tls;
+    private volatile bool _isEstablished;
+    private volatile int _receives;
+    private bool _hasFastKeepAlive;
 
-    private Wire(Socket socket) => _socket = socket;
+    public ServerAddress Address => address;
 
-    /// <summary>
-    /// Resolves the host and connects. <paramref name="silenceMax"/> limits how long sent bytes may stay unacknowledged by TCP.
-    /// </summary>
+    public IPEndPoint Endpoint => endpoint;
+
+    /// <summary>True once the TCP handshake is complete.</summary>
+    public bool IsEstablished => _isEstablished;
+
+    /// <summary>The number of receives that were started. Each but the first follows the arrival of bytes.</summary>
+    public int Receives => _receives;
+
+    /// <summary>Whether bytes have arrived that this process has not read yet.</summary>
+    public bool HasUnreadBytes => _isEstablished && _socket.Available > 0;
+
+    /// <summary>Connects. <paramref name="silenceMax"/> limits how long sent bytes may stay unacknowledged by TCP.</summary>
     /// <exception cref="SocketException">The host is unreachable.</exception>
     /// <exception cref="AuthenticationException">The broker's certificate is not trusted, or is for another name.</exception>
     /// <exception cref="IOException">The broker does not speak TLS.</exception>
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
-    public static async Task<Wire> OpenAsync(
-        ServerAddress address, TimeSpan silenceMax, ClientSecurity security, CancellationToken cancellationToken)
+    public async Task ConnectAsync(TimeSpan silenceMax, ClientSecurity security, CancellationToken cancellationToken)
     {
-        Wire wire = new(new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
-        try
+        SocketKeepAlive.Set(_socket, silenceMax);
+        await _socket.ConnectAsync(endpoint, cancellationToken).ConfigureAwait(false);
+        _isEstablished = true;
+        if (security.UseTls)
         {
-            SocketKeepAlive.Set(wire._socket, silenceMax);
-            await wire._socket.ConnectAsync(address.Host, address.Port, cancellationToken).ConfigureAwait(false);
-            if (security.UseTls)
-            {
-                wire._tls = new SslStream(new NetworkStream(wire._socket, ownsSocket: false));
-                await wire._tls.AuthenticateAsClientAsync(security.ForHost(address.Host), cancellationToken).ConfigureAwait(false);
-            }
-
-            return wire;
+            _tls = new SslStream(new NetworkStream(_socket, ownsSocket: false));
+            await _tls.AuthenticateAsClientAsync(security.ForHost(address.Host), cancellationToken).ConfigureAwait(false);
         }
-        catch
+    }
+
+    public TcpStatus ReadStatus() => _isEstablished ? TcpStatus.Of(_socket) : default;
+
+    /// <summary>Makes TCP probe the peer every second, so that <see cref="ReadStatus"/> shows whether its machine responds.</summary>
+    public void SetFastKeepAlive(bool isFast)
+    {
+        if (OperatingSystem.IsLinux() && _isEstablished && isFast != _hasFastKeepAlive)
         {
-            wire.Dispose();
-            throw;
+            _hasFastKeepAlive = isFast;
+            SocketKeepAlive.SetPace(_socket, isFast);
         }
     }
 
     /// <summary>Reads available bytes. Returns 0 when the peer has closed the connection.</summary>
-    public ValueTask<int> ReceiveAsync(Memory<byte> room, CancellationToken cancellationToken = default) =>
-        _tls is { } tls ? tls.ReadAsync(room, cancellationToken) : _socket.ReceiveAsync(room, cancellationToken);
+    public ValueTask<int> ReceiveAsync(Memory<byte> room, CancellationToken cancellationToken = default)
+    {
+        _receives++;
+        return _tls is { } tls ? tls.ReadAsync(room, cancellationToken) : _socket.ReceiveAsync(room, cancellationToken);
+    }
 
     /// <summary>Returns the number of bytes sent, which may be fewer than given.</summary>
     public ValueTask<int> SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken = default) =>

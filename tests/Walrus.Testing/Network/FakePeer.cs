@@ -68,7 +68,7 @@ public sealed class FakePeer(Socket socket) : IDisposable
 
     internal async Task ServeBytesAsync(Func<byte[], byte[]?> respond)
     {
-        while (await TryReadBytesAsync() is { } request && respond(request) is { } response)
+        while (await TryReadBytesAsync() is { } request && RespondUnlessProbe(request) is { } response)
         {
             if (response.Length > 0)
             {
@@ -88,6 +88,9 @@ public sealed class FakePeer(Socket socket) : IDisposable
         }
 
         Dispose();
+
+        // The client probes a node whenever a response is late, which a script cannot foresee.
+        byte[]? RespondUnlessProbe(byte[] request) => request.AsSpan().SequenceEqual("WHOAMI"u8) ? "{}"u8.ToArray() : respond(request);
     }
 
     public async Task AnswerAsync(params string[] bodies)

@@ -24,8 +24,15 @@ public sealed class FakeServer : IAsyncDisposable
 
     public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
 
-    public WalrusClientOptions Options =>
-        new() { Host = "127.0.0.1", Port = Port, ReconnectJitterSeed = 1, ConnectTimeout = Wait.Timeout };
+    /// <summary>Disables the client's probes, whose connections and timers a script does not expect.</summary>
+    public WalrusClientOptions Options => new()
+    {
+        Host = "127.0.0.1",
+        Port = Port,
+        ReconnectJitterSeed = 1,
+        ConnectTimeout = Wait.Timeout,
+        SilenceTimeout = Timeout.InfiniteTimeSpan,
+    };
 
     public void Listen() => _listener.Listen();
 

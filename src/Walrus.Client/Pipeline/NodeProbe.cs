@@ -1,0 +1,75 @@
+using System.Buffers;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Walrus.Protocol;
+
+namespace Walrus.Client;
+
+/// <summary>
+/// Checks on a new connection whether a node runs. The connection that waits cannot be used, because its responses are ordered.
+/// </summary>
+/// <remarks>WHOAMI needs no login and no grant, and is not audited. A broker that lacks it responds with an error, which suffices.</remarks>
+internal static class NodeProbe
+{
+    /// <summary>Returns true as soon as the endpoint reacts in any way, and false if it is unreachable or the probe is cancelled.</summary>
+    public static async Task<bool> IsAliveAsync(
+        ServerAddress address, IPEndPoint endpoint, WalrusClientOptions options, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using Wire wire = new(address, endpoint);
+            _ = await ExchangeAsync(wire, options, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception failure) when (IsExpected(failure))
+        {
+            // A node at its connection limit closes a TLS connection, and a stopping node refuses it. A local error proves nothing.
+            return failure is not (OperationCanceledException or SocketException
+            {
+                SocketErrorCode: SocketError.TimedOut or SocketError.HostUnreachable or SocketError.HostDown
+                    or SocketError.NetworkUnreachable or SocketError.NetworkDown,
+            });
+        }
+    }
+
+    /// <summary>Returns an anonymous connection if the endpoint accepts clients, or null. The caller must dispose it.</summary>
+    public static async Task<Wire?> TryOpenAsync(
+        ServerAddress address, IPEndPoint endpoint, WalrusClientOptions options, CancellationToken cancellationToken)
+    {
+        Wire? wire = null;
+        try
+        {
+            wire = new Wire(address, endpoint);
+            if (AcceptsClients(await ExchangeAsync(wire, options, cancellationToken).ConfigureAwait(false)))
+            {
+                return wire;
+            }
+        }
+        catch (Exception failure) when (IsExpected(failure))
+        {
+            // This endpoint is not a replacement.
+        }
+
+        wire?.Dispose();
+        return null;
+    }
+
+    private static async Task<Response> ExchangeAsync(Wire wire, WalrusClientOptions options, CancellationToken cancellationToken)
+    {
+        // A client certificate would log the probe in, and each login is audited.
+        ClientSecurity anonymous = options.Security with { Certificate = null };
+        await wire.ConnectAsync(options.RequestTimeout, anonymous, cancellationToken).ConfigureAwait(false);
+        ArrayBufferWriter<byte> request = new();
+        FrameWriter.Write(request, "WHOAMI"u8);
+        byte[] body = await FrameExchange.RunAsync(wire, request.WrittenMemory, cancellationToken).ConfigureAwait(false)
+            ?? throw new IOException("the broker closed the connection");
+        return ResponseParser.Parse(RequestKind.WhoAmI, new ReadOnlySequence<byte>(body));
+    }
+
+    private static bool AcceptsClients(Response response) =>
+        response is not ({ Kind: ResponseKind.Malformed } or { ErrorMessage: ErrorTexts.TooManyConnections or ErrorTexts.NodeOutOfService });
+
+    private static bool IsExpected(Exception failure) =>
+        failure is SocketException or IOException or AuthenticationException or OperationCanceledException;
+}
