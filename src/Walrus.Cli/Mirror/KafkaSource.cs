@@ -23,13 +23,12 @@ internal sealed class KafkaSource : IMirrorSource, IAsyncDisposable
     {
         ShippedLibrdkafka.Prefer();
         (_address, _timeout) = (properties["bootstrap.servers"], timeout);
-        var config = new ClientConfig(new Dictionary<string, string>(properties, StringComparer.Ordinal)) { AllowAutoCreateTopics = false };
-        var admins = new AdminClientBuilder(config).SetLogHandler(static (_, _) => { }).SetErrorHandler(
+        var admins = new AdminClientBuilder(SourceDefaults.ForAdmin(properties)).SetLogHandler(static (_, _) => { }).SetErrorHandler(
             (_, error) => _connectionError = error.Code == ErrorCode.Local_AllBrokersDown ? _connectionError : error.Reason);
         try
         {
             _admin = admins.Build();
-            _records = new KafkaRecords(config, time);
+            _records = new KafkaRecords(SourceDefaults.ForConsumer(properties), time);
             _groups = new KafkaGroups(admins.Build, timeout, time);
         }
         catch (Exception failure) when (failure is ArgumentException or InvalidOperationException)

@@ -9,6 +9,9 @@ internal readonly record struct SilenceFacts
     /// <summary>TCP gets no reaction on this very connection. Behind a load balancer, a probe can reach another node meanwhile.</summary>
     public bool IsHostSilent { get; init; }
 
+    /// <summary>The TCP handshake is incomplete. Nothing was sent, so nothing is lost by leaving early.</summary>
+    public bool IsConnecting { get; init; }
+
     /// <summary>Another connection has recently left this endpoint.</summary>
     public bool IsReportedSilent { get; init; }
 
@@ -38,6 +41,7 @@ internal sealed class SilencePolicy
     private const int FirstProbeTick = 3;
     private const int ProbeIntervalTicks = 2;
     private const int ProbeOverdueTicks = 4;
+    private const int HandshakeOverdueTicks = 2;
 
     private int _tick;
     private int? _probedAt;
@@ -46,6 +50,12 @@ internal sealed class SilencePolicy
     public SilenceDecision Tick(SilenceFacts facts)
     {
         _tick++;
+        if (facts.IsConnecting)
+        {
+            bool isLate = _tick >= HandshakeOverdueTicks;
+            return new SilenceDecision(StartsProbe: false, Searches: isLate, Leaves: isLate && facts.HasReplacement);
+        }
+
         bool startsProbe = !facts.IsProbePending && IsProbeDue(facts);
         if (startsProbe)
         {

@@ -142,7 +142,8 @@ internal sealed class SilenceWatch : IDisposable
     private SilenceFacts Observe(Task<bool>? probe, ReplacementSearch? search) => new()
     {
         IsProbePending = probe is not (null or { IsCompletedSuccessfully: true, Result: true }),
-        IsHostSilent = _tcp.IsHostSilent || !_wire.IsEstablished,
+        IsHostSilent = _tcp.IsHostSilent,
+        IsConnecting = !_wire.IsEstablished,
         IsReportedSilent = _options.Endpoints!.IsReportedSilent(_wire.Endpoint),
         HasReplacement = search is { HasFound: true },
     };

@@ -26,6 +26,10 @@ public sealed class SilencePolicyTests
         TickOfLeaving(probeTicks: Ticks, new SilenceFacts { IsReportedSilent = true }).ShouldBe(2);
 
     [Fact]
+    public void Tick_TcpHandshakeGetsNoResponse_LeavesAtTheThirdTick() =>
+        TickOfLeaving(probeTicks: 1, new SilenceFacts { IsConnecting = true }).ShouldBe(3);
+
+    [Fact]
     public void Tick_ReportedNodeHasRecovered_NeverLeaves() =>
         TickOfLeaving(probeTicks: 1, new SilenceFacts { IsReportedSilent = true }).ShouldBeNull();
 
