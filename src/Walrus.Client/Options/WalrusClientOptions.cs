@@ -113,6 +113,12 @@ public sealed class WalrusClientOptions
     /// <summary>All servers of a producer, which has a client for each. Null if <see cref="Servers"/> is complete.</summary>
     internal IReadOnlyList<ServerAddress>? AllServers { get; init; }
 
+    /// <summary>
+    /// Counts the request timeout from the connection's last progress. A producer would otherwise resend a large batch on a slow link
+    /// again and again.
+    /// </summary>
+    internal bool ProgressExtendsTimeout { get; init; }
+
     /// <summary>Validates the options and returns a copy.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range; the message names it.</exception>
     internal WalrusClientOptions Snapshot()

@@ -19,7 +19,7 @@ public sealed class WalrusProducerOptions
     /// </summary>
     public TimeSpan DeliveryTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>How long to wait for a response before retrying on another node. Default: 4 seconds.</summary>
+    /// <summary>How long a connection may make no progress before its batches are retried on another node. Default: 4 seconds.</summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(4);
 
     /// <summary>How long one attempt to connect may take.</summary>
@@ -91,6 +91,7 @@ public sealed class WalrusProducerOptions
     {
         Servers = [server],
         AllServers = Servers,
+        ProgressExtendsTimeout = true,
         Endpoints = Endpoints,
         SilenceTimeout = SilenceTimeout,
         ConnectTimeout = ConnectTimeout,

@@ -23,8 +23,8 @@ internal sealed class RequestPipeline : IAsyncDisposable
     {
         _time = options.TimeProvider;
         _timeout = options.RequestTimeout;
-        _queue = new RequestQueue(
-            options.MaxInFlight, (long)(options.RequestTimeout.TotalSeconds * options.TimeProvider.TimestampFrequency));
+        long timeoutTicks = (long)(options.RequestTimeout.TotalSeconds * options.TimeProvider.TimestampFrequency);
+        _queue = new RequestQueue(options.MaxInFlight, timeoutTicks) { ProgressExtendsTimeout = options.ProgressExtendsTimeout };
         ILogger logger = options.LoggerFactory?.CreateLogger(Log.Category) ?? NullLogger.Instance;
         _link = new BrokerLink(options, _queue, logger);
         _cancel = (state, token) => _queue.Cancel((PendingRequest)state!, token);

@@ -31,6 +31,9 @@ internal sealed class RequestQueue
         _timeoutTicks = timeoutTicks;
     }
 
+    /// <inheritdoc cref="WalrusClientOptions.ProgressExtendsTimeout"/>
+    public bool ProgressExtendsTimeout { get; init; }
+
     /// <summary>True when a request waits to be written.</summary>
     public bool HasWaiting
     {
@@ -119,7 +122,7 @@ internal sealed class RequestQueue
         }
     }
 
-    /// <summary>Records that bytes arrived, even a partial response.</summary>
+    /// <summary>Records progress: bytes have arrived, even a partial response, or an upload has advanced.</summary>
     public void Heard(long now)
     {
         lock (_lock)
@@ -229,6 +232,11 @@ internal sealed class RequestQueue
                 if (request.IsSettled || (skipInFlight && request.IsInFlight))
                 {
                     continue;
+                }
+
+                if (ProgressExtendsTimeout && _framesInFlight > 0)
+                {
+                    request.Deadline = Math.Max(request.Deadline, _heardAt + _timeoutTicks);
                 }
 
                 if (request.Deadline <= now)

@@ -24,6 +24,7 @@ internal sealed class WalrusTarget : IDurableTarget
             Address = options.Address,
             ConnectTimeout = TimeSpan.FromSeconds(2),
             RequestTimeout = TimeSpan.FromSeconds(10),
+            ProgressExtendsTimeout = true,
             ReconnectDelayMax = TimeSpan.FromSeconds(1),
             TimeProvider = options.Time,
             LoggerFactory = options.Logging,
