@@ -28,6 +28,21 @@ public sealed class RequestQueueTests
         Written().ShouldBe(["PUT logs 3"]);
     }
 
+    [Theory]
+    [InlineData(true, 190L)]
+    [InlineData(false, null)]
+    public void Expire_AfterProgress_IsPostponedOnlyForAProducer(bool isProducer, long? nextDeadline)
+    {
+        RequestQueue queue = new(inFlightMax: 1, Timeout) { ProgressExtendsTimeout = isProducer };
+        using FrameBuffer output = new(1_024);
+        queue.Submit(new BatchRequest(Logs, ["x"u8.ToArray()]), now: 0, CancellationToken.None);
+        _ = queue.TakeForWriting(output, 1_024, now: 0);
+        queue.Heard(90);
+
+        queue.Expire(Timeout, static (_, _) => new IOException()).ShouldBe(nextDeadline);
+        queue.Expire(90 + Timeout, static (_, _) => new IOException()).ShouldBeNull();
+    }
+
     [Fact]
     public async Task TakeForWriting_BatchAtTheLimit_GoesOnBeforeThoseBehindIt()
     {

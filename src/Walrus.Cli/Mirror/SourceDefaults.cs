@@ -13,7 +13,7 @@ internal static class SourceDefaults
     /// <summary>Keeps the socket timeout, because it would also end a large fetch on a slow link.</summary>
     public static ClientConfig ForConsumer(IReadOnlyDictionary<string, string> properties) => ConfigOf(WithRefresh(properties));
 
-    /// <summary>The socket timeout ends a metadata refresh that went to the silent broker. Admin requests have their own timeouts.</summary>
+    /// <summary>The socket timeout ends a metadata refresh at the silent broker. Admin requests have their own timeouts.</summary>
     public static ClientConfig ForAdmin(IReadOnlyDictionary<string, string> properties)
     {
         var settings = WithRefresh(properties);

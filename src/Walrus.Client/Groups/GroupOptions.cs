@@ -28,7 +28,8 @@ public sealed record GroupOptions
     public bool Follow { get; init; }
 
     /// <summary>
-    /// The long-poll duration when following. Capped at <see cref="Limits.GroupWaitMax"/> and half the request timeout. Default: 5 seconds.
+    /// The long-poll duration when following. Capped at <see cref="Limits.GroupWaitMax"/>, half the request timeout and a fifth of
+    /// <see cref="WalrusClientOptions.SilenceTimeout"/>. Default: 5 seconds.
     /// </summary>
     public TimeSpan Wait { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -17,6 +17,7 @@ internal static class OptionsBinding
         [nameof(options.CreateTopics)] = key => options.CreateTopics = Flag(key),
         [nameof(options.ConnectTimeout)] = key => options.ConnectTimeout = Duration(key),
         [nameof(options.RequestTimeout)] = key => options.RequestTimeout = Duration(key),
+        [nameof(options.SilenceTimeout)] = key => options.SilenceTimeout = Duration(key),
         [nameof(options.DeliveryTimeout)] = key => options.DeliveryTimeout = Duration(key),
     });
 

@@ -25,6 +25,9 @@ public sealed class WalrusOptions
     /// <summary>The timeout of a request of a consumer, a reader or an administrator. Default: 30 seconds.</summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
+    /// <inheritdoc cref="WalrusClientOptions.SilenceTimeout"/>
+    public TimeSpan SilenceTimeout { get; set; } = WalrusClientOptions.DefaultSilenceTimeout;
+
     /// <summary>How long the producer retries a record, at most 10 minutes. Default: 2 minutes.</summary>
     public TimeSpan DeliveryTimeout { get; set; } = TimeSpan.FromMinutes(2);
 
@@ -61,12 +64,15 @@ public sealed class WalrusOptions
         ArgumentNullException.ThrowIfNull(Security);
         (IReadOnlyList<ServerAddress> servers, ClientSecurity security) = ParseConnectionString();
         security = WithLogin(security);
+        ServerEndpoints endpoints = new(TimeProvider);
         WalrusClientOptions client = new()
         {
             Servers = servers,
             Security = security,
             ConnectTimeout = ConnectTimeout,
             RequestTimeout = RequestTimeout,
+            SilenceTimeout = SilenceTimeout,
+            Endpoints = endpoints,
             TimeProvider = TimeProvider,
             LoggerFactory = LoggerFactory,
         };
@@ -76,6 +82,8 @@ public sealed class WalrusOptions
             Security = security,
             ConnectTimeout = ConnectTimeout,
             DeliveryTimeout = DeliveryTimeout,
+            SilenceTimeout = SilenceTimeout,
+            Endpoints = endpoints,
             TimeProvider = TimeProvider,
             LoggerFactory = LoggerFactory,
         };

@@ -9,7 +9,7 @@ namespace Walrus.Client;
 /// <summary>
 /// Checks on a new connection whether a node runs. The connection that waits cannot be used, because its responses are ordered.
 /// </summary>
-/// <remarks>WHOAMI needs no login and no grant, and is not audited. A broker that lacks it responds with an error, which suffices.</remarks>
+/// <remarks>WHOAMI needs no login and no grant, and is not audited. An older broker's error is a reaction too.</remarks>
 internal static class NodeProbe
 {
     /// <summary>Returns true as soon as the endpoint reacts in any way, and false if it is unreachable or the probe is cancelled.</summary>
@@ -68,7 +68,8 @@ internal static class NodeProbe
     }
 
     private static bool AcceptsClients(Response response) =>
-        response is not ({ Kind: ResponseKind.Malformed } or { ErrorMessage: ErrorTexts.TooManyConnections or ErrorTexts.NodeOutOfService });
+        response.Kind != ResponseKind.Malformed
+        && response.ErrorMessage is not (ErrorTexts.TooManyConnections or ErrorTexts.NodeOutOfService);
 
     private static bool IsExpected(Exception failure) =>
         failure is SocketException or IOException or AuthenticationException or OperationCanceledException;
