@@ -1,4 +1,5 @@
 using Walrus.Cli.Terminal;
+using Walrus.Client;
 
 namespace Walrus.Cli.Infrastructure;
 
@@ -15,6 +16,9 @@ internal sealed record CliContext(
 
     /// <summary>Prompts for a password without echoing it. Returns null if there is no terminal.</summary>
     public Func<string, string?> AskSecret { get; init; } = static _ => null;
+
+    /// <inheritdoc cref="WalrusClientOptions.SilenceTimeout"/>
+    public TimeSpan SilenceTimeout { get; init; } = WalrusClientOptions.DefaultSilenceTimeout;
 
     /// <summary>The saved broker addresses.</summary>
     public SavedAddresses Addresses { get; init; } = new(path: null, fromEnvironment: null);

@@ -89,6 +89,7 @@ internal sealed class CommandSession : IAsyncDisposable
             Servers = Settings.Address.Servers,
             DeliveryTimeout = timeout,
             RequestTimeout = Settings.TimeoutWhenRetried(timeout),
+            SilenceTimeout = Context.SilenceTimeout,
             TimeProvider = Time,
             Security = Settings.Security,
         };
@@ -105,6 +106,7 @@ internal sealed class CommandSession : IAsyncDisposable
         Servers = Settings.Address.Servers,
         RequestTimeout = Settings.Timeout,
         ConnectTimeout = Settings.ConnectTimeout(Limits.CliConnectTimeout),
+        SilenceTimeout = Context.SilenceTimeout,
         MaxFrameBytes = Limits.DroppedFrameBytesMax, // The broker enforces each topic's limit.
         MaxInFlight = Limits.ImportWindowLines,
         TimeProvider = Context.Time,

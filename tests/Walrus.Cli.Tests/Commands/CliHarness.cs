@@ -21,6 +21,9 @@ internal sealed class CliHarness : IDisposable
 
     public TimeProvider Time { get; set; } = new LongConnectTimeout();
 
+    /// <summary>Off by default, because the tests' clocks would take the timers of the client's probes for retry pauses.</summary>
+    public TimeSpan SilenceTimeout { get; set; } = Timeout.InfiniteTimeSpan;
+
     public string? HistoryPath { get; set; }
 
     public ILineSource? Editor { get; set; }
@@ -55,6 +58,7 @@ internal sealed class CliHarness : IDisposable
         })
         {
             Addresses = Addresses,
+            SilenceTimeout = SilenceTimeout,
         };
         var code = await RootCommands.RunAsync(args, context, Interrupts.Program);
         return new CliResult(code, memory.ToArray(), Error.ToString());
