@@ -1,64 +1,86 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
+using System.Numerics;
+using System.Text;
 using System.Text.Json.Serialization.Metadata;
+using System.Text.RegularExpressions;
 
 namespace Walrus.Client;
 
 /// <summary>
 /// Makes serialization throw where System.Text.Json would silently omit data, at any depth of a value: for an object of a derived type
-/// with further members, and for an object without public members. Thread-safe.
+/// with further members, for an object whose public members lack its state, and for a collection with more than items. Thread-safe.
 /// </summary>
 internal sealed class JsonLossCheck(JsonTypeInfo declared)
 {
-    private readonly ConcurrentDictionary<Type, string?> _problems = [];
+    // Types of .NET whose properties only describe the value.
+    private static readonly Type[] OpaqueTypes = [typeof(BigInteger), typeof(StringBuilder), typeof(StringWriter), typeof(Regex)];
+
+    private readonly ConcurrentDictionary<Type, Finding> _findings = [];
 
     public static void AddTo(JsonTypeInfo contract)
     {
-        if (contract.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(contract.Type) is not null)
+        if (contract.Kind == JsonTypeInfoKind.None || contract.Type.IsArray || Nullable.GetUnderlyingType(contract.Type) is not null)
         {
             return;
         }
 
-        if (!contract.Type.IsSealed || contract.Properties.Count == 0)
+        if (!contract.Type.IsSealed || contract.Properties.Count == 0 || IsOpaque(contract.Type))
         {
             contract.OnSerializing += new JsonLossCheck(contract).Check;
         }
     }
 
-    private static IEnumerable<string> WrittenBy(JsonTypeInfo contract) =>
-        contract.Properties.Where(static property => property.Get is not null).Select(static property => property.Name);
-
-    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Without the metadata of fields, the check only finds less.")]
-    private static bool HasFields(Type type) =>
-        type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).Length > 0
-        || (type.BaseType is { } parent && HasFields(parent));
+    private static bool IsOpaque(Type type) => Array.Exists(OpaqueTypes, type.IsAssignableTo);
 
     private void Check(object value)
     {
-        if (_problems.GetOrAdd(value.GetType(), static (type, self) => self.FindProblem(type), this) is { } problem)
+        Finding finding = _findings.GetOrAdd(value.GetType(), static (type, self) => self.Examine(type), this);
+        if (finding.Problem is not null)
         {
-            throw new InvalidOperationException(problem);
+            throw new InvalidOperationException(finding.Problem);
         }
+
+        finding.Subtype?.RequireEqualNamesakes(value);
     }
 
-    private string? FindProblem(Type actual)
+    private Finding Examine(Type actual)
     {
-        if (actual != declared.Type && !HasOnlyDeclaredMembers(actual))
+        if (declared.Kind != JsonTypeInfoKind.Object)
         {
-            return $"A {actual.Name} that is declared as {declared.Type.Name} would be stored without its own members. "
-                + $"Add [JsonDerivedType(typeof({actual.Name}), \"NAME\")] to {declared.Type.Name}, or declare it as {actual.Name}.";
+            return new(JsonCollectionCheck.FindProblem(declared.Type, actual));
         }
 
-        if (declared.Properties.Count == 0 && HasFields(actual))
+        if (IsOpaque(actual))
         {
-            return $"{actual} has no public members, and would be stored as {{}}. Make its members public, or add [JsonInclude] to them.";
+            return new($"{actual} would be stored without its value. Store it as a string, or add a JsonConverter to WalrusOptions.Json.");
         }
 
-        return null;
+        JsonSubtype? subtype = null;
+        if (actual != declared.Type)
+        {
+            subtype = CompareWith(actual);
+            if (subtype is null || subtype.AddsMembers)
+            {
+                return new(
+                    $"A {actual.Name} that is declared as {declared.Type.Name} would be stored without its own members. Add "
+                        + $"[JsonDerivedType(typeof({actual.Name}), \"NAME\")] to {declared.Type.Name}, or declare it as {actual.Name}.");
+            }
+        }
+
+        if (declared.Properties.Count == 0 && JsonMembers.FieldsOf(actual).Length > 0)
+        {
+            return new(
+                $"{actual} has no public members, and would be stored as {{}}. Make its members public, or add [JsonInclude] to them.");
+        }
+
+        return new(Problem: null, subtype);
     }
 
-    private bool HasOnlyDeclaredMembers(Type actual) => declared.Options.TryGetTypeInfo(actual, out JsonTypeInfo? contract)
-        && contract.Kind == JsonTypeInfoKind.Object
-        && !WrittenBy(contract).Except(declared.Properties.Select(static property => property.Name), StringComparer.Ordinal).Any();
+    private JsonSubtype? CompareWith(Type actual)
+    {
+        _ = declared.Options.TryGetTypeInfo(actual, out JsonTypeInfo? contract);
+        return contract?.Kind == JsonTypeInfoKind.Object ? new(declared, contract) : null;
+    }
+
+    private readonly record struct Finding(string? Problem, JsonSubtype? Subtype = null);
 }

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Walrus.Client;
@@ -10,13 +12,13 @@ namespace Walrus.Client;
 /// </summary>
 internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
 {
-    private readonly ConcurrentDictionary<Type, JsonTypeInfo> _contracts = [];
-    private readonly JsonSerializerOptions _json;
+    private readonly ConcurrentDictionary<Type, Choice> _choices = [];
+    private readonly JsonContracts _json;
     private readonly IReadOnlyDictionary<Type, CustomSerializer> _custom;
     private readonly JsonTypeInfo<T> _declared;
 
     /// <summary>Throws if reflection is disabled and no JSON context has the type.</summary>
-    public JsonRecordSerializer(JsonSerializerOptions json, IReadOnlyDictionary<Type, CustomSerializer> custom)
+    public JsonRecordSerializer(JsonContracts json, IReadOnlyDictionary<Type, CustomSerializer> custom)
     {
         _json = json;
         _custom = custom;
@@ -31,7 +33,7 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
         // A collection or a type with a converter is written as it is declared.
         if (_declared.Kind != JsonTypeInfoKind.Object && typeof(T) != typeof(object))
         {
-            return new(JsonSerializer.SerializeToUtf8Bytes(value, _declared));
+            return new(_json.Write(value, _declared));
         }
 
         Type actual = value!.GetType();
@@ -41,8 +43,9 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
             return own.SerializeAsync(value, context, cancellationToken);
         }
 
-        JsonTypeInfo contract = _contracts.GetOrAdd(actual, static (type, self) => self.ChooseContract(type), this);
-        return new(JsonSerializer.SerializeToUtf8Bytes(value, contract));
+        Choice choice = _choices.GetOrAdd(actual, static (type, self) => self.Choose(type), this);
+        choice.Subtype?.RequireEqualNamesakes(value);
+        return new(_json.Write(value, choice.Contract));
     }
 
     public ValueTask<T> DeserializeAsync(ReadOnlyMemory<byte> data, RecordContext context, CancellationToken cancellationToken)
@@ -63,23 +66,72 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
         $"{type} has no JSON metadata, and reflection is disabled. Add [JsonSerializable(typeof({type.Name}))] to a "
             + "JsonSerializerContext, and register that with AddJsonContext or in WalrusOptions.Json.");
 
-    private JsonTypeInfo ContractOf(Type type) =>
-        _json.TryGetTypeInfo(type, out JsonTypeInfo? contract) ? contract : throw WithoutMetadata(type);
-
-    private JsonTypeInfo ChooseContract(Type actual)
+    /// <summary>Returns whether a base type lists a type without a name, or accepts types that it does not list.</summary>
+    private static bool AllowsUnnamed(JsonTypeName family, Type actual)
     {
-        JsonTypeName[] names = [.. JsonTypeNames.Of(actual, _json).All.Where(named => named.Type == actual)];
+        if (family.Contract?.PolymorphismOptions is { } options)
+        {
+            return options.UnknownDerivedTypeHandling != JsonUnknownDerivedTypeHandling.FailSerialization
+                || options.DerivedTypes.Any(derived => derived.DerivedType == actual);
+        }
+
+        return family.Base.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false).Any(derived => derived.DerivedType == actual);
+    }
+
+    private JsonTypeInfo ContractOf(Type type) => _json.Find(type) ?? throw WithoutMetadata(type);
+
+    private Choice Choose(Type actual)
+    {
+        IReadOnlyList<JsonTypeName> related = JsonTypeNames.Of(actual, _json).All;
+        JsonTypeName[] names = [.. related.Where(named => named.Type == actual)];
+        if (names.Length > 0)
+        {
+            return new(ChooseNamed(actual, names));
+        }
+
+        // The only handler of a queue gets the records that name no type, so it would take this value for one of its own type.
+        if (related.FirstOrDefault(named => named.Base != actual && !AllowsUnnamed(named, actual)) is { } family)
+        {
+            throw new NotSupportedException(
+                $"{family.Base.Name} does not list {actual}, so the record would not name its type. "
+                    + $"Add [JsonDerivedType(typeof({actual.Name}), \"NAME\")] to {family.Base.Name}.");
+        }
+
+        return _declared.PolymorphismOptions is null ? ChooseUnnamed(actual) : new(_declared);
+    }
+
+    private Choice ChooseUnnamed(Type actual)
+    {
+        JsonTypeInfo own = ContractOf(actual);
+        if (actual == typeof(T) || _declared.Kind != JsonTypeInfoKind.Object || own.Kind != JsonTypeInfoKind.Object)
+        {
+            return new(own);
+        }
+
+        JsonSubtype subtype = new(_declared, own);
+        if (!subtype.AddsMembers)
+        {
+            return new(_declared);
+        }
+
+        if (subtype.MissingMember is { } missing)
+        {
+            throw new InvalidOperationException(
+                $"{actual} would be stored without {typeof(T).Name}.{missing}, which is not one of its public members. "
+                    + $"Make {missing} a public property of {actual.Name}, or add [JsonIgnore] to it in {typeof(T).Name}.");
+        }
+
+        return new(own, subtype);
+    }
+
+    private JsonTypeInfo ChooseNamed(Type actual, JsonTypeName[] names)
+    {
         if (Array.Exists(names, static named => named.Base == typeof(T)))
         {
             return _declared;
         }
 
-        if (names is not [var first, ..])
-        {
-            // A polymorphic contract throws for a type that it does not list.
-            return _declared.PolymorphismOptions is null ? ContractOf(actual) : _declared;
-        }
-
+        JsonTypeName first = names[0];
         if (Array.Find(names, named => (named.Property, named.Name) != (first.Property, first.Name)) is { } other)
         {
             throw new InvalidOperationException(
@@ -89,4 +141,6 @@ internal sealed class JsonRecordSerializer<T> : IRecordSerializer<T>
 
         return first.Contract ?? throw WithoutMetadata(first.Base);
     }
+
+    private readonly record struct Choice(JsonTypeInfo Contract, JsonSubtype? Subtype = null);
 }

@@ -33,19 +33,33 @@ internal sealed class JsonTypeNames
     /// <summary>The names that the type itself lists come first, and then those of its nearest ancestor.</summary>
     public IReadOnlyList<JsonTypeName> All { get; }
 
-    public static JsonTypeNames Of(Type type, JsonSerializerOptions json)
+    public static JsonTypeNames Of(Type type, JsonContracts contracts)
     {
+        JsonSerializerOptions json = contracts.Options;
         JsonReaderOptions reading = new()
         {
             AllowTrailingCommas = json.AllowTrailingCommas,
             CommentHandling = json.ReadCommentHandling,
             MaxDepth = json.MaxDepth,
         };
-        return new([.. SelfAndAncestors(type).SelectMany(ancestor => NamesIn(ancestor, json))], reading);
+        return new([.. SelfAndAncestors(type).SelectMany(ancestor => NamesIn(ancestor, contracts))], reading);
     }
 
     public static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> json) =>
         json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
+
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "An interface that the application serializes is not trimmed.")]
+    public static List<Type> SelfAndAncestors(Type type)
+    {
+        List<Type> all = [];
+        for (Type? current = type; current is not null && current != typeof(object); current = current.BaseType)
+        {
+            all.Add(current);
+        }
+
+        all.AddRange(type.GetInterfaces());
+        return all;
+    }
 
     public JsonTypeNames ListedBy(Type baseType) => new([.. All.Where(named => named.Base == baseType)], _reading);
 
@@ -94,26 +108,13 @@ internal sealed class JsonTypeNames
         }
     }
 
-    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "An interface that the application serializes is not trimmed.")]
-    private static List<Type> SelfAndAncestors(Type type)
-    {
-        List<Type> all = [];
-        for (Type? current = type; current is not null && current != typeof(object); current = current.BaseType)
-        {
-            all.Add(current);
-        }
-
-        all.AddRange(type.GetInterfaces());
-        return all;
-    }
-
-    private static IEnumerable<JsonTypeName> NamesIn(Type type, JsonSerializerOptions json)
+    private static IEnumerable<JsonTypeName> NamesIn(Type type, JsonContracts contracts)
     {
         JsonDerivedTypeAttribute[] attributes = [.. type.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false)];
         JsonTypeInfo? contract;
         try
         {
-            _ = json.TryGetTypeInfo(type, out contract);
+            contract = contracts.Find(type);
         }
         catch (Exception unsupported) when (attributes is [] && unsupported is InvalidOperationException or NotSupportedException)
         {

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Walrus.Client;
 
@@ -10,20 +8,11 @@ internal sealed class RecordSerializers
 {
     private readonly ConcurrentDictionary<Type, object> _byType;
     private readonly Dictionary<Type, CustomSerializer> _custom;
-    private readonly JsonSerializerOptions _json;
+    private readonly JsonContracts _json;
 
-    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Trimming turns IsReflectionEnabledByDefault off.")]
-    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Native AOT turns IsReflectionEnabledByDefault off.")]
     public RecordSerializers(JsonSerializerOptions json, IReadOnlyDictionary<Type, CustomSerializer> custom)
     {
-        IJsonTypeInfoResolver? reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
-        _json = new(json)
-        {
-            TypeInfoResolver = JsonTypeInfoResolver.Combine(json.TypeInfoResolver, reflection).WithAddedModifier(JsonLossCheck.AddTo),
-            IncludeFields = true,
-            AllowOutOfOrderMetadataProperties = true, // Other producers need not write $type first.
-        };
-        _json.MakeReadOnly();
+        _json = new(json);
         _custom = new(custom);
         _byType = new(custom.Select(static one => KeyValuePair.Create(one.Key, one.Value.Typed)));
         Add<string>(static text => RecordText.Strict.GetBytes(text), static data => RecordText.Strict.GetString(data.Span));

@@ -1,0 +1,98 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Walrus.Client;
+
+/// <summary>The JSON metadata of record values: the application's, with public fields and with checks for lost data. Thread-safe.</summary>
+/// <remarks>
+/// With <see cref="JsonSerializerOptions.IncludeFields"/>, System.Text.Json rejects a type whose field has the name of a property, before
+/// a modifier could remove the field. A value that contains such a type uses a second set of options, which adds the fields one by one.
+/// </remarks>
+internal sealed class JsonContracts
+{
+    private readonly JsonSerializerOptions _fallback;
+
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Trimming turns IsReflectionEnabledByDefault off.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Native AOT turns IsReflectionEnabledByDefault off.")]
+    public JsonContracts(JsonSerializerOptions json)
+    {
+        IJsonTypeInfoResolver? reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
+        IJsonTypeInfoResolver resolver = JsonTypeInfoResolver.Combine(json.TypeInfoResolver, reflection);
+        if (json.IncludeFields)
+        {
+            Options = Complete(json, resolver, includesFields: true);
+            _fallback = Options;
+            return;
+        }
+
+        Options = Complete(json, new FieldResolver(resolver), includesFields: true);
+        _fallback = Complete(json, resolver.WithAddedModifier(JsonFields.AddTo), includesFields: false);
+    }
+
+    public JsonSerializerOptions Options { get; }
+
+    /// <summary>Returns null if reflection is disabled and no JSON context has the type.</summary>
+    public JsonTypeInfo? Find(Type type)
+    {
+        try
+        {
+            return Find(type, Options);
+        }
+        catch (RejectedTypeException)
+        {
+            return Find(type, _fallback);
+        }
+    }
+
+    public byte[] Write(object? value, JsonTypeInfo contract)
+    {
+        try
+        {
+            return JsonSerializer.SerializeToUtf8Bytes(value, contract);
+        }
+        catch (RejectedTypeException)
+        {
+            // The type of a nested value, such as one that is declared as object, is known only now.
+            return JsonSerializer.SerializeToUtf8Bytes(value, _fallback.GetTypeInfo(contract.Type));
+        }
+    }
+
+    private static JsonTypeInfo? Find(Type type, JsonSerializerOptions options) =>
+        options.TryGetTypeInfo(type, out JsonTypeInfo? contract) ? contract : null;
+
+    private static JsonSerializerOptions Complete(JsonSerializerOptions json, IJsonTypeInfoResolver resolver, bool includesFields)
+    {
+        JsonSerializerOptions options = new(json)
+        {
+            TypeInfoResolver = resolver.WithAddedModifier(JsonSetters.AddTo).WithAddedModifier(JsonLossCheck.AddTo),
+            IncludeFields = includesFields,
+            AllowOutOfOrderMetadataProperties = true, // Other producers need not write $type first.
+        };
+        options.MakeReadOnly();
+        return options;
+    }
+
+    private sealed class RejectedTypeException(InvalidOperationException cause) : InvalidOperationException(cause.Message, cause);
+
+    private sealed class FieldResolver(IJsonTypeInfoResolver inner) : IJsonTypeInfoResolver
+    {
+        public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
+        {
+            try
+            {
+                JsonTypeInfo? contract = inner.GetTypeInfo(type, options);
+                if (contract is not null)
+                {
+                    JsonFields.RemoveNonData(contract);
+                }
+
+                return contract;
+            }
+            catch (InvalidOperationException rejected)
+            {
+                throw new RejectedTypeException(rejected);
+            }
+        }
+    }
+}

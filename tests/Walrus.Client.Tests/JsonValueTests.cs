@@ -1,0 +1,303 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Collections.Specialized;
+using System.Numerics;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Walrus.Client.Tests;
+
+/// <summary>A value is serialized whole, or the call throws. Each test runs with reflection and with generated metadata.</summary>
+public abstract partial class JsonValueTests(JsonSerializerContext? context)
+{
+    private readonly RecordSerializers _serializers =
+        new(new(JsonSerializerDefaults.Web) { TypeInfoResolver = context }, new Dictionary<Type, CustomSerializer>());
+
+    private interface IHas
+    {
+        int V { get; }
+    }
+
+    [JsonDerivedType(typeof(NamedTwin), "twin")]
+    private interface INamed;
+
+    private interface IDescribed
+    {
+        string Kind => GetType().Name;
+    }
+
+    [Fact]
+    public async Task Subtype_ThatItsBaseDoesNotList_ThrowsWithTheAttribute()
+    {
+        await ShouldFailAsync(new Unlisted(5));
+        await ShouldFailAsync<OrderEvent>(new Unlisted(5));
+        await ShouldFailAsync<object>(new Unlisted(5));
+        await ShouldFailAsync(new PaidMore(3, "x"));
+        await ShouldFailAsync<Paid>(new PaidMore(3, "x"));
+
+        async Task ShouldFailAsync<T>(T value) => (await Should.ThrowAsync<NotSupportedException>(() => WriteAsync(value))).Message
+            .ShouldContain($"[JsonDerivedType(typeof({value!.GetType().Name}), \"NAME\")] to OrderEvent");
+    }
+
+    [Fact]
+    public async Task Subtype_ThatNeedsNoName_IsStoredWithoutOne()
+    {
+        (await WriteAsync(new OrderEvent())).ShouldBe("{}");
+        (await WriteAsync(new Nameless(1))).ShouldBe("""{"z":1}""");
+        (await WriteAsync(new Tolerated(1))).ShouldBe("""{"z":1}""");
+    }
+
+    [Fact]
+    public async Task Interface_ImplementedExplicitly_IsStoredWholeOrThrows()
+    {
+        (await WriteAsync<IHas>(new Explicit(3))).ShouldBe("""{"v":3}""");
+        (await WriteAsync<IHas>(new TwoValues(3, "o"))).ShouldBe("""{"v":3,"other":"o"}""");
+        (await WriteAsync<IDescribed>(new Described(1))).ShouldBe("""{"z":1}""");
+
+        await ShouldLoseAsync<IHas>(new ExplicitAndMore("o"), "IHas.V");
+        await ShouldLoseAsync<IHas>(new TwoValues(4, "o"), "TwoValues.V hides IHas.V");
+    }
+
+    [Fact]
+    public async Task Member_ThatHidesAnotherValue_Throws()
+    {
+        await ShouldLoseAsync(new Envelope<Animal>(new Hider { Name = "new" }), "Hider.Name hides Animal.Name");
+        await ShouldLoseAsync<Animal>(new Hider { Name = "new" }, "Hider.Name hides Animal.Name");
+
+        (await WriteAsync(new Envelope<Animal>(new Proxy { Name = "n" }))).ShouldBe("""{"body":{"name":"n"}}""");
+    }
+
+    [Fact]
+    public async Task Value_WhosePropertiesOnlyDescribeIt_Throws()
+    {
+        await ShouldLoseAsync(BigInteger.Pow(10, 30), "BigInteger");
+        await ShouldLoseAsync(new Envelope<BigInteger>(12), "JsonConverter");
+        await ShouldLoseAsync(new Envelope<BigInteger?>(12), "JsonConverter");
+        await ShouldLoseAsync(new StringBuilder("text"), "StringBuilder");
+    }
+
+    [Fact]
+    public async Task Collection_WithMoreThanItems_Throws()
+    {
+        await ShouldLoseAsync(new Page { 1 }, "member Next");
+        await ShouldLoseAsync(new Envelope<List<int>>(new Page { 1 }), "member Next");
+        await ShouldLoseAsync(new Cart("c"), "member Customer");
+        await ShouldLoseAsync(new Labels(), "member Owner");
+        await ShouldLoseAsync(Enumerable.Range(1, 3).ToLookup(static number => number % 2), "ToDictionary");
+        await ShouldLoseAsync<object>(Enumerable.Range(1, 3).GroupBy(static number => number % 2), "ToDictionary");
+        await ShouldLoseAsync(new NameValueCollection { ["a"] = "b" }, "without its values");
+    }
+
+    [Fact]
+    public async Task Collection_WithOnlyItems_IsStored()
+    {
+        (await WriteAsync(new Totalled { 1, 2 })).ShouldBe("[1,2]");
+        (await WriteAsync(new Wrapper([1, 2]))).ShouldBe("[1,2]");
+        (await WriteAsync(ImmutableArray.Create(1, 2))).ShouldBe("[1,2]");
+        (await WriteAsync(CountTo(2))).ShouldBe("[1,2]");
+        (await WriteAsync<IEnumerable<int>>(CountTo(2).GroupBy(static _ => 0).Single())).ShouldBe("[1,2]");
+
+        static IEnumerable<int> CountTo(int last)
+        {
+            for (int number = 1; number <= last; number++)
+            {
+                yield return number;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Members_WithoutAPublicSetter_AreReadBack()
+    {
+        Guarded read = await RoundTripAsync(Guarded.Of(7));
+
+        (read.Private, read.GetOnly, read.Field).ShouldBe((7, 7, 7));
+        read.Items.ShouldBe([0, 7]);
+    }
+
+    [Fact]
+    public async Task Field_WithTheNameOfAProperty_IsStoredOnce()
+    {
+        const string Json = """{"name":"x","age":3}""";
+        Twin twin = new() { name = "x", age = 3 };
+
+        (await WriteAsync(twin)).ShouldBe(Json);
+        (await WriteAsync<object>(twin)).ShouldBe(Json);
+        (await WriteAsync(new Envelope<object>(twin))).ShouldBe($$"""{"body":{{Json}}}""");
+        (Twin read, int number) = await RoundTripAsync((twin, 1));
+        (read.Name, read.age, number).ShouldBe(("x", 3, 1));
+        (await RoundTripAsync<INamed>(new NamedTwin { name = "x" })).ShouldBeOfType<NamedTwin>().Name.ShouldBe("x");
+    }
+
+    [Fact]
+    public async Task Field_ThatHoldsNoData_IsOmitted()
+    {
+        using SemaphoreSlim gate = new(1);
+        Job job = new() { Id = 1, Gate = gate, Callbacks = [static () => { }], Tries = 2 };
+
+        (await WriteAsync(job)).ShouldBe("""{"id":1,"tries":2}""");
+        (await RoundTripAsync(job)).Tries.ShouldBe(2);
+    }
+
+    private async Task<string> WriteAsync<T>(T value) =>
+        Encoding.UTF8.GetString((await _serializers.For<T>().SerializeAsync(value, default, CancellationToken.None)).Span);
+
+    private async Task<T> RoundTripAsync<T>(T value) =>
+        await _serializers.For<T>().DeserializeAsync(Encoding.UTF8.GetBytes(await WriteAsync(value)), default, CancellationToken.None);
+
+    private async Task ShouldLoseAsync<T>(T value, string term) =>
+        (await Should.ThrowAsync<InvalidOperationException>(() => WriteAsync(value))).Message.ShouldContain(term);
+
+    public sealed class Reflected() : JsonValueTests(null);
+
+    public sealed class Generated() : JsonValueTests(ValueJson.Default);
+
+    [JsonDerivedType(typeof(Paid), "paid")]
+    [JsonDerivedType(typeof(Nameless))]
+    private record OrderEvent;
+
+    private record Paid(int Amount) : OrderEvent;
+
+    private sealed record PaidMore(int Amount, string More) : Paid(Amount);
+
+    private sealed record Unlisted(int Z) : OrderEvent;
+
+    private sealed record Nameless(int Z) : OrderEvent;
+
+    [JsonPolymorphic(UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType)]
+    [JsonDerivedType(typeof(Tolerant), "base")]
+    private record Tolerant;
+
+    private sealed record Tolerated(int Z) : Tolerant;
+
+    private sealed record Envelope<T>(T Body);
+
+    private sealed record Described(int Z) : IDescribed;
+
+    private sealed class Explicit(int value) : IHas
+    {
+        int IHas.V => value;
+    }
+
+    private sealed record ExplicitAndMore(string Other) : IHas
+    {
+        int IHas.V => 3;
+    }
+
+    private sealed record TwoValues(int V, string Other) : IHas
+    {
+        int IHas.V => 3;
+    }
+
+    private class Animal
+    {
+        public virtual string? Name { get; set; }
+    }
+
+    private sealed class Hider : Animal
+    {
+        public new string? Name { get; set; }
+    }
+
+    private sealed class Proxy : Animal
+    {
+        public override string? Name { get; set; }
+    }
+
+    private sealed class Page : List<int>
+    {
+        public string Next { get; set; } = "cursor";
+    }
+
+    private sealed class Labels : Dictionary<string, string>
+    {
+        public string Owner { get; } = "owner";
+    }
+
+    private sealed class Totalled : List<int>
+    {
+        public int Total => this.Sum();
+
+        [JsonIgnore]
+        public string? Note { get; set; }
+    }
+
+    private class Wrapper(List<int> items) : IEnumerable<int>
+    {
+        public List<int> Items => items;
+
+        public IEnumerator<int> GetEnumerator() => items.GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    }
+
+    private sealed class Cart(string customer) : Wrapper([1])
+    {
+        public string Customer => customer;
+    }
+
+    private sealed class Guarded
+    {
+        public readonly int Field;
+
+        public Guarded()
+        {
+        }
+
+        private Guarded(int value)
+        {
+            Field = value;
+            GetOnly = value;
+        }
+
+        public int Private { get; private set; }
+
+        public int GetOnly { get; }
+
+        public List<int> Items { get; } = [0];
+
+        // It cannot be deserialized, so reading must skip it.
+        public IHas Part { get; } = new Explicit(1);
+
+        public static Guarded Of(int value) => new(value) { Private = value, Items = { value } };
+    }
+
+    private sealed class NamedTwin : Twin, INamed;
+
+    private class Twin
+    {
+        public string? name;
+        public int age;
+
+        public string? Name => name;
+    }
+
+    private sealed class Job
+    {
+        public SemaphoreSlim? Gate;
+        public List<Action>? Callbacks;
+        public int Tries;
+
+        public int Id { get; set; }
+    }
+
+    [JsonSerializable(typeof(OrderEvent))]
+    [JsonSerializable(typeof(Unlisted))]
+    [JsonSerializable(typeof(IHas))]
+    [JsonSerializable(typeof(IDescribed))]
+    [JsonSerializable(typeof(Explicit))]
+    [JsonSerializable(typeof(ExplicitAndMore))]
+    [JsonSerializable(typeof(TwoValues))]
+    [JsonSerializable(typeof(Envelope<Animal>))]
+    [JsonSerializable(typeof(Envelope<BigInteger?>))]
+    [JsonSerializable(typeof(Envelope<List<int>>))]
+    [JsonSerializable(typeof(Hider))]
+    [JsonSerializable(typeof(Proxy))]
+    [JsonSerializable(typeof(Page))]
+    [JsonSerializable(typeof(Cart))]
+    [JsonSerializable(typeof(Guarded))]
+    [JsonSerializable(typeof(Twin))]
+    [JsonSerializable(typeof(Job))]
+    private sealed partial class ValueJson : JsonSerializerContext;
+}
