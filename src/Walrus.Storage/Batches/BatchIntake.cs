@@ -35,6 +35,9 @@ public enum IntakeFault
 
     /// <summary>An entry exceeds <see cref="IntakeRules.CompressedEntryBytesMax"/>.</summary>
     EntryTooLarge,
+
+    /// <summary>An entry has more than <see cref="Limits.EntryHeadersMax"/> headers.</summary>
+    Headers,
 }
 
 /// <summary>A topic's validation rules for produced batches.</summary>
@@ -164,9 +167,14 @@ public sealed class BatchIntake : IDisposable
             }
         }
 
-        if (reader.IsMalformed || fault != IntakeFault.None)
+        if (reader.IsMalformed)
         {
-            return new IntakeResult(reader.IsMalformed ? IntakeFault.Entries : fault, default, rejected ?? []);
+            fault = reader.HasTooManyHeaders ? IntakeFault.Headers : IntakeFault.Entries;
+        }
+
+        if (fault != IntakeFault.None)
+        {
+            return new IntakeResult(fault, default, rejected ?? []);
         }
 
         if (rules.Visitor is { } visit)

@@ -29,6 +29,9 @@ internal ref struct BatchReader
     /// <summary>True after a parse error. Earlier entries were valid.</summary>
     public bool IsMalformed { get; private set; }
 
+    /// <summary>True if the parse error is an entry with more than <see cref="Limits.EntryHeadersMax"/> headers.</summary>
+    internal bool HasTooManyHeaders { get; private set; }
+
     /// <summary>Advances to the next entry. Returns false at the end of the batch or at the first malformed entry.</summary>
     public bool MoveNext()
     {
@@ -69,8 +72,18 @@ internal ref struct BatchReader
             || !EntryFields.TryReadField(ref rest, out bool hasKey, out ReadOnlySpan<byte> key)
             || !EntryFields.TryReadField(ref rest, out bool hasValue, out ReadOnlySpan<byte> value)
             || !TryReadNumber(ref rest, out long headerCount)
-            || headerCount is < 0 or > Limits.EntryHeadersMax
-            || (headerCount > 0 || !rest.IsEmpty) && !EntryFields.AreHeaders(rest, (int)headerCount))
+            || headerCount < 0)
+        {
+            return false;
+        }
+
+        if (headerCount > Limits.EntryHeadersMax)
+        {
+            HasTooManyHeaders = true;
+            return false;
+        }
+
+        if ((headerCount > 0 || !rest.IsEmpty) && !EntryFields.AreHeaders(rest, (int)headerCount))
         {
             return false;
         }

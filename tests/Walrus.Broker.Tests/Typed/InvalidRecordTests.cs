@@ -27,6 +27,14 @@ public sealed class InvalidRecordTests : TypedClientFixture
     }
 
     [Fact]
+    public async Task Record_WithTooManyHeaders_FailsWithTheLimit()
+    {
+        Task<RecordPosition> call = Connection.Producer.ProduceAsync(Topic, Record(0, "headers"));
+
+        (await Should.ThrowAsync<ServerErrorException>(() => call.Soon())).Message.ShouldMention("limit of 1000 headers");
+    }
+
+    [Fact]
     public async Task ScheduledCalls_AmongKeylessOnesForACompactedTarget_AreStoredInOrder()
     {
         await CreateTopicAsync("cleanup.policy=compact", "max.message.bytes=100000");

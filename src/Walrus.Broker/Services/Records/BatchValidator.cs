@@ -135,6 +135,7 @@ internal sealed class BatchValidator(BatchIntake intake, TimeProvider time)
                 + $"or further behind it ({BehindMax})",
         IntakeFault.Key => "a record has no key, but a compacted topic requires one",
         IntakeFault.EntryTooLarge => $"a compressed record is larger than the topic's {DecompressedMax}",
+        IntakeFault.Headers => $"a record exceeds the limit of {Limits.EntryHeadersMax} headers; move some of them into its value",
         IntakeFault.Compression => "the batch cannot be decompressed",
         _ => "the records are malformed, or their count does not match the batch header",
     };
