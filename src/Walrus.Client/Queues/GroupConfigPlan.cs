@@ -25,6 +25,7 @@ internal sealed class GroupConfigPlan
     private readonly QueueOptions _options;
     private readonly IReadOnlyDictionary<string, string> _stored;
     private readonly SortedSet<string> _owned;
+    private readonly Dictionary<string, string> _limitedBy = new(StringComparer.Ordinal);
 
     /// <summary>Compares the options with the stored configs.</summary>
     /// <param name="group">The group's name.</param>
@@ -49,6 +50,7 @@ internal sealed class GroupConfigPlan
             SetIfMissing(DeliveryLimit, DeliveryLimitDefault);
         }
 
+        KeepBackoffWithinMax();
         if (!options.DropFailedRecords)
         {
             SetIfMissing(DeadLetterTopic, $"{group}.dead");
@@ -76,6 +78,9 @@ internal sealed class GroupConfigPlan
 
     /// <summary>Returns a config's value after the changes, or null.</summary>
     public string? ValueOf(string name) => Changes.GetValueOrDefault(name) ?? _stored.GetValueOrDefault(name);
+
+    /// <summary>Returns the stored config that overrides a declared one.</summary>
+    public string OverriderOf(string name) => _limitedBy.GetValueOrDefault(name, name);
 
     /// <summary>Returns why the consumer must not start on a topic, or null.</summary>
     public string? FindConflict(string topic)
@@ -137,6 +142,24 @@ internal sealed class GroupConfigPlan
         if (!_stored.TryGetValue(name, out string? stored) || (stored != value && _owned.Contains(name)))
         {
             Changes[name] = value;
+        }
+    }
+
+    /// <summary>The broker rejects a backoff above its maximum, so a declared value yields to the stored other one.</summary>
+    private void KeepBackoffWithinMax()
+    {
+        if (!long.TryParse(ValueOf(Backoff), CultureInfo.InvariantCulture, out long backoff)
+            || !long.TryParse(ValueOf(MaxBackoff), CultureInfo.InvariantCulture, out long max) || backoff <= max)
+        {
+            return;
+        }
+
+        (string declared, string stored) = Changes.ContainsKey(Backoff) ? (Backoff, MaxBackoff) : (MaxBackoff, Backoff);
+        _limitedBy[declared] = stored;
+        Changes[declared] = ValueOf(stored);
+        if (Changes[declared] == _stored.GetValueOrDefault(declared))
+        {
+            Changes.Remove(declared);
         }
     }
 

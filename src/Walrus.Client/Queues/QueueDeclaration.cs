@@ -44,7 +44,7 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         {
             if (!GroupConfigPlan.IsEqual(plan.ValueOf(name), declared))
             {
-                LogDifference(group, name, plan.ValueOf(name), declared, $"walrus-cli groups config {group} {name}=");
+                LogDifference(group, name, plan.ValueOf(name), declared, $"walrus-cli groups config {group} {plan.OverriderOf(name)}=");
             }
         }
 

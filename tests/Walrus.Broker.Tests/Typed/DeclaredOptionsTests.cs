@@ -10,6 +10,7 @@ namespace Walrus.Broker.Tests.Typed;
 public sealed class DeclaredOptionsTests : TypedClientFixture
 {
     private const string Backoff = "walrus.share.backoff.ms";
+    private const string MaxBackoff = "walrus.share.backoff.max.ms";
     private const string Limit = "share.delivery.count.limit";
     private const string Copies = "errors.deadletterqueue.copy.record.enable";
 
@@ -45,6 +46,19 @@ public sealed class DeclaredOptionsTests : TypedClientFixture
 
         await Connection.Admin.SetAsync($"{Backoff}=");
         (await DeployAsync(new() { Backoff = TimeSpan.FromSeconds(9) }))[Backoff].ShouldBe("9000");
+    }
+
+    [Theory]
+    [InlineData(MaxBackoff, "2000")]
+    [InlineData(Backoff, "30000")]
+    public async Task BackoffRange_InConflictWithAnOperatorsConfig_YieldsToIt(string config, string value)
+    {
+        await Connection.Admin.SetAsync($"{config}={value}");
+
+        IReadOnlyDictionary<string, string> configs =
+            await DeployAsync(new() { Backoff = TimeSpan.FromSeconds(10), MaxBackoff = TimeSpan.FromSeconds(20) });
+
+        (configs[Backoff], configs[MaxBackoff]).ShouldBe((value, value));
     }
 
     [Theory]
