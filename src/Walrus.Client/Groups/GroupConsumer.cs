@@ -27,6 +27,9 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
         Isolate,
     }
 
+    /// <summary>False if the latest poll has found a cluster below format level 5.</summary>
+    public bool IsolatesSuspects => _feature >= ReceiveFeature.Isolate;
+
     public async IAsyncEnumerable<Delivery> ConsumeAsync(
         string topic, GroupRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -138,7 +141,7 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             {
                 IsWhole = _feature >= ReceiveFeature.Whole,
                 KeepsExhausted = _feature >= ReceiveFeature.Keep,
-                IsolatesSuspects = _feature >= ReceiveFeature.Isolate,
+                IsolatesSuspects = IsolatesSuspects,
                 Wait = wait,
             };
             batch = await PersistAsync(receiving, () => receiving.ReadGroupAsync(kind, topic, request, asking), cancellationToken)

@@ -58,12 +58,15 @@ internal sealed class IsolationGate
 
     /// <summary>Closes the gate after the earlier suspects, and waits until all ordinary records have left.</summary>
     /// <param name="limit">
-    /// Bounds that wait, and then the time for which this suspect keeps the gate closed. A slow handler thus cannot stop the process.
+    /// Bounds each of these waits, and then the time for which this suspect keeps the gate closed. A slow handler thus cannot stop the
+    /// process.
     /// </param>
+    /// <param name="turnLimit">Bounds the time for which this suspect keeps later suspects waiting.</param>
     /// <param name="time">The clock.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>Ends the isolation when it is disposed.</returns>
-    public async Task<IDisposable> IsolateAsync(TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
+    /// <returns>Ends the isolation when it is disposed. Null if an earlier suspect is too slow.</returns>
+    public async Task<IDisposable?> TryIsolateAsync(
+        TimeSpan limit, TimeSpan turnLimit, TimeProvider time, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
@@ -73,13 +76,19 @@ internal sealed class IsolationGate
         Isolation isolation = new(this, _turns.Join(default));
         try
         {
-            await isolation.Turn.Ready.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await isolation.Turn.Ready.WaitAsync(2 * limit, time, cancellationToken).ConfigureAwait(false);
             TaskCompletionSource drained = Close();
             await drained.Task.WaitAsync(limit, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
             drained.TrySetResult(); // The next suspect does not wait for the same slow handler again.
-            isolation.Timer = time.CreateTimer(_ => Open(), state: null, limit, Timeout.InfiniteTimeSpan);
+            isolation.Timers.Add(time.CreateTimer(_ => Open(), state: null, limit, Timeout.InfiniteTimeSpan));
+            isolation.Timers.Add(time.CreateTimer(_ => isolation.Dispose(), state: null, turnLimit, Timeout.InfiniteTimeSpan));
             return isolation;
+        }
+        catch (TimeoutException)
+        {
+            isolation.Dispose();
+            return null;
         }
         catch
         {
@@ -132,13 +141,20 @@ internal sealed class IsolationGate
 
     private sealed class Isolation(IsolationGate gate, Turns.Turn turn) : IDisposable
     {
+        private bool _isDisposed;
+
         public Turns.Turn Turn => turn;
 
-        public ITimer? Timer { get; set; }
+        public List<ITimer> Timers { get; } = [];
 
         public void Dispose()
         {
-            Timer?.Dispose();
+            if (Interlocked.Exchange(ref _isDisposed, true))
+            {
+                return;
+            }
+
+            Timers.ForEach(static timer => timer.Dispose());
             gate.RemoveSuspect();
             turn.Dispose();
         }

@@ -113,7 +113,6 @@ internal sealed class HostedConsumer(
 
     private async Task ShutDownAsync(CancellationToken hostTimeout)
     {
-        _client.Health.Consumers.TryRemove(_health, out _);
         await base.StopAsync(hostTimeout).ConfigureAwait(false);
         if (ExecuteTask is { IsCompleted: false } running)
         {
@@ -121,5 +120,7 @@ internal sealed class HostedConsumer(
             await running.WaitAsync(CancellationGrace, _client.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        _client.Health.Consumers.TryRemove(_health, out _);
     }
 }

@@ -34,6 +34,30 @@ internal static partial class ConsumerLog
     public static partial void RunsAlone(this ILogger log, string topic, string group, int partition, long offset);
 
     [LoggerMessage(
+        35,
+        LogLevel.Warning,
+        "The record at partition {Partition}, offset {Offset} of topic {Topic} must run alone in group {Group}, but another such record "
+            + "is still running. It returns to the queue without using an attempt")]
+    public static partial void CannotRunAlone(this ILogger log, string topic, string group, int partition, long offset);
+
+    [LoggerMessage(
+        36,
+        LogLevel.Warning,
+        "The cluster is below format level 5, so a record of topic {Topic} that crashes this process can send healthy records of group "
+            + "{Group} to the dead letters. Upgrade all nodes, and run `walrus-cli cluster level 5`")]
+    public static partial void CannotIsolate(this ILogger log, string topic, string group);
+
+    [LoggerMessage(
+        37,
+        LogLevel.Warning,
+        "The consumer of {Topic} in group {Group} stopped before the broker responded. Unconfirmed records are delivered again when "
+            + "their locks expire")]
+    public static partial void StoppedUnconfirmed(this ILogger log, string topic, string group);
+
+    [LoggerMessage(38, LogLevel.Warning, "A cancellation callback of a handler for topic {Topic}, group {Group} has failed")]
+    public static partial void CallbackFailed(this ILogger log, string topic, string group, Exception failure);
+
+    [LoggerMessage(
         33,
         LogLevel.Warning,
         "The thread pool is blocked and cannot grow, so each handler for topic {Topic}, group {Group} now starts on its own thread. "

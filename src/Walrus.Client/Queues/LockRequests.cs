@@ -12,6 +12,8 @@ internal sealed class LockRequests(WalrusClient client, ConsumerSettings setting
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
+    private bool _hasReportedStop;
+
     /// <summary>Returns the records whose accept the broker has not confirmed.</summary>
     public async Task<HashSet<HeldRecord>> AcceptAsync(IEnumerable<HeldRecord> records)
     {
@@ -63,7 +65,16 @@ internal sealed class LockRequests(WalrusClient client, ConsumerSettings setting
             {
                 await pause.WaitAsync(closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            catch (Exception failure) when (failure is WalrusException or ObjectDisposedException or OperationCanceledException)
+            catch (Exception failure) when (failure is ObjectDisposedException or OperationCanceledException)
+            {
+                if (!Interlocked.Exchange(ref _hasReportedStop, true))
+                {
+                    log.StoppedUnconfirmed(settings.Topic, settings.Group);
+                }
+
+                return;
+            }
+            catch (WalrusException failure)
             {
                 log.Interrupted(settings.Topic, settings.Group, failure.Message);
                 return;

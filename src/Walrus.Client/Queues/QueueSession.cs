@@ -8,6 +8,9 @@ namespace Walrus.Client;
 /// </summary>
 internal sealed class QueueSession : IAsyncDisposable
 {
+    // Without a HandlerTimeout, a suspect that has run for this many lock durations no longer keeps other suspects waiting.
+    private const int HungAfterLocks = 10;
+
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Turns _turns = new();
@@ -38,7 +41,7 @@ internal sealed class QueueSession : IAsyncDisposable
         _requests = new(client, settings, log, _closed.Token);
         _failed = new(client, settings, client.Time, log);
         _outcomes = new(_held, _finished, _requests, Faults);
-        _receiver = new(client, settings, _held, _outcomes);
+        _receiver = new(client, settings, _held, _outcomes, log);
         _receiving = ReceiveAsync();
         _timers.Add(RepeatAsync(settings.LockDuration / 3, () => _held.RenewAsync(_requests.RenewAsync)));
         Repeat(RecordReceiver.CheckInterval, _receiver.ReturnStale);
@@ -147,16 +150,25 @@ internal sealed class QueueSession : IAsyncDisposable
             return DeliveryOutcome.Release;
         }
 
-        bool mayStart = !_client.Isolation.IsClosed;
-        if (record.IsSuspect)
+        bool mayStart = record.IsSuspect ? await TryIsolateAsync(record).ConfigureAwait(false) : !_client.Isolation.IsClosed;
+        return mayStart && _held.IsLocked(record) && !_stopping.IsCancellationRequested ? null : DeliveryOutcome.Cancel;
+    }
+
+    /// <summary>Returns false if the suspect must return to the queue, where another consumer can take it.</summary>
+    private async Task<bool> TryIsolateAsync(HeldRecord record)
+    {
+        Delivery delivery = record.Delivery;
+        TimeSpan turnLimit = _settings.HandlerTimeout is null ? HungAfterLocks * _settings.LockDuration : Timeout.InfiniteTimeSpan;
+        record.Isolation = await _client.Isolation.TryIsolateAsync(_settings.LockDuration, turnLimit, _client.Time, _stopping.Token)
+            .ConfigureAwait(false);
+        if (record.Isolation is null)
         {
-            record.Isolation =
-                await _client.Isolation.IsolateAsync(_settings.LockDuration, _client.Time, _stopping.Token).ConfigureAwait(false);
-            _log.RunsAlone(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
-            mayStart = await _requests.TryRunAloneAsync(record).WaitAsync(_stopping.Token).ConfigureAwait(false);
+            _log.CannotRunAlone(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
+            return false;
         }
 
-        return mayStart && _held.IsLocked(record) && !_stopping.IsCancellationRequested ? null : DeliveryOutcome.Cancel;
+        _log.RunsAlone(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
+        return await _requests.TryRunAloneAsync(record).WaitAsync(_stopping.Token).ConfigureAwait(false);
     }
 
     private void Skip(HeldRecord record, DeliveryOutcome outcome)

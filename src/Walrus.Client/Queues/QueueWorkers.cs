@@ -60,8 +60,12 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
         session.Faults.ThrowIfAny();
     }
 
-    private async Task WorkAsync(QueueSession session, CancellationToken abort)
+    private async Task WorkAsync(QueueSession session, CancellationToken abortAll)
     {
+        // One token runs its callbacks one after another, so a handler's cleanup would delay the cancellation of all others.
+        using CancellationTokenSource own = new();
+        using CancellationTokenRegistration link = abortAll.Register(() => _ = CancelAsync(own));
+        CancellationToken abort = own.Token;
         while (true)
         {
             HeldRecord record = await session.NextAsync().ConfigureAwait(false);
@@ -96,7 +100,7 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
         if (!call.IsCompleted)
         {
             Fail(record, new TimeoutException($"The handler did not finish within the HandlerTimeout of {timeout}."), log);
-            _ = cancellation.CancelAsync(); // The handler's callbacks may block too.
+            _ = CancelAsync(cancellation);
             await call.WaitAsync(settings.LockDuration, client.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -104,6 +108,19 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
         if (call.IsCompleted || !_running.TryAbandon(record))
         {
             await call.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs a handler's cancellation callbacks on another thread, because they may block or throw.</summary>
+    private async Task CancelAsync(CancellationTokenSource cancellation)
+    {
+        try
+        {
+            await cancellation.CancelAsync().ConfigureAwait(false);
+        }
+        catch (AggregateException failure)
+        {
+            log.CallbackFailed(settings.Topic, settings.Group, failure);
         }
     }
 

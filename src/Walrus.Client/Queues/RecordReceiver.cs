@@ -1,10 +1,11 @@
 using System.Threading.Channels;
+using Microsoft.Extensions.Logging;
 using Walrus.Protocol;
 
 namespace Walrus.Client;
 
 /// <summary>Polls a queue while the session has capacity, and buffers the records for its workers. Thread-safe.</summary>
-internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings settings, HeldRecords held, OutcomeSender outcomes)
+internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings settings, HeldRecords held, OutcomeSender outcomes, ILogger log)
 {
     /// <summary>How often <see cref="ReturnStale"/> should be called.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
@@ -53,6 +54,7 @@ internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings setti
         using CancellationTokenSource abandon = new(Timeout.InfiniteTimeSpan, client.Time);
         using CancellationTokenRegistration deadline = stopping.Register(
             () => abandon.CancelAfter(connection.IsConnected ? PollWait + Limits.ClientLastEntryWait : TimeSpan.Zero));
+        bool hasWarned = false;
         while (true)
         {
             int capacity = await held.WaitForCapacityAsync(stopping).ConfigureAwait(false);
@@ -66,6 +68,12 @@ internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings setti
             finally
             {
                 client.Isolation.Exit(1);
+            }
+
+            if (!consumer.IsolatesSuspects && !hasWarned)
+            {
+                hasWarned = true;
+                log.CannotIsolate(settings.Topic, settings.Group);
             }
         }
     }

@@ -153,13 +153,67 @@ public sealed class HandlerFaultTests : TypedClientFixture
         await records.DisposeAsync();
         await Server.TestKit.WaitForGroupAsync(Group, "mail", Wait.Timeout);
         await host.StopAsync();
+    }
 
-        async Task ExpireLockAsync()
-        {
-            using RawConnection raw = await RawConnection.ConnectAsync(IPEndPoint.Parse(Server.Address));
-            await Wait.UntilAsync(async () => await raw.AskAsync($"RECEIVE {Topic} {Group} 10 1 0 whole keep isolate") != "EMPTY");
-            await Connection.Admin.UntilAsync(static at => at.InFlight == 0);
-        }
+    [Fact]
+    public async Task Suspect_ThatHangsWithoutATimeout_DoesNotBlockOtherSuspectsForever()
+    {
+        using EventLog log = new();
+        await Connection.Producer.ProduceBatchAsync<int>(Topic, [new("a", 1), new("b", 2)]);
+        await ExpireLockAsync(records: 2);
+        await ExpireLockAsync(records: 2);
+        using IHost host = await StartAsync(
+            (_, _) => _running.TrySetResult() ? _finish.Task : Task.CompletedTask,
+            static queue =>
+            {
+                queue.Concurrency = 2;
+                queue.LockDuration = Second;
+            },
+            log);
+
+        await log.Seen(35);
+        await Connection.Admin.UntilAsync(static at => at.Lag == 1);
+
+        _calls.Select(static call => call.Value).ShouldBe([1, 2], ignoreOrder: true);
+        _finish.SetResult();
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Shutdown_WithCancellationCallbacksThatBlockOrThrow_CancelsEveryHandler()
+    {
+        using EventLog log = new();
+        using ManualResetEventSlim cleanedUp = new();
+        int registered = 0;
+        int cancelled = 0;
+        await Connection.Producer.ProduceBatchAsync<int>(Topic, [new("a", 1), new("b", 2), new("c", 3)]);
+        using IHost host = await StartAsync(
+            async (record, token) =>
+            {
+                await using CancellationTokenRegistration callback = token.Register(() =>
+                {
+                    Interlocked.Increment(ref cancelled);
+                    cleanedUp.Wait(CancellationToken.None);
+                    throw new InvalidOperationException("the cleanup failed");
+                });
+                Interlocked.Increment(ref registered);
+                await _finish.Task;
+            },
+            static queue =>
+            {
+                queue.Concurrency = 3;
+                queue.ShutdownTimeout = TimeSpan.FromMilliseconds(1);
+            },
+            log);
+        await Wait.UntilAsync(() => Volatile.Read(ref registered) == 3);
+
+        Task stopping = host.StopAsync();
+        await Wait.UntilAsync(() => Volatile.Read(ref cancelled) == 3);
+        cleanedUp.Set();
+
+        await log.Seen(38);
+        _finish.SetResult();
+        await stopping.Soon();
     }
 
     [Fact]
@@ -231,6 +285,15 @@ public sealed class HandlerFaultTests : TypedClientFixture
 
     private static async Task<HealthReportEntry> HealthAsync(IHost host) =>
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["walrus"];
+
+    /// <summary>Receives the available records like a worker that then crashes.</summary>
+    private async Task ExpireLockAsync(int records = 1)
+    {
+        using RawConnection raw = await RawConnection.ConnectAsync(IPEndPoint.Parse(Server.Address));
+        string request = $"RECEIVE {Topic} {Group} 10 {records} 0 whole keep isolate";
+        await Wait.UntilAsync(async () => await raw.AskAsync(request) != "EMPTY");
+        await Connection.Admin.UntilAsync(static at => at.InFlight == 0);
+    }
 
     private Task HoldAsync(QueueRecord<int> record, CancellationToken cancellationToken)
     {
