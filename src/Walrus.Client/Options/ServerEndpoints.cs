@@ -15,19 +15,29 @@ internal sealed class ServerEndpoints(TimeProvider time)
     private static readonly TimeSpan ReportLifetime = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<IPEndPoint, long> _silentAt = new();
+    private readonly ConcurrentDictionary<ServerAddress, ServerName> _names = new();
 
-    public Func<ServerAddress, CancellationToken, Task<IPEndPoint[]>> Lookup { get; init; } = LookUpAsync;
+    public Func<ServerAddress, Task<IPEndPoint[]>> Lookup { get; init; } = LookUpAsync;
+
+    /// <summary>Resolves a name in the background, because DNS can fail together with the node that the client uses now.</summary>
+    public void Prefetch(ServerAddress address)
+    {
+        if (!IPAddress.TryParse(address.Host, out _))
+        {
+            NameOf(address).Prefetch();
+        }
+    }
 
     /// <summary>Returns at least one endpoint. The silent ones are last, in the order in which they were reported.</summary>
     /// <exception cref="SocketException">The name cannot be resolved.</exception>
     public async Task<IPEndPoint[]> ResolveAsync(ServerAddress address, CancellationToken cancellationToken)
     {
-        IPEndPoint[] endpoints = await Lookup(address, cancellationToken).ConfigureAwait(false);
-        if (endpoints.Length == 0)
+        if (IPAddress.TryParse(address.Host, out IPAddress? literal))
         {
-            throw new SocketException((int)SocketError.HostNotFound);
+            return [new IPEndPoint(literal, address.Port)];
         }
 
+        IPEndPoint[] endpoints = await NameOf(address).ResolveAsync(cancellationToken).ConfigureAwait(false);
         return [.. endpoints.OrderBy(endpoint => SilentAt(endpoint) ?? long.MinValue).Take(EndpointsPerNameMax)];
     }
 
@@ -45,17 +55,20 @@ internal sealed class ServerEndpoints(TimeProvider time)
 
     public void ReportAlive(IPEndPoint endpoint) => _silentAt.TryRemove(endpoint, out _);
 
-    private static async Task<IPEndPoint[]> LookUpAsync(ServerAddress address, CancellationToken cancellationToken)
+    /// <summary>Uses its own thread. On Unix, an asynchronous lookup blocks a thread of the pool, and ignores cancellation.</summary>
+    private static Task<IPEndPoint[]> LookUpAsync(ServerAddress address)
     {
-        if (IPAddress.TryParse(address.Host, out IPAddress? literal))
-        {
-            return [new IPEndPoint(literal, address.Port)];
-        }
-
-        AddressFamily family = Socket.OSSupportsIPv6 ? AddressFamily.Unspecified : AddressFamily.InterNetwork;
-        IPAddress[] found = await Dns.GetHostAddressesAsync(address.Host, family, cancellationToken).ConfigureAwait(false);
-        return [.. found.Select(ip => new IPEndPoint(ip, address.Port))];
+        const TaskCreationOptions OwnThread = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
+        return Task.Factory.StartNew(() => LookUp(address), CancellationToken.None, OwnThread, TaskScheduler.Default);
     }
+
+    private static IPEndPoint[] LookUp(ServerAddress address)
+    {
+        AddressFamily family = Socket.OSSupportsIPv6 ? AddressFamily.Unspecified : AddressFamily.InterNetwork;
+        return [.. Dns.GetHostAddresses(address.Host, family).Select(ip => new IPEndPoint(ip, address.Port))];
+    }
+
+    private ServerName NameOf(ServerAddress address) => _names.GetOrAdd(address, key => new ServerName(() => Lookup(key), time));
 
     private long? SilentAt(IPEndPoint endpoint) =>
         _silentAt.TryGetValue(endpoint, out long at) && time.GetElapsedTime(at) < ReportLifetime ? at : null;

@@ -33,16 +33,18 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
     {
         if (probed is not null && _options.Security.Certificate is null)
         {
-            return await OpenAsync(probed).ConfigureAwait(false);
+            _ = await TryOpenAsync(probed, greets: false).ConfigureAwait(false);
+            return probed;
         }
 
         probed?.Dispose(); // A certificate needs a new handshake.
-        IPEndPoint[] endpoints = await _options.Endpoints!.ResolveAsync(address, _cancel.Token).ConfigureAwait(false);
+        IPEndPoint[] endpoints = await ResolveAsync(address).ConfigureAwait(false);
+        bool greets = NeedsGreeting(endpoints);
         foreach (IPEndPoint endpoint in endpoints[..^1])
         {
             try
             {
-                return await OpenAsync(new Wire(address, endpoint)).ConfigureAwait(false);
+                return await OpenAsync(address, endpoint, greets).ConfigureAwait(false);
             }
             catch (SocketException)
             {
@@ -50,7 +52,7 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
             }
         }
 
-        return await OpenAsync(new Wire(address, endpoints[^1])).ConfigureAwait(false);
+        return await OpenAsync(address, endpoints[^1], greets).ConfigureAwait(false);
     }
 
     public void Dispose()
@@ -69,11 +71,93 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
         _ = _cancel.CancelAsync();
     }
 
-    private async Task<Wire> OpenAsync(Wire wire)
+    private async Task<IPEndPoint[]> ResolveAsync(ServerAddress address)
     {
-        using SilenceWatch watch = new(_options, wire, this);
-        Task opening = ConnectAndLogInAsync(wire);
-        await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        IReadOnlyList<ServerAddress> servers = _options.AllServers ?? _options.Servers;
+        foreach (ServerAddress other in servers.Where(server => server != address))
+        {
+            _options.Endpoints!.Prefetch(other);
+        }
+
+        Task<IPEndPoint[]> resolving = _options.Endpoints!.ResolveAsync(address, _cancel.Token);
+        if (servers.Count > 1 && _options.SilenceTimeout != Timeout.InfiniteTimeSpan)
+        {
+            Replacement = await SearchWhileResolvingAsync(resolving).ConfigureAwait(false);
+        }
+
+        if (Replacement is not null)
+        {
+            await _cancel.CancelAsync().ConfigureAwait(false);
+            throw new IOException($"the DNS lookup has no result yet, so the client moves to {Replacement.Address}");
+        }
+
+        return await resolving.ConfigureAwait(false);
+    }
+
+    /// <summary>Returns a connection to another server if the lookup is overdue, or null when the lookup ends.</summary>
+    private async Task<Wire?> SearchWhileResolvingAsync(Task resolving)
+    {
+        TimeSpan tick = _options.SilenceTimeout / SilencePolicy.TicksPerTimeout;
+        if (await EndsWithinAsync(resolving, tick * SilencePolicy.LookupOverdueTicks).ConfigureAwait(false))
+        {
+            return null;
+        }
+
+        using ReplacementSearch search = new(_options, silent: null);
+        while (!await EndsWithinAsync(resolving, tick).ConfigureAwait(false))
+        {
+            if (search.HasFound)
+            {
+                return search.Take();
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<bool> EndsWithinAsync(Task task, TimeSpan time)
+    {
+        await task.WaitAsync(time, _options.TimeProvider).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return task.IsCompleted;
+    }
+
+    /// <summary>
+    /// Whether the node must respond once before it gets requests. The kernel of a frozen node accepts connections, and a request that is
+    /// unsafe to repeat could not move to another node after it was sent.
+    /// </summary>
+    private bool NeedsGreeting(IPEndPoint[] endpoints)
+    {
+        bool isProducer = _options.AllServers is not null; // It can repeat all its requests.
+        bool hasHandshake = _options.Security is { UseTls: true } or { Token: not null } or { User: not null, Password: not null };
+        if (isProducer || hasHandshake || _options.SilenceTimeout == Timeout.InfiniteTimeSpan)
+        {
+            return false;
+        }
+
+        // One IPv4 and one IPv6 address, as of localhost, are usually the same node.
+        bool namesSeveralNodes = endpoints.CountBy(static endpoint => endpoint.AddressFamily).Any(static family => family.Value > 1);
+        return _options.Servers.Count > 1 || namesSeveralNodes;
+    }
+
+    private async Task<Wire> OpenAsync(ServerAddress address, IPEndPoint endpoint, bool greets)
+    {
+        Wire wire = new(address, endpoint);
+        if (await TryOpenAsync(wire, greets).ConfigureAwait(false))
+        {
+            return wire;
+        }
+
+        // The node is not silent. On a new connection, the first request gets its error, such as "too many connections".
+        wire.Dispose();
+        return await OpenAsync(address, endpoint, greets: false).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns false if the greeting has made the connection unusable. Disposes <paramref name="wire"/> if it throws.</summary>
+    private async Task<bool> TryOpenAsync(Wire wire, bool greets)
+    {
+        using SilenceWatch watch = new(_options, wire, this, greets);
+        Task<bool> opening = ConnectAndLogInAsync(wire, greets);
+        await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Replacement = await watch.StopAsync().ConfigureAwait(false);
         if (_abortCause is { } silent)
         {
@@ -90,11 +174,10 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
             }
         }
 
-        await opening.ConfigureAwait(false);
-        return wire;
+        return await opening.ConfigureAwait(false);
     }
 
-    private async Task ConnectAndLogInAsync(Wire wire)
+    private async Task<bool> ConnectAndLogInAsync(Wire wire, bool greets)
     {
         ClientSecurity security = _options.Security;
         try
@@ -117,5 +200,11 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
         {
             await Login.RunAsync(wire, wire.Address, user, password, _cancel.Token).ConfigureAwait(false);
         }
+        else if (greets)
+        {
+            return await NodeProbe.GreetAsync(wire, _cancel.Token).ConfigureAwait(false);
+        }
+
+        return true;
     }
 }

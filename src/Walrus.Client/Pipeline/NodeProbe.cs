@@ -55,11 +55,39 @@ internal static class NodeProbe
         return null;
     }
 
+    /// <summary>
+    /// Waits until the node reacts on a new connection. Returns false if it may have closed that connection, or is not a broker.
+    /// </summary>
+    public static async Task<bool> GreetAsync(Wire wire, CancellationToken cancellationToken)
+    {
+        Response response;
+        try
+        {
+            response = await AskAsync(wire, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception closed) when (closed is IOException or SocketException { SocketErrorCode: SocketError.ConnectionReset })
+        {
+            return false;
+        }
+
+        if (response.Kind == ResponseKind.Error)
+        {
+            return ServerErrors.Classify(response.ErrorMessage) == ServerErrorCode.UnknownCommand;
+        }
+
+        return response.Kind != ResponseKind.Malformed;
+    }
+
     private static async Task<Response> ExchangeAsync(Wire wire, WalrusClientOptions options, CancellationToken cancellationToken)
     {
         // A client certificate would log the probe in, and each login is audited.
         ClientSecurity anonymous = options.Security with { Certificate = null };
         await wire.ConnectAsync(options.RequestTimeout, anonymous, cancellationToken).ConfigureAwait(false);
+        return await AskAsync(wire, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<Response> AskAsync(Wire wire, CancellationToken cancellationToken)
+    {
         ArrayBufferWriter<byte> request = new();
         FrameWriter.Write(request, "WHOAMI"u8);
         byte[] body = await FrameExchange.RunAsync(wire, request.WrittenMemory, cancellationToken).ConfigureAwait(false)

@@ -12,11 +12,11 @@ internal sealed class ReplacementSearch : IDisposable
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly WalrusClientOptions _options;
-    private readonly IPEndPoint _silent;
+    private readonly IPEndPoint? _silent;
     private Wire? _found;
     private bool _isOver;
 
-    public ReplacementSearch(WalrusClientOptions options, IPEndPoint silent)
+    public ReplacementSearch(WalrusClientOptions options, IPEndPoint? silent)
     {
         _options = options;
         _silent = silent;
@@ -77,7 +77,7 @@ internal sealed class ReplacementSearch : IDisposable
             return;
         }
 
-        if (endpoints.Contains(_silent))
+        if (_silent is not null && endpoints.Contains(_silent))
         {
             endpoints.AddRange(Enumerable.Repeat(_silent, ProbesOfSilentEndpoint - 1));
         }

@@ -9,7 +9,7 @@ internal readonly record struct SilenceFacts
     /// <summary>TCP gets no reaction on this very connection. Behind a load balancer, a probe can reach another node meanwhile.</summary>
     public bool IsHostSilent { get; init; }
 
-    /// <summary>The TCP handshake is incomplete. Nothing was sent, so nothing is lost by leaving early.</summary>
+    /// <summary>The TCP handshake or the greeting is incomplete. No request was sent, so nothing is lost by leaving early.</summary>
     public bool IsConnecting { get; init; }
 
     /// <summary>Another connection has recently left this endpoint.</summary>
@@ -37,6 +37,9 @@ internal sealed class SilencePolicy
 
     /// <summary>The longest long poll that causes no probe.</summary>
     public const int LongPollTicks = FirstProbeTick - 1;
+
+    /// <summary>How long a DNS lookup may take before the other servers are probed.</summary>
+    public const int LookupOverdueTicks = 2;
 
     private const int FirstProbeTick = 3;
     private const int ProbeIntervalTicks = 2;

@@ -13,15 +13,17 @@ internal sealed class SilenceWatch : IDisposable
     private readonly WalrusClientOptions _options;
     private readonly Wire _wire;
     private readonly IWatchedConnection _connection;
+    private readonly bool _isGreeting;
     private readonly Task<Wire?> _watching;
     private int _receives;
     private TcpStatus _tcp;
 
-    public SilenceWatch(WalrusClientOptions options, Wire wire, IWatchedConnection connection)
+    public SilenceWatch(WalrusClientOptions options, Wire wire, IWatchedConnection connection, bool isGreeting = false)
     {
         _options = options;
         _wire = wire;
         _connection = connection;
+        _isGreeting = isGreeting;
         _watching = options.SilenceTimeout == Timeout.InfiniteTimeSpan ? Task.FromResult<Wire?>(null) : RunAsync();
     }
 
@@ -143,7 +145,7 @@ internal sealed class SilenceWatch : IDisposable
     {
         IsProbePending = probe is not (null or { IsCompletedSuccessfully: true, Result: true }),
         IsHostSilent = _tcp.IsHostSilent,
-        IsConnecting = !_wire.IsEstablished,
+        IsConnecting = _isGreeting || !_wire.IsEstablished,
         IsReportedSilent = _options.Endpoints!.IsReportedSilent(_wire.Endpoint),
         HasReplacement = search is { HasFound: true },
     };

@@ -39,6 +39,7 @@ public sealed class SilentNodeTests
         await using FreezableNode frozen = new(static _ => "EMPTY");
         await using FreezableNode live = new(static _ => "ERR unknown topic logs");
         await using WalrusClient client = new(Options(frozen, live));
+        await client.ConnectAsync().Soon();
         frozen.Freeze();
 
         Task receiving = client.ReceiveAsync("logs", "billing", new GroupOptions { Follow = true }).FirstAsync().AsTask();
@@ -88,6 +89,121 @@ public sealed class SilentNodeTests
         await TickUntilAsync(client.ConnectAsync());
 
         live.Requests.ShouldHaveSingleItem().ShouldStartWith("AUTH");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Put_NodeIsFrozenBeforeTheConnection_IsSentOnlyToAnotherNode(bool hasOneName)
+    {
+        await using FreezableNode frozen = new(static _ => "OK");
+        await using FreezableNode live = new(static _ => "OK");
+        await using WalrusClient client = new(hasOneName ? OptionsOfOneName(frozen, live) : Options(frozen, live));
+        frozen.Freeze();
+
+        await TickUntilAsync(client.PutAsync("logs", "x").AsTask());
+
+        frozen.Requests.ShouldBeEmpty();
+        live.Requests.ShouldBe(["PUT logs x"]);
+    }
+
+    [Theory]
+    [InlineData("{}", 1)]
+    [InlineData("ERR unknown command", 1)]
+    [InlineData("ERR too many connections", 2)]
+    [InlineData(null, 2)]
+    public async Task Put_NodeReactsToTheGreeting_IsSentToThatNode(string? probeResponse, int connections)
+    {
+        await using FreezableNode first = new(static _ => "OK") { ProbeResponse = probeResponse };
+        await using FreezableNode other = new(static _ => "OK");
+        await using WalrusClient client = new(Options(first, other));
+
+        await client.PutAsync("logs", "x").Soon();
+
+        first.Requests.ShouldBe(["PUT logs x"]);
+        first.Accepted.ShouldBe(connections);
+    }
+
+    [Fact]
+    public async Task Connect_FirstAddressOfANameIsFrozen_SearchesLongBeforeTheConnectTimeout()
+    {
+        await using FreezableNode frozen = new(static _ => "OK");
+        await using FreezableNode live = new(static _ => "OK");
+        await using WalrusClient client = new(OptionsOfOneName(frozen, live));
+        frozen.Freeze();
+        Task connecting = client.ConnectAsync();
+        await Wait.UntilAsync(() => frozen.Accepted > 0);
+
+        await TickAsync(3);
+
+        await Wait.UntilAsync(() => live.Accepted > 0);
+        await TickUntilAsync(connecting);
+    }
+
+    [Fact]
+    public async Task Connect_OnlyOneAddress_WaitsForNoResponse()
+    {
+        await using FreezableNode only = new(static _ => "OK");
+        await using WalrusClient client = new(Options(only));
+        only.Freeze();
+
+        await client.ConnectAsync().Soon();
+    }
+
+    [Fact]
+    public async Task Request_DnsHangsWhenTheNodeFreezes_ContinuesAtAnAddressResolvedEarlier()
+    {
+        await using FreezableNode first = new(static _ => "{}");
+        await using FreezableNode live = new(static _ => "{}");
+        bool hangs = false;
+        await using WalrusClient client = new(OptionsOfNames(_ => hangs, first, live));
+        await client.ConnectAsync().Soon();
+        hangs = true;
+        first.Freeze();
+
+        await TickUntilAsync(client.StateJsonAsync("logs"));
+
+        live.Requests.ShouldBe(["STATE logs"]);
+    }
+
+    [Fact]
+    public async Task Put_LookupOfTheFirstNameHangs_IsSentToAnotherNode()
+    {
+        await using FreezableNode first = new(static _ => "OK");
+        await using FreezableNode live = new(static _ => "OK");
+        await using WalrusClient client = new(OptionsOfNames(node => node == first, first, live));
+
+        await TickUntilAsync(client.PutAsync("logs", "x").AsTask());
+
+        live.Requests.ShouldBe(["PUT logs x"]);
+    }
+
+    [Fact]
+    public async Task Connect_LookupOfTheOnlyNameHangs_FailsAtTheConnectTimeout()
+    {
+        await using FreezableNode only = new(static _ => "OK");
+        WalrusClientOptions options = OptionsOfNames(static _ => true, only);
+        options.ConnectTimeout = Tick;
+        await using WalrusClient client = new(options);
+
+        await Should.ThrowAsync<ConnectionFailedException>(TickUntilAsync(client.ConnectAsync()));
+    }
+
+    [Fact]
+    public async Task Resolve_LookupFails_UsesTheLastAddressesUntilTheNameIsRemoved()
+    {
+        IPEndPoint[] endpoints = [new(IPAddress.Loopback, 1)];
+        Task<IPEndPoint[]> lookup = Task.FromResult(endpoints);
+        ServerName name = new(() => lookup, _time);
+        name.Prefetch();
+        Task<IPEndPoint[]> unavailable = Task.FromException<IPEndPoint[]>(new SocketException((int)SocketError.TryAgain));
+
+        lookup = unavailable;
+        (await name.ResolveAsync(default)).ShouldBe(endpoints);
+        lookup = Task.FromException<IPEndPoint[]>(new SocketException((int)SocketError.HostNotFound));
+        await Should.ThrowAsync<SocketException>(name.ResolveAsync(default));
+        lookup = unavailable;
+        await Should.ThrowAsync<SocketException>(name.ResolveAsync(default));
     }
 
     [Fact]
@@ -163,6 +279,7 @@ public sealed class SilentNodeTests
         await using FreezableNode only = new(static _ => "OK");
         await using FreezableNode full = new(static _ => "OK") { ProbeResponse = "ERR too many connections" };
         await using WalrusClient client = new(Options(only, full));
+        await client.ConnectAsync().Soon();
         only.Freeze();
         Task put = await SendPutAsync(client, only);
 
@@ -179,6 +296,7 @@ public sealed class SilentNodeTests
         await using FreezableNode first = new(static _ => "OK");
         await using FreezableNode other = new(static _ => "OK");
         await using WalrusClient client = new(OptionsOfOneName(first, other));
+        await client.ConnectAsync().Soon();
         first.Freeze();
         Task put = await SendPutAsync(client, first);
         await TickAsync(4);
@@ -252,10 +370,25 @@ public sealed class SilentNodeTests
         options.Address = "walrus.invalid:8080";
         options.Endpoints = new ServerEndpoints(_time)
         {
-            Lookup = (_, _) =>
+            Lookup = _ =>
             {
                 Interlocked.Increment(ref _lookups);
                 return Task.FromResult(nodes.Select(static node => node.Endpoint).ToArray());
+            },
+        };
+        return options;
+    }
+
+    private WalrusClientOptions OptionsOfNames(Predicate<FreezableNode> lookupHangs, params FreezableNode[] nodes)
+    {
+        WalrusClientOptions options = Options();
+        options.Servers = [.. nodes.Select(static node => new ServerAddress("walrus.invalid", node.Address.Port))];
+        options.Endpoints = new ServerEndpoints(_time)
+        {
+            Lookup = address =>
+            {
+                FreezableNode node = nodes.Single(candidate => candidate.Address.Port == address.Port);
+                return lookupHangs(node) ? new TaskCompletionSource<IPEndPoint[]>().Task : Task.FromResult<IPEndPoint[]>([node.Endpoint]);
             },
         };
         return options;
