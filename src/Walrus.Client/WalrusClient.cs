@@ -46,6 +46,9 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <summary>Whether a connection is open. A network failure may not have been detected yet.</summary>
     public bool IsConnected => _pipeline.Link.IsConnected;
 
+    /// <summary>The server that the client uses, or tries next.</summary>
+    internal ServerAddress CurrentServer => _pipeline.Link.Address;
+
     /// <summary>
     /// Connects now, so that a connection failure shows early. Tries each server once. Completes immediately if already connected.
     /// </summary>

@@ -10,6 +10,7 @@ namespace Walrus.Cli.Infrastructure;
 /// <summary>The client and output streams of one command. Owns the client.</summary>
 internal sealed class CommandSession : IAsyncDisposable
 {
+    private readonly ServerEndpoints _endpoints;
     private WalrusClient _client;
 
     /// <summary>A session with a client that connects with its first request.</summary>
@@ -21,6 +22,7 @@ internal sealed class CommandSession : IAsyncDisposable
         OutputText = new SpectreText(settings.Colours && facts.OutputIsTerminal, facts.OutputIsTerminal ? facts.Width : null);
         ErrorText = new SpectreText(settings.Colours && facts.ErrorIsTerminal, facts.ErrorIsTerminal ? facts.Width : null);
         Results = ResultsFor(context.Console.Output);
+        _endpoints = new ServerEndpoints(context.Time);
         _client = NewClient();
     }
 
@@ -86,7 +88,8 @@ internal sealed class CommandSession : IAsyncDisposable
         var timeout = retryFor < Limits.ProducerDeliveryMax ? retryFor : Limits.ProducerDeliveryMax;
         var options = new WalrusProducerOptions
         {
-            Servers = Settings.Address.Servers,
+            Servers = ServersFromCurrent(),
+            Endpoints = _endpoints,
             DeliveryTimeout = timeout,
             RequestTimeout = Settings.TimeoutWhenRetried(timeout),
             SilenceTimeout = Context.SilenceTimeout,
@@ -104,6 +107,7 @@ internal sealed class CommandSession : IAsyncDisposable
     public WalrusClient NewClient() => new(new WalrusClientOptions
     {
         Servers = Settings.Address.Servers,
+        Endpoints = _endpoints,
         RequestTimeout = Settings.Timeout,
         ConnectTimeout = Settings.ConnectTimeout(Limits.CliConnectTimeout),
         SilenceTimeout = Context.SilenceTimeout,
@@ -112,4 +116,12 @@ internal sealed class CommandSession : IAsyncDisposable
         TimeProvider = Context.Time,
         Security = Settings.Security,
     });
+
+    /// <summary>Starts the list at the client's server, so that a producer does not wait for a node that the client has left.</summary>
+    private ServerAddress[] ServersFromCurrent()
+    {
+        ServerAddress[] servers = [.. Settings.Address.Servers];
+        var current = Array.IndexOf(servers, _client.CurrentServer);
+        return [.. servers[current..], .. servers[..current]];
+    }
 }
