@@ -78,6 +78,7 @@ internal sealed class NodeReporter(
     private string?[] FindWarnings() =>
     [
         Node.View.Health.Disks.GetValueOrDefault(options.NodeId).IsFull ? null : _diskWarning,
+        .. Node.Data.Losses.Describe(Node.View.State),
         .. FindFillingBudgets(),
         .. security.Value.Authenticator.TokenWarnings?.Describe(Node.View.State) ?? [],
     ];

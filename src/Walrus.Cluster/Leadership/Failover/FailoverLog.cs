@@ -34,6 +34,8 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     /// <summary>The nodes already logged as unreachable.</summary>
     private readonly HashSet<NodeId> _silent = [];
 
+    public PossibleLosses Losses { get; } = new();
+
     /// <summary>
     /// Logs one summary line per node whose segments failed over. Called once no seal is pending. <paramref name="silent"/> lists the
     /// unreachable nodes.
@@ -92,6 +94,12 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         {
             _sealDuration.Record(took.TotalSeconds);
         }
+    }
+
+    public void Doubtful(SegmentId segment, Offset end)
+    {
+        Losses.Add(segment.Partition, end);
+        LogDoubtful(log, segment, end);
     }
 
     public void NotBegun(SegmentToSeal wanted, ProposalOutcome outcome) =>
@@ -215,7 +223,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         LogLevel.Error,
         "Possible data loss: too few of the remaining replicas of segment {Segment} are known to be complete. The segment is sealed at "
             + "offset {End}, the end of the longest replica. Any acknowledged records after that offset are lost")]
-    public partial void Doubtful(SegmentId segment, Offset end);
+    private static partial void LogDoubtful(ILogger logger, SegmentId segment, Offset end);
 
     [LoggerMessage(
         2222,
