@@ -8,7 +8,8 @@ namespace Walrus.Node.Options;
 internal sealed class BackgroundFlags
 {
     private readonly Option<long> _repairRate = Flags.Number(
-        "--repair-rate", "BYTES", "Maximum rate at which this node copies sealed replicas from other nodes, in bytes per second.",
+        "--repair-rate", "BYTES",
+        "Maximum rate at which this node copies sealed replicas from other nodes, in bytes per second. At least 1048576.",
         Limits.RepairBytesPerSecond, 1 << 20, 1L << 40);
 
     private readonly Option<long> _balanceRate = Flags.Number(

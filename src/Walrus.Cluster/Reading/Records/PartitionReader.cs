@@ -261,7 +261,10 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             }
 
             problem ??= piece?.Problem;
-            reason = piece is null || !segment.IsSealed ? reason : $"the replica on node {node} is not complete or cannot be read";
+            if (piece is not null && segment.IsSealed)
+            {
+                reason = $"the replica on node {node} is not complete or cannot be read; `cluster status` shows whether records are lost";
+            }
         }
 
         if (segment.Object is not null)
