@@ -38,6 +38,11 @@ internal static class NodeCommand
             session.NoteUnchanged($"node {node} is {(isDraining ? "already" : "not")} draining");
         }
 
+        if (isDraining)
+        {
+            await WarnOfFewerReplicasAsync(session, node, cancellationToken);
+        }
+
         session.Results.NodeDone(node);
         return ExitCode.Done;
     }
@@ -78,6 +83,19 @@ internal static class NodeCommand
                 ? $"node {node} is drained, but its removal is not confirmed: keep the node running and repeat `node remove` to check"
                 : $"node {node} is still draining: run `node remove {node}` again to finish, or `node undrain {node}` to keep it");
             throw;
+        }
+    }
+
+    /// <summary>Repeats the broker's warning if the drained replicas have no other node to go to.</summary>
+    private static async Task WarnOfFewerReplicasAsync(CommandSession session, long node, CancellationToken cancellationToken)
+    {
+        var cluster = await session.Client.ClusterAsync(cancellationToken).OrUnknownAsync();
+        foreach (var warning in cluster?.Warnings ?? [])
+        {
+            if (warning.Contains($"`node undrain {node}`", StringComparison.Ordinal))
+            {
+                session.Warn(warning);
+            }
         }
     }
 

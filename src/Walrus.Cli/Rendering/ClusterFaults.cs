@@ -21,7 +21,7 @@ internal static class ClusterFaults
         .. cluster.Nodes.Where(static node => node.Damaged > 0).Select(static node =>
             Line($"node {node.Id} ({node.Name}) has {node.Damaged} corrupt replicas, which are replaced if an intact replica exists")),
         .. cluster.Nodes.Where(node => node.Backlog is not null && !LacksVote(cluster, node)).Select(static node =>
-            Line($"node {node.Id} ({node.Name}) {node.Backlog}: stop no other node until it has caught up")),
+            Line($"node {node.Id} ({node.Name}) {node.Backlog}: {BacklogAdvice(node)}")),
         .. UnavailableText.Of(cluster.Unavailable),
         .. UnderReplicated(cluster) > 0
             ? [Line($"{UnderReplicated(cluster)} of {cluster.Segments} segments are under-replicated")]
@@ -30,7 +30,7 @@ internal static class ClusterFaults
     ];
 
     /// <summary>The number of under-replicated segments, without those that no running node has.</summary>
-    public static long UnderReplicated(ClusterDocument cluster) => cluster.UnderReplicatedSegments - (cluster.Unavailable?.Segments ?? 0);
+    private static long UnderReplicated(ClusterDocument cluster) => cluster.UnderReplicatedSegments - (cluster.Unavailable?.Segments ?? 0);
 
     /// <summary>Whether a node with the status <c>alive</c> or <c>draining</c> is unreachable for no known reason.</summary>
     public static bool IsSilent(ClusterNodeDocument node) => node is { IsLive: false, Problem: null, Status: "alive" or "draining" };
@@ -43,6 +43,10 @@ internal static class ClusterFaults
         node is { RaftRole: not "voter", Status: "joining" or "alive" } && !IsSilent(node)
         && cluster.Nodes.Count(static other => other is { RaftRole: "voter", Status: not "removed" })
             < (cluster.MaxVoters ?? Limits.ClusterVotersMax);
+
+    /// <summary>Waiting may not help a draining node. Its backlog then names the remedy.</summary>
+    private static string BacklogAdvice(ClusterNodeDocument node) =>
+        node.Status == "draining" ? "stop no other node" : "stop no other node until it has caught up";
 
     private static string Line(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

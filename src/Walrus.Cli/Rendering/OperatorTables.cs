@@ -13,11 +13,11 @@ internal static class OperatorTables
         var raft = cluster.Raft;
         var leader = raft.Leader is { } id ? $"leader {id}" : "[red]no leader known[/]";
         var learners = raft.Learners.Count == 0 ? string.Empty : $", learners {List(raft.Learners)}";
-        var underReplicated = ClusterFaults.UnderReplicated(cluster);
+        var underReplicated = cluster.UnderReplicatedSegments;
         var lacking = underReplicated == 0 ? "[green]0[/]" : $"[yellow]{Quantity.Count(underReplicated)}[/]";
         if (cluster.Unavailable is { } unavailable)
         {
-            lacking += $", on no running node: [red]{Quantity.Count(unavailable.Segments)}[/]";
+            lacking += $", of which on no running node: [red]{Quantity.Count(unavailable.Segments)}[/]";
         }
 
         string[] lines =

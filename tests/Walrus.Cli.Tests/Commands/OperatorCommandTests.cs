@@ -269,6 +269,27 @@ public sealed class OperatorCommandTests
     }
 
     [Fact]
+    public async Task NodeDrain_BelowTheReplicationFactor_RepeatsTheBrokersWarning()
+    {
+        var cluster = Cluster.Insert(1, "\"warnings\":[\"run `node undrain 1`\",\"run `node undrain 12`\"],");
+        await using var broker = new FakeBroker { Answers = request => request == "CLUSTER" ? cluster : "OK" };
+
+        var (code, _, errors) = await Run(broker, "node", "drain", "1");
+
+        code.ShouldBe(0);
+        errors.TrimEnd('\n').Split('\n').ShouldHaveSingleItem().ShouldMention("warning", "`node undrain 1`");
+    }
+
+    [Fact]
+    public async Task ClusterStatus_WithALostSegment_CountsItAsTheJsonDoes()
+    {
+        var cluster = Cluster.Insert(1, "\"unavailable\":{\"segments\":1,\"ranges\":[],\"is_truncated\":false},");
+        await using var broker = new FakeBroker { Answers = _ => cluster };
+
+        (await Run(broker, "cluster", "status")).Out.ShouldContain("under-replicated: 2, of which on no running node: 1");
+    }
+
+    [Fact]
     public async Task NodeDrainAndUndrain_AskTheBroker()
     {
         List<string> requests = [];

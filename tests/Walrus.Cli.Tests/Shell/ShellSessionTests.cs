@@ -51,7 +51,8 @@ public sealed class ShellSessionTests
         requests.ShouldBe(
         [
             "DESCRIBE logs", """CONFIGURE logs {"acks":"none"}""", "DEFAULTS", """DEFAULTS {"acks":"leader"}""", "DESCRIBE logs",
-            "DELETE logs", "CLUSTER", "DRAIN 3", "CLUSTER", "UNDRAIN 3", "CLUSTER", "REMOVE 3", "CLUSTER", "REMOVE 3 force", "CLUSTER",
+            "DELETE logs", "CLUSTER", "DRAIN 3", "CLUSTER", "CLUSTER", "UNDRAIN 3",
+            "CLUSTER", "REMOVE 3", "CLUSTER", "REMOVE 3 force", "CLUSTER",
         ]);
     }
 

@@ -125,6 +125,58 @@ public sealed class BacklogPolicyTests
     }
 
     [Fact]
+    public void Of_DrainingNodeWithoutItsVote_NamesTheRemedy()
+    {
+        Arrange(3, On(1, 2, 3));
+        Change(3, static node => node with { StoreNumber = 1, Status = NodeStatus.Draining });
+
+        BacklogOf(3).Describe().ShouldBe("is draining, so it cannot get its vote back (run `node undrain 3` or `node remove 3`)");
+    }
+
+    [Fact]
+    public void Of_DrainsThatLeaveOneActiveNode_HoldBackTheDrainingNodes()
+    {
+        Arrange(3, On(1));
+        Drain(2);
+        BacklogOf(2).IsEmpty.ShouldBeTrue();
+
+        Drain(3);
+        Behind().ShouldBe([2, 3]);
+        BacklogOf(2).Describe()!.ShouldContain("one replica");
+
+        Drain(1);
+        Behind().ShouldBe([2, 3]);
+    }
+
+    [Fact]
+    public void Of_SegmentsWithOneAssignedOrIntactReplica_AreSingleCopies()
+    {
+        Arrange(3, On(1));
+        BacklogOf(2).SingleCopies.ShouldBe([First, Second, Open], ignoreOrder: true);
+
+        Arrange(3, On(1, 2, 3));
+        Report(2, First, Second);
+        Report(3, First);
+
+        BacklogOf(2).SingleCopies.ShouldBe([First]);
+    }
+
+    [Fact]
+    public void DrainWarnings_WithFewerActiveNodesThanReplicas_NameEachDrainingNode()
+    {
+        Arrange(4, On(1, 2, 3));
+        Drain(1);
+        DrainWarnings.Of(_state).ShouldBeEmpty();
+
+        Drain(2);
+
+        string[] warnings = [.. DrainWarnings.Of(_state)];
+        warnings.Length.ShouldBe(2);
+        warnings[1].ShouldContain("2 active nodes are left, so topics drop below their replication factor of 3");
+        warnings[1].ShouldEndWith("`node undrain 2`");
+    }
+
+    [Fact]
     public void Unavailable_NeighbouringLostSegments_FormOneRangeWithoutRepairs()
     {
         Arrange(3, On(1, 2, 3));
@@ -206,6 +258,8 @@ public sealed class BacklogPolicyTests
         _down.Add(new NodeId(node));
         _reports.Remove(new NodeId(node));
     }
+
+    private void Drain(int node) => Change(node, static active => active with { Status = NodeStatus.Draining });
 
     private void Change(int node, Func<NodeMetadata, NodeMetadata> change) => _state = _state.With(change(_state.Nodes[new NodeId(node)]));
 

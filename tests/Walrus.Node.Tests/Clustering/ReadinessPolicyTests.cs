@@ -41,6 +41,15 @@ public sealed class ReadinessPolicyTests
     }
 
     [Fact]
+    public void IsReady_WithANewGapInASegmentWithOneCopy_FailsAtOnce()
+    {
+        NodeBacklog backlog = Missing(1);
+        _policy.IsReady(Missing(), NotQueried, TimeSpan.Zero).ShouldBeTrue();
+
+        _policy.IsReady(backlog with { SingleCopies = backlog.Segments }, NotQueried, TimeSpan.Zero).ShouldBeFalse();
+    }
+
+    [Fact]
     public void IsReady_WhenEveryOtherNodeIsDownOrLastinglyBehind_PassesOnTheLowestId()
     {
         Dictionary<NodeId, NodeBacklog?> others = Others((1, null), (3, Missing(2)));

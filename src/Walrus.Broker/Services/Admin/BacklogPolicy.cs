@@ -29,17 +29,38 @@ internal sealed class BacklogPolicy(
 
         HashSet<SegmentId> segments = [.. report.Segments.Concat(underAssigned.Where(segment => FillsVacancy(id, segment)))];
         _ = segments.RemoveWhere(segment => !CanBeSupplied(segment));
-        return new NodeBacklog(ObstacleOf(node, report), segments);
+        return new NodeBacklog(ObstacleOf(node, report), segments) { SingleCopies = segments.Where(HasSingleCopy).ToHashSet() };
     }
 
     private string? ObstacleOf(NodeMetadata node, ReplicaRepairReport report) => node.Status switch
     {
         NodeStatus.Removed => "was removed from the cluster",
         NodeStatus.Joining => "is joining the cluster",
+        NodeStatus.Draining when LacksVote(node) => $"is draining, so it cannot get its vote back ({DrainRemedy(node)})",
+        NodeStatus.Draining when LeavesSingleCopies(node) => $"is draining, which leaves records with one replica ({DrainRemedy(node)})",
         _ when LacksVote(node) => "cannot vote yet",
         _ when report.Lacking > report.Segments.Length => "lacks more replicas than it can list",
         _ => null,
     };
+
+    private static string DrainRemedy(NodeMetadata node) => $"run `node undrain {node.Id}` or `node remove {node.Id}`";
+
+    /// <summary>
+    /// A drain gives up replicas that have no other node to go to. The draining nodes then stay unready, so that a disruption budget
+    /// protects the last active node. If all nodes are draining, nothing moves, and those that still have replicas keep serving.
+    /// </summary>
+    private bool LeavesSingleCopies(NodeMetadata draining)
+    {
+        int active = state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
+        if (active > 0)
+        {
+            return active == 1;
+        }
+
+        return state.Partitions().Any() && NodeUse.Count(state, draining.Id) == 0;
+    }
+
+    private bool HasSingleCopy(SegmentId id) => Find(id) is { } segment && health.CopiesOf(id, segment) <= 1;
 
     /// <summary>The vote of a replaced disk does not count. A draining node is never promoted, so only the minimum holds it back.</summary>
     private bool LacksVote(NodeMetadata node)

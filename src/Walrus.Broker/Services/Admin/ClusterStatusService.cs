@@ -32,7 +32,8 @@ internal sealed class ClusterStatusService(
         Task<NodeReportDocument?[]> capacity =
             Task.WhenAll(view.State.Nodes.Keys.Where(view.IsLive).Select(node => Stats.ReportAsync(node, ReportScope.Warnings)));
         Dictionary<NodeId, ReplicaRepairReport> reports = await repairReports.CollectAsync();
-        string[] warnings = [.. Warnings?.Invoke() ?? [], .. (await capacity).SelectMany(static node => node?.Warnings ?? [])];
+        IEnumerable<string> nodeWarnings = (await capacity).SelectMany(static node => node?.Warnings ?? []);
+        string[] warnings = [.. Warnings?.Invoke() ?? [], .. DrainWarnings.Of(view.State), .. nodeWarnings];
         ClusterDocument cluster = Describe(view, group.Status, reports, levelOf);
         return cluster with
         {

@@ -8,6 +8,9 @@ namespace Walrus.Broker.Services;
 /// <param name="Segments">The segments that wait for a replica on this node, or for one in its place.</param>
 internal sealed record NodeBacklog(string? Obstacle, IReadOnlySet<SegmentId> Segments)
 {
+    /// <summary>Those of <see cref="Segments"/> that have at most one intact replica.</summary>
+    public IReadOnlySet<SegmentId> SingleCopies { get; init; } = new HashSet<SegmentId>();
+
     public bool IsEmpty => Obstacle is null && Segments.Count == 0;
 
     /// <summary>Returns a phrase that follows the node's name, or null if the backlog is empty.</summary>

@@ -9,7 +9,7 @@ internal sealed class ReadinessPolicy(NodeId own)
 {
     /// <summary>
     /// How long a newly missing replica is tolerated. Under traffic, a rollover often seals a segment just before its slowest follower has
-    /// the last records. What is missing at the start gets no grace period.
+    /// the last records. What is missing at the start gets no grace period, and neither does a segment with a single copy.
     /// </summary>
     public static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(5);
 
@@ -47,7 +47,7 @@ internal sealed class ReadinessPolicy(NodeId own)
         return !isOverdue || isLastResort;
     }
 
-    /// <summary>Carries the deadlines of a node's missing replicas over, and returns true if one has passed.</summary>
+    /// <summary>Carries the deadlines of a node's missing replicas over, and returns true if one cannot be tolerated.</summary>
     private bool Track(
         Dictionary<(NodeId Node, SegmentId Segment), TimeSpan> deadlines, NodeId node, NodeBacklog backlog, TimeSpan ifNew, TimeSpan now)
     {
@@ -56,7 +56,7 @@ internal sealed class ReadinessPolicy(NodeId own)
         {
             TimeSpan deadline = _deadlines.GetValueOrDefault((node, segment), ifNew);
             deadlines[(node, segment)] = deadline;
-            isOverdue |= deadline <= now;
+            isOverdue |= deadline <= now || backlog.SingleCopies.Contains(segment);
         }
 
         return isOverdue;

@@ -109,6 +109,10 @@ internal sealed class ReplicationHealth
         return availability;
     }
 
+    /// <summary>Counts the replicas that may be intact, including those on nodes that are down or have not reported.</summary>
+    public int CopiesOf(SegmentId id, SegmentMetadata segment) =>
+        segment.Replicas.Nodes.Count(node => _state.FindNode(node) is { Status: not NodeStatus.Removed } && !IsReportedMissing(node, id));
+
     private bool IsReportedMissing(NodeId node, SegmentId segment) =>
         _missing.TryGetValue(node, out HashSet<SegmentId>? missing) && missing.Contains(segment);
 }
