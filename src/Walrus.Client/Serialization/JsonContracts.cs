@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -55,6 +56,14 @@ internal sealed class JsonContracts
         {
             // The type of a nested value, such as one that is declared as object, is known only now.
             return JsonSerializer.SerializeToUtf8Bytes(value, _fallback.GetTypeInfo(contract.Type));
+        }
+        catch (SocketException unreadable)
+        {
+            // A property of IPAddress throws this, with a message that names no type.
+            throw new InvalidOperationException(
+                $"{contract.Type} has a member such as an IPAddress, which has no JSON form. Store it as a string, add a JsonConverter to "
+                    + "WalrusOptions.Json, or add [JsonIgnore] to it.",
+                unreadable);
         }
     }
 

@@ -60,10 +60,22 @@ internal static class JsonFields
                 property.AttributeProvider = field;
                 contract.Properties.Add(property);
             }
-            else if (property is { Get: not null, Set: null } && property.PropertyType == field.FieldType)
+            else if (property.Get is { } get && property.PropertyType == field.FieldType && JsonSetters.IsAlwaysReadable(field.FieldType))
             {
-                property.Set = JsonSetters.IsAlwaysReadable(field.FieldType) ? field.SetValue : null;
+                property.Set ??= field.SetValue;
+                contract.OnSerializing += value => RequireSameValue(field, get, value);
             }
+        }
+    }
+
+    private static void RequireSameValue(FieldInfo field, Func<object, object?> property, object owner)
+    {
+        // A property may return a copy of a list, or replace null with a default.
+        if (field.GetValue(owner) is { } value and (string or ValueType) && !value.Equals(property(owner)))
+        {
+            throw new InvalidOperationException(
+                $"The field {field.DeclaringType?.Name}.{field.Name} has the name of a property with another value, and would not be "
+                    + "stored. Rename it, or add [JsonIgnore] to it.");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -13,11 +14,14 @@ internal static class JsonSetters
     private static readonly Type[] SimpleTypes =
     [
         typeof(string), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly), typeof(TimeOnly),
-        typeof(TimeSpan),
+        typeof(TimeSpan), typeof(Uri),
     ];
 
     private static readonly Type[] ListTypes =
-        [typeof(List<>), typeof(IList<>), typeof(ICollection<>), typeof(IReadOnlyList<>), typeof(IReadOnlyCollection<>)];
+    [
+        typeof(List<>), typeof(IList<>), typeof(ICollection<>), typeof(IReadOnlyList<>), typeof(IReadOnlyCollection<>), typeof(HashSet<>),
+        typeof(ISet<>), typeof(ImmutableList<>),
+    ];
 
     public static void AddTo(JsonTypeInfo contract)
     {
