@@ -8,6 +8,7 @@ internal sealed class IsolationGate
 {
     private readonly Lock _gate = new();
     private readonly Turns _turns = new();
+    private TaskCompletionSource _overdue = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Closure? _closure;
     private int _inside;
     private int _suspects;
@@ -58,37 +59,36 @@ internal sealed class IsolationGate
 
     /// <summary>Closes the gate after the earlier suspects, and waits until all ordinary records have left.</summary>
     /// <param name="limit">
-    /// Bounds each of these waits, and then the time for which this suspect keeps the gate closed. A slow handler thus cannot stop the
-    /// process.
+    /// Bounds that wait, and then the time for which this suspect keeps the gate closed. A slow handler thus cannot stop the process.
     /// </param>
-    /// <param name="turnLimit">Bounds the time for which this suspect keeps later suspects waiting.</param>
     /// <param name="time">The clock.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>Ends the isolation when it is disposed. Null if an earlier suspect is too slow.</returns>
-    public async Task<IDisposable?> TryIsolateAsync(
-        TimeSpan limit, TimeSpan turnLimit, TimeProvider time, CancellationToken cancellationToken)
+    /// <returns>Ends the isolation when it is disposed. Null while an earlier suspect runs beyond its limit.</returns>
+    public async Task<IDisposable?> TryIsolateAsync(TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
     {
+        Task overdue;
         lock (_gate)
         {
             _suspects++;
+            overdue = _overdue.Task;
         }
 
         Isolation isolation = new(this, _turns.Join(default));
         try
         {
-            await isolation.Turn.Ready.WaitAsync(2 * limit, time, cancellationToken).ConfigureAwait(false);
+            await Task.WhenAny(isolation.Turn.Ready, overdue).WaitAsync(cancellationToken).ConfigureAwait(false);
+            if (!isolation.Turn.Ready.IsCompleted)
+            {
+                isolation.Dispose();
+                return null;
+            }
+
             TaskCompletionSource drained = Close();
             await drained.Task.WaitAsync(limit, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
             drained.TrySetResult(); // The next suspect does not wait for the same slow handler again.
-            isolation.Timers.Add(time.CreateTimer(_ => Open(), state: null, limit, Timeout.InfiniteTimeSpan));
-            isolation.Timers.Add(time.CreateTimer(_ => isolation.Dispose(), state: null, turnLimit, Timeout.InfiniteTimeSpan));
+            isolation.Timer = time.CreateTimer(_ => MarkOverdue(isolation), state: null, limit, Timeout.InfiniteTimeSpan);
             return isolation;
-        }
-        catch (TimeoutException)
-        {
-            isolation.Dispose();
-            return null;
         }
         catch
         {
@@ -111,25 +111,41 @@ internal sealed class IsolationGate
         }
     }
 
-    private void Open()
+    private void MarkOverdue(Isolation isolation)
     {
         lock (_gate)
         {
-            _closure?.Opened.SetResult();
-            _closure = null;
+            if (!isolation.HasEnded)
+            {
+                isolation.IsOverdue = true;
+                _overdue.SetResult();
+                Open();
+            }
         }
     }
 
-    private void RemoveSuspect()
+    private void End(Isolation isolation)
     {
         lock (_gate)
         {
+            isolation.HasEnded = true;
+            if (isolation.IsOverdue)
+            {
+                _overdue = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            }
+
             _suspects--;
             if (_suspects == 0)
             {
                 Open();
             }
         }
+    }
+
+    private void Open()
+    {
+        _closure?.Opened.SetResult();
+        _closure = null;
     }
 
     private sealed class Closure
@@ -141,21 +157,18 @@ internal sealed class IsolationGate
 
     private sealed class Isolation(IsolationGate gate, Turns.Turn turn) : IDisposable
     {
-        private bool _isDisposed;
-
         public Turns.Turn Turn => turn;
 
-        public List<ITimer> Timers { get; } = [];
+        public ITimer? Timer { get; set; }
+
+        public bool IsOverdue { get; set; }
+
+        public bool HasEnded { get; set; }
 
         public void Dispose()
         {
-            if (Interlocked.Exchange(ref _isDisposed, true))
-            {
-                return;
-            }
-
-            Timers.ForEach(static timer => timer.Dispose());
-            gate.RemoveSuspect();
+            Timer?.Dispose();
+            gate.End(this);
             turn.Dispose();
         }
     }

@@ -37,7 +37,8 @@ internal static partial class ConsumerLog
         35,
         LogLevel.Warning,
         "The record at partition {Partition}, offset {Offset} of topic {Topic} must run alone in group {Group}, but another such record "
-            + "is still running. It returns to the queue without using an attempt")]
+            + "is still running. It waits for that handler or for another instance, without using an attempt. Set HandlerTimeout to "
+            + "limit the wait")]
     public static partial void CannotRunAlone(this ILogger log, string topic, string group, int partition, long offset);
 
     [LoggerMessage(

@@ -8,9 +8,6 @@ namespace Walrus.Client;
 /// </summary>
 internal sealed class QueueSession : IAsyncDisposable
 {
-    // Without a HandlerTimeout, a suspect that has run for this many lock durations no longer keeps other suspects waiting.
-    private const int HungAfterLocks = 10;
-
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Turns _turns = new();
@@ -27,6 +24,7 @@ internal sealed class QueueSession : IAsyncDisposable
     private readonly RecordReceiver _receiver;
     private readonly Task _receiving;
     private readonly List<Task> _timers = [];
+    private bool _areSuspectsBlocked;
 
     public QueueSession(WalrusClient client, ConsumerSettings settings, ILogger log, CancellationToken stopping)
     {
@@ -158,12 +156,16 @@ internal sealed class QueueSession : IAsyncDisposable
     private async Task<bool> TryIsolateAsync(HeldRecord record)
     {
         Delivery delivery = record.Delivery;
-        TimeSpan turnLimit = _settings.HandlerTimeout is null ? HungAfterLocks * _settings.LockDuration : Timeout.InfiniteTimeSpan;
-        record.Isolation = await _client.Isolation.TryIsolateAsync(_settings.LockDuration, turnLimit, _client.Time, _stopping.Token)
-            .ConfigureAwait(false);
+        record.Isolation =
+            await _client.Isolation.TryIsolateAsync(_settings.LockDuration, _client.Time, _stopping.Token).ConfigureAwait(false);
+        bool wasBlocked = Interlocked.Exchange(ref _areSuspectsBlocked, record.Isolation is null);
         if (record.Isolation is null)
         {
-            _log.CannotRunAlone(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
+            if (!wasBlocked)
+            {
+                _log.CannotRunAlone(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
+            }
+
             return false;
         }
 

@@ -21,6 +21,8 @@ internal sealed class CrashSuspects
     /// <summary>A record loses no later attempt to a crash beside other records.</summary>
     private const int SharedAttemptsMax = 2;
 
+    public static readonly TimeSpan ReturnPause = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<Offset, Evidence> _evidence = [];
 
     private enum Evidence

@@ -337,7 +337,8 @@ internal sealed class Deliveries
     /// <summary>
     /// Undoes a delivery that the consumer did not process. After a first delivery, the record waits with the count 0, which is not stored.
     /// </summary>
-    public ReceiptVerdict ReleaseUnused(Offset at, DeliveryStamp stamp)
+    /// <remarks>With <paramref name="now"/>, a suspect returns after a pause. Its consumer cannot run it, and would get it again.</remarks>
+    public ReceiptVerdict ReleaseUnused(Offset at, DeliveryStamp stamp, TimeSpan? now = null)
     {
         if (Locks.Find(at) is not { } held || held.Stamp != stamp)
         {
@@ -345,7 +346,8 @@ internal sealed class Deliveries
         }
 
         Locks.Remove(at);
-        Track(new FailedDelivery(at, held.Count - 1));
+        TimeSpan? due = Suspects.Contains(at) ? now + CrashSuspects.ReturnPause : null;
+        Track(new FailedDelivery(at, held.Count - 1), due.GetValueOrDefault());
         return ReceiptVerdict.Good;
     }
 

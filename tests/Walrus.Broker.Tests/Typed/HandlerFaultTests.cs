@@ -156,7 +156,7 @@ public sealed class HandlerFaultTests : TypedClientFixture
     }
 
     [Fact]
-    public async Task Suspect_ThatHangsWithoutATimeout_DoesNotBlockOtherSuspectsForever()
+    public async Task Suspect_ThatHangs_BlocksNeitherNewRecordsNorOtherInstances()
     {
         using EventLog log = new();
         await Connection.Producer.ProduceBatchAsync<int>(Topic, [new("a", 1), new("b", 2)]);
@@ -172,10 +172,15 @@ public sealed class HandlerFaultTests : TypedClientFixture
             log);
 
         await log.Seen(35);
-        await Connection.Admin.UntilAsync(static at => at.Lag == 1);
+        await Connection.Producer.ProduceAsync(Topic, "c", 3);
+        await Connection.Admin.UntilAsync(static at => at is { End: 3, Lag: 2 });
+        _calls.Select(static call => call.Value).Skip(1).ShouldBe([3]);
 
-        _calls.Select(static call => call.Value).ShouldBe([1, 2], ignoreOrder: true);
+        using IHost other = await StartAsync(static (_, _) => Task.CompletedTask, static _ => { });
+        await Connection.Admin.UntilAsync(static at => at.Lag == 1);
+        _calls.Select(static call => call.Value).ShouldBe([1, 2, 3], ignoreOrder: true);
         _finish.SetResult();
+        await other.StopAsync();
         await host.StopAsync();
     }
 

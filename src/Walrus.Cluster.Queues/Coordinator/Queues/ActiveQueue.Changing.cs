@@ -160,7 +160,7 @@ internal sealed partial class ActiveQueue
                 {
                     QueueVerb.Extend => part.Extend(receipt.Offset, receipt.Stamp, now + turn.Question.Visibility, turn.Question.RunsAlone),
                     QueueVerb.Defer => part.Defer(receipt.Offset, receipt.Stamp, now),
-                    _ when turn.Question.IsUnused => part.ReleaseUnused(receipt.Offset, receipt.Stamp),
+                    _ when turn.Question.IsUnused => part.ReleaseUnused(receipt.Offset, receipt.Stamp, now),
                     _ when member != 0 => part.Abandon(receipt.Offset, receipt.Stamp, now),
                     _ => part.Release(receipt.Offset, receipt.Stamp, now, turn.Question.Delay),
                 };
