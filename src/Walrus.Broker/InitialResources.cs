@@ -28,6 +28,9 @@ public sealed record WalrusTopic(string Name, int Partitions = 1)
 /// <param name="Name">The resource's name. A final <c>*</c> matches any rest. It is ignored for the cluster.</param>
 public sealed record WalrusGrant(string Operation, string Resource, string Name = "*")
 {
+    /// <summary>Set by <see cref="HandleQueue"/>.</summary>
+    internal string? QueueGroup { get; private init; }
+
     /// <summary>Allows writing to a topic.</summary>
     public static WalrusGrant Produce(string topic) => new("write", "topic", topic);
 
@@ -37,7 +40,23 @@ public sealed record WalrusGrant(string Operation, string Resource, string Name 
     /// <summary>Allows joining a consumer group and committing its offsets.</summary>
     public static WalrusGrant JoinGroup(string group) => new("read", "group", group);
 
-    internal GrantDocument For(string user) => (Resource, Name) switch
+    /// <summary>
+    /// Allows a worker to handle a queue, as <c>walrus-cli groups create-queue --worker</c> does. The broker also creates the queue with
+    /// its dead letters.
+    /// </summary>
+    public static WalrusGrant HandleQueue(string topic, string group) => Consume(topic) with { QueueGroup = group };
+
+    internal IEnumerable<GrantDocument> For(string user)
+    {
+        if (QueueGroup is null)
+        {
+            return [Document(user)];
+        }
+
+        return QueueDefaults.GrantsOf(Name, QueueGroup).Select(one => new GrantDocument(user, one.Operation, one.Resource, one.Name));
+    }
+
+    private GrantDocument Document(string user) => (Resource, Name) switch
     {
         ("cluster", _) => new(user, Operation, Resource, Grant.ClusterName),
         (_, [_, .., '*']) => new(user, Operation, Resource, Name[..^1], IsPrefix: true),
@@ -82,6 +101,13 @@ internal static class InitialResources
             Check($"topic '{topic.Name}'", await CreateAsync(services.Log, topic));
         }
 
+        foreach (WalrusGrant grant in options.Users.SelectMany(static user => user.Grants).Where(static one => one.QueueGroup is not null))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            CreateQueueRequest queue = new(grant.Name, grant.QueueGroup!);
+            Check($"queue '{queue.Topic}'", await services.Queues.Setup.CreateAsync(new(queue.Topic), queue, static _ => null));
+        }
+
         foreach (WalrusUser wanted in options.Users)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -114,7 +140,7 @@ internal static class InitialResources
 
     private static async ValueTask<BrokerError?> CreateAsync(AccessService access, WalrusUser user)
     {
-        AccessPatch patch = new() { Grants = [.. user.Grants.Select(grant => grant.For(user.Name))] };
+        AccessPatch patch = new() { Grants = [.. user.Grants.SelectMany(grant => grant.For(user.Name)).Distinct()] };
         (ImmutableArray<AccessChange> grants, string? problem) =
             user.Grants.Count == 0 ? ([], null) : AccessMapper.Read(patch, AccessTable.Empty, FormatLevel.Newest);
         SetUser creation = new(PasswordUsers.Create(user.Name, user.Password, user.IsAdministrator));

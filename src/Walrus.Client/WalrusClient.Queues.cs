@@ -15,6 +15,9 @@ public sealed partial class WalrusClient
 
     internal TimeProvider Time => _time;
 
+    /// <summary>Null unless the client logs in with a password.</summary>
+    internal string? User => _settings.Security.User;
+
     internal bool IsDisposed { get; private set; }
 
     /// <summary>Sends entries to the group's dead-letter topic, or drops them if there is none. Needs format level 3.</summary>
@@ -35,25 +38,30 @@ public sealed partial class WalrusClient
         string group, IReadOnlyDictionary<string, string?> configs, CancellationToken cancellationToken = default) =>
         ConfigsAsync(new ConfigureGroupRequest(group, configs), cancellationToken);
 
-    /// <summary>
-    /// Appends the records that the broker has dead-lettered for a group to their topic again. After an interruption, the next call
-    /// resumes and may duplicate some records.
-    /// </summary>
-    /// <exception cref="WalrusException">The request failed, or the group has no dead-letter topic.</exception>
-    public async Task<DeadLetterRetryDocument> RetryDeadLettersAsync(
-        string topic, string group, CancellationToken cancellationToken = default)
-    {
-        DeadLetterRetryDocument total = new(0, 0);
-        do
-        {
-            DeadLetterRetryDocument step = ParseDocument(
-                await AdminAsync(new RetryDeadLettersRequest(topic, group, total.Until), cancellationToken).ConfigureAwait(false),
-                ProtocolJson.Default.DeadLetterRetryDocument);
-            total = step with { Republished = total.Republished + step.Republished, Missing = total.Missing + step.Missing };
-        }
-        while (total.Until is not null);
-        return total;
-    }
+    /// <summary>Creates whatever a queue lacks of its topic, its dead-letter topic, the default configs and its offsets.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public Task CreateQueueAsync(string topic, string group, int partitions = 1, CancellationToken cancellationToken = default) =>
+        AdminAsync(new CreateQueueRequest(topic, group, partitions), cancellationToken);
+
+    /// <summary>Returns the number of a queue's open dead letters, and the records that await a retry.</summary>
+    /// <exception cref="WalrusException">The request failed.</exception>
+    public async Task<QueueStatusDocument> DescribeQueueAsync(string topic, string group, CancellationToken cancellationToken = default) =>
+        ParseDocument(
+            await AdminAsync(new QueueStatusRequest(topic, group), cancellationToken).ConfigureAwait(false),
+            ProtocolJson.Default.QueueStatusDocument);
+
+    /// <summary>Ends the backoff of a failed record, or makes it a dead letter now.</summary>
+    /// <exception cref="WalrusException">The request failed, or the record does not await a retry.</exception>
+    public Task UnblockRecordAsync(UnblockRecordRequest request, CancellationToken cancellationToken = default) =>
+        AdminAsync(request, cancellationToken);
+
+    /// <summary>Stops or resumes the deliveries of a group's queues, in all topics. Running handlers finish.</summary>
+    /// <exception cref="WalrusException">The request failed, or the cluster is below format level 5.</exception>
+    public Task SetGroupPausedAsync(string group, bool isPaused, CancellationToken cancellationToken = default) =>
+        ConfigureGroupAsync(
+            group,
+            new Dictionary<string, string?>(StringComparer.Ordinal) { ["walrus.share.paused"] = isPaused ? "true" : null },
+            cancellationToken);
 
     async Task<SettledReceipts> IGroupRequests.RejectAsync(
         string topic, string group, IReadOnlyList<string> receipts, string? reason, CancellationToken cancellationToken)
@@ -85,20 +93,26 @@ public sealed partial class WalrusClient
         }
     }
 
-    /// <summary>Releases a record, which returns after the delay. Below format level 5, the group's backoff follows the delay.</summary>
-    internal async Task<SettledReceipts> ReleaseAfterAsync(Delivery delivery, TimeSpan delay)
+    /// <summary>
+    /// Releases a record that has failed. Below format level 5, the reason is dropped, and the group's backoff follows a
+    /// <paramref name="delay"/> instead of being replaced by it.
+    /// </summary>
+    internal Task<SettledReceipts> ReleaseFailedAsync(Delivery delivery, TimeSpan? delay, string? reason)
     {
-        TimeSpan rounded = TimeSpan.FromMilliseconds(Math.Ceiling(delay.TotalMilliseconds));
-        GroupRequest request = new() { Group = GroupOf(delivery.Group), Receipts = [delivery.Entry.Receipt], Delay = rounded };
-        try
+        GroupRequest request = new() { Group = GroupOf(delivery.Group), Receipts = [delivery.Entry.Receipt] };
+        TimeSpan? rounded = delay is { } time ? TimeSpan.FromMilliseconds(Math.Ceiling(time.TotalMilliseconds)) : null;
+        if (delivery.IsFromLevelFive)
         {
-            return await SettleAsync(RequestKind.Release, delivery.Topic, request, CancellationToken.None).ConfigureAwait(false);
+            return SettleAsync(RequestKind.Release, delivery.Topic, request with { Delay = rounded, Reason = reason }, default);
         }
-        catch (ServerErrorException older) when (older.Code == ServerErrorCode.InvalidRequest)
+
+        if (rounded is not { } visibility)
         {
-            TimeSpan visibility = rounded < Limits.GroupVisibilityMin ? Limits.GroupVisibilityMin : rounded;
-            return await ExtendAsync(delivery.Topic, delivery.Group, request.Receipts, visibility).ConfigureAwait(false);
+            return SettleAsync(RequestKind.Release, delivery.Topic, request, CancellationToken.None);
         }
+
+        visibility = visibility < Limits.GroupVisibilityMin ? Limits.GroupVisibilityMin : visibility;
+        return ExtendAsync(delivery.Topic, delivery.Group, request.Receipts, visibility);
     }
 
     /// <summary>Renews the locks of suspect records, and reports that they now run alone.</summary>

@@ -45,6 +45,11 @@ public sealed class AdminRequestTests
         (RequestKind.PreviewRetention, """{"topic":"a","bytes":7}"""),
         (RequestKind.WhoAmI, "{}"),
         (RequestKind.NodeReport, """{"node":1,"full":true}"""),
+        (RequestKind.ListDeadLetters, """{"topic":"orders","group":"g","filter":{"reason":"timeout"},"limit":5}"""),
+        (RequestKind.DiscardDeadLetters, """{"topic":"orders","group":"g","filter":{"letters":[{"partition":0,"offset":3}]}}"""),
+        (RequestKind.DescribeQueue, """{"topic":"orders","group":"g"}"""),
+        (RequestKind.UnblockRecord, """{"topic":"orders","group":"g","partition":0,"offset":3,"dead_letter":true}"""),
+        (RequestKind.CreateQueue, """{"topic":"orders","group":"g","partitions":2}"""),
     ];
 
     private static readonly string[] Fragments = ["null", "[]", "{}", "\"\"", "-1", "1e99", "true", "\"", ",", "\\ud800", "99999999999"];

@@ -268,7 +268,9 @@ internal sealed partial class NodeHost : IAsyncDisposable
         _app.Services.GetRequiredService<TelemetryPipeline>();
         _app.Services.GetRequiredService<NodeProbe>();
         _ = _app.Services.GetRequiredService<StateProbe>();
-        _app.Services.GetRequiredService<PrometheusExporter>().Prepare = _app.Services.GetRequiredService<ConsumerProbe>().RefreshAsync;
+        ConsumerProbe lags = _app.Services.GetRequiredService<ConsumerProbe>();
+        BacklogProbe backlogs = _app.Services.GetRequiredService<BacklogProbe>();
+        _app.Services.GetRequiredService<PrometheusExporter>().Prepare = () => Task.WhenAll(lags.RefreshAsync(), backlogs.RefreshAsync());
         NameResolvingLoggerFactory logging = new(_app.Services.GetRequiredService<ILoggerFactory>());
         TimeProvider time = _app.Services.GetRequiredService<CoalescingTimeProvider>();
         ClientTls clients = _app.Services.GetRequiredService<ClientTls>();

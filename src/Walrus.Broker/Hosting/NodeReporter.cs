@@ -3,6 +3,7 @@ using Walrus.Broker.Configuration;
 using Walrus.Broker.Frontends.Http.Api;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
+using Walrus.Broker.Services;
 using Walrus.Broker.Telemetry;
 using Walrus.Cluster;
 using Walrus.Protocol;
@@ -15,7 +16,9 @@ internal sealed class NodeReporter(
     NodeOptions options,
     PrometheusExporter exporter,
     ConnectionProbe connections,
+    BacklogProbe backlogs,
     Lazy<SecurityContext> security,
+    Lazy<BrokerServices> services,
     TimeProvider time)
 {
     /// <summary>Keeps a report within a peer frame.</summary>
@@ -34,6 +37,8 @@ internal sealed class NodeReporter(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         (Node.Figures.Report, Node.Figures.ProduceLatencies) = (ReportAsync, connections.Produce.Snapshot);
+        backlogs.Monitor = services.Value.Queues.Monitor;
+        Node.Figures.AddLetters = AddLetters;
         (DiskForecast forecast, long start) = (new(), time.GetTimestamp());
         while (!cancellationToken.IsCancellationRequested)
         {
@@ -46,8 +51,16 @@ internal sealed class NodeReporter(
         }
     }
 
+    private GroupStats AddLetters(GroupStats group)
+    {
+        _ = backlogs.RefreshAsync();
+        OpenLetters? letters = backlogs.Monitor?.LettersOf(new TopicId(group.Topic), group.Name);
+        return group with { OpenLetters = letters?.Count, OldestLetterTime = letters?.Oldest?.Time };
+    }
+
     private async Task<NodeReportDocument> ReportAsync(ReportScope scope)
     {
+        await backlogs.RefreshAsync().WaitAsync(Limits.FiguresPatience / 2, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         ClusterMetadata state = Node.View.State;
         string name = $"node {options.NodeId} ({state.FindNode(options.NodeId)?.Name})";
         NodeReportDocument report = new(
@@ -80,6 +93,7 @@ internal sealed class NodeReporter(
         Node.View.Health.Disks.GetValueOrDefault(options.NodeId).IsFull ? null : _diskWarning,
         .. Node.Data.Losses.Describe(Node.View.State),
         .. FindFillingBudgets(),
+        .. backlogs.Monitor?.FindWarnings() ?? [],
         .. security.Value.Authenticator.TokenWarnings?.Describe(Node.View.State) ?? [],
     ];
 

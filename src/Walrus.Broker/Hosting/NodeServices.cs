@@ -47,6 +47,7 @@ internal static class NodeServices
         services.AddSingleton<ConnectionProbe>();
         services.AddSingleton<NodeProbe>();
         services.AddSingleton<ConsumerProbe>();
+        services.AddSingleton<BacklogProbe>();
         services.AddSingleton<StateProbe>();
         services.AddSingleton<HttpEndpoints>();
         services.AddSingleton<HttpGuard>();

@@ -32,6 +32,11 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
             GroupConfigsRequest configs => configs.Group,
             ConfigureGroupRequest configure => configure.Group,
             RetryDeadLettersRequest retry => retry.Group,
+            ListDeadLettersRequest letters => letters.Group,
+            DiscardDeadLettersRequest discard => discard.Group,
+            QueueStatusRequest status => status.Group,
+            UnblockRecordRequest unblock => unblock.Group,
+            CreateQueueRequest queue => queue.Group,
             _ => null,
         }) ?? (request is CreateTopicRequest { Settings: { } settings } ? AuthorizeTarget(session, settings, existing: null) : null);
 

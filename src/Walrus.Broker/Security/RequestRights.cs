@@ -44,6 +44,11 @@ internal readonly record struct RequestRight(
         [RequestKind.ConfigureGroup] =
             new(Operation.Describe, ResourceKind.Topic, "describe", Operation.AlterConfigs) { IsTopicOptional = true },
         [RequestKind.RetryDeadLetters] = new(Operation.Write, ResourceKind.Topic, "write to", Operation.Read),
+        [RequestKind.DiscardDeadLetters] = new(Operation.Write, ResourceKind.Topic, "write to", Operation.Read),
+        [RequestKind.ListDeadLetters] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Describe),
+        [RequestKind.DescribeQueue] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Describe),
+        [RequestKind.UnblockRecord] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
+        [RequestKind.CreateQueue] = new(Operation.Create, ResourceKind.Topic, "create", Operation.AlterConfigs),
         [RequestKind.Seek] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),
         [RequestKind.Group] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Describe),
         [RequestKind.Forget] = new(Operation.Describe, ResourceKind.Topic, "describe", Operation.Delete),

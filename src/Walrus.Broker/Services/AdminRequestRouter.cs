@@ -5,6 +5,7 @@ using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Protocol;
+using Walrus.Security;
 
 namespace Walrus.Broker.Services;
 
@@ -61,13 +62,8 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
                 authorizer.Authorize(session, RequestKind.Cluster) ?? await services.Status.ReportAsync(report),
                 NodeReportJson.Default.NodeReportDocument),
             RotateSecretRequest => Encode(await services.Secret.RotateAsync(), ProtocolJson.Default.SecretRotationDocument),
-            GroupConfigsRequest get => Encode(await services.Queues.Configs.FindAsync(get.Group)),
-            ConfigureGroupRequest set => Encode(await ConfigureAsync(session, set)),
-            RetryDeadLettersRequest retry => Encode(
-                await services.Queues.Retries.RetryAsync(topic, retry, letters => authorizer.Authorize(session, RequestKind.Read, letters)),
-                ProtocolJson.Default.DeadLetterRetryDocument),
             MirrorRequest mirror => await services.Mirrors.ExecuteAsync(mirror),
-            _ => throw new UnreachableException(),
+            _ => await ExecuteOnQueueAsync(session, request, topic),
         };
 
         bool Shows(TopicName name) => authorizer.Shows(session, name);
@@ -77,6 +73,34 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
         SubjectAdmin Subjects() => new(services.Schemas, new SchemaAccess(authorizer, session));
 
         SchemaAdmin Schemas() => new(services.Schemas, new SchemaAccess(authorizer, session));
+    }
+
+    private async ValueTask<Result<byte[]>> ExecuteOnQueueAsync(ClientSession session, AdminRequest request, TopicName topic)
+    {
+        QueueServices queues = services.Queues;
+        ProtocolJson json = ProtocolJson.Default;
+        return request switch
+        {
+            GroupConfigsRequest get => Encode(await queues.Configs.FindAsync(get.Group)),
+            ConfigureGroupRequest set => Encode(await ConfigureAsync(session, set)),
+            CreateQueueRequest create => Encode(await queues.Setup.CreateAsync(topic, create, AuthorizeSetup)),
+            QueueStatusRequest status =>
+                Encode(await queues.Operations.DescribeAsync(topic, status.Group, MayRead(topic)), json.QueueStatusDocument),
+            UnblockRecordRequest unblock => Encode(await queues.Operations.UnblockAsync(topic, unblock)),
+            ListDeadLettersRequest list => Encode(await queues.Letters.ListAsync(topic, list, AuthorizeRead), json.DeadLetterListDocument),
+            RetryDeadLettersRequest retry =>
+                Encode(await queues.Letters.RetryAsync(topic, retry, AuthorizeRead), json.DeadLetterRetryDocument),
+            DiscardDeadLettersRequest discard =>
+                Encode(await queues.Letters.DiscardAsync(topic, discard, AuthorizeRead), json.DeadLetterDiscardDocument),
+            _ => throw new UnreachableException(),
+        };
+
+        bool MayRead(TopicName name) => authorizer.May(session, Operation.Read, ResourceKind.Topic, name.Value);
+
+        BrokerError? AuthorizeRead(TopicName letters) => authorizer.Authorize(session, RequestKind.Read, letters);
+
+        BrokerError? AuthorizeSetup(TopicName letters) =>
+            authorizer.Authorize(session, RequestKind.Register, letters) ?? authorizer.Authorize(session, RequestKind.Put, letters);
     }
 
     private async ValueTask<Result<QueueSettings>> ConfigureAsync(ClientSession session, ConfigureGroupRequest request) =>

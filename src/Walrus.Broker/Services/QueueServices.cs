@@ -17,7 +17,13 @@ internal sealed class QueueServices
         Shares = new ShareGroupService(view, Groups, Configs, offsets, kafka, time);
         Restorer = new GroupRestorer(data, kafka, Configs);
         Admin = new GroupAdminService(log.Lookup, Groups, data.Ends, data.Committed) { Configs = Configs, Shares = Shares };
-        Retries = new DeadLetterRetryService(view, Configs, offsets, data.Cursors, Groups, NewMover, time);
+        Setup = new QueueSetupService(view, log.Topics, Configs, Admin);
+        ClosedLetterStore closed = new(data.Cursors, Groups);
+        Letters = new DeadLetterService(view, offsets, Groups, closed, NewMover, time) { FindSettings = Configs.FindAsync };
+        OldestRecords oldest = new(view, data.Committed, time);
+        Operations = new QueueOperations(view, log.Lookup, Groups, new(view, data.Ends, closed, NewMover, time), oldest, time);
+        Monitor = new GroupMonitor(view, data, Operations, oldest, time);
+        log.Topics.CheckDependents = new DependentTopics(view, log.Lookup, Groups).CheckDeletionAsync;
         DeadLetterWriter writer = new(view, log.Lookup, NewMover, data.DeadLetters, time, logging.CreateLogger<DeadLetterWriter>());
         data.ServeQueues(() => log.Lookup.TryCatchUpAsync().AsTask(), writer.WriteAsync);
         data.ServeSchedules(new(view, new(data.Clock.EstimateAsync, time), data.ScheduleMemory, time, logging.CreateLogger<ScheduleHost>())
@@ -43,5 +49,11 @@ internal sealed class QueueServices
 
     public GroupRestorer Restorer { get; }
 
-    public DeadLetterRetryService Retries { get; }
+    public QueueSetupService Setup { get; }
+
+    public DeadLetterService Letters { get; }
+
+    public QueueOperations Operations { get; }
+
+    public GroupMonitor Monitor { get; }
 }

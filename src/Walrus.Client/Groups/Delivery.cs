@@ -56,6 +56,9 @@ public sealed class Delivery
     /// <summary>True if the broker does not drop the entry after a failed attempt, whatever the delivery limit.</summary>
     internal bool IsKept { get; init; }
 
+    /// <summary>True if the broker accepts a delay and a reason in a release.</summary>
+    internal bool IsFromLevelFive { get; init; }
+
     /// <summary>Set while a hosted consumer's handler has the entry.</summary>
     internal HandlerDecision? Decision { get; private init; }
 

@@ -97,6 +97,7 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
                    select new Delivery(client, topic, request.Group.Value, batch[index], whole?[index])
                    {
                        IsKept = _feature >= ReceiveFeature.Keep,
+                       IsFromLevelFive = _feature >= ReceiveFeature.Isolate,
                    },
             ];
         }

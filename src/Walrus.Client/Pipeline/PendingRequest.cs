@@ -41,7 +41,8 @@ internal abstract class PendingRequest
     public bool IsRepeatable =>
         Kind is not (RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Take
             or RequestKind.Delete or RequestKind.Seek or RequestKind.Forget or RequestKind.CreateTopic or RequestKind.CreatePartitions
-            or RequestKind.ResetOffsets or RequestKind.DeleteGroup or RequestKind.DeleteOffsets or RequestKind.RetryDeadLetters);
+            or RequestKind.ResetOffsets or RequestKind.DeleteGroup or RequestKind.DeleteOffsets or RequestKind.RetryDeadLetters
+            or RequestKind.DiscardDeadLetters or RequestKind.UnblockRecord);
 
     /// <summary>True when all of the request's frames have been written.</summary>
     public abstract bool IsWritten { get; }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Protocol;
 
 namespace Walrus.Client;
 
@@ -110,8 +111,8 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
         return () => delivery.AckAsync();
     }
 
-    private Task ReleaseAsync(Delivery delivery, HandlerResult result) =>
-        result.Delay is { } delay ? client.ReleaseAfterAsync(delivery, delay) : delivery.ReleaseAsync(CancellationToken.None);
+    private Task<SettledReceipts> ReleaseAsync(Delivery delivery, HandlerResult result) =>
+        client.ReleaseFailedAsync(delivery, result.Delay, result.Error is null ? null : $"{result.Error}: {result.Message}");
 
     private async Task RejectAsync(Delivery delivery, string reason)
     {

@@ -17,10 +17,6 @@ internal sealed class GroupConfigPlan
     private const string Backoff = "walrus.share.backoff.ms";
     private const string MaxBackoff = "walrus.share.backoff.max.ms";
 
-    // Ten doubling delays last 17 minutes, so a record outlasts an outage of ten.
-    private const string DeliveryLimitDefault = "11";
-    private const int BackoffMsDefault = 1_000;
-
     private readonly string _group;
     private readonly QueueOptions _options;
     private readonly IReadOnlyDictionary<string, string> _stored;
@@ -45,15 +41,15 @@ internal sealed class GroupConfigPlan
         Declare(DeadLetterTopic, options.DeadLetterTopic);
         if (isNew)
         {
-            long backoffMax = long.Parse(ValueOf(MaxBackoff) ?? $"{BackoffMsDefault}", CultureInfo.InvariantCulture);
-            SetIfMissing(Backoff, Math.Min(BackoffMsDefault, backoffMax).ToString(CultureInfo.InvariantCulture));
-            SetIfMissing(DeliveryLimit, DeliveryLimitDefault);
+            long backoffMax = long.Parse(ValueOf(MaxBackoff) ?? $"{QueueDefaults.BackoffMs}", CultureInfo.InvariantCulture);
+            SetIfMissing(Backoff, Math.Min(QueueDefaults.BackoffMs, backoffMax).ToString(CultureInfo.InvariantCulture));
+            SetIfMissing(DeliveryLimit, QueueDefaults.DeliveryLimit);
         }
 
         KeepBackoffWithinMax();
         if (!options.DropFailedRecords)
         {
-            SetIfMissing(DeadLetterTopic, $"{group}.dead");
+            SetIfMissing(DeadLetterTopic, QueueDefaults.DeadLetterTopicOf(group));
             SetIfMissing(CopiesRecords, "true");
         }
     }
@@ -116,14 +112,14 @@ internal sealed class GroupConfigPlan
         }
 
         List<string> owned = [];
-        bool isSetUpByClient = _stored.GetValueOrDefault(DeadLetterTopic) == (_options.DeadLetterTopic ?? $"{_group}.dead")
-            && _stored.GetValueOrDefault(CopiesRecords) == "true";
-        if (isSetUpByClient && _stored.GetValueOrDefault(Backoff) == $"{BackoffMsDefault}")
+        string letters = _options.DeadLetterTopic ?? QueueDefaults.DeadLetterTopicOf(_group);
+        bool isSetUpByClient = _stored.GetValueOrDefault(DeadLetterTopic) == letters && _stored.GetValueOrDefault(CopiesRecords) == "true";
+        if (isSetUpByClient && _stored.GetValueOrDefault(Backoff) == $"{QueueDefaults.BackoffMs}")
         {
             owned.Add(Backoff);
         }
 
-        if (isSetUpByClient && _stored.GetValueOrDefault(DeliveryLimit) == DeliveryLimitDefault)
+        if (isSetUpByClient && _stored.GetValueOrDefault(DeliveryLimit) == QueueDefaults.DeliveryLimit)
         {
             owned.Add(DeliveryLimit);
         }

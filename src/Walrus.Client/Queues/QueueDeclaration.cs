@@ -13,7 +13,7 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
     {
         string group = settings.Group;
         _ = await client.FindTopicAsync(settings.Topic, createsTopics, cancellationToken).ConfigureAwait(false);
-        IReadOnlyDictionary<string, string> before = await ReadConfigsAsync(group, cancellationToken).ConfigureAwait(false);
+        IReadOnlyDictionary<string, string> before = await ReadConfigsAsync(settings, cancellationToken).ConfigureAwait(false);
         bool isNew = await IsNewAsync(settings, before, cancellationToken).ConfigureAwait(false);
         GroupConfigPlan plan = new(group, options, before, isNew);
         if (plan.FindConflict(settings.Topic) is { } conflict)
@@ -23,10 +23,10 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
 
         if (plan.ValueOf(GroupConfigPlan.DeadLetterTopic) is { } dead)
         {
-            await PrepareDeadLetterTopicAsync(group, dead, cancellationToken).ConfigureAwait(false);
+            await PrepareDeadLetterTopicAsync(settings, dead, cancellationToken).ConfigureAwait(false);
         }
 
-        if (plan.Changes.Count > 0 && await TryConfigureAsync(group, plan, cancellationToken).ConfigureAwait(false))
+        if (plan.Changes.Count > 0 && await TryConfigureAsync(settings, plan, cancellationToken).ConfigureAwait(false))
         {
             foreach ((string name, string? value) in plan.Changes.Where(change => before.ContainsKey(change.Key)))
             {
@@ -37,6 +37,10 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         LogOverriddenOptions(group, plan, options);
         return settings with { OrdersByKey = plan.OrdersByKey };
     }
+
+    private string SetupAdvice(ConsumerSettings settings) =>
+        $"An operator can set the queue up with `walrus-cli groups create-queue {settings.Topic} {settings.Group} --worker "
+            + $"{client.User ?? "USER"}`.";
 
     private void LogOverriddenOptions(string group, GroupConfigPlan plan, QueueOptions options)
     {
@@ -75,8 +79,9 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
     }
 
     /// <summary>Returns false if the broker has rejected changes that the consumer can run without.</summary>
-    private async Task<bool> TryConfigureAsync(string group, GroupConfigPlan plan, CancellationToken cancellationToken)
+    private async Task<bool> TryConfigureAsync(ConsumerSettings settings, GroupConfigPlan plan, CancellationToken cancellationToken)
     {
+        string group = settings.Group;
         try
         {
             await ConfigureAsync(group, plan, cancellationToken).ConfigureAwait(false);
@@ -88,7 +93,7 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
             string problem = $"Group {group} cannot be configured: {rejected.Message}.";
             if (rejected.Code == ServerErrorCode.AccessDenied)
             {
-                problem += $" An operator can do it with `walrus-cli groups config {group} {configs}`.";
+                problem += $" {SetupAdvice(settings)}";
             }
             else if (rejected.Message.Contains($"{GroupConfigPlan.Order} needs", StringComparison.Ordinal)
                 || rejected.Message.Contains($"config {GroupConfigPlan.Order}", StringComparison.Ordinal))
@@ -123,18 +128,18 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         }
     }
 
-    private async Task<IReadOnlyDictionary<string, string>> ReadConfigsAsync(string group, CancellationToken cancellationToken)
+    private async Task<IReadOnlyDictionary<string, string>> ReadConfigsAsync(ConsumerSettings settings, CancellationToken cancellationToken)
     {
         try
         {
-            return await client.GetGroupConfigsAsync(group, cancellationToken).ConfigureAwait(false);
+            return await client.GetGroupConfigsAsync(settings.Group, cancellationToken).ConfigureAwait(false);
         }
         catch (ServerErrorException rejected) when (!rejected.IsTransient)
         {
-            throw new QueueSetupException(
-                $"The configs of group {group} cannot be checked: {rejected.Message}. A consumer needs the describe-configs grant on its "
-                    + "group, and a cluster at format level 3 or higher.",
-                rejected);
+            string fix = rejected.Code == ServerErrorCode.AccessDenied
+                ? $"A consumer needs the describe-configs grant on its group. {SetupAdvice(settings)}"
+                : "Queues need a cluster at format level 3 or higher.";
+            throw new QueueSetupException($"The configs of group {settings.Group} cannot be checked: {rejected.Message}. {fix}", rejected);
         }
     }
 
@@ -142,9 +147,10 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
     /// A reader of the dead letters may have created their topic first, as an ordinary one. It is adopted only while it is empty, so that a
     /// wrong name puts no letters among other records.
     /// </summary>
-    private async Task PrepareDeadLetterTopicAsync(string group, string topic, CancellationToken cancellationToken)
+    private async Task PrepareDeadLetterTopicAsync(ConsumerSettings settings, string topic, CancellationToken cancellationToken)
     {
-        SettingsPatch accepting = new SettingsPatch().WithConfig(AcceptsLetters, "true");
+        SettingsPatch keepsEverything = new() { RetentionAge = new(TimeSpan.Zero), RetentionBytes = new(0) };
+        SettingsPatch accepting = keepsEverything.WithConfig(AcceptsLetters, "true");
         try
         {
             DescriptionDocument found = await FindOrCreateAsync(topic, accepting, cancellationToken).ConfigureAwait(false);
@@ -156,15 +162,19 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
             else if (!string.Equals(accepts, "true", StringComparison.OrdinalIgnoreCase))
             {
                 throw new QueueSetupException(
-                    $"Topic {topic} does not accept the dead letters of group {group}. "
+                    $"Topic {topic} does not accept the dead letters of group {settings.Group}. "
                         + $"Run `walrus-cli topics configure {topic} {AcceptsLetters}=true`, or choose another topic.");
+            }
+            else if (found.Settings.RetentionAge > 0 || found.Settings.RetentionBytes > 0)
+            {
+                LogLettersExpire(topic, settings.Group, $"walrus-cli topics configure {topic} retention.ms=-1 retention.bytes=-1");
             }
         }
         catch (UnknownTopicException missing)
         {
             throw new QueueSetupException(
-                $"The dead-letter topic {topic} of group {group} does not exist. "
-                    + $"Run `walrus-cli topics create {topic} {AcceptsLetters}=true`.",
+                $"The dead-letter topic {topic} of group {settings.Group} does not exist. "
+                    + $"Run `walrus-cli topics create {topic} {AcceptsLetters}=true retention.ms=-1 retention.bytes=-1`.",
                 missing);
         }
         catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
@@ -199,6 +209,10 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
 
     [LoggerMessage(31, LogLevel.Warning, "The application changes {Config} of group {Group} from {Before} to {After}")]
     private partial void LogChange(string group, string config, string before, string? after);
+
+    [LoggerMessage(
+        34, LogLevel.Warning, "Retention deletes the open dead letters of group {Group} in {Topic}. To keep them, run `{Command}`")]
+    private partial void LogLettersExpire(string topic, string group, string command);
 
     [LoggerMessage(32, LogLevel.Warning, "The consumer runs without {Configs}. {Problem}")]
     private partial void LogNotApplied(string configs, string problem);

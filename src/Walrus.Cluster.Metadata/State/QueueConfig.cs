@@ -44,6 +44,8 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
 
     public static QueueConfig Order { get; } = Choice("walrus.share.order", "none", "key") with { Level = FormatLevel.Four };
 
+    public static QueueConfig Paused { get; } = Choice("walrus.share.paused", "false", "true") with { Level = FormatLevel.Five };
+
     /// <summary>The configs that an application has set from its options, and may therefore change in a later deployment.</summary>
     public static QueueConfig Declared { get; } = new(
         "walrus.share.declared.configs", null, $"{NoneDeclared}, or the names of queue configs, separated by commas", IsListOfConfigs)
@@ -55,7 +57,7 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
     [
         CopiesRecords, DeadLetterTopic, OffsetReset, DeliveryLimit, HeartbeatInterval,
         Choice("share.isolation.level", "read_committed", "read_uncommitted"),
-        LocksMax, LockDuration, AllowsRenewal, SessionTimeout, BackoffMax, Backoff, Declared, Order,
+        LocksMax, LockDuration, AllowsRenewal, SessionTimeout, BackoffMax, Backoff, Declared, Order, Paused,
     ];
 
     public bool IsNumber { get; private init; }

@@ -9,6 +9,9 @@ internal sealed record RetryPolicy(int DeliveryLimit, int LocksMax, TimeSpan Bac
     /// <summary>True if a record waits until every earlier record with its key is finished.</summary>
     public bool OrdersByKey { get; init; }
 
+    /// <summary>True if the queue delivers nothing. Its consumers can still finish the records that they hold.</summary>
+    public bool IsPaused { get; init; }
+
     /// <summary>Returns the delay after a record's <paramref name="count"/>th failed delivery.</summary>
     public TimeSpan DelayAfter(int count) => TimeSpan.FromTicks((long)Math.Min(Math.ScaleB(Backoff.Ticks, count - 1), BackoffMax.Ticks));
 }
@@ -23,6 +26,8 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
     public TopicName? DeadLetterTopic => Text(QueueConfig.DeadLetterTopic) is { } name ? new TopicName(name) : null;
 
     public bool OrdersByKey => string.Equals(Text(QueueConfig.Order), "key", StringComparison.OrdinalIgnoreCase);
+
+    public bool IsPaused => IsOn(QueueConfig.Paused);
 
     /// <summary>Returns the newest config that is set and that <paramref name="level"/> lacks, or null.</summary>
     public QueueConfig? FindAbove(FormatLevel level) =>
@@ -46,7 +51,7 @@ internal sealed record QueueSettings(ImmutableSortedDictionary<string, string> C
             isLimited ? Number(QueueConfig.DeliveryLimit) : int.MaxValue,
             Number(QueueConfig.LocksMax),
             Duration(QueueConfig.Backoff),
-            Duration(QueueConfig.BackoffMax)) { OrdersByKey = OrdersByKey };
+            Duration(QueueConfig.BackoffMax)) { OrdersByKey = OrdersByKey, IsPaused = IsPaused };
     }
 
     /// <summary>Applies changes without validating their values. An empty value restores the default.</summary>

@@ -24,4 +24,6 @@ internal sealed record CoordinatorContext(
     public DeadLetterSink DeadLetters { get; set; } = static (_, _, _) => Task.FromResult<IReadOnlyList<Offset>>([]);
 
     public QueueBudget Groups { get; } = new();
+
+    public QueueLosses Losses { get; } = new();
 }

@@ -136,7 +136,16 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     {
         lock (_gate)
         {
-            return [.. _table.Groups.Keys.Where(key => key.Topic == topic).Select(key => key.Name)];
+            return [.. _table.Groups.Keys.Where(key => key.Topic == topic && !LetterGroups.Contains(key.Name)).Select(key => key.Name)];
+        }
+    }
+
+    /// <inheritdoc cref="QueueStateTable.FindTrimmed"/>
+    public QueueKey[] FindTrimmedGroups(ClusterMetadata state)
+    {
+        lock (_gate)
+        {
+            return [.. _table.Groups.FindTrimmed(state)];
         }
     }
 
@@ -148,6 +157,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         {
             // A group is stored only with its first acknowledgement. Any request makes a group active, even one that describes it.
             return [.. _table.Groups.Keys.Union(inFlight.Where(static group => group.Value.Count > 0).Select(static group => group.Key))
+                .Where(static key => !LetterGroups.Contains(key.Name))
                 .Select(key => Describe(key, _table.Groups.Find(key), inFlight.GetValueOrDefault(key) ?? []))];
         }
     }

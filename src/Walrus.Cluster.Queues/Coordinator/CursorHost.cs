@@ -39,6 +39,8 @@ internal sealed class CursorHost : IAsyncDisposable
 
     public QueueBudget Deliveries => _context.Groups;
 
+    public QueueLosses Losses => _context.Losses;
+
     /// <summary>The estimated heap use of the local groups.</summary>
     public long Bytes => _owners.Serving.Sum(static owner => owner.GroupBytes);
 

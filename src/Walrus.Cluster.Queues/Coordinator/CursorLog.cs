@@ -28,6 +28,27 @@ internal sealed partial class CursorLog(ILogger logger, NodeId node)
 
     public void GroupDied(QueueKey group, Exception cause) => LogGroupDied(logger, node, group, cause);
 
+    public void RecordsDeleted(CursorName group, TopicName topic, PartitionNumber partition, RemovedOffsets removed) =>
+        LogRecordsDeleted(logger, group, removed.Count, topic, partition, removed.First);
+
+    public void RecordsCompacted(CursorName group, TopicName topic, PartitionNumber partition, RemovedOffsets removed) =>
+        LogRecordsCompacted(logger, group, removed.Count, topic, partition, removed.First);
+
+    [LoggerMessage(
+        EventId = 2314,
+        Level = LogLevel.Warning,
+        Message = "Group {Group} has lost {Count} unfinished records of {Topic}/{Partition} from offset {Offset}, which retention or "
+            + "DeleteRecords has deleted. Keep its consumers running, or raise the topic's retention")]
+    private static partial void LogRecordsDeleted(
+        ILogger logger, CursorName group, long count, TopicName topic, PartitionNumber partition, Offset offset);
+
+    [LoggerMessage(
+        EventId = 2315,
+        Level = LogLevel.Information,
+        Message = "Group {Group} skips {Count} records of {Topic}/{Partition} from offset {Offset}, which compaction has replaced")]
+    private static partial void LogRecordsCompacted(
+        ILogger logger, CursorName group, long count, TopicName topic, PartitionNumber partition, Offset offset);
+
     [LoggerMessage(
         EventId = 2302,
         Level = LogLevel.Warning,

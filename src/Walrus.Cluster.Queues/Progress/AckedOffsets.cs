@@ -35,6 +35,19 @@ internal sealed class AckedOffsets(Offset start)
         return index < _above.Count && _above[index].From <= from ? _above[index].To : from;
     }
 
+    /// <summary>Returns the parts of a range that are not acknowledged.</summary>
+    public IEnumerable<OffsetRange> GapsIn(OffsetRange range)
+    {
+        Offset from = SkipFrom(range.From);
+        while (from < range.To)
+        {
+            int next = FirstEndingBeyond(from);
+            Offset to = next < _above.Count ? Offset.Min(_above[next].From, range.To) : range.To;
+            yield return new OffsetRange(from, to);
+            from = SkipFrom(to);
+        }
+    }
+
     /// <summary>Returns the acknowledgements below <paramref name="end"/>.</summary>
     public AckedPart Below(PartitionNumber partition, Offset end) => new(
         partition,

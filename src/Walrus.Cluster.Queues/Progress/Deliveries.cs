@@ -18,7 +18,7 @@ internal enum ReceiptVerdict
     Late = 2,
 }
 
-/// <summary>A group's delivery state for one partition. Locks and backoff times are not stored. No I/O; not thread-safe.</summary>
+/// <summary>A group's delivery state for one partition. Locks are not stored. No I/O; not thread-safe.</summary>
 /// <remarks>
 /// All offsets below the position of <see cref="Acked"/> are acknowledged. From there to <see cref="Next"/>, each record is in flight,
 /// awaiting redelivery or individually acknowledged. Deliveries taken over from the previous coordinator may be beyond <see cref="Next"/>.
@@ -50,6 +50,12 @@ internal sealed class Deliveries
     public FailedRecords Failed { get; private set; } = new();
 
     public CrashSuspects Suspects { get; } = new();
+
+    /// <summary>The offsets that retention or DeleteRecords has taken. The owner resets this when it has reported them.</summary>
+    public RemovedOffsets Trimmed { get; set; }
+
+    /// <summary>Like <see cref="Trimmed"/>, for gaps in the log. Only those of a compacted topic were records.</summary>
+    public RemovedOffsets Skipped { get; set; }
 
     /// <summary>Null for a group that retries at once and forever, and does not store delivery counts.</summary>
     public RetryPolicy? Policy
@@ -162,8 +168,7 @@ internal sealed class Deliveries
         else if (from < at)
         {
             Forget(from);
-            Acked.Add(new OffsetRange(from, at));
-            Next = Offset.Max(Next, Acked.Position);
+            Skip(new OffsetRange(from, at));
         }
 
         return IsAvailable(at) && (from == at || Failed.Find(at) is null);
@@ -273,7 +278,8 @@ internal sealed class Deliveries
             return;
         }
 
-        if (failure.Count > 0 && Failed.Find(failure.Offset) != failure && (Policy is not null || failure.Kind != FailureKind.Retry))
+        bool isKnown = Failed.Find(failure.Offset) is { } known && known with { Backoff = default } == failure;
+        if (failure.Count > 0 && !isKnown && (Policy is not null || failure.Kind != FailureKind.Retry))
         {
             _unstored[failure.Offset] = failure;
         }
@@ -322,13 +328,13 @@ internal sealed class Deliveries
 
     /// <summary>Queues a record for redelivery. Returns Late if it was already redelivered or acknowledged.</summary>
     /// <remarks><paramref name="delay"/> replaces the backoff.</remarks>
-    public ReceiptVerdict Release(Offset at, DeliveryStamp stamp, TimeSpan now = default, TimeSpan? delay = null)
+    public ReceiptVerdict Release(Offset at, DeliveryStamp stamp, TimeSpan now = default, TimeSpan? delay = null, string? reason = null)
     {
         ReceiptVerdict verdict = Judge(at, stamp);
         if (verdict == ReceiptVerdict.Good)
         {
             Suspects.Remove(at); // The consumer has survived the record.
-            Fail(at, now, delay);
+            Fail(at, now, delay, reason);
         }
 
         return verdict == ReceiptVerdict.Done ? ReceiptVerdict.Late : verdict;
@@ -376,6 +382,19 @@ internal sealed class Deliveries
         return ReceiptVerdict.Good;
     }
 
+    /// <summary>Ends a record's backoff. Returns false if it does not await a retry.</summary>
+    public bool TryEndBackoff(Offset at)
+    {
+        if (Failed.Find(at) is not { Kind: FailureKind.Retry, Count: > 0 } failure)
+        {
+            return false;
+        }
+
+        Failed.Set(failure);
+        _unstored[at] = failure;
+        return true;
+    }
+
     /// <summary>Ends the deliveries of a record whose receipt is valid.</summary>
     public void Reject(Offset at, string? reason = null)
     {
@@ -405,6 +424,7 @@ internal sealed class Deliveries
         _unstored.Clear();
         _repeats.Clear();
         Suspects.Clear();
+        Trimmed = Skipped = default;
         _archived = ArchivedOffsets.None;
         Era = era;
         Next = position;
@@ -421,6 +441,7 @@ internal sealed class Deliveries
         }
 
         Order?.RemoveBelow(start);
+        Trimmed = Trimmed.With(Acked.GapsIn(new OffsetRange(Offset.Zero, start)));
         Acked.RaiseTo(start);
         Next = Offset.Max(Next, Acked.Position);
     }
@@ -445,9 +466,15 @@ internal sealed class Deliveries
 
         if (from < to)
         {
-            Acked.Add(new OffsetRange(from, to));
-            Next = Offset.Max(Next, Acked.Position);
+            Skip(new OffsetRange(from, to));
         }
+    }
+
+    private void Skip(OffsetRange gap)
+    {
+        Skipped = Skipped.With(Acked.GapsIn(gap));
+        Acked.Add(gap);
+        Next = Offset.Max(Next, Acked.Position);
     }
 
     private void Resume(Offset at, RecordLock held)
@@ -476,7 +503,7 @@ internal sealed class Deliveries
         RecordLock held = Locks.All[at];
         if (Suspects.NoteExpiry(at, held, Policy?.DeliveryLimit ?? int.MaxValue))
         {
-            Fail(at, when, delay: null);
+            Fail(at, when, delay: null, reason: null);
         }
         else
         {
@@ -485,7 +512,7 @@ internal sealed class Deliveries
     }
 
     /// <summary>Only a delivery that was made as the last attempt, and therefore alone, can exhaust a record.</summary>
-    private void Fail(Offset at, TimeSpan when, TimeSpan? delay)
+    private void Fail(Offset at, TimeSpan when, TimeSpan? delay, string? reason)
     {
         if (Locks.Find(at) is { } held)
         {
@@ -493,7 +520,7 @@ internal sealed class Deliveries
             FailureKind kind = held.IsLastAttempt && held.Count >= Policy?.DeliveryLimit ? FailureKind.Exhausted : FailureKind.Retry;
             TimeSpan backoff = delay ?? Policy?.DelayAfter(held.Count) ?? TimeSpan.Zero;
             TimeSpan due = backoff > TimeSpan.Zero ? when + backoff : default;
-            Record(new FailedDelivery(at, held.Count, kind), due);
+            Record(new FailedDelivery(at, held.Count, kind) { Reason = reason }, due);
         }
     }
 

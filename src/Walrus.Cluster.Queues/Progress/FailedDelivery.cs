@@ -19,8 +19,24 @@ internal readonly record struct FailedDelivery(Offset Offset, int Count, Failure
 {
     public const int ReasonBytesMax = 512;
 
-    /// <summary>Why a consumer rejected the record, or null. Needs format level 4.</summary>
+    /// <summary>Why a consumer rejected the record (format level 4) or released it (level 5), or null.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>Set only in the log. A running coordinator keeps the due time on its monotonic clock. Needs format level 5.</summary>
+    public StoredBackoff Backoff { get; init; }
+}
+
+/// <summary>A backoff that ends at a Unix time. Its length limits the harm of a clock that is behind. The default is no backoff.</summary>
+internal readonly record struct StoredBackoff(long EndMs, int LengthMs)
+{
+    public static StoredBackoff Of(DateTimeOffset now, TimeSpan length)
+    {
+        int lengthMs = (int)Math.Max(0, Math.Ceiling(length.TotalMilliseconds));
+        return lengthMs > 0 ? new(Math.Max(0, now.ToUnixTimeMilliseconds()) + lengthMs, lengthMs) : default;
+    }
+
+    public TimeSpan RemainingAt(DateTimeOffset now) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(EndMs - now.ToUnixTimeMilliseconds(), 0, LengthMs));
 }
 
 /// <summary>Archives failed records of one partition, and returns the offsets of those that the group may now acknowledge.</summary>

@@ -29,6 +29,22 @@ internal sealed class FailedRecords
 
     public FailedDelivery? Find(Offset at) => _all.TryGetValue(at, out (FailedDelivery Failure, TimeSpan Due) item) ? item.Failure : null;
 
+    /// <summary>The records in backoff.</summary>
+    public IEnumerable<Offset> Delayed => _delayed.Select(static item => item.At);
+
+    /// <summary>Returns the end of a record's backoff, or zero.</summary>
+    public TimeSpan DueOf(Offset at) => _all.GetValueOrDefault(at).Due;
+
+    /// <summary>Converts the backoffs that were loaded from the log to the monotonic clock.</summary>
+    public void ResumeBackoffs(TimeSpan now, DateTimeOffset wallTime)
+    {
+        foreach ((FailedDelivery failure, _) in All.Where(static item => item.Failure.Backoff != default).ToArray())
+        {
+            TimeSpan remaining = failure.Backoff.RemainingAt(wallTime);
+            Set(failure with { Backoff = default }, remaining > TimeSpan.Zero ? now + remaining : default);
+        }
+    }
+
     /// <summary>True if the record is in backoff or awaits its dead letter.</summary>
     public bool IsWithheld(Offset at) => _all.ContainsKey(at) && !_ready.Contains(at) && !_lastAttempts.Contains(at);
 

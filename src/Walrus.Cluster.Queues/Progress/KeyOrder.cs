@@ -55,6 +55,9 @@ internal sealed class KeyOrder
     /// <summary>True if the record was added, and no earlier record with its key is unfinished.</summary>
     public bool IsFirst(Offset at) => _records.GetValueOrDefault(at) is { Previous: null };
 
+    /// <summary>Returns how many records wait for this one.</summary>
+    public int WaitingFor(Offset at) => _records.GetValueOrDefault(at) is { Previous: null, Key: { } key } ? _keys[key].Count - 1 : 0;
+
     /// <summary>Returns the lowest record at or after <paramref name="from"/> that can have its first delivery, or null.</summary>
     public (Offset At, Entry? Cached)? FindReady(Offset from)
     {

@@ -46,6 +46,8 @@ internal sealed class QueueDeliveries(QueueState? logged)
 
     public bool OrdersByKey => Policy is { OrdersByKey: true };
 
+    public bool IsPaused => Policy is { IsPaused: true };
+
     /// <inheritdoc cref="KeyOrder.CachedBytes"/>
     public long CachedBytes => OrdersByKey ? _parts.Values.Sum(static part => part.Order!.CachedBytes) : 0;
 

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Collections.Immutable;
+using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
@@ -40,7 +42,7 @@ internal static class QueueRequestCodec
         {
             writer.List(request.Receipts, WriteReceipt);
         }
-        else if (request.Verb == QueueVerb.Place)
+        else if (request.Verb is QueueVerb.Place or >= QueueVerb.Finish)
         {
             writer.Number(request.Partition.Value);
             writer.Number(request.Position.Value);
@@ -61,11 +63,7 @@ internal static class QueueRequestCodec
 
         if (request.NeedsLevelFive)
         {
-            writer.Flag(request.IsolatesSuspects).Flag(request.RunsAlone).Flag(request.Delay is not null);
-            if (request.Delay is { } delay)
-            {
-                writer.Number((long)delay.TotalMilliseconds);
-            }
+            WriteLevelFive(writer, request);
         }
 
         return into.WrittenSpan.ToArray();
@@ -78,7 +76,7 @@ internal static class QueueRequestCodec
         byte version = reader.Byte();
         byte code = reader.Byte();
         QueueVerb verb = code == RestoreVerb ? QueueVerb.Place : (QueueVerb)code;
-        if (version is < Version or > IsolationVersion || verb is < QueueVerb.Take or > QueueVerb.Defer)
+        if (version is < Version or > IsolationVersion || verb is < QueueVerb.Take or > QueueVerb.GiveUp)
         {
             return null;
         }
@@ -119,6 +117,7 @@ internal static class QueueRequestCodec
                 IsolatesSuspects = reader.Flag(),
                 RunsAlone = reader.Flag(),
                 Delay = reader.Flag() ? ReadTime(ref reader, Limits.GroupVisibilityMax) : null,
+                Ranges = ReadRanges(ref reader),
             };
         }
 
@@ -130,6 +129,27 @@ internal static class QueueRequestCodec
 
     public static DeliveryReceipt ReadReceipt(ref MetadataReader reader) =>
         new(QueueRecordCodec.ReadPartition(ref reader), new Offset(reader.Number()), QueueRecordCodec.ReadStamp(ref reader));
+
+    public static MetadataWriter WriteRanges(MetadataWriter writer, ImmutableArray<OffsetRange> ranges) =>
+        writer.List(ranges, static (to, range) => to.Number(range.From.Value).Number(range.To.Value));
+
+    public static ImmutableArray<OffsetRange> ReadRanges(ref MetadataReader reader) => reader.List(int.MaxValue, static (ref from) =>
+    {
+        OffsetRange range = new(new Offset(from.Number()), new Offset(from.Number()));
+        from.Require(range.From < range.To);
+        return range;
+    });
+
+    private static void WriteLevelFive(MetadataWriter writer, QueueRpcRequest request)
+    {
+        writer.Flag(request.IsolatesSuspects).Flag(request.RunsAlone).Flag(request.Delay is not null);
+        if (request.Delay is { } delay)
+        {
+            writer.Number((long)delay.TotalMilliseconds);
+        }
+
+        WriteRanges(writer, request.Ranges);
+    }
 
     private static byte VersionOf(QueueRpcRequest request) => request switch
     {
@@ -158,7 +178,7 @@ internal static class QueueRequestCodec
             return request with { Receipts = reader.List(Limits.GroupReceiptsMax, ReadReceipt) };
         }
 
-        return request.Verb == QueueVerb.Place
+        return request.Verb is QueueVerb.Place or >= QueueVerb.Finish
             ? request with { Partition = QueueRecordCodec.ReadPartition(ref reader), Position = new Offset(reader.Number()) }
             : request;
     }

@@ -10,6 +10,7 @@ internal static class QueueResponseCodec
     private const byte Version = 1;
     private const byte WholeVersion = 2;
     private const byte WaitingVersion = 3;
+    private const byte ListVersion = 4;
     private const byte TombstoneFlag = 1;
 
     /// <summary>Requires format level 4.</summary>
@@ -22,6 +23,12 @@ internal static class QueueResponseCodec
     {
         ArrayBufferWriter<byte> into = new();
         MetadataWriter writer = new(into);
+        if (!response.Finished.IsEmpty || !response.Retries.IsEmpty)
+        {
+            QueueRequestCodec.WriteRanges(writer.Byte(ListVersion), response.Finished).List(response.Retries, WriteRetrying);
+            return into.WrittenMemory;
+        }
+
         bool hasWaiting = isWhole && response.Places.Any(static place => place.Waiting is not null);
         writer.Byte(hasWaiting ? WaitingVersion : isWhole ? WholeVersion : Version);
         writer.Byte((byte)response.Status);
@@ -38,6 +45,11 @@ internal static class QueueResponseCodec
     {
         MetadataReader reader = new(bytes);
         byte version = reader.Byte();
+        if (version == ListVersion)
+        {
+            return ReadLists(ref reader);
+        }
+
         (bool isKnown, bool isWhole) = (version is >= Version and <= WaitingVersion, version >= WholeVersion);
         CursorStatus status = (CursorStatus)reader.Byte();
         if (!isKnown || status > CursorStatus.TopicGone || ClusterFields.ReasonOf(reader.Blob(int.MaxValue)) is not { } reason)
@@ -56,6 +68,28 @@ internal static class QueueResponseCodec
         reader.Require(version != WaitingVersion || response.Places.Any(static place => place.Waiting is not null));
         return reader.IsAtEnd ? response : null;
     }
+
+    private static QueueRpcResponse? ReadLists(ref MetadataReader reader)
+    {
+        QueueRpcResponse response = QueueRpcResponse.Done with
+        {
+            Finished = QueueRequestCodec.ReadRanges(ref reader),
+            Retries = reader.List(RetryingRecord.ListedMax, ReadRetrying),
+        };
+        return reader.IsAtEnd && !(response.Finished.IsEmpty && response.Retries.IsEmpty) ? response : null;
+    }
+
+    private static MetadataWriter WriteRetrying(MetadataWriter writer, RetryingRecord record) => writer
+        .Number(record.Partition.Value).Number(record.Offset.Value).Number(record.Count)
+        .Number((long)record.DueIn.TotalMilliseconds).Number(record.Waiting).Reason(record.Reason);
+
+    private static RetryingRecord ReadRetrying(ref MetadataReader reader) => new(
+        QueueRecordCodec.ReadPartition(ref reader),
+        new Offset(reader.Number()),
+        Count: reader.Number(int.MaxValue),
+        DueIn: TimeSpan.FromMilliseconds(reader.Number(int.MaxValue)),
+        Waiting: reader.Number(int.MaxValue),
+        QueueRecordCodec.ReadReason(ref reader));
 
     private static MetadataWriter WriteDelivery(MetadataWriter writer, QueueDelivery delivery) =>
         QueueRequestCodec.WriteReceipt(writer, delivery.Receipt)

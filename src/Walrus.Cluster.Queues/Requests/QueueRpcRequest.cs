@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
@@ -44,6 +45,21 @@ internal enum QueueVerb
 
     /// <summary>Returns a last attempt that never reached its consumer, without counting it.</summary>
     Defer = 15,
+
+    /// <summary>Acknowledges ranges of offsets that need not have been delivered. Creates the group if it does not exist.</summary>
+    Finish = 16,
+
+    /// <summary>Returns all acknowledged offsets of a partition.</summary>
+    ListFinished = 17,
+
+    /// <summary>Returns the records that await a retry and delay the most others.</summary>
+    ListRetries = 18,
+
+    /// <summary>Ends the backoff of the record at an offset.</summary>
+    RetryNow = 19,
+
+    /// <summary>Sends the failed or locked record at an offset to the dead letters.</summary>
+    GiveUp = 20,
 }
 
 /// <summary>
@@ -70,10 +86,10 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>The deliveries to acknowledge, release or extend.</summary>
     public ImmutableArray<DeliveryReceipt> Receipts { get; init; } = [];
 
-    /// <summary>The target partition of a seek.</summary>
+    /// <summary>The partition of a seek, or of a verb from Finish on.</summary>
     public PartitionNumber Partition { get; init; }
 
-    /// <summary>The target offset of a seek.</summary>
+    /// <summary>The offset for Place, RetryNow and GiveUp.</summary>
     public Offset Position { get; init; }
 
     /// <summary>True for a seek that restores a backup, and is exempt from the memory budget. Needs format level 3.</summary>
@@ -108,7 +124,7 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>For Release: true if the deliveries do not count as attempts.</summary>
     public bool IsUnused { get; init; }
 
-    /// <summary>For Reject: the message of the dead letters, or null.</summary>
+    /// <summary>For Reject, Release and GiveUp: why the records have failed, or null.</summary>
     public string? Reason { get; init; }
 
     /// <summary>
@@ -125,7 +141,11 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>For Release: the delay that replaces the backoff, or null.</summary>
     public TimeSpan? Delay { get; init; }
 
-    public bool NeedsLevelFive => IsolatesSuspects || RunsAlone || Delay is not null;
+    /// <summary>For Finish: ascending ranges.</summary>
+    public ImmutableArray<OffsetRange> Ranges { get; init; } = [];
+
+    public bool NeedsLevelFive =>
+        IsolatesSuspects || RunsAlone || Delay is not null || Verb >= QueueVerb.Finish || (Verb == QueueVerb.Release && Reason is not null);
 
     public bool NeedsLevelFour => NeedsLevelFive || KeepsExhausted || IsUnused || Reason is not null || ConfigVersion > 0;
 
@@ -134,13 +154,15 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     public bool IsForEntries => Verb is QueueVerb.Take or QueueVerb.Receive or QueueVerb.Probe;
 
     /// <summary>True for a read-only request.</summary>
-    public bool OnlyAsks => Verb is QueueVerb.Describe or QueueVerb.List or QueueVerb.Probe;
+    public bool OnlyAsks => Verb is QueueVerb.Describe or QueueVerb.List or QueueVerb.Probe
+        or QueueVerb.ListFinished or QueueVerb.ListRetries;
 
     /// <summary>
     /// True if the request can be retried safely after an unknown outcome. Receive can, because the records of a lost response are
     /// redelivered. Take would lose records, and a repeated seek or delete would discard newer acknowledgements.
     /// </summary>
-    public bool IsRepeatable => Verb is not (QueueVerb.Take or QueueVerb.Place or QueueVerb.Drop);
+    public bool IsRepeatable => Verb is not
+        (QueueVerb.Take or QueueVerb.Place or QueueVerb.Drop or QueueVerb.RetryNow or QueueVerb.GiveUp);
 
     public bool IsKnownIn(ClusterMetadata state) => state.FindTopic(Topic) is not null;
 

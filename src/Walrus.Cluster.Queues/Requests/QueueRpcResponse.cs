@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
@@ -25,6 +26,12 @@ public readonly record struct QueueRpcResponse(CursorStatus Status, string? Reas
 
     /// <summary>The groups of a topic.</summary>
     public ImmutableArray<CursorName> Names { get; init; } = [];
+
+    /// <summary>For ListFinished: the acknowledged offsets, in ascending order.</summary>
+    internal ImmutableArray<OffsetRange> Finished { get; init; } = [];
+
+    /// <summary>For ListRetries.</summary>
+    internal ImmutableArray<RetryingRecord> Retries { get; init; } = [];
 
     /// <summary>A success without data.</summary>
     public static QueueRpcResponse Done { get; } = new(CursorStatus.Done);

@@ -123,6 +123,11 @@ internal sealed class QueueRouter : IAsyncDisposable
             Failures = SupportsQueues ? failures : [],
         };
         QueueRpcResponse change = await CallAsync(seek, cancellationToken);
+        if (LetterGroups.Contains(group) && SupportsLevelFive && change.Status == CursorStatus.Done)
+        {
+            return await FinishAsync(partition, group, done, cancellationToken);
+        }
+
         IEnumerable<Offset> offsets =
             done.SelectMany(static range => Enumerable.Range(0, checked((int)range.Count)).Select(index => range.From + index));
         foreach (Offset[] some in offsets.Chunk(Limits.GroupReceiptsMax))
@@ -139,6 +144,23 @@ internal sealed class QueueRouter : IAsyncDisposable
         }
 
         return change;
+    }
+
+    /// <summary>Acknowledges ascending ranges below the high watermark. Not atomic. Needs format level 5.</summary>
+    public async ValueTask<QueueRpcResponse> FinishAsync(
+        PartitionId partition, CursorName group, IEnumerable<OffsetRange> ranges, CancellationToken cancellationToken)
+    {
+        QueueRpcRequest request = new(QueueVerb.Finish, new QueueKey(partition.Topic, group)) { Partition = partition.Number };
+        foreach (OffsetRange[] some in ranges.Chunk(Limits.GroupInFlightMax))
+        {
+            QueueRpcResponse response = await CallAsync(request with { Ranges = [.. some] }, cancellationToken);
+            if (response.Status != CursorStatus.Done)
+            {
+                return response;
+            }
+        }
+
+        return QueueRpcResponse.Done;
     }
 
     /// <summary>Returns the group's position in each partition.</summary>
@@ -190,7 +212,8 @@ internal sealed class QueueRouter : IAsyncDisposable
 
     public ValueTask<QueueRpcResponse> CallAsync(QueueRpcRequest request, CancellationToken cancellationToken)
     {
-        if (request.IsForEntries && _route.View.State.Queues is var queues && queues.Of(request.Key.Name.Value).OrdersByKey)
+        if (request.IsForEntries && _route.View.State.Queues is var queues
+            && queues.Of(request.Key.Name.Value) is { OrdersByKey: true } or { IsPaused: true })
         {
             request = request with { ConfigVersion = queues.Version };
         }

@@ -12,6 +12,7 @@ internal static class QueueRecordCodec
 {
     private const byte WithFailures = 2;
     private const byte RejectedWithReason = 3;
+    private const byte WithBackoff = 4;
 
     public static MetadataWriter Write(this MetadataWriter writer, QueueKey key) => writer.Number(key.Topic.Value).Name(key.Name.Value);
 
@@ -101,15 +102,35 @@ internal static class QueueRecordCodec
         return item;
     }
 
+    private static bool NeedsLevelFive(FailedDelivery failure) =>
+        failure.Backoff != default || failure is { Reason: not null, Kind: not FailureKind.Rejected };
+
     private static MetadataWriter WriteFailure(MetadataWriter writer, FailedDelivery failure)
     {
         writer.Number(failure.Offset.Value).Number(failure.Count);
+        if (NeedsLevelFive(failure))
+        {
+            writer.Byte(WithBackoff).Byte((byte)failure.Kind).Reason(failure.Reason);
+            return writer.Number(failure.Backoff.EndMs).Number(failure.Backoff.LengthMs);
+        }
+
         return failure.Reason is null ? writer.Byte((byte)failure.Kind) : writer.Byte(RejectedWithReason).Reason(failure.Reason);
     }
 
     private static FailedDelivery ReadFailure(ref MetadataReader reader)
     {
-        (Offset at, int count, byte result) = (new Offset(reader.Number()), reader.Number(int.MaxValue), reader.Byte(RejectedWithReason));
+        (Offset at, int count, byte result) = (new Offset(reader.Number()), reader.Number(int.MaxValue), reader.Byte(WithBackoff));
+        if (result == WithBackoff)
+        {
+            FailedDelivery failure = new(at, count, (FailureKind)reader.Byte((byte)FailureKind.Rejected))
+            {
+                Reason = ReadReason(ref reader),
+                Backoff = new StoredBackoff(reader.Number(), reader.Number(int.MaxValue)),
+            };
+            reader.Require(NeedsLevelFive(failure));
+            return failure;
+        }
+
         if (result != RejectedWithReason)
         {
             return new FailedDelivery(at, count, (FailureKind)result);

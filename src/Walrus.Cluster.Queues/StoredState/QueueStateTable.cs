@@ -10,6 +10,7 @@ internal sealed class QueueStateTable
 
     private readonly Dictionary<QueueKey, QueueState> _groups = [];
     private readonly Dictionary<TopicId, int> _perTopic = [];
+    private readonly HashSet<QueueKey> _letterGroups = [];
 
     /// <summary>
     /// The unacknowledged deliveries that a stopping coordinator passes to its successor on the same node when the internal topic starts a
@@ -39,7 +40,18 @@ internal sealed class QueueStateTable
     /// <summary>Estimates the heap use of a group once it has read all partitions of its topic.</summary>
     public static long BytesOfGroup(TopicMetadata? topic) => topic is null ? 0 : GroupBytes + (PartitionBytes * topic.Partitions.Length);
 
-    public long BytesIn(ClusterMetadata state) => _perTopic.Sum(topic => topic.Value * BytesOfGroup(state.FindTopic(topic.Key)));
+    public long BytesIn(ClusterMetadata state) =>
+        _perTopic.Sum(topic => topic.Value * BytesOfGroup(state.FindTopic(topic.Key)))
+        + _letterGroups.SelectMany(key => _groups[key].Partitions.Values)
+            .Sum(static part => (long)part.Acked.Above.Count * LetterGroups.RangeBytes);
+
+    /// <summary>Lists the queues that have unfinished offsets below the log start offset.</summary>
+    public IEnumerable<QueueKey> FindTrimmed(ClusterMetadata state) =>
+        from one in _groups
+        where state.Queues.Groups.ContainsKey(one.Key.Name.Value)
+        let partitions = state.FindTopic(one.Key.Topic)?.Partitions ?? []
+        where partitions.Where((partition, number) => IsTrimmed(one.Value, new PartitionNumber(number), partition.Start)).Any()
+        select one.Key;
 
     public int CountOf(TopicId topic) => _perTopic.GetValueOrDefault(topic);
 
@@ -79,6 +91,7 @@ internal sealed class QueueStateTable
 
     public void Drop(in QueueKey key)
     {
+        _letterGroups.Remove(key);
         if (_groups.Remove(key) && --_perTopic[key.Topic] == 0)
         {
             _perTopic.Remove(key.Topic);
@@ -105,12 +118,19 @@ internal sealed class QueueStateTable
         return Find(item.Key) is { } group && group.Partitions.TryAdd(part.Partition, progress);
     }
 
+    private static bool IsTrimmed(QueueState group, PartitionNumber partition, Offset start) =>
+        start > (group.Partitions.GetValueOrDefault(partition)?.Acked.Position ?? Offset.Zero);
+
     private QueueState Make(in QueueKey key, DeliveryStamp stamp)
     {
         if (!_groups.TryGetValue(key, out QueueState? group))
         {
             _groups.Add(key, group = new QueueState(stamp));
             _perTopic[key.Topic] = CountOf(key.Topic) + 1;
+            if (LetterGroups.Contains(key.Name))
+            {
+                _letterGroups.Add(key);
+            }
         }
 
         return group;

@@ -50,4 +50,9 @@ namespace Walrus.Protocol;
 [JsonSerializable(typeof(GroupConfigsRequest))]
 [JsonSerializable(typeof(ConfigureGroupRequest))]
 [JsonSerializable(typeof(RetryDeadLettersRequest))]
+[JsonSerializable(typeof(ListDeadLettersRequest))]
+[JsonSerializable(typeof(DiscardDeadLettersRequest))]
+[JsonSerializable(typeof(QueueStatusRequest))]
+[JsonSerializable(typeof(UnblockRecordRequest))]
+[JsonSerializable(typeof(CreateQueueRequest))]
 internal sealed partial class AdminRequestJson : JsonSerializerContext;

@@ -18,13 +18,20 @@ public sealed record GroupConfigsDocument(IReadOnlyDictionary<string, string> Co
 /// <summary><c>RETRY-DEAD-LETTERS</c>: republishes dead letters that the broker has written, for a few seconds.</summary>
 /// <param name="Topic">The topic that the records came from.</param>
 /// <param name="Group">The group that failed to process them.</param>
-/// <param name="Until">The value in the previous response, or null in the first request.</param>
-public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOnlyList<long>? Until = null) : AdminRequest;
+/// <param name="Until">The value in the previous response, the ends of a list, or null.</param>
+public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOnlyList<long>? Until = null) : AdminRequest
+{
+    /// <summary>Null selects all open letters. Needs format level 5.</summary>
+    public DeadLetterFilter? Filter { get; init; }
+
+    /// <summary>Replaces the record's value, up to 512 KiB. <see cref="Filter"/> must name one letter.</summary>
+    public ReadOnlyMemory<byte>? Value { get; init; }
+}
 
 /// <summary>The response to RETRY-DEAD-LETTERS.</summary>
 /// <param name="Republished">The number of records that were appended to the topic.</param>
-/// <param name="Missing">The number of dead letters that have no copy of their record, which the topic no longer has either.</param>
-/// <param name="Until">Null when finished. Otherwise the dead-letter offsets up to which the next request continues.</param>
+/// <param name="Missing">The number of letters without a copy whose record was not found. From format level 5, they stay open.</param>
+/// <param name="Until">Null when finished. Otherwise the next request continues with this value.</param>
 public sealed record DeadLetterRetryDocument(long Republished, long Missing, IReadOnlyList<long>? Until = null)
 {
     /// <summary>The topic of the group's hosted consumers, if it has further letters. <c>DeadLetter.ReturnAsync</c> retries them.</summary>
@@ -52,4 +59,8 @@ public sealed record QueueDocument(int InFlight, int Retrying, int Archiving, bo
     /// <summary>The partitions in which records wait for their key. Null unless the queue orders by key.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<WaitingRecordsDocument>? Waiting { get; init; }
+
+    /// <summary>The response to DESCRIBE-QUEUE. The broker omits it, and <c>walrus-cli</c> adds it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public QueueStatusDocument? Status { get; init; }
 }

@@ -47,6 +47,11 @@ public static class AdminCommands
         (RequestKind.PreviewRetention, "PREVIEW-RETENTION", typeof(RetentionPreviewRequest)),
         (RequestKind.WhoAmI, "WHOAMI", typeof(IdentityRequest)),
         (RequestKind.NodeReport, "NODE-REPORT", typeof(NodeReportRequest)),
+        (RequestKind.ListDeadLetters, "LIST-DEAD-LETTERS", typeof(ListDeadLettersRequest)),
+        (RequestKind.DiscardDeadLetters, "DISCARD-DEAD-LETTERS", typeof(DiscardDeadLettersRequest)),
+        (RequestKind.DescribeQueue, "DESCRIBE-QUEUE", typeof(QueueStatusRequest)),
+        (RequestKind.UnblockRecord, "UNBLOCK-RECORD", typeof(UnblockRecordRequest)),
+        (RequestKind.CreateQueue, "CREATE-QUEUE", typeof(CreateQueueRequest)),
     ];
 
     /// <summary>The request kinds of all these administrative commands.</summary>

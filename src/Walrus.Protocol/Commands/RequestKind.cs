@@ -240,4 +240,19 @@ public enum RequestKind
 
     /// <summary><c>NODE-REPORT json</c>: returns a node's version, settings, events and metrics.</summary>
     NodeReport,
+
+    /// <summary><c>LIST-DEAD-LETTERS json</c>: see <see cref="ListDeadLettersRequest"/>.</summary>
+    ListDeadLetters,
+
+    /// <summary><c>DISCARD-DEAD-LETTERS json</c>: see <see cref="DiscardDeadLettersRequest"/>.</summary>
+    DiscardDeadLetters,
+
+    /// <summary><c>DESCRIBE-QUEUE json</c>: see <see cref="QueueStatusRequest"/>.</summary>
+    DescribeQueue,
+
+    /// <summary><c>UNBLOCK-RECORD json</c>: see <see cref="UnblockRecordRequest"/>.</summary>
+    UnblockRecord,
+
+    /// <summary><c>CREATE-QUEUE json</c>: see <see cref="CreateQueueRequest"/>.</summary>
+    CreateQueue,
 }

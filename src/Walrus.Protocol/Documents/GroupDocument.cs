@@ -11,7 +11,12 @@ public sealed record GroupsDocument(string Topic, IReadOnlyList<string> Groups);
 /// <param name="Topic">The topic.</param>
 /// <param name="Group">The group.</param>
 /// <param name="Partitions">The group's progress in each partition, in order.</param>
-public sealed record GroupDocument(string Topic, string Group, IReadOnlyList<GroupPartitionDocument> Partitions);
+public sealed record GroupDocument(string Topic, string Group, IReadOnlyList<GroupPartitionDocument> Partitions)
+{
+    /// <summary>The response to DESCRIBE-QUEUE. The broker omits it, and <c>walrus-cli</c> adds it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public QueueStatusDocument? Status { get; init; }
+}
 
 /// <summary>A group's progress in one partition.</summary>
 /// <param name="Partition">The partition number.</param>

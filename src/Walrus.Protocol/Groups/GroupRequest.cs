@@ -86,7 +86,10 @@ public sealed record GroupRequest
     /// </summary>
     public TimeSpan? Delay { get; init; }
 
-    /// <summary>REJECT: the message of the dead letters, which is truncated to 512 bytes. Ignored below format level 4.</summary>
+    /// <summary>
+    /// Why the records have failed, truncated to 512 bytes. For REJECT, it is the message of the dead letters, and ignored below format
+    /// level 4. For RELEASE, operators see it as the last error, and it is ignored below level 5.
+    /// </summary>
     public string? Reason { get; init; }
 
     /// <summary>Truncates a reason between two characters.</summary>

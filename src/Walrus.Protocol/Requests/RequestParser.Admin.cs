@@ -11,8 +11,8 @@ public static partial class RequestParser
     /// <summary>Parses the JSON argument of one of the <see cref="AdminCommands"/>. Never throws on malformed input.</summary>
     public static Request ParseAdmin(RequestKind kind, in ReadOnlySequence<byte> json)
     {
-        bool isLarge =
-            kind is RequestKind.ImportSchema or RequestKind.RegisterSchema or RequestKind.CheckSchema or RequestKind.MirrorOffsets;
+        bool isLarge = kind is RequestKind.ImportSchema or RequestKind.RegisterSchema or RequestKind.CheckSchema
+            or RequestKind.MirrorOffsets or RequestKind.RetryDeadLetters;
         int bytesMax = isLarge ? 2 * Limits.SchemaBytesMax : AdminBytesMax;
         if (json.Length > bytesMax)
         {
@@ -48,6 +48,11 @@ public static partial class RequestParser
         RecordDeletionRequest delete => delete.Topic,
         CompactTopicRequest compact => compact.Topic,
         RetryDeadLettersRequest retry => retry.Topic,
+        ListDeadLettersRequest letters => letters.Topic,
+        DiscardDeadLettersRequest discard => discard.Topic,
+        QueueStatusRequest status => status.Topic,
+        UnblockRecordRequest unblock => unblock.Topic,
+        CreateQueueRequest queue => queue.Topic,
         MirrorSyncRequest sync => sync.Topic,
         MirrorTailsRequest tails => tails.Topic,
         MirrorOffsetsRequest offsets => offsets.Topic,

@@ -71,6 +71,14 @@ public static partial class RequestParser
             words = words[1..];
         }
 
+        if (kind is RequestKind.Reject or RequestKind.Release
+            && words is [_, .., var last] && last.StartsWith(GroupRequest.ReasonPrefix, StringComparison.Ordinal))
+        {
+            string reason = Uri.UnescapeDataString(last[GroupRequest.ReasonPrefix.Length..]);
+            request = request with { Reason = reason.Length == 0 ? null : GroupRequest.Truncate(reason) };
+            words = words[..^1];
+        }
+
         if (kind == RequestKind.Release && words is [_, .., GroupRequest.UnusedWord])
         {
             request = request with { IsUnused = true };
@@ -91,14 +99,6 @@ public static partial class RequestParser
         if (kind == RequestKind.Extend && words is [_, .., GroupRequest.AloneWord])
         {
             request = request with { RunsAlone = true };
-            words = words[..^1];
-        }
-
-        if (kind == RequestKind.Reject
-            && words is [_, .., var last] && last.StartsWith(GroupRequest.ReasonPrefix, StringComparison.Ordinal))
-        {
-            string reason = Uri.UnescapeDataString(last[GroupRequest.ReasonPrefix.Length..]);
-            request = request with { Reason = reason.Length == 0 ? null : GroupRequest.Truncate(reason) };
             words = words[..^1];
         }
 

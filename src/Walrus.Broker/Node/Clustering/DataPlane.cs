@@ -171,6 +171,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     public DeadLetterCounts DeadLetters { get; } = new();
 
+    public QueueLosses QueueLosses => _cursorHost.Losses;
+
     public ScheduleHost Schedulers { get; } = new();
 
     public ScheduleQueries Schedules { get; }

@@ -43,6 +43,12 @@ internal sealed record GroupStats(string Name, long Topic, bool IsKafka, int? Me
 {
     /// <summary>The number of values per partition in <see cref="Places"/>.</summary>
     public const int PlaceNumbers = 4;
+
+    /// <summary>Null for a group without a dead-letter topic, before the first count, and from older builds.</summary>
+    public long? OpenLetters { get; init; }
+
+    /// <summary>In Unix milliseconds.</summary>
+    public long? OldestLetterTime { get; init; }
 }
 
 [JsonSourceGenerationOptions(

@@ -29,6 +29,9 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimePr
 
     public Func<long[]>? ProduceLatencies { get; set; }
 
+    /// <summary>Adds the open dead letters to a native group.</summary>
+    public Func<GroupStats, GroupStats> AddLetters { get; set; } = static group => group;
+
     /// <summary>Describes this node. Null until the node has started.</summary>
     public Func<ReportScope, Task<NodeReportDocument>>? Report { get; set; }
 
@@ -100,7 +103,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimePr
             OpenBytes = openBytes,
             Groups =
             [
-                .. data.OwnedGroups.Where(group => state.FindTopic(group.Topic) is not null).Select(Describe),
+                .. data.OwnedGroups.Where(group => state.FindTopic(group.Topic) is not null).Select(Describe).Select(AddLetters),
                 .. data.KafkaGroups.Serving.SelectMany(groups => KafkaGroupProgress.Of(groups.Records(), state)).Select(DescribeKafka),
             ],
             DiskFree = disk?.FreeBytes,

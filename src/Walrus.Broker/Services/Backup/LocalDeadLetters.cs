@@ -40,10 +40,13 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
                     return error;
                 }
 
+                RemoveClosed(_tails[topic.PartitionId(number)], topic, number, positions);
                 if (_tails[topic.PartitionId(number)].Letters is [var oldest, ..])
                 {
                     warnings.Add($"the dead letters from offset {oldest.At} of {topic.Name}/{number} were not uploaded: "
-                        + "they are written again, even if they were retried before");
+                        + (state.Level >= FormatLevel.Five
+                            ? "the open ones are written again"
+                            : "they are written again, even if they were retried before"));
                 }
 
                 if (first.Value > local)
@@ -66,12 +69,48 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
     {
         long[] added =
         [
-            .. letters.DistinctBy(static one => one.Offset).Where(one => IsFinished(one.Offset.Value))
+            .. letters.DistinctBy(static one => one.Offset).Where(one => IsFinished(group, one.Offset))
                 .SelectMany(static one => new[] { one.Offset.Value, one.Count, (long)one.Kind }),
         ];
         return added is [] ? group : group with { Failures = [.. group.Failures ?? [], .. added] };
+    }
 
-        bool IsFinished(long offset) => offset < group.Position || group.Done.TakeWhile(bound => bound <= offset).Count() % 2 == 1;
+    private static bool IsFinished(SavedGroupDocument group, Offset at)
+    {
+        // The bounds of the finished ranges alternate between a start and an end.
+        int low = 0;
+        int high = group.Done.Count;
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            if (group.Done[middle] <= at.Value)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
+        }
+
+        return at.Value < group.Position || low % 2 == 1;
+    }
+
+    /// <summary>Forgets the letters that have been retried or discarded.</summary>
+    private static void RemoveClosed(Tail tail, TopicMetadata topic, int partition, PositionsDocument positions)
+    {
+        if (tail.Letters.Count == 0)
+        {
+            return;
+        }
+
+        ILookup<string, SavedGroupDocument> groups = positions.Groups.Where(one => one.Id == topic.Id.Value && one.Partition == partition)
+            .ToLookup(static one => one.Group, StringComparer.Ordinal);
+        _ = tail.Letters.RemoveAll(letter =>
+        {
+            CursorName closing = LetterGroups.Of(new TopicName(letter.Origin.Topic), letter.Origin.Group);
+            return groups[closing.Value].Any(group => IsFinished(group, letter.At));
+        });
     }
 
     /// <summary>The broker cannot write a hosted consumer's letters again, so a rebuild only reports those that await a retry.</summary>

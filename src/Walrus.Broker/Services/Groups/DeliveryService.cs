@@ -75,6 +75,7 @@ internal sealed class DeliveryService(
 
         // Receipts of a deleted topic with the same name must not settle records of the new topic.
         ImmutableArray<DeliveryReceipt> receipts = [.. given.Where(one => one.Topic == topic.Id).Select(one => one.Receipt)];
+        bool storesReason = kind == RequestKind.Reject ? groups.SupportsLevelFour : groups.SupportsLevelFive;
         QueueRpcRequest request = new(VerbOf(kind), new QueueKey(topic.Id, group.Group))
         {
             Receipts = receipts,
@@ -82,7 +83,7 @@ internal sealed class DeliveryService(
             IsUnused = group.IsUnused,
             Delay = group.Delay,
             RunsAlone = group.RunsAlone,
-            Reason = groups.SupportsLevelFour ? group.Reason : null,
+            Reason = storesReason ? group.Reason : null,
         };
         QueueSettlement settled = await groups.SettleAsync(request, CancellationToken.None);
         if (settled.Status != CursorStatus.Done)

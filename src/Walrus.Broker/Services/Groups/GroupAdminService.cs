@@ -105,6 +105,16 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
             ?? (Configs is not null && groups.SupportsQueues ? await Configs.SetSharedAsync(new(topic.Id, group), isShared: false) : null);
     }
 
+    /// <summary>Creates a group at the log start offsets, unless it exists. Needs format level 3.</summary>
+    public async ValueTask<BrokerError?> CreateAtStartAsync(TopicMetadata topic, CursorName group)
+    {
+        QueueRpcRequest request = new(QueueVerb.Create, new QueueKey(topic.Id, group))
+        {
+            Starts = [.. topic.Partitions.Select(static partition => partition.Start)],
+        };
+        return ErrorOf(await groups.CallAsync(request, CancellationToken.None), topic.Name);
+    }
+
     /// <summary><paramref name="asShareGroup"/> also adds the topic to the share group, if the position is valid.</summary>
     public async ValueTask<BrokerError?> SeekAsync(TopicName name, GroupRequest group, bool asShareGroup = false)
     {

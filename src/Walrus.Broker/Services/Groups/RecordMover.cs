@@ -15,6 +15,13 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
 
     private (PartitionId Partition, Offset From, IReadOnlyList<Entry> Entries) _last = (default, default, []);
 
+    /// <summary>Returns the offset at which to continue after a read at <paramref name="from"/>, or null if it has not advanced.</summary>
+    public static Offset? EndOf(in PartitionRead read, Offset from)
+    {
+        Offset next = read.Entries is [.., var last] ? last.Offset.Next : Offset.Max(read.Start, read.Next);
+        return next > from ? next : null;
+    }
+
     /// <summary>Waits until the node can take another append.</summary>
     public ValueTask WaitForCapacityAsync() => produce.WaitForCapacityAsync();
 
@@ -53,6 +60,13 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
     public async Task<BrokerError?> AppendAsync(TopicMetadata topic, int partition, Entry entry) =>
         (await AppendBatchAsync(topic, partition, [entry.ToRecord()])).Error;
 
+    /// <summary>Like <see cref="AppendAsync"/>, but validates the record as a producer's, because a user has written its value.</summary>
+    public async Task<BrokerError?> AppendEditedAsync(TopicMetadata topic, int partition, Entry entry)
+    {
+        byte[] bytes = Encode([entry.ToRecord()]);
+        return (await SendAsync(topic, produce.Prepare(topic, partition % topic.Partitions.Length, bytes), records: 1)).Error;
+    }
+
     /// <summary>Like <see cref="AppendAsync"/>, for the first records that fit in one batch, and at least one.</summary>
     public async Task<Result<AppendedBatch>> AppendSomeAsync(TopicMetadata topic, int partition, IEnumerable<Entry> entries)
     {
@@ -66,11 +80,17 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
         return await AppendBatchAsync(topic, partition, records);
     }
 
-    private async Task<Result<AppendedBatch>> AppendBatchAsync(TopicMetadata topic, int partition, BatchRecord[] records)
+    private Task<Result<AppendedBatch>> AppendBatchAsync(TopicMetadata topic, int partition, BatchRecord[] records) =>
+        SendAsync(topic, produce.PrepareCopy(topic, partition % topic.Partitions.Length, Encode(records)), records.Length);
+
+    private byte[] Encode(BatchRecord[] records)
     {
         EntryTimestamp now = EntryTimestamp.From(time.GetUtcNow());
-        byte[] bytes = RecordBatchWriter.Write(Array.ConvertAll(records, record => record with { Timestamp = now }));
-        Result<PreparedBatch> batch = produce.PrepareCopy(topic, partition % topic.Partitions.Length, bytes);
+        return RecordBatchWriter.Write(Array.ConvertAll(records, record => record with { Timestamp = now }));
+    }
+
+    private async Task<Result<AppendedBatch>> SendAsync(TopicMetadata topic, Result<PreparedBatch> batch, int records)
+    {
         if (batch.Error is { } error)
         {
             return error;
@@ -78,7 +98,7 @@ internal sealed class RecordMover(IPartitionReader reader, ProduceService produc
 
         RoutedAppend append = await produce.AppendBatchAsync(batch.Value);
         return append.Outcome == RoutingOutcome.Acknowledged
-            ? new AppendedBatch(append.Offset, records.Length)
+            ? new AppendedBatch(append.Offset, records)
             : ProduceService.ErrorOf(topic.Name, append);
     }
 }

@@ -27,6 +27,9 @@ internal sealed partial class TopicService(
 
     public ILogger Log { get; set; } = NullLogger.Instance;
 
+    /// <summary>Returns an error if another topic's protection covers this one.</summary>
+    public Func<TopicMetadata, ValueTask<BrokerError?>> CheckDependents { get; set; } = static _ => default;
+
     /// <summary>Returns why a client may not change a topic's settings in this way, or null. Restores skip this check.</summary>
     public string? FindConfigProblem(TopicConfiguration before, TopicConfiguration after) =>
         view.State.Level < FormatLevel.Three
@@ -229,6 +232,11 @@ internal sealed partial class TopicService(
 
     public async ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic)
     {
+        if (await CheckDependents(topic) is { } dependent)
+        {
+            return dependent;
+        }
+
         // Below level 3 the metadata ignores the setting, as older nodes do, but a restored topic can have it.
         BrokerError? error = view.State.Level < FormatLevel.Three && topic.Configuration.Extra.IsProtected
             ? BrokerError.Rejected(MetadataResult.Reject(MetadataError.TopicProtected))

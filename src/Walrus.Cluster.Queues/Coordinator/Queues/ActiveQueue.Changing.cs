@@ -15,7 +15,8 @@ internal sealed partial class ActiveQueue
             string? problem = request.Verb switch
             {
                 QueueVerb.Acknowledge or QueueVerb.Reject => await FindMissingAsync(request.Receipts, missing),
-                _ when (request.Verb == QueueVerb.Create || !request.Failures.IsEmpty) && !await _owner.Context.CatchUp() =>
+                _ when (request.Verb is QueueVerb.Create or QueueVerb.Finish or QueueVerb.GiveUp || !request.Failures.IsEmpty)
+                    && !await _owner.Context.CatchUp() =>
                     "the group's coordinator cannot reach the metadata leader; retry",
                 QueueVerb.Place when await IsUnknownAsync(request.Partition, request.Position) =>
                     $"the group's coordinator cannot confirm yet that partition {request.Partition} contains offset {request.Position}; "
@@ -145,6 +146,9 @@ internal sealed partial class ActiveQueue
         TimeSpan now = Now;
         Advance();
 
+        // The last errors are a convenience, and a node with many failed records has no memory for them.
+        string? reason = _owner.Context.Groups.HasMemoryForReasons ? turn.Question.Reason : null;
+
         // A share consumer that is closing would fail the records that its polls on other brokers acquire.
         long member = turn.Question.Member;
         _waiting.FindAll(poll => member != 0 && poll.Question.Member == member).ForEach(poll => Dismiss(poll, QueueRpcResponse.Empty));
@@ -162,7 +166,7 @@ internal sealed partial class ActiveQueue
                     QueueVerb.Defer => part.Defer(receipt.Offset, receipt.Stamp, now),
                     _ when turn.Question.IsUnused => part.ReleaseUnused(receipt.Offset, receipt.Stamp, now),
                     _ when member != 0 => part.Abandon(receipt.Offset, receipt.Stamp, now),
-                    _ => part.Release(receipt.Offset, receipt.Stamp, now, turn.Question.Delay),
+                    _ => part.Release(receipt.Offset, receipt.Stamp, now, turn.Question.Delay, reason),
                 };
             }
 
@@ -216,6 +220,9 @@ internal sealed partial class ActiveQueue
             case QueueVerb.Place:
                 Place(request.Partition, request.Position, NewestOf(request.Partition), turn);
                 break;
+            case >= QueueVerb.Finish:
+                Operate(turn);
+                break;
             case QueueVerb.Drop when _deliveries.IsCreated:
                 _moves.Write(new QueueDropped(_owner.Segment, _key), turn, QueueRpcResponse.Done);
                 _deliveries.Drop();
@@ -258,10 +265,15 @@ internal sealed partial class ActiveQueue
     /// <summary>Applies a seek in memory, appends it to the log and responds once it commits. The caller must hold the lock.</summary>
     private void Place(PartitionNumber partition, Offset position, SegmentNumber newest, PendingQueueRequest? turn)
     {
+        bool isNew = !_deliveries.IsCreated;
         DeliveryStamp stamp = NextStamp();
         _moves.Write(new QueuePlaced(_owner.Segment, _key, partition, stamp, position, newest), turn, QueueRpcResponse.Done);
         _deliveries.Place(partition, position, stamp);
         _deliveries.Of(partition).Newest = newest;
+        if (isNew)
+        {
+            StartAtLogStart();
+        }
     }
 
     /// <summary>Returns the group's position, advanced past records that retention has deleted.</summary>

@@ -74,7 +74,8 @@ internal sealed partial class ActiveQueue
             if (part.TakeUnstored() is [_, ..] failures)
             {
                 SegmentNumber newest = Renew(_owner.Context.View.State, partition, out _).Newest;
-                _moves.Write(new QueueFailed(_owner.Segment, _key, partition, newest, failures), null, QueueRpcResponse.Done);
+                ImmutableArray<FailedDelivery> stored = [.. failures.Select(failure => WithBackoff(part, failure))];
+                _moves.Write(new QueueFailed(_owner.Segment, _key, partition, newest, stored), null, QueueRpcResponse.Done);
             }
 
             if (!_isArchiving && part.Failed.Dead.Count > 0)
@@ -83,6 +84,16 @@ internal sealed partial class ActiveQueue
                 _ = BackgroundWork.Start(ArchiveAsync);
             }
         }
+    }
+
+    private FailedDelivery WithBackoff(Deliveries part, FailedDelivery failure)
+    {
+        if (failure.Kind != FailureKind.Retry || _owner.Context.View.State.Level < FormatLevel.Five)
+        {
+            return failure;
+        }
+
+        return failure with { Backoff = StoredBackoff.Of(_owner.Context.Time.GetUtcNow(), part.Failed.DueOf(failure.Offset) - Now) };
     }
 
     private bool HasLastAttemptFor(QueueRpcRequest request) =>

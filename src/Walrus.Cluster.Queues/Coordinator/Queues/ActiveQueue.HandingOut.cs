@@ -24,6 +24,9 @@ internal sealed partial class ActiveQueue
 
         /// <summary>Only notes the key of the first record at or after the offset.</summary>
         Scan,
+
+        /// <summary>Only checks that the record at the offset still exists.</summary>
+        Verify,
     }
 
     /// <summary>
@@ -44,6 +47,11 @@ internal sealed partial class ActiveQueue
             }
 
             alike = head.Question.Member != 0 ? [head] : [.. _waiting.Where(static turn => turn.Question.Member == 0)];
+            if (_deliveries.IsPaused)
+            {
+                return CompleteExpiredPolls(alike, problem: null, isFull: false);
+            }
+
             version = _deliveries.Version;
             (room, freshRoom) = RoomFor(head.Question);
         }
@@ -91,7 +99,7 @@ internal sealed partial class ActiveQueue
             // Respond EMPTY only if no partition was skipped as idle. If a long poll expired during this search, the next search checks the
             // skipped partitions.
             bool isConclusive = search.Skipped.Count == 0 || search.Problem is not null;
-            return lost > 0 || (isConclusive && CompleteExpiredPolls(alike, search, freshRoom <= 0));
+            return lost > 0 || (isConclusive && CompleteExpiredPolls(alike, search.Problem, freshRoom <= 0));
         }
     }
 
@@ -283,7 +291,7 @@ internal sealed partial class ActiveQueue
     private async Task<Offset?> LookAsync(QueueSearch search, PartitionNumber partition, Offset at, ReadPurpose purpose)
     {
         bool isRedelivery = purpose == ReadPurpose.Reread;
-        QueueEntries cache = isRedelivery && _deliveries.OrdersByKey ? _rereads : _entries;
+        QueueEntries cache = (isRedelivery || purpose == ReadPurpose.Verify) && _deliveries.OrdersByKey ? _rereads : _entries;
         FoundEntry found = await cache.FindAsync(partition, at, search.Holds, _owner.Over);
         if (RewindIfTruncated(partition))
         {
@@ -299,6 +307,9 @@ internal sealed partial class ActiveQueue
                     bool hasAdvanced = _deliveries.Of(partition).Scan(at, found.Entry!, MayCache(found.Entry!));
                     Account();
                     return hasAdvanced ? found.Entry!.Offset.Next : null;
+                case PartitionReadStatus.Entries when purpose == ReadPurpose.Verify:
+                    _ = _deliveries.Of(partition).Reach(at, found.Entry!.Offset);
+                    return found.Entry.Offset.Next;
                 case PartitionReadStatus.Entries:
                     // A redelivery must be the record at exactly this offset. If compaction removed it, the read returns a later record,
                     // which is not delivered here but by the search for new records.
@@ -401,14 +412,7 @@ internal sealed partial class ActiveQueue
             return;
         }
 
-        if (!_deliveries.IsCreated)
-        {
-            // The first delivery creates the group.
-            DeliveryStamp born = NextStamp();
-            _moves.Write(new QueueCreated(_owner.Segment, _key, born), null, QueueRpcResponse.Done);
-            _deliveries.Create(born);
-        }
-
+        CreateIfMissing();
         DeliveryStamp stamp = NextStamp();
         if (turn.Question.Verb == QueueVerb.Receive)
         {
@@ -429,6 +433,17 @@ internal sealed partial class ActiveQueue
         }
 
         Account();
+    }
+
+    private void CreateIfMissing()
+    {
+        if (!_deliveries.IsCreated)
+        {
+            DeliveryStamp created = NextStamp();
+            _moves.Write(new QueueCreated(_owner.Segment, _key, created), null, QueueRpcResponse.Done);
+            _deliveries.Create(created);
+            StartAtLogStart();
+        }
     }
 
     /// <summary>Locks the selected records for the consumer, and returns its response.</summary>
@@ -458,13 +473,13 @@ internal sealed partial class ActiveQueue
     }
 
     /// <summary>Completes the expired long polls for which the search was made. Returns true if there were any.</summary>
-    private bool CompleteExpiredPolls(PendingQueueRequest[] alike, QueueSearch search, bool isFull)
+    private bool CompleteExpiredPolls(PendingQueueRequest[] alike, string? problem, bool isFull)
     {
         TimeSpan now = Now;
         PendingQueueRequest[] expired = Array.FindAll(alike, turn => turn.Deadline <= now);
         foreach (PendingQueueRequest turn in expired)
         {
-            Dismiss(turn, search.Problem is { } problem ? QueueRpcResponse.Unmoved(problem)
+            Dismiss(turn, problem is not null ? QueueRpcResponse.Unmoved(problem)
                 : isFull && turn.Question is { Verb: QueueVerb.Receive, Member: 0 }
                     ? QueueRpcResponse.Rejected("too many entries are in flight; acknowledge or release some")
                 : QueueRpcResponse.Empty);

@@ -34,6 +34,7 @@ internal sealed partial class ActiveQueue
             ForgetDeleted(partition, _deliveries.Of(partition));
         }
 
+        await ForgetCompactedRetriesAsync(search, partition);
         for (Offset from = Offset.Zero; search.Wants(search.Room) && !search.IsGone; search.CompactBuffers())
         {
             if (TakeCached(search, partition, ref from) is { } uncached)

@@ -35,6 +35,10 @@ internal sealed partial class ActiveQueue
         _moves = new QueueWriter(owner, key);
         _touchedAt = Now;
         Configure();
+        foreach (Deliveries part in deliveries.Partitions.Values)
+        {
+            part.Failed.ResumeBackoffs(Now, owner.Context.Time.GetUtcNow());
+        }
     }
 
     private TimeSpan Now => _owner.Context.Now;
@@ -115,6 +119,7 @@ internal sealed partial class ActiveQueue
     {
         lock (_gate)
         {
+            ReportRemovals();
             if (HasStoredState)
             {
                 Advance();
@@ -281,7 +286,7 @@ internal sealed partial class ActiveQueue
 
             due = _waiting.Min(turn => turn.Deadline);
             due = (_deliveries.NextEnd is { } end && end < due ? end : due) - Now;
-            if (_deliveries.Tracked < Limits.GroupInFlightMax)
+            if (_deliveries.Tracked < Limits.GroupInFlightMax && !_deliveries.IsPaused)
             {
                 changed = _idle.Watch?.Changed ?? woken;
                 due = _isIncomplete && due > Limits.GroupWatchPause ? Limits.GroupWatchPause : due;

@@ -5,6 +5,7 @@ internal sealed class ActiveQueues(CursorCoordinator owner)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<QueueKey, ActiveQueue> _live = [];
+    private ClusterMetadata? _sweptAt;
 
     /// <summary>
     /// Takes over the in-flight deliveries of this node's previous coordinator. Also loads the groups with failed records, which count
@@ -49,9 +50,19 @@ internal sealed class ActiveQueues(CursorCoordinator owner)
     public Dictionary<QueueKey, Dictionary<PartitionNumber, int>> InFlight() =>
         All().ToDictionary(static group => group.Key, static group => group.Value.InFlight);
 
-    /// <summary>Evicts idle groups.</summary>
+    /// <summary>Evicts idle groups, and loads the queues that must report deleted records. Not thread-safe.</summary>
     public void Sweep()
     {
+        ClusterMetadata state = owner.Context.View.State;
+        if (!ReferenceEquals(state, _sweptAt))
+        {
+            _sweptAt = state;
+            foreach (QueueKey key in owner.FindTrimmedGroups(state))
+            {
+                _ = Find(key);
+            }
+        }
+
         lock (_gate)
         {
             foreach ((QueueKey key, ActiveQueue group) in _live)

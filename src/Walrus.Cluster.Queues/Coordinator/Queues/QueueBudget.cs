@@ -22,6 +22,9 @@ internal sealed class QueueBudget
 
     public long Bytes => Volatile.Read(ref _entries) * StateBudgets.DeliveryBytes;
 
+    /// <summary>True while the reasons of all failed records would take at most about 20 MiB.</summary>
+    public bool HasMemoryForReasons => Volatile.Read(ref _entries) < 2 * Limits.GroupInFlightMax;
+
     /// <summary>How many more records a group may deliver if it has <paramref name="tracked"/> unacknowledged ones.</summary>
     public int RoomFor(int tracked)
     {

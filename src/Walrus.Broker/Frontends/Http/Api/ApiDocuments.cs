@@ -200,6 +200,8 @@ internal sealed record ApiGroups(IReadOnlyList<ApiGroup> Groups, int Total, IRea
     public int GroupsBehind { get; init; }
 
     public long Lag { get; init; }
+
+    public long OpenLetters { get; init; }
 }
 
 /// <summary>The response to <c>GET trends</c>, oldest point first.</summary>
@@ -218,7 +220,14 @@ internal sealed record ApiGroup(
     long? Behind,
     int InFlight,
     IReadOnlyList<long?> History,
-    IReadOnlyList<GroupPartitionDocument> Partitions);
+    IReadOnlyList<GroupPartitionDocument> Partitions)
+{
+    /// <summary>Null for a group without a dead-letter topic, and before the first count.</summary>
+    public long? OpenLetters { get; init; }
+
+    /// <summary>In Unix milliseconds.</summary>
+    public long? OldestLetterTime { get; init; }
+}
 
 /// <summary>The response to <c>GET events</c>, newest event first.</summary>
 internal sealed record ApiEvents(IReadOnlyList<ApiEvent> Events);

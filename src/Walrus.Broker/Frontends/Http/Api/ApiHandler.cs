@@ -85,6 +85,10 @@ internal sealed class ApiHandler(
                 return await _mutations.ExecuteAsync(call, new GroupDetailsRequest(group), only);
             case ["groups", var group, "configs"]:
                 return await _mutations.ExecuteAsync(call, new GroupConfigsRequest(group), default);
+            case ["topics", var name, "groups", var group]:
+                return await _mutations.ExecuteAsync(call, new QueueStatusRequest(name, group), Named(name));
+            case ["topics", var name, "groups", var group, "letters"]:
+                return await _mutations.ExecuteAsync(call, LetterQuery.Of(call, name, group), Named(name));
             case ["nodes", var id] when long.TryParse(id, System.Globalization.CultureInfo.InvariantCulture, out long node):
                 return await _mutations.ExecuteAsync(call, new NodeReportRequest(node), default);
             case ["trends"]:

@@ -19,6 +19,7 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
                 call,
                 ("behind", static group => group.Lag > 0),
                 ("late", group => history.IsBehindBy(group, sample, LateAfter)),
+                ("letters", static group => group.OpenLetters > 0),
                 ("kafka", static group => group.Key.IsKafka),
                 ("native", static group => !group.Key.IsKafka))
             .Sort(
@@ -27,6 +28,7 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
                 ("name", static group => group.Key.Name),
                 ("topic", TopicOf),
                 ("behind", group => history.BehindOf(group, sample) ?? TimeSpan.MaxValue),
+                ("letters", static group => group.OpenLetters),
                 ("members", static group => group.Members));
         ApiGroup[] page = [.. all.Page(call).Select(group => Of(group, points))];
         return new ApiGroups(page, all.Length, points == 0 ? [] : history.Times(points), sample.HasAllGroups)
@@ -34,6 +36,7 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
             GroupCount = CountGroups(all),
             GroupsBehind = CountGroups(all.Where(static group => group.Lag > 0)),
             Lag = all.Sum(static group => group.Lag),
+            OpenLetters = all.Sum(static group => group.OpenLetters ?? 0),
         };
     }
 
@@ -53,5 +56,9 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
         [
             .. group.Partitions.Select(static at =>
                 new GroupPartitionDocument(at.Partition, at.Position, at.End, at.Lag, at.InFlight, at.End - at.Position - at.Lag)),
-        ]);
+        ])
+    {
+        OpenLetters = group.OpenLetters,
+        OldestLetterTime = group.OldestLetterTime,
+    };
 }

@@ -16,6 +16,12 @@ internal sealed record GroupSample(GroupKey Key, int? Members, ImmutableArray<Pa
 {
     /// <summary>The total lag across partitions, in records.</summary>
     public long Lag { get; } = Partitions.Sum(static partition => partition.Lag);
+
+    /// <inheritdoc cref="GroupStats.OpenLetters"/>
+    public long? OpenLetters { get; init; }
+
+    /// <inheritdoc cref="GroupStats.OldestLetterTime"/>
+    public long? OldestLetterTime { get; init; }
 }
 
 /// <summary>Identifies a group within a topic. Kafka groups and native groups have separate namespaces.</summary>
@@ -132,7 +138,11 @@ internal sealed class ClusterSample
     {
         GroupSample[] groups = await Task.WhenAll(Groups.Select(async group => new GroupSample(
             group.Key, group.Members,
-            [.. await Task.WhenAll(group.Partitions.Select(partition => DiscountAsync(group.Key.Topic, partition)))])));
+            [.. await Task.WhenAll(group.Partitions.Select(partition => DiscountAsync(group.Key.Topic, partition)))])
+        {
+            OpenLetters = group.OpenLetters,
+            OldestLetterTime = group.OldestLetterTime,
+        }));
         Groups = [.. groups.OrderByDescending(static group => group.Lag)];
 
         async Task<PartitionLag> DiscountAsync(TopicId topic, PartitionLag at)
@@ -183,6 +193,10 @@ internal sealed class ClusterSample
             long from = Math.Max(position, topic.Partitions[number].Start.Value);
             long end = Math.Max(EndOf(topic.PartitionId(number)).Value, from);
             return new PartitionLag(number, from, end, Math.Max(0, end - from - doneAbove), inFlight);
-        })]);
+        })])
+        {
+            OpenLetters = group.OpenLetters,
+            OldestLetterTime = group.OldestLetterTime,
+        };
     }
 }

@@ -16,6 +16,10 @@ internal enum LetterAuthor
 /// <summary>A dead letter. <paramref name="Offset"/> is the offset of its record, or null if the headers do not give one.</summary>
 internal sealed record ParsedLetter(LetterAuthor Author, int Partition, Offset? Offset)
 {
+    public required string Reason { get; init; }
+
+    public required int DeliveryCount { get; init; }
+
     /// <summary>The record, if the letter contains it.</summary>
     public required Entry? Copy { get; init; }
 

@@ -87,10 +87,14 @@ internal static class DeadLetterFormat
         };
         bool hasPartition = int.TryParse(Field("partition"), NumberStyles.None, CultureInfo.InvariantCulture, out int partition);
         bool hasOffset = long.TryParse(Field("offset"), NumberStyles.None, CultureInfo.InvariantCulture, out long offset);
+        string? attempts = Field(author == LetterAuthor.HostedConsumer ? "tries" : "delivery.count");
+        _ = int.TryParse(attempts, NumberStyles.None, CultureInfo.InvariantCulture, out int count);
         IEnumerable<EntryHeader> original =
             record.Headers.Where((header, index) => index < start || !header.Name.StartsWith(prefix, StringComparison.Ordinal));
         return new ParsedLetter(author, partition, hasPartition && hasOffset && offset < Limits.MetadataNumberMax ? new(offset) : null)
         {
+            Reason = Field("message") ?? "",
+            DeliveryCount = count,
             Copy = hasCopy ? record with { Headers = [.. original] } : null,
             IsOriginal = other => author == LetterAuthor.Broker
                 ? Field(Timestamp) == Text(other.Timestamp.UnixMilliseconds) && Field(Checksum) == ChecksumOf(other)

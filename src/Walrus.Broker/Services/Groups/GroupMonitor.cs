@@ -1,0 +1,124 @@
+using Walrus.Broker.Node.Clustering;
+using Walrus.Broker.Node.KafkaGroups;
+using Walrus.Broker.Results;
+using Walrus.Cluster;
+
+namespace Walrus.Broker.Services;
+
+/// <summary>What a group has left to do in one topic.</summary>
+/// <param name="Topic">The topic.</param>
+/// <param name="Group">The group's name.</param>
+/// <param name="IsKafka">True for a Kafka consumer group, and false for a native or share group.</param>
+/// <param name="Oldest">The oldest unfinished record, or null if there is none.</param>
+/// <param name="Letters">Null if the group has no dead-letter topic.</param>
+internal sealed record GroupBacklog(TopicMetadata Topic, string Group, bool IsKafka, OldestRecord? Oldest, OpenLetters? Letters);
+
+/// <summary>
+/// Finds the backlog of the groups that this node coordinates, for metrics, <c>cluster status</c> and the console. It runs only when one of
+/// them asks. What cannot be read keeps its previous value, because a missing value would end an alert. Thread-safe.
+/// </summary>
+internal sealed class GroupMonitor(IClusterView view, DataPlane data, QueueOperations queues, OldestRecords oldest, TimeProvider time)
+{
+    private const double WarningFrom = 0.75;
+    private const int WarningsMax = 5;
+
+    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LossShownFor = TimeSpan.FromHours(1);
+
+    private readonly Lock _gate = new();
+    private volatile Dictionary<(TopicId, string, bool), GroupBacklog> _backlogs = [];
+    private Task _refreshing = Task.CompletedTask;
+    private long? _refreshedAt;
+
+    /// <summary>The result of the last refresh.</summary>
+    public IReadOnlyCollection<GroupBacklog> Backlogs => _backlogs.Values;
+
+    public OpenLetters? LettersOf(TopicId topic, string group) => _backlogs.GetValueOrDefault((topic, group, false))?.Letters;
+
+    /// <summary>Starts a refresh unless the last one is recent. Concurrent callers share one.</summary>
+    public Task RefreshAsync()
+    {
+        lock (_gate)
+        {
+            if (_refreshing.IsCompleted && !(_refreshedAt is { } at && time.GetElapsedTime(at) < AgeMax))
+            {
+                _refreshing = BackgroundWork.Start(FindAllAsync);
+            }
+
+            return _refreshing;
+        }
+    }
+
+    /// <summary>Each text continues the name of this node.</summary>
+    public IEnumerable<string> FindWarnings()
+    {
+        IEnumerable<string> lost =
+            from loss in data.QueueLosses.Recent
+            let topic = view.State.FindTopic(loss.Queue.Topic)
+            where topic is not null && time.GetUtcNow() - loss.Time < LossShownFor
+            select $"reports that group {loss.Queue.Name} has lost {loss.Count} unfinished records of {topic.Name}: retention or "
+                + "DeleteRecords has deleted them. Keep its consumers running, or raise the topic's retention";
+        IEnumerable<string> records =
+            from backlog in Backlogs
+            where backlog.Oldest?.RetentionUsed >= WarningFrom
+            orderby backlog.Oldest?.RetentionUsed descending
+            select $"reports that retention will soon delete unfinished records of group {backlog.Group} in {backlog.Topic.Name}: "
+                + "start or scale its consumers, raise the topic's retention, or delete the group if it is unused";
+        IEnumerable<string> letters =
+            from backlog in Backlogs
+            where backlog.Letters?.Oldest?.RetentionUsed >= WarningFrom
+            let topic = backlog.Letters!.Topic.Name
+            select $"reports that retention will soon delete open dead letters of group {backlog.Group} in {topic}: retry or discard "
+                + $"them, or run `walrus-cli topics configure {topic} retention.ms=-1 retention.bytes=-1`";
+        return [.. lost, .. records.Take(WarningsMax), .. letters.Take(WarningsMax)];
+    }
+
+    private async Task FindAllAsync()
+    {
+        ClusterMetadata state = view.State;
+        Dictionary<(TopicId, string, bool), GroupBacklog> found = [];
+        foreach (QueueProgressSummary group in data.OwnedGroups)
+        {
+            if (state.FindTopic(group.Topic) is { } topic)
+            {
+                Dictionary<int, Offset> positions = group.Places.ToDictionary(static at => at.Partition.Value, static at => at.Position);
+                IEnumerable<GroupPartitionProgress> all = Enumerable.Range(0, topic.Partitions.Length)
+                    .Select(number => new GroupPartitionProgress(new PartitionNumber(number), positions.GetValueOrDefault(number), 0, 0));
+                found[(topic.Id, group.Name.Value, false)] = await FindAsync(topic, group.Name.Value, isKafka: false, all);
+            }
+        }
+
+        foreach (KafkaGroupProgress group in data.KafkaGroups.Serving.SelectMany(one => KafkaGroupProgress.Of(one.Records(), state)))
+        {
+            if (state.FindTopic(group.Topic) is { } topic)
+            {
+                found[(topic.Id, group.Group, true)] = await FindAsync(topic, group.Group, isKafka: true, group.Partitions);
+            }
+        }
+
+        _backlogs = found;
+        lock (_gate)
+        {
+            _refreshedAt = time.GetTimestamp();
+        }
+    }
+
+    private async Task<GroupBacklog> FindAsync(TopicMetadata topic, string group, bool isKafka, IEnumerable<GroupPartitionProgress> places)
+    {
+        GroupBacklog? before = _backlogs.GetValueOrDefault((topic.Id, group, isKafka));
+        OldestRecord? first = null;
+        foreach (GroupPartitionProgress place in places)
+        {
+            Result<OldestRecord?> record = await oldest.FindAsync(topic, place.Partition, place.Position);
+            first = OldestRecord.Older(first, record.Error is null ? record.Value : before?.Oldest);
+        }
+
+        if (isKafka)
+        {
+            return new GroupBacklog(topic, group, isKafka, first, Letters: null);
+        }
+
+        Result<OpenLetters?> letters = await queues.FindOpenLettersAsync(topic, group);
+        return new GroupBacklog(topic, group, isKafka, first, letters.Error is null ? letters.Value : before?.Letters);
+    }
+}
