@@ -118,7 +118,7 @@ internal static class GrantsCommand
         return command;
     }
 
-    private static async Task AddAsync(CommandSession session, IReadOnlyList<GrantDocument> typed, CancellationToken cancellationToken)
+    public static async Task AddAsync(CommandSession session, IReadOnlyList<GrantDocument> typed, CancellationToken cancellationToken)
     {
         var access = await session.Client.AccessAsync(cancellationToken);
         var grants = WithUserNames(typed);

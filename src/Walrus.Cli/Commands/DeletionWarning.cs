@@ -1,11 +1,35 @@
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
 using Walrus.Client;
+using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
 /// <summary>The warning for the deletion of a topic that holds dead letters or scheduled records.</summary>
 internal static class DeletionWarning
 {
+    /// <summary>Describes the scheduled records or open dead letters that the deletion would lose, or returns null.</summary>
+    public static async Task<string?> FindPendingAsync(WalrusClient client, string topic, CancellationToken token)
+    {
+        var described = await client.DescribeAsync(topic, token).OrUnknownAsync();
+        if (described?.Schedule is { Pending: > 0 and var pending })
+        {
+            return $"pending scheduled records ({pending})";
+        }
+
+        if (described is not { DeadLetterGroups: > 0 } || described.Partitions.All(static at => at.End == at.Start))
+        {
+            return null;
+        }
+
+        return await CountOpenLettersAsync(client, topic, token) switch
+        {
+            null => "dead letters that may be open",
+            0 => null,
+            long open => $"{QueueTables.Letters(open)} open",
+        };
+    }
+
     /// <summary>Returns null for any other topic, or if the topic cannot be described. The deletion then reports its own result.</summary>
     public static async Task<string?> FindAsync(WalrusClient client, string topic, CancellationToken token)
     {
@@ -31,5 +55,39 @@ internal static class DeletionWarning
         return retried?.Partitions.All(static at => at.Lag == 0) == true
             ? null
             : $"'{topic}' has the name of a hosted consumer's dead-letter topic, and had records that were not retried";
+    }
+
+    /// <summary>Returns null if the number is unknown.</summary>
+    private static async Task<long?> CountOpenLettersAsync(WalrusClient client, string letters, CancellationToken token)
+    {
+        long? total = null;
+        try
+        {
+            var groups = await client.ListGroupsAsync(topic: null, token);
+            foreach (var group in groups.Where(static group => group.Kind == GroupKind.Native))
+            {
+                foreach (var topic in group.Topics)
+                {
+                    var open = (await client.DescribeQueueAsync(topic, group.Group, token)).DeadLetters;
+                    if (open?.Topic != letters)
+                    {
+                        continue;
+                    }
+
+                    if (!open.IsComplete)
+                    {
+                        return null;
+                    }
+
+                    total = (total ?? 0) + open.Count;
+                }
+            }
+        }
+        catch (WalrusException)
+        {
+            return null;
+        }
+
+        return total;
     }
 }

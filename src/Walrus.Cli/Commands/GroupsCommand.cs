@@ -34,8 +34,10 @@ internal static class GroupsCommand
             DeleteAsync);
         return new Command("groups", "Manage consumer groups")
         {
-            list, describe, CreateReset(runner), CreateSeek(runner), delete, CreateDeleteOffsets(runner), CreateRetry(runner),
-            QueueCommands.CreateConfig(runner),
+            list, describe, CreateReset(runner), CreateSeek(runner), delete, CreateDeleteOffsets(runner),
+            QueueCommands.CreateQueue(runner), QueueCommands.CreateConfig(runner), LetterCommands.CreateList(runner),
+            LetterCommands.CreateRetry(runner), LetterCommands.CreateDiscard(runner), QueueCommands.CreateUnblock(runner),
+            QueueCommands.CreatePause(runner, isPaused: true), QueueCommands.CreatePause(runner, isPaused: false),
         };
     }
 
@@ -61,6 +63,7 @@ internal static class GroupsCommand
             return await groups.DescribeAsync(new GroupSelection(group, GroupKind.Kafka, topic), cancellationToken);
         }
 
+        document = document with { Status = await QueueStatus.FindAsync(session, topic, group, cancellationToken) };
         if (session.Settings.Format == OutputFormat.Json)
         {
             session.Output.WriteLine(JsonSerializer.Serialize(document, ProtocolJson.Default.GroupDocument));
@@ -68,6 +71,7 @@ internal static class GroupsCommand
         else
         {
             session.Output.Write(GroupTables.Of(document, session.OutputText));
+            QueueStatus.Print(session, document.Status, (topic, group));
         }
 
         return ExitCode.Done;
@@ -288,22 +292,6 @@ internal static class GroupsCommand
             return ExitCode.Done;
         });
         return delete;
-    }
-
-    private static Command CreateRetry(CommandRunner runner)
-    {
-        var (topic, group) = (Arguments.Topic(), Arguments.Group());
-        var letters = new Option<string?>("--from")
-        {
-            Description = "A hosted consumer's dead-letter topic (default: the group's configured one, or TOPIC.GROUP.dead)",
-            HelpName = "TOPIC",
-        };
-        var retry = new Command(
-            "retry",
-            "Republish a group's dead letters to the topic. Other groups' hosted consumers skip them") { topic, group, letters };
-        runner.BindConnected(retry, (session, result, cancellationToken) => RetryCommand.RunAsync(
-            session, result.GetRequiredValue(topic), result.GetRequiredValue(group), result.GetValue(letters), cancellationToken));
-        return retry;
     }
 
     private static Argument<string> GroupArgument() => new("GROUP") { Description = "The group's name" };

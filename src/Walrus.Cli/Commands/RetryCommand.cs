@@ -15,6 +15,20 @@ internal static class RetryCommand
     public static Task<ExitCode> RunAsync(CommandSession session, string topic, string group, string? from, CancellationToken token) =>
         from is null ? RunAllAsync(session, topic, group, token) : RunFromAsync(session, (topic, group), from, token);
 
+    /// <summary>Prints a retry's result, and fails if it has skipped letters.</summary>
+    public static void Report(CommandSession session, string topic, DeadLetterRetryDocument retried)
+    {
+        session.Note($"{QueueTables.Letters(retried.Republished)} republished to '{topic}'");
+        if (retried.Missing > 0)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"'{topic}' no longer has the records of {Quantity.Count(retried.Missing)} dead letters, or they cannot be identified, so "
+                    + "the letters were skipped: a letter has a copy only with errors.deadletterqueue.copy.record.enable=true, and only if "
+                    + "its record still existed when it failed. Retry each with --letter and --value, or close them with `groups discard`");
+        }
+    }
+
     /// <summary>Republishes the letters in the group's dead-letter topic, and those that hosted consumers wrote without one.</summary>
     private static async Task<ExitCode> RunAllAsync(CommandSession session, string topic, string group, CancellationToken token)
     {
@@ -41,15 +55,7 @@ internal static class RetryCommand
             return await RunFromAsync(session, (topic, group), hosted, token);
         }
 
-        var (republished, missing, _) = retried;
-        session.Note($"{Quantity.Count(republished)} dead {(republished == 1 ? "letter" : "letters")} republished to '{topic}'");
-        if (missing > 0)
-        {
-            throw new CliException(
-                ExitCode.Refused,
-                $"'{topic}' no longer has the records of {Quantity.Count(missing)} dead letters, which were skipped: a letter has a copy "
-                    + "only with errors.deadletterqueue.copy.record.enable=true, and only if its record still existed when it failed");
-        }
+        Report(session, topic, retried);
 
         // An older broker does not report the hosted topic.
         if (retried.HostedTopic is not null

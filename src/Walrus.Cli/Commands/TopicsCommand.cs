@@ -22,9 +22,10 @@ internal static class TopicsCommand
             describe,
             (session, result, cancellationToken) => DescribeAsync(session, result.GetRequiredValue(described), cancellationToken));
         var deleted = Arguments.Topic();
-        var delete = new Command("delete", "Permanently delete a topic and its records") { deleted };
-        runner.BindConnected(
-            delete, (session, result, cancellationToken) => DeleteAsync(session, result.GetRequiredValue(deleted), cancellationToken));
+        var force = new Option<bool>("--force") { Description = "Also delete pending scheduled records and open dead letters" };
+        var delete = new Command("delete", "Permanently delete a topic and its records") { deleted, force };
+        runner.BindConnected(delete, (session, result, cancellationToken) =>
+            DeleteAsync(session, result.GetRequiredValue(deleted), result.GetValue(force), cancellationToken));
         var trimmed = Arguments.Topic();
         var first = Arguments.Place("SEGMENT", "First segment to keep, as listed by `topics describe`", 1, int.MaxValue);
         var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
@@ -72,8 +73,14 @@ internal static class TopicsCommand
         return ExitCode.Done;
     }
 
-    public static async Task<ExitCode> DeleteAsync(CommandSession session, string topic, CancellationToken cancellationToken)
+    public static async Task<ExitCode> DeleteAsync(CommandSession session, string topic, bool isForced, CancellationToken cancellationToken)
     {
+        if (!isForced && await DeletionWarning.FindPendingAsync(session.Client, topic, cancellationToken) is { } pending)
+        {
+            throw new CliException(
+                ExitCode.Refused, $"'{topic}' has {pending}: to lose them, run `walrus-cli topics delete {topic} --force`");
+        }
+
         var warning = await DeletionWarning.FindAsync(session.Client, topic, cancellationToken);
         await session.Client.DeleteAsync(topic, cancellationToken);
         session.Results.Done(topic);

@@ -56,11 +56,17 @@ internal sealed class GroupOperations(CommandSession session)
     public async Task<ExitCode> DescribeAsync(GroupSelection selection, CancellationToken cancellationToken)
     {
         var groups = await FindAsync(selection, cancellationToken);
-        foreach (var (index, group) in (groups.Length > 0 ? groups : throw Unknown(selection)).Index())
+        foreach (var (index, found) in (groups.Length > 0 ? groups : throw Unknown(selection)).Index())
         {
+            var group = await AddQueueStatusAsync(found, cancellationToken);
             session.Output.Write(IsJson
                 ? JsonSerializer.Serialize(group, ProtocolJson.Default.GroupDetailDocument) + "\n"
                 : (index > 0 ? "\n" : "") + GroupTables.Of(group, session.OutputText));
+            if (!IsJson && group.Queue?.Status is { } status)
+            {
+                QueueStatus.Print(session, status, (group.Offsets[0].Topic, group.Group));
+            }
+
             if (!IsJson && group.Offsets.Any(static row => row is { Offset: null, Lag: > 0 }))
             {
                 session.Note("the lag counts from the log start where no offset is committed");
@@ -171,6 +177,17 @@ internal sealed class GroupOperations(CommandSession session)
             .Select(static stored => stored.Offset)
             .OfType<long>()
             .ToArray();
+
+    private async Task<GroupDetailDocument> AddQueueStatusAsync(GroupDetailDocument group, CancellationToken cancellationToken)
+    {
+        if (group is not { Queue: { } queue, Offsets: [var first, ..] })
+        {
+            return group;
+        }
+
+        var status = await QueueStatus.FindAsync(session, first.Topic, group.Group, cancellationToken);
+        return group with { Queue = queue with { Status = status } };
+    }
 
     private static GroupKind KindOf(GroupSelection selection, GroupDetailDocument[] groups) =>
         selection.Kind ?? groups.Select(static group => group.Kind).Distinct().ToArray() switch

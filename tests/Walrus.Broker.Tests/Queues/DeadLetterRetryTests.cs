@@ -123,7 +123,6 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("job", true, "web")]
-    [InlineData(null, true, "web")]
     [InlineData("job", false, null)]
     public async Task Retry_OfKafkasLetter_RepublishesItOnce(string? copy, bool hasOriginal, string? header)
     {
@@ -138,13 +137,47 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Retry_OfKafkasLetterBeforeItsRecordIsMirrored_KeepsTheLetter()
+    public async Task Retry_OfKafkasLetterWithoutACopy_RunsNoRecordThatMerelyHasItsOffset()
     {
+        await Client.AddAsync("another");
         await Client.PutAsync(Dead, KafkaLetter(copy: null));
-        (await WalrusCli.FailAsync(Retry)).ShouldMention("has no offset 0 yet");
-        await Client.AddAsync("job");
 
-        (await Client.RetryDeadLettersAsync(Topic, Group)).ShouldBe(new(Republished: 1, Missing: 0));
+        (await WalrusCli.FailAsync(Retry)).ShouldMention("cannot be identified");
+
+        (await ValuesAsync()).ShouldBe(["another"]);
+        (await Client.ListDeadLettersAsync(new(Topic, Group))).Total.ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task Retry_OfKafkasLetterAfterAWalrusMirror_RepublishesOnlyMirroredRecords()
+    {
+        await Client.PutAsync(Topic, new EntryData("job") { Headers = [new("source", "web"u8.ToArray())] });
+        await Client.PutAsync(Dead, KafkaLetter(copy: null));
+        await Client.PutAsync(Dead, KafkaLetter(copy: null, offset: 7));
+        await using WalrusBroker target = await MirrorAsync();
+        await using WalrusClient moved = Connect(target.Address);
+
+        (await WalrusCli.FailAsync("groups", "retry", Topic, Group, "--addr", target.Address)).ShouldMention("has no offset 7 yet");
+
+        EntryData record = (await moved.ReadAllAsync(Topic))[1];
+        (record.Text, record.FindHeader("source")).ShouldBe(("job", "web"));
+        (await moved.ListDeadLettersAsync(new(Topic, Group))).Letters.ShouldHaveSingleItem().SourceOffset.ShouldBe(7);
+    }
+
+    [Fact]
+    public async Task Mirror_OfAQueue_KeepsWhichLettersAreOpen()
+    {
+        foreach (string value in (string[])["a", "b", "c"])
+        {
+            await RejectAsync(value);
+        }
+
+        await Client.DiscardDeadLettersAsync(new(Topic, Group, new() { Letters = [new(0, 1)] }));
+
+        await using WalrusBroker target = await MirrorAsync();
+
+        await using WalrusClient moved = Connect(target.Address);
+        (await moved.ListDeadLettersAsync(new(Topic, Group))).Letters.Select(static letter => letter.Id.Offset).ShouldBe([0, 2]);
     }
 
     [Fact]
@@ -182,14 +215,21 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
             letter.Headers.Select(static header => $"{header.Key}={Encoding.UTF8.GetString(header.Value!.Value.Span)}");
     }
 
-    private static EntryData KafkaLetter(string? copy) => new()
+    private static EntryData KafkaLetter(string? copy, int offset = 0) => new()
     {
         Value = copy is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(copy),
-        Headers = [Header("topic", Topic), Header("partition", "0"), Header("offset", "0"), Header("group", Group)],
+        Headers = [Header("topic", Topic), Header("partition", "0"), Header("offset", $"{offset}"), Header("group", Group)],
     };
 
     private static KeyValuePair<string, ReadOnlyMemory<byte>?> Header(string name, string value) =>
         new($"__dlq.errors.{name}", Encoding.UTF8.GetBytes(value));
+
+    private async Task<WalrusBroker> MirrorAsync()
+    {
+        WalrusBroker target = await WalrusBroker.StartAsync();
+        await WalrusCli.RunAsync("mirror", "promote", _broker.Address, Topic, Dead, "--addr", target.Address);
+        return target;
+    }
 
     private async Task PutAsync(string value) =>
         await Client.PutAsync(Topic, new EntryData(value) { Key = "k"u8.ToArray(), Time = DateTimeOffset.UnixEpoch.AddYears(50) });
