@@ -44,6 +44,35 @@ internal sealed class LosesDeadLetters() : QueueMistake(QueueOracle.AcceptedOrAr
     }
 }
 
+internal sealed class LosesRepublishedRecords() : QueueMistake(LetterOperator.RetriedOrDiscarded)
+{
+    public override IPartitionAppender Appender(IPartitionAppender right, NodeSetting node) => new Front(right);
+
+    private sealed class Front(IPartitionAppender right) : AppenderInFront(right)
+    {
+        public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in BatchAppend append) =>
+            append.Batch.Bytes.Span.IndexOf("walrus-only-group"u8) >= 0 && append.Batch.Bytes.Span.IndexOf("__dlq."u8) < 0
+                ? new(new AppendOutcome(AppendStatus.Acknowledged))
+                : Right.AppendAsync(partition, append);
+    }
+}
+
+internal sealed class StoresNoClosedLetters() : QueueMistake(LetterOperator.ClosedStaysClosed)
+{
+    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new GroupRecordsInFront(
+        right,
+        static record => record is QueueAcknowledged some && LetterGroups.Contains(some.Key.Name) ? some with { Parts = [] } : record);
+}
+
+internal sealed class StoresNoBackoff() : QueueMistake(BackoffConsumer.BackoffSurvivesMoves)
+{
+    public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new GroupRecordsInFront(
+        right,
+        static record => record is QueueFailed some
+            ? some with { Failures = [.. some.Failures.Select(static failure => failure with { Backoff = default })] }
+            : record);
+}
+
 internal sealed class DeliversAbortedRecords() : QueueMistake(QueueOracle.OnlyCommittedDelivered)
 {
     public override bool CanShowIn(ClusterPlan plan) => base.CanShowIn(plan) && plan.Workloads.HasFlag(Workloads.Transactions);

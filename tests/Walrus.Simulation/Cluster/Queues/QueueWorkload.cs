@@ -16,7 +16,10 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(120);
 
     private readonly QueueOracle _oracle = new(world);
+    private readonly LetterOperator _operator = new(world, Jobs);
     private TopicMetadata[] _topics = [];
+    private Task _operating = Task.CompletedTask;
+    private bool _isDraining;
     private Task _producing = Task.CompletedTask;
     private Task _consuming = Task.CompletedTask;
     private bool _isStopped;
@@ -44,7 +47,10 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
     public async Task StopAsync()
     {
         await _producing;
+        _isDraining = true;
+        await _operating;
         await UntilAsync(QueueOracle.AcceptedOrArchived, FindUnfinishedAsync);
+        await UntilAsync(LetterOperator.RetriedOrDiscarded, CheckLettersAsync);
         _isStopped = true;
         await _consuming;
         foreach (TopicMetadata topic in _topics.Where(static topic => topic.Name.Value == TransactionPlan.Topics[1]))
@@ -129,13 +135,44 @@ internal sealed class QueueWorkload(ClusterWorld world) : IWorkload
             [QueueConfig.CopiesRecords.Name] = "true",
             [QueueConfig.Order.Name] = OrdersByKey ? "key" : null,
         };
-        while (await AskAsync(node => node.Kafka.Queues.Configs.ChangeAsync(QueueConsumer.Group.Value, configs)) is not { Error: null }
-            || world.Up.Values.Any(static node => node.HasEntered && node.View.State.Queues.Version == 0))
+        await ConfigureAsync(BackoffConsumer.Group, BackoffConsumer.Configs);
+        await ConfigureAsync(QueueConsumer.Group.Value, configs);
+        BackoffConsumer sleeper = new(world, _topics[0].Id);
+        _operating = Task.WhenAll(
+            world.WatchAsync(RepeatAsync(_operator.RepairSomeAsync)), world.WatchAsync(RepeatAsync(sleeper.ReleaseSomeAsync)));
+        await ConsumeAsync();
+    }
+
+    private async Task ConfigureAsync(string group, Dictionary<string, string?> configs)
+    {
+        while (await AskAsync(node => node.Kafka.Queues.Configs.ChangeAsync(group, configs)) is not { Error: null }
+            || world.Up.Values.Any(node => node.HasEntered && node.View.State.Queues.Of(group).Configs.Count == 0))
         {
             await PauseAsync(50);
         }
+    }
 
-        await ConsumeAsync();
+    private async Task RepeatAsync(Func<Task> step)
+    {
+        while (!_isDraining)
+        {
+            await step();
+            await PauseAsync(1_500);
+        }
+    }
+
+    private async Task<string> CheckLettersAsync()
+    {
+        if (await ReadAsync(Newest.FindTopic(Dead)!) is not { } all)
+        {
+            return "The dead letters cannot be read.";
+        }
+
+        Dictionary<DeadLetterId, byte> letters = all
+            .Where(static one => DeadLetterFormat.SourceOf(one.Value, Jobs, QueueConsumer.Group.Value) is not null)
+            .ToDictionary(static one => new DeadLetterId(one.Key.Partition.Number.Value, one.Key.Offset), one => one.Value.Value.Span[0]);
+        bool isChecked = await _operator.TryCheckAsync(letters, async () => (await ReadAsync(_topics[0]))?.Values);
+        return isChecked ? "" : "The open letters cannot be listed.";
     }
 
     private Task ConsumeAsync() => Task.WhenAll(Enumerable.Range(0, 4).Select(number => world.WatchAsync(ConsumeAsync(number))));

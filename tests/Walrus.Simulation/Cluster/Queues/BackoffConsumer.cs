@@ -1,0 +1,52 @@
+using Walrus.Cluster;
+
+namespace Walrus.Simulation.Cluster;
+
+/// <summary>Releases every record in a group whose backoff outlasts the simulation, so no record may return after a confirmation.</summary>
+internal sealed class BackoffConsumer(ClusterWorld world, TopicId topic)
+{
+    public const string BackoffSurvivesMoves = nameof(BackoffSurvivesMoves);
+    public const string Group = "sleepers";
+
+    private const string BackoffMs = "43200000";
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly HashSet<(PartitionNumber, long)> _released = [];
+
+    public static Dictionary<string, string?> Configs =>
+        new() { [QueueConfig.Backoff.Name] = BackoffMs, [QueueConfig.BackoffMax.Name] = BackoffMs };
+
+    public async Task ReleaseSomeAsync()
+    {
+        if (world.Oracle.Metadata.Newest.Level < FormatLevel.Five || world.Plan.HasWrongClocks)
+        {
+            return;
+        }
+
+        QueueRpcRequest request = new(QueueVerb.Receive, new(topic, new(Group))) { EntriesMax = 4, Visibility = RequestTimeout };
+        using QueueRpcResponse received = await CallAsync(request);
+        DeliveryReceipt[] receipts = [.. received.Deliveries.Select(static delivery => delivery.Receipt)];
+        foreach (DeliveryReceipt receipt in receipts)
+        {
+            QueueOracle.Demand(!_released.Contains(RecordOf(receipt)), BackoffSurvivesMoves, $"{receipt} returned in its backoff.");
+        }
+
+        if (receipts is [])
+        {
+            return;
+        }
+
+        QueueRpcResponse response = await CallAsync(request with { Verb = QueueVerb.Release, Receipts = [.. receipts] });
+        if (response.Status == CursorStatus.Done)
+        {
+            _released.UnionWith(receipts.Where((_, at) => !response.Late.Contains(at)).Select(RecordOf));
+        }
+    }
+
+    private static (PartitionNumber, long) RecordOf(DeliveryReceipt receipt) => (receipt.Partition, receipt.Offset.Value);
+
+    private async Task<QueueRpcResponse> CallAsync(QueueRpcRequest request) => (world.Any() is not { HasEntered: true } any ? null
+        : await any.AskAsync(node => node.Data.Groups.CallAsync(request, CancellationToken.None), world.Clock, RequestTimeout))
+        ?? QueueRpcResponse.Changing;
+}
