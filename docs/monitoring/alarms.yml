@@ -92,6 +92,23 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot write dead letters'
           description: 'Nothing is dropped, but the queue stops at its lock limit. The log of that node names the group and the cause.'
+      - alert: WalrusOpenDeadLetters
+        expr: 'max by (group, topic) (walrus_queue_open_letters) > 0'
+        for: 5m
+        annotations:
+          summary: 'Group {{ $labels.group }} has {{ $value }} open dead letters of {{ $labels.topic }}'
+          description: 'List them with `walrus-cli groups letters`, and retry or discard them.'
+      - alert: WalrusBacklogNearsRetention
+        expr: 'max by (group, topic) (walrus_group_retention_used) > 0.75'
+        for: 2m
+        annotations:
+          summary: 'Retention will soon delete unfinished records of group {{ $labels.group }} in {{ $labels.topic }}'
+          description: 'Repair its consumers or its dead letters, or raise the retention. `walrus-cli cluster status` names the topic.'
+      - alert: WalrusQueueRecordsRemoved
+        expr: 'increase(walrus_queue_removed_records_total{cause="deleted"}[10m]) > 0'
+        annotations:
+          summary: 'Unfinished records were deleted from a queue on {{ $labels.instance }}'
+          description: 'They will never be processed. The log of that node names the group and the offsets.'
       - alert: WalrusScheduleOverdue
         expr: 'walrus_schedule_overdue_seconds > 60'
         for: 2m

@@ -34,7 +34,7 @@ public sealed class RecipeTests : IDisposable
     {
         await using ChildProcess broker = await _sandbox.StartBrokerAsync();
 
-        foreach (string page in new[] { "backup", "compaction", "queues", "scheduling", "schemas", "production" })
+        foreach (string page in new[] { "backup", "compaction", "queues", "dead-letters", "scheduling", "schemas", "production" })
         {
             await RunAsync(Block(page, "commands"));
         }
