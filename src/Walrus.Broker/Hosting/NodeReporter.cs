@@ -54,8 +54,14 @@ internal sealed class NodeReporter(
     private GroupStats AddLetters(GroupStats group)
     {
         _ = backlogs.RefreshAsync();
-        OpenLetters? letters = backlogs.Monitor?.LettersOf(new TopicId(group.Topic), group.Name);
-        return group with { OpenLetters = letters?.Count, OldestLetterTime = letters?.Oldest?.Time };
+        TopicId topic = new(group.Topic);
+        OpenLetters? letters = group.IsKafka ? null : backlogs.Monitor?.LettersOf(topic, group.Name);
+        return group with
+        {
+            OpenLetters = letters?.Count,
+            OldestLetterTime = letters?.Oldest?.Time,
+            Unfinished = backlogs.Monitor?.UnfinishedOf(topic, group.Name, group.IsKafka),
+        };
     }
 
     private async Task<NodeReportDocument> ReportAsync(ReportScope scope)

@@ -49,7 +49,16 @@ internal sealed record GroupStats(string Name, long Topic, bool IsKafka, int? Me
 
     /// <summary>In Unix milliseconds.</summary>
     public long? OldestLetterTime { get; init; }
+
+    /// <summary>Null from older builds.</summary>
+    public UnfinishedStats? Unfinished { get; init; }
 }
+
+/// <summary>The records that a group has not finished.</summary>
+/// <param name="OldestTime">The timestamp of the oldest, in Unix milliseconds. Null if there is none.</param>
+/// <param name="NearsRetention">True if retention will soon delete it.</param>
+/// <param name="Lost">How many were recently deleted from a queue.</param>
+internal sealed record UnfinishedStats(long? OldestTime, bool NearsRetention, long Lost);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,

@@ -29,7 +29,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimePr
 
     public Func<long[]>? ProduceLatencies { get; set; }
 
-    /// <summary>Adds the open dead letters to a native group.</summary>
+    /// <summary>Adds the open dead letters and the unfinished records to a group.</summary>
     public Func<GroupStats, GroupStats> AddLetters { get; set; } = static group => group;
 
     /// <summary>Describes this node. Null until the node has started.</summary>
@@ -104,7 +104,8 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimePr
             Groups =
             [
                 .. data.OwnedGroups.Where(group => state.FindTopic(group.Topic) is not null).Select(Describe).Select(AddLetters),
-                .. data.KafkaGroups.Serving.SelectMany(groups => KafkaGroupProgress.Of(groups.Records(), state)).Select(DescribeKafka),
+                .. data.KafkaGroups.Serving.SelectMany(groups => KafkaGroupProgress.Of(groups.Records(), state)).Select(DescribeKafka)
+                    .Select(AddLetters),
             ],
             DiskFree = disk?.FreeBytes,
             DiskSize = disk?.TotalBytes,

@@ -35,6 +35,16 @@ internal sealed class GroupMonitor(IClusterView view, DataPlane data, QueueOpera
 
     public OpenLetters? LettersOf(TopicId topic, string group) => _backlogs.GetValueOrDefault((topic, group, false))?.Letters;
 
+    public UnfinishedStats UnfinishedOf(TopicId topic, string name, bool isKafka)
+    {
+        OldestRecord? first = _backlogs.GetValueOrDefault((topic, name, isKafka))?.Oldest;
+        IEnumerable<long> lost =
+            from loss in data.QueueLosses.Recent
+            where !isKafka && loss.Queue.Topic == topic && loss.Queue.Name.Value == name && time.GetUtcNow() - loss.Time < LossShownFor
+            select loss.Count;
+        return new UnfinishedStats(first?.Time, first?.RetentionUsed >= WarningFrom, lost.Sum());
+    }
+
     /// <summary>Starts a refresh unless the last one is recent. Concurrent callers share one.</summary>
     public Task RefreshAsync()
     {

@@ -173,6 +173,10 @@ internal sealed record NewEntry(
 
 internal sealed record NewHeader(string Name, string? Value = null, string? ValueBase64 = null);
 
+/// <summary>The position of a dead letter in its dead-letter topic, and its new value, as in <see cref="NewEntry"/>.</summary>
+internal sealed record EditedLetter(
+    int Partition, long Offset, string? Value = null, string? ValueBase64 = null, SchemaChoice? ValueSchema = null);
+
 /// <summary>The partition and offset of a produced record.</summary>
 internal sealed record RecordPositionDocument(int Partition, long Offset);
 
@@ -227,6 +231,15 @@ internal sealed record ApiGroup(
 
     /// <summary>In Unix milliseconds.</summary>
     public long? OldestLetterTime { get; init; }
+
+    /// <summary>The timestamp of the oldest unfinished record, in Unix milliseconds.</summary>
+    public long? OldestRecordTime { get; init; }
+
+    /// <summary>True if retention will soon delete that record.</summary>
+    public bool NearsRetention { get; init; }
+
+    /// <summary>The unfinished records that were recently deleted from a queue.</summary>
+    public long LostRecords { get; init; }
 }
 
 /// <summary>The response to <c>GET events</c>, newest event first.</summary>
@@ -245,6 +258,7 @@ internal sealed record ApiEvent(long At, string Kind, string Text, long? Node, s
 [JsonSerializable(typeof(ApiTopics))]
 [JsonSerializable(typeof(ApiEntries))]
 [JsonSerializable(typeof(NewEntry))]
+[JsonSerializable(typeof(EditedLetter))]
 [JsonSerializable(typeof(RecordPositionDocument))]
 [JsonSerializable(typeof(NewTopicDocument))]
 [JsonSerializable(typeof(SeekDocument))]

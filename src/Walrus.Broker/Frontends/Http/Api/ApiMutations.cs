@@ -32,6 +32,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         ("DELETE", ["topics", var name]) => ApiResponse.Of(await DeleteTopicAsync(call, ParseTopic(name))),
         ("POST", ["topics", var name, "entries"]) => await ProduceAsync(call, ParseTopic(name)),
         ("POST", ["topics", var name, "groups", var group]) => ApiResponse.Of(await SeekAsync(call, ParseTopic(name), ParseGroup(group))),
+        ("POST", ["topics", var name, "groups", var group, "letters"]) => await RetryEditedAsync(call, ParseTopic(name), ParseGroup(group)),
         ("DELETE", ["topics", var name, "groups", var group]) =>
             ApiResponse.Of(await DeleteGroupAsync(call, ParseTopic(name), ParseGroup(group))),
         ("POST", ["nodes", var node]) => ApiResponse.Of(await DrainAsync(call, node)),
@@ -140,6 +141,32 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
 
     private async ValueTask<BrokerError?> DeleteGroupAsync(ApiCall call, TopicName topic, CursorName group) =>
         Authorize(call, RequestKind.Forget, topic, group) ?? await services.Groups.DeleteAsync(topic, group);
+
+    /// <summary>Unlike <c>admin/retry-dead-letters</c>, this route can encode the value with a schema.</summary>
+    private async Task<ApiResponse> RetryEditedAsync(ApiCall call, TopicName topic, CursorName group)
+    {
+        EditedLetter letter = call.Read(ApiJson.Plain.EditedLetter);
+        if (Bytes(letter.Value, letter.ValueBase64) is not { } value)
+        {
+            return ApiResponse.Error(400, "an edited letter needs a 'value' or a 'value_base64' field");
+        }
+
+        RetryDeadLettersRequest request = new(topic.Value, group.Value)
+        {
+            Filter = new DeadLetterFilter { Letters = [new DeadLetterId(letter.Partition, letter.Offset)] },
+            Value = value,
+        };
+        if (authorizer.Authorize(call.Session, request, topic) is { } denied)
+        {
+            return ApiResponse.Of(denied);
+        }
+
+        EntryEncoder encoder = new(services.Schemas, new(authorizer, call.Session));
+        Result<BatchRecord> encoded = await encoder.EncodeAsync(new BatchRecord(value), null, letter.ValueSchema);
+        return encoded.Error is { } invalid
+            ? ApiResponse.Of(invalid)
+            : await ExecuteAsync(call, request with { Value = encoded.Value.Value }, topic);
+    }
 
     private async ValueTask<BrokerError?> DrainAsync(ApiCall call, string node)
     {

@@ -12,13 +12,16 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
     {
         (string? topic, string? name) = (call.Parameter("topic"), call.Parameter("group"));
         int points = call.Number("points", 0, 0, Limits.LagPointsMax);
+        string? lettersIn = call.Parameter("letters_in");
         GroupSample[] all = visible
             .Where(group => (topic is null || TopicOf(group) == topic) && (name is null || group.Key.Name == name))
+            .Where(group => lettersIn is null || LetterTopicOf(group) == lettersIn)
             .Find(call, static group => group.Key.Name, TopicOf)
             .Only(
                 call,
                 ("behind", static group => group.Lag > 0),
                 ("late", group => history.IsBehindBy(group, sample, LateAfter)),
+                ("expiring", static group => group.Unfinished is { NearsRetention: true }),
                 ("letters", static group => group.OpenLetters > 0),
                 ("kafka", static group => group.Key.IsKafka),
                 ("native", static group => !group.Key.IsKafka))
@@ -29,6 +32,7 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
                 ("topic", TopicOf),
                 ("behind", group => history.BehindOf(group, sample) ?? TimeSpan.MaxValue),
                 ("letters", static group => group.OpenLetters),
+                ("letter-age", static group => -group.OldestLetterTime),
                 ("members", static group => group.Members));
         ApiGroup[] page = [.. all.Page(call).Select(group => Of(group, points))];
         return new ApiGroups(page, all.Length, points == 0 ? [] : history.Times(points), sample.HasAllGroups)
@@ -41,6 +45,9 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
     }
 
     private static int CountGroups(IEnumerable<GroupSample> rows) => rows.DistinctBy(static row => (row.Key.Name, row.Key.IsKafka)).Count();
+
+    private string? LetterTopicOf(GroupSample group) =>
+        group.Key.IsKafka ? null : sample.State.Queues.Of(group.Key.Name).DeadLetterTopic?.Value;
 
     private string TopicOf(GroupSample group) => sample.State.FindTopic(group.Key.Topic)!.Name.Value;
 
@@ -60,5 +67,8 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
     {
         OpenLetters = group.OpenLetters,
         OldestLetterTime = group.OldestLetterTime,
+        OldestRecordTime = group.Unfinished?.OldestTime,
+        NearsRetention = group.Unfinished is { NearsRetention: true },
+        LostRecords = group.Unfinished?.Lost ?? 0,
     };
 }

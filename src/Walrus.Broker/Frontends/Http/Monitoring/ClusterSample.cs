@@ -22,6 +22,9 @@ internal sealed record GroupSample(GroupKey Key, int? Members, ImmutableArray<Pa
 
     /// <inheritdoc cref="GroupStats.OldestLetterTime"/>
     public long? OldestLetterTime { get; init; }
+
+    /// <inheritdoc cref="GroupStats.Unfinished"/>
+    public UnfinishedStats? Unfinished { get; init; }
 }
 
 /// <summary>Identifies a group within a topic. Kafka groups and native groups have separate namespaces.</summary>
@@ -142,6 +145,7 @@ internal sealed class ClusterSample
         {
             OpenLetters = group.OpenLetters,
             OldestLetterTime = group.OldestLetterTime,
+            Unfinished = group.Unfinished,
         }));
         Groups = [.. groups.OrderByDescending(static group => group.Lag)];
 
@@ -197,6 +201,7 @@ internal sealed class ClusterSample
         {
             OpenLetters = group.OpenLetters,
             OldestLetterTime = group.OldestLetterTime,
+            Unfinished = group.Unfinished,
         };
     }
 }
