@@ -15,8 +15,8 @@ internal sealed class ConsoleFiles
     /// <summary>Serves a file, or <c>index.html</c> for a client-side route. Returns false for an unknown path.</summary>
     public async Task<bool> TryServeAsync(HttpContext context, string path)
     {
-        bool isPage =
-            path is "/" or "/messages" or "/groups" or "/transactions" or "/topics" or "/registry" or "/users" or "/nodes" or "/mirrors";
+        bool isPage = path is "/" or "/messages" or "/groups" or "/letters" or "/transactions" or "/topics" or "/registry" or "/users"
+            or "/nodes" or "/mirrors";
         string name = isPage ? "/index.html" : path;
         if (!_files.Value.TryGetValue(name, out ConsoleFile? file))
         {

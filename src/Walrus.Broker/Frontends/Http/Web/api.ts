@@ -178,6 +178,11 @@ export interface Group {
     in_flight: number;
     history: (number | null)[];
     partitions: GroupPartition[];
+    open_letters: number | null;
+    oldest_letter_time: number | null;
+    oldest_record_time: number | null;
+    nears_retention: boolean;
+    lost_records: number;
 }
 export type GroupInTopic = Pick<Group, "group" | "topic" | "kafka">;
 export interface Groups {
@@ -185,6 +190,7 @@ export interface Groups {
     total: number;
     group_count: number;
     groups_behind: number;
+    open_letters: number;
     lag: number;
     times: number[];
     complete: boolean;
@@ -220,6 +226,19 @@ export interface WaitingRecords {
     records: number;
     is_at_limit: boolean;
     keys: { offset: number; delivery_count: number; waiting: number }[];
+}
+export interface QueueStatus {
+    is_paused: boolean;
+    dead_letters: { topic: string; count: number; oldest_time: number | null; is_complete: boolean; is_kept: boolean } | null;
+    retries: RetryingRecord[];
+}
+export interface RetryingRecord {
+    partition: number;
+    offset: number;
+    delivery_count: number;
+    next_attempt_time: number | null;
+    waiting: number;
+    last_error?: string;
 }
 export interface GroupDetails {
     groups: GroupDetail[];

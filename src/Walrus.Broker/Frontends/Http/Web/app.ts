@@ -4,6 +4,7 @@ import { ClusterPage } from "./cluster.js";
 import { h, show, type Child, type Piece } from "./dom.js";
 import { GroupPage } from "./group.js";
 import { GroupsPage } from "./groups.js";
+import { LettersPage } from "./letters.js";
 import { MessagesPage } from "./messages.js";
 import { MirrorsPage } from "./mirrors.js";
 import { NodePage } from "./nodes.js";
@@ -184,7 +185,8 @@ function open(isNew: boolean): void {
     const query = new URLSearchParams(location.search);
     const create: Record<string, () => Page> = {
         "/messages": () => new MessagesPage(frame, query),
-        "/groups": () => (query.has("name") ? new GroupPage(frame, query.get("name")!) : new GroupsPage(frame)),
+        "/groups": () => (query.has("name") ? new GroupPage(frame, query.get("name")!, query.get("topic")) : new GroupsPage(frame)),
+        "/letters": () => new LettersPage(frame, query),
         "/nodes": () => new NodePage(frame, query.get("id")),
         "/mirrors": () => new MirrorsPage(frame),
         "/topics": () => (query.has("name") ? new TopicPage(frame, query.get("name")!) : new TopicsPage(frame)),

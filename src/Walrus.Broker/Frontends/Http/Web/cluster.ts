@@ -3,11 +3,19 @@ import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, number, rate, time } from "./format.js";
 import { membersOf, nodeCard } from "./nodes.js";
 import { factList, link, note, pending, section, type Frame, type Page } from "./page.js";
-import { clusterProblems, groupProblems, problemList, scheduleProblems, type Problem, type Schedules } from "./problems.js";
+import { clusterProblems, groupProblems, letterProblems, problemList, scheduleProblems, type Problem, type Schedules } from "./problems.js";
 import { topicName } from "./topics.js";
 import { trendCharts, type Trends } from "./trends.js";
 
-type Documents = [Loading<Cluster>, Loading<Groups>, Loading<Trends>, Loading<Events>, Loading<Topics>, Loading<Schedules>];
+type Documents = [
+    cluster: Loading<Cluster>,
+    late: Loading<Groups>,
+    trends: Loading<Trends>,
+    events: Loading<Events>,
+    topics: Loading<Topics>,
+    overdue: Loading<Schedules>,
+    letters: Loading<Groups>,
+];
 
 const rowsShown = 10;
 
@@ -20,14 +28,16 @@ export class ClusterPage implements Page {
 
     documents(): string[] {
         const topics = `topics?order=activity&partitions=0&limit=${rowsShown}`;
-        return ["cluster", "groups?only=late&limit=1", "trends", "events", topics, "tables/schedules?only=overdue&limit=5"];
+        const letters = "groups?only=letters&order=letter-age&limit=1";
+        return ["cluster", "groups?only=late&limit=1", "trends", "events", topics, "tables/schedules?only=overdue&limit=5", letters];
     }
 
-    view([cluster, late, trends, events, topics, overdue]: Documents): Child {
+    view([cluster, late, trends, events, topics, overdue, letters]: Documents): Child {
         const problems = [
             ...(isLoaded(cluster) ? clusterProblems(cluster, membersOf(cluster)) : []),
             ...(isLoaded(overdue) ? scheduleProblems(overdue) : []),
             ...(isLoaded(late) ? groupProblems(late) : []),
+            ...(isLoaded(letters) ? letterProblems(letters) : []),
         ];
         return [
             isLoaded(cluster) ? verdict(cluster, problems[0]) : pending(cluster),

@@ -40,6 +40,9 @@ export function duration(milliseconds: number): string {
     return `${Math.floor(seconds / size)} ${unit}`;
 }
 
+/** Formats the time since a Unix time in milliseconds. */
+export const age = (since: number): string => duration(Math.max(0, Date.now() - since));
+
 export function time(milliseconds: number): string {
     const at = new Date(milliseconds);
     return Number.isNaN(at.getTime()) ? String(milliseconds) : (at.toDateString() === new Date().toDateString() ? clock : day).format(at);

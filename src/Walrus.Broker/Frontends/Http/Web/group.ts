@@ -1,11 +1,13 @@
-import { admin, ask, isLoaded, path, type GroupDetail, type GroupDetails, type GroupInTopic, type Groups, type Loading } from "./api.js";
+import { admin, ask, isLoaded, path } from "./api.js";
+import type { GroupDetail, GroupDetails, GroupInTopic, Groups, Loading, Queue, QueueStatus } from "./api.js";
+import { backlogView, openLettersView } from "./backlog.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { count, number } from "./format.js";
 import { lagChart } from "./groups.js";
-import { DeadLetters } from "./letters.js";
 import { deleteForm, resetForm } from "./offsets.js";
 import { factList, link, messagesLink, note, pending, section, topicLink, type Frame, type Page } from "./page.js";
-import { BlockedKeys, queueFacts, retryForm } from "./queues.js";
+import { BlockedKeys, queueFacts } from "./queues.js";
+import { pausedConfig, pauseForm } from "./retries.js";
 import { scrolling, table } from "./table.js";
 import { transactionLink } from "./transactions.js";
 
@@ -13,43 +15,89 @@ interface Configs {
     configs: Record<string, string>;
 }
 
+type Documents = [Loading<Groups>, Loading<GroupDetails>, Loading<Configs>, ...Loading<QueueStatus>[]];
+
+/** A live stream has at most eight documents. */
+const watchedMax = 5;
+
 const optional = (value: number | null | undefined): string => (value === null || value === undefined ? "—" : number(value));
 const topicsOf = (offsets: GroupDetail["offsets"]): string[] => [...new Set(offsets.map(at => at.topic))];
 
 /** Shows the Kafka group and the native groups that have one name. */
 export class GroupPage implements Page {
     readonly title: string;
-    readonly #letters: DeadLetters;
     readonly #keys: BlockedKeys;
+    /** The topics whose queue status is live. The list only grows, so that each document keeps its index. */
+    readonly #watched: string[];
+    #statuses: Loading<QueueStatus>[] = [];
 
     constructor(
         private readonly frame: Frame,
         private readonly name: string,
+        watchedFirst: string | null,
     ) {
         this.title = name;
-        this.#letters = new DeadLetters(frame, name);
+        this.#watched = watchedFirst ? [watchedFirst] : [];
         this.#keys = new BlockedKeys(frame);
     }
 
     documents(): string[] {
         const group = this.name;
-        return [path(["groups"], { group, points: 120, limit: 500 }), path(["groups", group]), path(["groups", group, "configs"])];
+        return [
+            path(["groups"], { group, points: 120, limit: 500 }),
+            path(["groups", group]),
+            path(["groups", group, "configs"]),
+            ...this.#watched.map(topic => path(["topics", topic, "groups", group])),
+        ];
     }
 
-    view([lags, details, settings]: [Loading<Groups>, Loading<GroupDetails>, Loading<Configs>]): Child {
+    view([lags, details, settings, ...statuses]: Documents): Child {
+        this.#statuses = statuses;
+        if (isLoaded(details)) {
+            this.#watch(details.groups.filter(detail => detail.queue).flatMap(detail => topicsOf(detail.offsets)));
+        }
+
         const known = isLoaded(lags) && lags.total > 0 ? lags : undefined;
         const configs = isLoaded(settings) ? settings.configs : {};
-        const letters = configs["errors.deadletterqueue.topic.name"];
+        const isPaused = configs[pausedConfig]?.toLowerCase() === "true";
+        const isQueue = isPaused || (isLoaded(details) && details.groups.some(detail => detail.queue));
+        const pause = (): Piece => pauseForm(this.frame, this.name, isPaused);
         const entries = Object.entries(configs);
         const list = [entries.length > 0 && factList(entries), note("Settings that are not listed have their defaults.")];
         return [
-            h("div", { class: "verdict" }, h("h1", null, this.name), known && h("p", null, `${count(known.lag, "record")} to go`)),
+            h(
+                "div",
+                { class: "verdict" },
+                h("h1", null, this.name),
+                known && h("p", null, `${count(known.lag, "record")} to go`),
+                isPaused && h("p", { class: "fair" }, "Paused: consumers receive no records"),
+                isQueue && isLoaded(settings) && this.#button(isPaused ? "Resume…" : "Pause…", isPaused ? "primary" : "", pause),
+            ),
             known && lagChart(known),
             isLoaded(details) ? details.groups.map(detail => this.#group(detail, known)) : pending(details),
             isLoaded(details) && details.groups.length === 0 && note("No consumer has used this group."),
-            letters && section("Dead letters", this.#letters.view(letters)),
-            (entries.length > 0 || (isLoaded(details) && details.groups.some(detail => detail.queue))) &&
-                section("Queue settings", isLoaded(settings) ? list : pending(settings)),
+            (entries.length > 0 || isQueue) && section("Queue settings", isLoaded(settings) ? list : pending(settings)),
+        ];
+    }
+
+    #watch(topics: string[]): void {
+        const added = topics.filter(topic => !this.#watched.includes(topic)).slice(0, watchedMax - this.#watched.length);
+        if (added.length > 0) {
+            this.#watched.push(...added);
+            this.frame.refresh();
+        }
+    }
+
+    #failures(topic: string, queue: Queue): Child {
+        const name = { topic, group: this.name };
+        const index = this.#watched.indexOf(topic);
+        const loading = this.#statuses[index];
+        const status = isLoaded(loading) ? loading : undefined;
+        return [
+            index < 0 && link(`/${path(["groups"], { name: this.name, topic })}`, { class: "more" }, "Show failed records"),
+            loading !== undefined && !isLoaded(loading) && pending(loading),
+            status?.dead_letters && openLettersView(name, status.dead_letters),
+            this.#keys.view(name, queue.waiting ?? [], status),
         ];
     }
 
@@ -95,7 +143,7 @@ export class GroupPage implements Page {
         const { group, topic, kafka } = place;
         const offsets = detail.offsets.filter(at => at.topic === topic);
         const partitions = offsets.map(at => at.partition);
-        const sampled = lags?.groups.find(one => one.topic === topic && !one.kafka)?.partitions;
+        const sampled = lags?.groups.find(one => one.topic === topic && one.kafka === kafka);
         const clientOf = (id: string | null): string => detail.members.find(member => member.member_id === id)?.client_id ?? "—";
         const deleteOffsets = (): Piece =>
             deleteForm(this.frame, `Delete the offsets of ${group} in ${topic}?`, () => admin("delete-offsets", { group, topic }));
@@ -107,11 +155,12 @@ export class GroupPage implements Page {
                 h(
                     "div",
                     { class: "actions" },
-                    detail.queue?.has_dead_letter_topic && this.#button("Retry dead letters…", "", () => retryForm(this.frame, place)),
                     this.#button("Reset offsets…", "", () => resetForm(this.frame, place, partitions)),
                     kafka && this.#button("Delete offsets…", "danger quiet", deleteOffsets),
                 ),
             ),
+            sampled && backlogView(sampled),
+            detail.queue && this.#failures(topic, detail.queue),
             offsets.map(
                 ({ partition, blocked_by: id }) =>
                     id !== undefined &&
@@ -126,10 +175,9 @@ export class GroupPage implements Page {
                     ["Lag", "number strong", at => optional(at.lag)],
                     kafka
                         ? ["Client", "name", at => clientOf(at.member_id)]
-                        : ["In flight", "number", at => optional(sampled?.[at.partition]?.in_flight)],
+                        : ["In flight", "number", at => optional(sampled?.partitions[at.partition]?.in_flight)],
                 ]),
             ),
-            this.#keys.view(topic, detail.queue?.waiting ?? []),
         ];
     }
 

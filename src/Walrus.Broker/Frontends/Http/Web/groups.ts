@@ -1,11 +1,19 @@
 import { isLoaded, path, type Group, type Groups, type Loading } from "./api.js";
 import { chart, spark } from "./chart.js";
 import { h, type Child, type Piece } from "./dom.js";
-import { count, duration, number } from "./format.js";
+import { age, count, duration, number } from "./format.js";
 import { ListView } from "./list.js";
-import { groupLink, incomplete, link, note, pending, topicLink, type Frame, type Page } from "./page.js";
+import { groupLink, incomplete, lettersLink, link, note, pending, topicLink, type Frame, type Page } from "./page.js";
 
-const filters = { "": "All groups", behind: "Behind", late: "Over five minutes behind", kafka: "Kafka", native: "Native and queues" };
+const filters = {
+    "": "All groups",
+    behind: "Behind",
+    late: "Over five minutes behind",
+    expiring: "Near retention",
+    letters: "With dead letters",
+    kafka: "Kafka",
+    native: "Native and queues",
+};
 const linesMax = 5;
 const keyOf = (group: Group): string => `${group.topic} ${group.group} ${group.kafka}`;
 
@@ -20,6 +28,15 @@ function behindOf(group: Group, times: number[]): string {
     return age > 0 ? `over ${duration(age)}` : "unknown";
 }
 
+function lettersOf(group: Group): Child {
+    if (!group.open_letters) {
+        return group.open_letters ?? "—";
+    }
+
+    const oldest = group.oldest_letter_time;
+    return [link(lettersLink(group), null, number(group.open_letters)), oldest !== null && h("small", null, ` oldest ${age(oldest)}`)];
+}
+
 /** Lists consumer groups and their lag. */
 export class GroupsPage implements Page {
     readonly title = "Groups";
@@ -30,10 +47,10 @@ export class GroupsPage implements Page {
     }
 
     documents(): string[] {
-        return [path(["groups"], { ...this.#list.query, topic: this.#list.get("topic"), points: 120 })];
+        return [path(["groups"], { ...this.#list.query, topic: this.#list.get("topic"), points: 120 }), "groups?only=expiring&limit=1"];
     }
 
-    view([groups]: [Loading<Groups>]): Child {
+    view([groups, expiring]: [Loading<Groups>, Loading<Groups>]): Child {
         if (!isLoaded(groups)) {
             return pending(groups);
         }
@@ -44,6 +61,7 @@ export class GroupsPage implements Page {
         const headline = behind > 0 ? `${count(behind, `${noun} is`, `${noun}s are`)} behind` : `No ${noun} is behind`;
         const name = (group: Group): Child => [
             link(groupLink(group.group), null, group.group),
+            group.nears_retention && [" ", h("span", { class: "tag bad" }, "near retention")],
             h("small", { class: "narrow" }, group.topic),
         ];
         return [
@@ -53,9 +71,11 @@ export class GroupsPage implements Page {
                 { class: "verdict" },
                 h("h1", { class: total > 0 && behind === 0 ? "good" : "", "aria-live": "polite" }, total > 0 ? headline : `No ${noun}s`),
                 h("p", null, total > 0 && `${count(groups.group_count, "group")}, ${count(groups.lag, "record")} to go`),
+                groups.open_letters > 0 && h("p", { class: "fair" }, count(groups.open_letters, "open dead letter")),
                 topic !== "" && h("p", null, `Only in ${topic}. `, link("/groups", null, "Show all")),
                 this.#list.toolbar("Find groups or topics", filters),
             ),
+            isLoaded(expiring) && expiring.total > 0 && retentionWarning(expiring),
             total === 0 && note(this.#list.isFiltered ? "No groups or topics match." : "A group is created when its first consumer reads."),
             groups.groups.length > 0 && lagChart(groups),
             this.#list.table("Groups", groups.groups, total, keyOf, [
@@ -65,12 +85,21 @@ export class GroupsPage implements Page {
                 ["Last hour", "wide", group => spark([...group.history, group.lag])],
                 ["Lag", "number strong", group => number(group.lag), "lag"],
                 ["Behind", "number", group => (group.lag === 0 ? "—" : behindOf(group, groups.times)), "behind"],
+                ["Dead letters", "number", lettersOf, "letters"],
                 ["In flight", "number wide", group => (group.kafka ? "—" : number(group.in_flight))],
                 ["Members", "number wide", group => (group.members === null ? "—" : number(group.members)), "members"],
             ]),
         ];
     }
 }
+
+const retentionWarning = (expiring: Groups): Piece =>
+    h(
+        "p",
+        { class: "fair" },
+        `Retention will soon delete unfinished records of ${count(expiring.group_count, "group")}. `,
+        link("/groups?only=expiring", null, "Show which"),
+    );
 
 /** Draws the lag of the first rows. */
 export function lagChart(groups: Groups): Piece {

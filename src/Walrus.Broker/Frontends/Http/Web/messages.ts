@@ -3,6 +3,7 @@ import { Browser, keyOf, type Query, type Row } from "./browse.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { filters, queryOf, searchFilters } from "./filters.js";
 import { count, number, time } from "./format.js";
+import { originOf, resendForm } from "./letter-edit.js";
 import { recordLink, type Frame, type Page } from "./page.js";
 import { integer, recordView, shownBytes, type Form } from "./record.js";
 import { preview, sendForm } from "./send.js";
@@ -312,7 +313,11 @@ export class MessagesPage implements Page {
                 this.#reload();
             }
         };
-        sendForm(this.frame, this.#query.topic, this.#known, row && { entry: row, partition: row.partition }, onSent).then(
+        const origin = row && originOf(row);
+        const opening = origin
+            ? resendForm(this.frame, this.#query.topic, row, origin)
+            : sendForm(this.frame, this.#query.topic, this.#known, row && { entry: row, partition: row.partition }, onSent);
+        opening.then(
             dialog => this.frame.ask(dialog),
             (problem: Error) => this.frame.tell(problem.message, true),
         );

@@ -32,6 +32,8 @@ export const topicLink = (topic: string): string => `/topics?name=${encodeURICom
 
 export const groupLink = (group: string): string => `/groups?name=${encodeURIComponent(group)}`;
 
+export const lettersLink = ({ topic, group }: { topic: string; group: string }): string => `/${path(["letters"], { topic, group })}`;
+
 export const nodeLink = (node: Id): string => `/nodes?id=${node}`;
 
 export const recordLink = (topic: string, partition: number, offset: number): string =>

@@ -1,7 +1,7 @@
 import type { Cluster, Groups, Node, Schedule, Table } from "./api.js";
 import { h, type Piece } from "./dom.js";
-import { count, duration, number } from "./format.js";
-import { groupLink, link, nodeLink, topicLink } from "./page.js";
+import { age, count, duration, number } from "./format.js";
+import { groupLink, lettersLink, link, nodeLink, topicLink } from "./page.js";
 
 type Link = [text: string, to: string];
 
@@ -58,6 +58,12 @@ export function* clusterProblems({ cluster, isolation, offline_partitions: offli
     }
 
     for (const warning of cluster.warnings ?? []) {
+        const retention = retentionProblem(warning);
+        if (retention !== null) {
+            yield retention;
+            continue;
+        }
+
         const [, id, title, detail] = /^node (\d+) (.*?): (.*)$/su.exec(warning) ?? [];
         yield id === undefined
             ? problem("fair", "The cluster has a security warning", sentence(warning), [["Users", "/users"]])
@@ -73,6 +79,21 @@ export function* clusterProblems({ cluster, isolation, offline_partitions: offli
         const title = `Losing zone ${zone.rack} would cause an outage`;
         yield problem("fair", title, `${sentence(zone.reasons.join("; "))} ${fix}`, linksTo(zone.members));
     }
+}
+
+/** Recognizes a node's warning that retention will delete, or has deleted, a group's unfinished records or open letters. */
+function retentionProblem(warning: string): Problem | null {
+    const pattern = /^node \d+ .*?reports that (.*?group (.+) (?:in|has lost \d+ unfinished records of) (\S+)): (.*)$/su;
+    const [, title, group, topic, detail] = pattern.exec(warning) ?? [];
+    if (title === undefined) {
+        return null;
+    }
+
+    const tone = title.startsWith("retention will") ? "fair" : "bad";
+    return problem(tone, sentence(title).slice(0, -1), sentence(detail!), [
+        [group!, groupLink(group!)],
+        [topic!, topicLink(topic!)],
+    ]);
 }
 
 function* replicaProblems(cluster: Cluster["cluster"], nodes: Node[]): Generator<Problem> {
@@ -118,6 +139,18 @@ export function* groupProblems(late: Groups): Generator<Problem> {
         yield problem("fair", title, `${worst.group} has a lag of ${number(worst.lag)} in ${worst.topic}. ${cause}`, [
             [worst.group, groupLink(worst.group)],
             ["Late groups", "/groups?only=late"],
+        ]);
+    }
+}
+
+export function* letterProblems({ groups, group_count: groupCount, open_letters: letters }: Groups): Generator<Problem> {
+    const oldest = groups[0];
+    if (oldest !== undefined) {
+        const since = oldest.oldest_letter_time === null ? "" : `, and is ${age(oldest.oldest_letter_time)} old`;
+        const title = `${count(letters, "open dead letter")} in ${count(groupCount, "group")}`;
+        yield problem("fair", title, `The oldest belongs to ${oldest.group} of ${oldest.topic}${since}. Retry or discard them.`, [
+            [`Letters of ${oldest.group}`, lettersLink(oldest)],
+            ["Groups with letters", "/groups?only=letters&order=letters"],
         ]);
     }
 }

@@ -1,16 +1,20 @@
-import { admin, ask, path, type Entries, type GroupInTopic, type Queue, type WaitingRecords } from "./api.js";
+import { ask, path, type Entries, type Entry, type Queue, type QueueStatus, type RetryingRecord, type WaitingRecords } from "./api.js";
 import { keyOf } from "./browse.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { count, number } from "./format.js";
-import { form, link, note, recordLink, type Frame } from "./page.js";
+import type { QueueName } from "./letter-api.js";
+import { link, note, recordLink, type Frame } from "./page.js";
+import { deadLetterButton, nextAttemptOf, retryNowButton } from "./retries.js";
 import { preview } from "./send.js";
-import { scrolling, table } from "./table.js";
+import { scrolling, table, type Column } from "./table.js";
 
-interface RetryStep {
-    republished: number;
-    missing: number;
-    hosted_topic?: string;
-    until?: number[] | null;
+/** A record that has failed, or that delays its key while a consumer holds it. */
+interface Blocker {
+    partition: number;
+    offset: number;
+    delivery_count: number;
+    waiting: number;
+    retry?: RetryingRecord;
 }
 
 export const queueFacts = (queue: Queue): Piece =>
@@ -25,28 +29,48 @@ export const queueFacts = (queue: Queue): Piece =>
 const keysShown = 20;
 const keysCachedMax = 1000;
 
-/** Lists the records that delay their keys in an ordered queue. The keys come from the records, which needs read on the topic. */
+/** Lists the records that await a retry or delay their keys. The keys come from the records, which needs read on the topic. */
 export class BlockedKeys {
     readonly #keys = new Map<string, string>();
 
     constructor(private readonly frame: Frame) {}
 
-    view(topic: string, waiting: WaitingRecords[]): Child {
-        const rows = waiting.flatMap(({ partition, keys }) => keys.map(key => ({ ...key, partition })));
+    view(queue: QueueName, waiting: WaitingRecords[], status: QueueStatus | undefined): Child {
+        const rows = blockersOf(waiting, status?.retries ?? []);
+        if (rows.length === 0 && waiting.length === 0) {
+            return null;
+        }
+
+        const { topic } = queue;
         const total = waiting.reduce((sum, one) => sum + one.records, 0);
         const full = waiting.filter(one => one.is_at_limit).map(one => one.partition);
-        const keys = table(rows.sort((a, b) => b.waiting - a.waiting).slice(0, keysShown), keyOf, [
+        const columns: Column<Blocker>[] = [
             ["Key", "name", row => link(recordLink(topic, row.partition, row.offset), null, this.#keyAt(topic, row.partition, row.offset))],
-            ["Partition", "number", row => row.partition],
+            ["Partition", "number wide", row => row.partition],
             ["Waiting", "", row => `${number(row.waiting)} behind offset ${row.offset} (delivery count ${row.delivery_count})`],
-        ]);
-        return (
-            waiting.length > 0 && [
-                h("h3", null, "Blocked keys"),
+            ["Last error", "name", row => row.retry?.last_error ?? "—"],
+            ["Next attempt", "", row => (row.retry ? nextAttemptOf(row.retry) : "—")],
+        ];
+        if (this.frame.session.may_change) {
+            columns.push(["Actions", "number", row => this.#actions(queue, row, Boolean(status?.dead_letters))]);
+        }
+
+        const title = total > 0 ? "Blocked keys" : "Awaiting a retry";
+        return [
+            h("h3", null, title),
+            total > 0 &&
                 note(`${count(total, "record waits", "records wait")} for an earlier one with the same key. These keys have the most.`),
-                full.length > 0 && h("p", { class: "fair" }, `All keys wait in the partitions at the lock limit: ${full.join(", ")}.`),
-                scrolling("Blocked keys", keys),
-            ]
+            full.length > 0 && h("p", { class: "fair" }, `All keys wait in the partitions at the lock limit: ${full.join(", ")}.`),
+            scrolling(title, table(rows, keyOf, columns)),
+        ];
+    }
+
+    #actions(queue: QueueName, row: Blocker, hasDeadLetterTopic: boolean): Piece {
+        return h(
+            "div",
+            { class: "actions" },
+            row.retry?.next_attempt_time != null && retryNowButton(this.frame, queue, row.retry),
+            hasDeadLetterTopic && deadLetterButton(this.frame, queue, row),
         );
     }
 
@@ -59,7 +83,7 @@ export class BlockedKeys {
 
             this.#keys.set(address, "…");
             void ask<Entries>(address)
-                .then(({ entries: [entry] }) => (entry?.offset === offset && entry.key ? preview(entry.key) || "(empty)" : "(deleted)"))
+                .then(({ entries: [entry] }) => (entry?.offset === offset ? keyText(entry) : "(deleted)"))
                 .catch(() => "(not readable)")
                 .then(key => {
                     this.#keys.set(address, key);
@@ -71,29 +95,12 @@ export class BlockedKeys {
     }
 }
 
-/** The dialog that sends a queue's dead letters back to its topic. */
-export const retryForm = (frame: Frame, { topic, group }: GroupInTopic): Piece =>
-    form(
-        `Retry the dead letters of ${group}?`,
-        h("p", null, `Their records are appended to ${topic} again. Other groups of that topic can see them too.`),
-        "Republish",
-        async () => {
-            let total: RetryStep = { republished: 0, missing: 0 };
-            do {
-                const step: RetryStep = await admin<RetryStep>("retry-dead-letters", { topic, group, until: total.until });
-                total = { ...step, republished: total.republished + step.republished, missing: total.missing + step.missing };
-            } while (total.until);
+const keyText = ({ key }: Entry): string => (key === null ? "(no key)" : preview(key) || "(empty)");
 
-            const done = `Republished ${count(total.republished, "record")}`;
-            if (total.missing > 0) {
-                throw new Error(`${done}. Skipped ${count(total.missing, "record")} that ${topic} no longer has.`);
-            }
-
-            if (total.hosted_topic) {
-                throw new Error(`${done}. More letters are in ${total.hosted_topic}: run walrus-cli groups retry.`);
-            }
-
-            frame.tell(done);
-        },
-        frame,
-    );
+/** Puts the records that delay the most others first. */
+function blockersOf(waiting: WaitingRecords[], retries: RetryingRecord[]): Blocker[] {
+    const held = waiting.flatMap(({ partition, keys }) => keys.map(key => ({ ...key, partition })));
+    const failed = retries.map(retry => ({ ...retry, retry }));
+    const byPosition = new Map<string, Blocker>([...held, ...failed].map(row => [keyOf(row), row]));
+    return [...byPosition.values()].sort((a, b) => b.waiting - a.waiting).slice(0, keysShown);
+}

@@ -12,6 +12,7 @@ type Header = Entry["headers"][number];
 export interface Original {
     entry: Entry;
     partition: number;
+    warning?: string;
 }
 
 /**
@@ -35,6 +36,7 @@ export async function sendForm(frame: Frame, topic: string, known: Topic | null,
     return form(
         entry === undefined ? "New record" : "Send again",
         [
+            original?.warning && h("p", { class: "fair" }, original.warning),
             field("Topic", h("input", { name: "topic", list: "topics", required: true, value: topic, spellcheck: "false" })),
             field(
                 "Partition",

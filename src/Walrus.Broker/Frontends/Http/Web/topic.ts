@@ -1,10 +1,11 @@
 import { admin, ask, isLoaded, path } from "./api.js";
 import type { Cluster, Grant, Groups, Id, Loading, Node, Subjects, Table, Topic } from "./api.js";
 import { compactionView } from "./compaction.js";
+import { deletionWarnings } from "./deletion.js";
 import { h, type Child, type Piece } from "./dom.js";
 import { bytes, count, number, rate } from "./format.js";
 import { deleteRecordsForm } from "./offsets.js";
-import { factList, field, form, groupLink, incomplete, link, messagesLink, note, pending, ribbon, section } from "./page.js";
+import { factList, field, form, groupLink, incomplete, lettersLink, link, messagesLink, note, pending, ribbon, section } from "./page.js";
 import type { Frame, Page } from "./page.js";
 import { subjectLink } from "./register.js";
 import { scheduleView } from "./schedule.js";
@@ -13,7 +14,7 @@ import { scrolling, table } from "./table.js";
 import { topicTags } from "./topics.js";
 import { grantColumns } from "./users.js";
 
-type Documents = [Loading<Topic>, Loading<Groups>, Loading<Cluster>, Loading<Table<Grant>>, ...Loading<Subjects>[]];
+type Documents = [Loading<Topic>, Loading<Groups>, Loading<Groups>, Loading<Cluster>, Loading<Table<Grant>>, ...Loading<Subjects>[]];
 
 const rowsShown = 10;
 
@@ -33,18 +34,20 @@ export class TopicPage implements Page {
         return [
             path(["topics", this.name]),
             path(["groups"], query),
+            path(["groups"], { letters_in: this.name, limit: 1 }),
             "cluster",
             path(["tables", "grants"], query),
             ...["key", "value"].map(part => path(["subjects"], { subject: `${this.name}-${part}` })),
         ];
     }
 
-    view([topic, groups, cluster, grants, ...subjects]: Documents): Child {
+    view([topic, groups, writers, cluster, grants, ...subjects]: Documents): Child {
         if (!isLoaded(topic)) {
             return pending(topic);
         }
 
         const nodes = cluster && "cluster" in cluster ? cluster.cluster.nodes : [];
+        const warnings = deletionWarnings(topic, isLoaded(groups) ? groups : undefined, isLoaded(writers) ? writers : undefined);
         return [
             h(
                 "div",
@@ -60,11 +63,12 @@ export class TopicPage implements Page {
                         h("button", { onclick: () => this.frame.ask(settingsForm(this.frame, topic)) }, "Settings…"),
                         h("button", { onclick: () => this.frame.ask(this.#grow(topic)) }, "Add partitions…"),
                         h("button", { onclick: () => this.frame.ask(deleteRecordsForm(this.frame, topic)) }, "Delete records…"),
-                        h("button", { class: "danger quiet", onclick: () => this.frame.ask(this.#delete(topic)) }, "Delete…"),
+                        h("button", { class: "danger quiet", onclick: () => this.frame.ask(this.#delete(topic, warnings)) }, "Delete…"),
                     ],
                 ),
             ),
             topic.traits.includes("mirror") && note("A ", link("/mirrors", null, "mirror"), " is read-only until it is promoted."),
+            isLoaded(writers) && writers.open_letters > 0 && this.#letters(writers),
             topic.schedule && scheduleView(topic.schedule),
             h(
                 "div",
@@ -90,6 +94,11 @@ export class TopicPage implements Page {
             total > 0 && factList(groups.map(group => [link(groupLink(group.group), null, group.group), lag(group.lag)])),
             total > groups.length && link(`/${path(["groups"], { topic: this.name })}`, { class: "more" }, `All ${count(total, "group")}`),
         ];
+    }
+
+    #letters(writers: Groups): Piece {
+        const to = writers.total === 1 ? lettersLink(writers.groups[0]!) : "/groups?only=letters&order=letters";
+        return h("p", null, link(to, null, count(writers.open_letters, "open dead letter")));
     }
 
     #schemas(lists: Loading<Subjects>[]): Child {
@@ -142,18 +151,12 @@ export class TopicPage implements Page {
         );
     }
 
-    #delete(topic: Topic): Piece {
+    #delete(topic: Topic, warnings: Piece[]): Piece {
         return form(
             `Delete ${topic.name}?`,
             [
                 h("p", null, `${count(topic.entries, "record")} will be deleted permanently from all nodes.`),
-                (topic.dead_letter_groups ?? 0) > 0 &&
-                    h(
-                        "p",
-                        null,
-                        `This is the dead-letter topic of ${count(topic.dead_letter_groups ?? 0, "group")}. `,
-                        "The letters can no longer be retried, and a queue without its dead-letter topic stops once records fail.",
-                    ),
+                warnings,
                 field(
                     "Type the topic name to confirm",
                     h("input", { name: "name", required: true, autocomplete: "off", spellcheck: "false" }),
