@@ -6,7 +6,6 @@ using Walrus.Testing;
 
 namespace Walrus.Console.Tests;
 
-/// <summary>WALRUS_FORM_PICTURES names a folder for a screenshot of each step.</summary>
 [Collection(SceneCollection.Name)]
 public sealed class FormTests(Scene scene) : IAsyncLifetime
 {
@@ -44,7 +43,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
 
         await visitor.ClickAsync("button", "New version");
         await visitor.SubmitAsync("Check", ("text", Boat));
-        await ReviewAsync(visitor, "schema-incompatible", "Catch.boat");
+        await visitor.ReviewAsync("schema-incompatible", "Catch.boat");
         await visitor.ClickAsync("dialog button", "Cancel");
         await visitor.ClickAsync("button", "Compatibility…");
         await visitor.SubmitAsync("Save", ("level", "FORWARD"));
@@ -52,7 +51,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await visitor.ClickAsync("button", "New version");
         await visitor.SubmitAsync("Check", ("text", Boat));
         await visitor.SubmitAsync("Register");
-        await ReviewAsync(visitor, "schema-diff", "+      \"name\": \"boat\"");
+        await visitor.ReviewAsync("schema-diff", "+      \"name\": \"boat\"");
 
         await visitor.ClickAsync("button", "Delete v1…");
         await visitor.SubmitAsync("Soft-delete");
@@ -70,7 +69,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await visitor.ClickAsync("button", "Send again…");
         await visitor.UntilAsync("text => document.querySelector('[name=value]')?.value === text", """{"weight":42}""");
         await visitor.SubmitAsync("Send", ("value", """{"weight":"heavy"}"""));
-        await ReviewAsync(visitor, "send", "$.weight: expected int");
+        await visitor.ReviewAsync("send", "$.weight: expected int");
         await visitor.SubmitAsync("Send", ("key", "c-15"), ("value", """{"weight":4}"""));
         await visitor.IsNotifiedAsync("offset 1");
         await visitor.ClickAsync("button", "New record");
@@ -83,7 +82,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         foreach (string search in (string[])["in=exact-key&contains=c-1", "in=exact-field&contains=weight%3D4"])
         {
             await visitor.GoAsync($"/messages?topic=catches&from=t0&{search}");
-            await ReviewAsync(visitor, "search", "3 read, 1 found");
+            await visitor.ReviewAsync("search", "3 read, 1 found");
         }
     }
 
@@ -93,7 +92,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await using Visitor visitor = await VisitAsync("/topics");
         await visitor.ClickAsync("button", "New topic");
         await visitor.FillAsync(("name", "safe"), ("retention_age", "7 d"), ("deletion.protection", "on"), ("others", "segment.ms = 1 h"));
-        await ReviewAsync(visitor, "new-topic", "Other settings");
+        await visitor.ReviewAsync("new-topic", "Other settings");
         await visitor.SubmitAsync("Create");
         await visitor.ClickAsync("button", "Delete…");
         await visitor.SubmitAsync("Delete permanently", ("name", "safe"));
@@ -103,7 +102,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
 
         await visitor.ClickAsync("button", "Delete records…");
         await visitor.SubmitAsync("Preview");
-        await ReviewAsync(visitor, "delete-records", "0 to 1");
+        await visitor.ReviewAsync("delete-records", "0 to 1");
         await _broker.TestKit.SeedAsync("safe", "after the preview");
         await visitor.SubmitAsync("Delete permanently");
         await visitor.IsNotifiedAsync("The records were deleted");
@@ -127,11 +126,11 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await visitor.ClickAsync("td a", "scales");
         await visitor.ClickAsync("button", "Reset offsets…");
         await visitor.FillAsync(("place", "shift"), ("shift", "1"));
-        await ReviewAsync(visitor, "shift", "Shift by");
+        await visitor.ReviewAsync("shift", "Shift by");
         await visitor.SubmitAsync("Preview");
         await visitor.SubmitAsync("Reset");
 
-        await ReviewAsync(visitor, "blocked", "Partition 0 is blocked");
+        await visitor.ReviewAsync("blocked", "Partition 0 is blocked");
         await visitor.ClickAsync("a", "boat-7");
         await visitor.SeesAsync("Ongoing");
     }
@@ -147,13 +146,15 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await using Visitor visitor = await VisitAsync("/groups");
 
         await visitor.ClickAsync("td a", "scales");
-        await ReviewAsync(visitor, "letters", "rejected by a consumer");
-        await visitor.ClickAsync("button", "Retry dead letters…");
-        await ReviewAsync(visitor, "retry", "Their records are appended to catches again");
-        await visitor.SubmitAsync("Republish");
+        await visitor.SeesAsync("1 in flight, 0 awaiting a retry");
+        await visitor.ClickAsync("a", "1 open dead letter");
+        await visitor.SeesAsync("rejected by a consumer");
+        await visitor.ClickAsync("button", "Retry all…");
+        await visitor.ReviewAsync("retry", "Their records are appended to catches again");
+        await visitor.SubmitAsync("Retry 1");
 
         await visitor.IsNotifiedAsync("Republished 1 record");
-        await visitor.SeesAsync("1 in flight, 0 awaiting a retry");
+        await visitor.SeesAsync("0 open dead letters");
         (await Client.ReceiveBatchAsync("catches", "scales", 2)).ShouldHaveSingleItem().Data.Text.ShouldBe("rejected");
     }
 
@@ -168,7 +169,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await visitor.ClickAsync("td a", "scales");
 
         await visitor.SeesAsync("boat");
-        await ReviewAsync(visitor, "ordered", "2 behind offset 0 (delivery count 1)");
+        await visitor.ReviewAsync("ordered", "2 behind offset 0 (delivery count 1)");
     }
 
     [SkippableFact]
@@ -182,19 +183,7 @@ public sealed class FormTests(Scene scene) : IAsyncLifetime
         await using Visitor visitor = await VisitAsync("/topics?name=catches.later");
 
         await visitor.SeesAsync("1 record pending for catches");
-        await ReviewAsync(visitor, "schedule", "Delivery is overdue by");
-    }
-
-    /// <summary>Waits for a text, and checks the page's accessibility.</summary>
-    private static async Task ReviewAsync(Visitor visitor, string name, string text)
-    {
-        await visitor.SeesAsync(text);
-        if (Environment.GetEnvironmentVariable("WALRUS_FORM_PICTURES") is { } folder)
-        {
-            await visitor.Page.ScreenshotAsync(Path.Combine(folder, $"{name}.png"));
-        }
-
-        (await visitor.FindBarriersAsync()).ShouldBeEmpty();
+        await visitor.ReviewAsync("schedule", "Delivery is overdue by");
     }
 
     private Task<Visitor> VisitAsync(string path)

@@ -176,6 +176,18 @@ internal sealed class Visitor : IAsyncDisposable
         return [.. result.EnumerateArray().Select(static one => one.GetString()!)];
     }
 
+    /// <summary>Waits for a text, and checks the page's accessibility. WALRUS_FORM_PICTURES names a folder for a screenshot.</summary>
+    public async Task ReviewAsync(string name, string text)
+    {
+        await SeesAsync(text);
+        if (Environment.GetEnvironmentVariable("WALRUS_FORM_PICTURES") is { } folder)
+        {
+            await Page.ScreenshotAsync(Path.Combine(folder, $"{name}.png"));
+        }
+
+        (await FindBarriersAsync()).ShouldBeEmpty();
+    }
+
     /// <summary>Pixels by which the page is wider than a window of that width, which it has from here on.</summary>
     public async Task<int> OverhangAsync(int width)
     {
