@@ -166,8 +166,9 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
     [SkippableFact]
     public async Task UnfinishedRecords_NearRetentionAndThenDeleted_AreReported()
     {
-        await _broker.TestKit.SeedAsync("jobs", "a", "b");
-        await Client.ConfigureAsync("jobs", new SettingsPatch { RetentionAge = new(TimeSpan.FromSeconds(2)) });
+        WalrusRecord old = new("a", "job") { Timestamp = TimeProvider.System.GetUtcNow().AddMinutes(-50) };
+        await _broker.TestKit.SeedAsync("jobs", old, old);
+        await Client.ConfigureAsync("jobs", new SettingsPatch { RetentionAge = new(TimeSpan.FromHours(1)) });
         await using Visitor visitor = await VisitAsync("/");
 
         await visitor.ReviewAsync("home-retention", "Retention will soon delete unfinished records of group workers in jobs");
