@@ -21,7 +21,7 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
                 call,
                 ("behind", static group => group.Lag > 0),
                 ("late", group => history.IsBehindBy(group, sample, LateAfter)),
-                ("expiring", static group => group.Unfinished is { NearsRetention: true }),
+                ("expiring", NearsRetention),
                 ("letters", static group => group.OpenLetters > 0),
                 ("kafka", static group => group.Key.IsKafka),
                 ("native", static group => !group.Key.IsKafka))
@@ -46,6 +46,9 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
 
     private static int CountGroups(IEnumerable<GroupSample> rows) => rows.DistinctBy(static row => (row.Key.Name, row.Key.IsKafka)).Count();
 
+    /// <summary>The lag is newer than the age of the oldest record.</summary>
+    private static bool NearsRetention(GroupSample group) => group is { Lag: > 0, Unfinished.NearsRetention: true };
+
     private string? LetterTopicOf(GroupSample group) =>
         group.Key.IsKafka ? null : sample.State.Queues.Of(group.Key.Name).DeadLetterTopic?.Value;
 
@@ -68,7 +71,7 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
         OpenLetters = group.OpenLetters,
         OldestLetterTime = group.OldestLetterTime,
         OldestRecordTime = group.Unfinished?.OldestTime,
-        NearsRetention = group.Unfinished is { NearsRetention: true },
+        NearsRetention = NearsRetention(group),
         LostRecords = group.Unfinished?.Lost ?? 0,
     };
 }

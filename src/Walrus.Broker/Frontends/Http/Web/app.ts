@@ -299,5 +299,5 @@ document.addEventListener("click", event => {
     }
 });
 window.addEventListener("popstate", () => open(false));
-setInterval(draw, 5000); // An age grows while its document stays the same.
+setInterval(() => page && draw(), 5000); // An age grows while its document stays the same.
 void begin();

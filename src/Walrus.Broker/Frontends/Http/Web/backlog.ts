@@ -10,7 +10,7 @@ export function backlogView(group: Group): Child {
     return [
         oldest !== null && h("p", null, `The oldest unfinished record is ${age(oldest)} old.`),
         group.nears_retention &&
-            h("p", { class: "fair" }, "Retention will soon delete unfinished records. Start or scale the consumers, or raise it."),
+            h("p", { class: "fair" }, "Retention will soon delete unfinished records. Add consumers, or raise the retention."),
         group.lost_records > 0 &&
             h("p", { class: "bad" }, `${count(group.lost_records, "record was", "records were")} deleted before being processed.`),
     ];
