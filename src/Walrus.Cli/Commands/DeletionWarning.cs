@@ -9,9 +9,9 @@ namespace Walrus.Cli.Commands;
 internal static class DeletionWarning
 {
     /// <summary>Describes the scheduled records or open dead letters that the deletion would lose, or returns null.</summary>
-    public static async Task<string?> FindPendingAsync(WalrusClient client, string topic, CancellationToken token)
+    public static async Task<string?> FindPendingAsync(
+        WalrusClient client, string topic, DescriptionDocument? described, CancellationToken token)
     {
-        var described = await client.DescribeAsync(topic, token).OrUnknownAsync();
         if (described?.Schedule is { Pending: > 0 and var pending })
         {
             return $"pending scheduled records ({pending})";
@@ -31,9 +31,9 @@ internal static class DeletionWarning
     }
 
     /// <summary>Returns null for any other topic, or if the topic cannot be described. The deletion then reports its own result.</summary>
-    public static async Task<string?> FindAsync(WalrusClient client, string topic, CancellationToken token)
+    public static async Task<string?> FindAsync(
+        WalrusClient client, string topic, DescriptionDocument? described, CancellationToken token)
     {
-        var described = await client.DescribeAsync(topic, token).OrUnknownAsync();
         if (described?.Schedule is { Pending: > 0 and var pending })
         {
             return $"'{topic}' was a schedule topic, and its pending records ({pending}) are gone without being delivered";

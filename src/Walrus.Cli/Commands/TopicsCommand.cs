@@ -75,13 +75,14 @@ internal static class TopicsCommand
 
     public static async Task<ExitCode> DeleteAsync(CommandSession session, string topic, bool isForced, CancellationToken cancellationToken)
     {
-        if (!isForced && await DeletionWarning.FindPendingAsync(session.Client, topic, cancellationToken) is { } pending)
+        var described = await session.Client.DescribeAsync(topic, cancellationToken).OrUnknownAsync();
+        if (!isForced && await DeletionWarning.FindPendingAsync(session.Client, topic, described, cancellationToken) is { } pending)
         {
             throw new CliException(
                 ExitCode.Refused, $"'{topic}' has {pending}: to lose them, run `walrus-cli topics delete {topic} --force`");
         }
 
-        var warning = await DeletionWarning.FindAsync(session.Client, topic, cancellationToken);
+        var warning = await DeletionWarning.FindAsync(session.Client, topic, described, cancellationToken);
         await session.Client.DeleteAsync(topic, cancellationToken);
         session.Results.Done(topic);
         if (warning is not null)

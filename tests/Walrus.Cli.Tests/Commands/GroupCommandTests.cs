@@ -222,6 +222,7 @@ public sealed class GroupCommandTests
                     "ACK" => "OK 1 0.6.1.9",
                     "RELEASE" or "EXTEND" => "OK 1",
                     "GROUP" => Billing,
+                    "DESCRIBE-QUEUE" => "ERR unknown command",
                     "GROUPS" => """{"topic":"logs","groups":["a"]}""",
                     _ => "OK",
                 };
@@ -243,7 +244,7 @@ public sealed class GroupCommandTests
         [
             "TAKE logs g 1 0", "RECEIVE logs g 30000 2 0", "ACK logs g 0.5.1.9 0.6.1.9", "RELEASE logs g 0.5.1.9",
             "EXTEND logs g 60000 0.5.1.9", "SEEK logs g end 1", "GROUP logs g",
-            "GROUPS logs", "FORGET logs g",
+            """DESCRIBE-QUEUE {"topic":"logs","group":"g"}""", "GROUPS logs", "FORGET logs g",
         ]);
     }
 
