@@ -21,8 +21,10 @@ internal sealed class QueueServices
         ClosedLetterStore closed = new(data.Cursors, Groups);
         Letters = new DeadLetterService(view, offsets, Groups, closed, NewMover, time) { FindSettings = Configs.FindAsync };
         OldestRecords oldest = new(view, data.Committed, time);
-        Operations = new QueueOperations(view, log.Lookup, Groups, new(view, data.Ends, closed, NewMover, time), oldest, time);
-        Monitor = new GroupMonitor(view, data, Operations, oldest, time);
+        OpenLetterCounter counter = new(view, data.Ends, closed, NewMover, time);
+        Operations = new QueueOperations(view, log.Lookup, Groups, counter, oldest, time);
+        Monitor = new GroupMonitor(view, data, Operations, oldest, time, logging.CreateLogger<GroupMonitor>());
+        counter.LettersLost = Monitor.ReportLostLetters;
         log.Topics.CheckDependents = new DependentTopics(view, log.Lookup, Groups).CheckDeletionAsync;
         DeadLetterWriter writer = new(view, log.Lookup, NewMover, data.DeadLetters, time, logging.CreateLogger<DeadLetterWriter>());
         data.ServeQueues(() => log.Lookup.TryCatchUpAsync().AsTask(), writer.WriteAsync);

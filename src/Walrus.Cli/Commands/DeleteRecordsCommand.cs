@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Spectre.Console;
 using Walrus.Cli.Common;
+using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Protocol;
@@ -16,8 +17,9 @@ internal static class DeleteRecordsCommand
         var (topic, partitions) = (Arguments.Topic(), Arguments.Partitions("The partitions, such as 0,2 (default: all)"));
         var before = PositionOption.Create("--before", "The first record to keep");
         var dryRun = new Option<bool>("--dry-run") { Description = "Only show the new log start offsets" };
+        var force = new Option<bool>("--force") { Description = "Also delete open dead letters" };
         before.Required = true;
-        var command = new Command("delete-records", "Permanently delete the oldest records") { topic, before, partitions, dryRun };
+        var command = new Command("delete-records", "Permanently delete the oldest records") { topic, before, partitions, dryRun, force };
         runner.BindConnected(command, async (session, result, cancellationToken) =>
         {
             var request = new RecordDeletionRequest(
@@ -25,11 +27,37 @@ internal static class DeleteRecordsCommand
                 PositionOption.Read(result, before, session)!.Value,
                 Arguments.PartitionsOf(result, partitions),
                 result.GetValue(dryRun));
+            if (!request.DryRun && !result.GetValue(force))
+            {
+                await RejectOpenLettersAsync(session, request, cancellationToken);
+            }
+
             Print(session, request, [.. (await session.Client.DeleteRecordsAsync(request, cancellationToken)).Partitions]);
             await OpenTransactions.WarnAsync(session, request.Topic, request.Partitions, cancellationToken);
             return ExitCode.Done;
         });
         return command;
+    }
+
+    private static async Task RejectOpenLettersAsync(CommandSession session, RecordDeletionRequest request, CancellationToken token)
+    {
+        var described = await session.Client.DescribeAsync(request.Topic, token).OrUnknownAsync();
+        if (described is null || !OpenLetterGuard.IsLetterTopic(described))
+        {
+            return;
+        }
+
+        var starts = new long[described.Partitions.Count];
+        foreach (var row in (await session.Client.DeleteRecordsAsync(request with { DryRun = true }, token)).Partitions)
+        {
+            starts[row.Partition] = row.Offset;
+        }
+
+        if (await OpenLetterGuard.FindBelowAsync(session.Client, request.Topic, starts, token) is { } open)
+        {
+            throw new CliException(
+                ExitCode.Refused, $"'{request.Topic}' has {open} before this position: retry or discard them first, or add --force");
+        }
     }
 
     private static void Print(CommandSession session, RecordDeletionRequest request, List<PartitionOffsetDocument> rows)

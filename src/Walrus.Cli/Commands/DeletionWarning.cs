@@ -1,5 +1,5 @@
+using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Rendering;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -17,17 +17,12 @@ internal static class DeletionWarning
             return $"pending scheduled records ({pending})";
         }
 
-        if (described is not { DeadLetterGroups: > 0 } || described.Partitions.All(static at => at.End == at.Start))
+        if (described is null || !OpenLetterGuard.IsLetterTopic(described) || described.Partitions.All(static at => at.End == at.Start))
         {
             return null;
         }
 
-        return await CountOpenLettersAsync(client, topic, token) switch
-        {
-            null => "dead letters that may be open",
-            0 => null,
-            long open => $"{QueueTables.Letters(open)} open",
-        };
+        return await OpenLetterGuard.FindBelowAsync(client, topic, [.. described.Partitions.Select(static _ => long.MaxValue)], token);
     }
 
     /// <summary>Returns null for any other topic, or if the topic cannot be described. The deletion then reports its own result.</summary>
@@ -46,6 +41,11 @@ internal static class DeletionWarning
                 + "errors.deadletterqueue.topic.name with 'groups config'";
         }
 
+        if (OpenLetterGuard.IsLetterTopic(described))
+        {
+            return null;
+        }
+
         if (!topic.EndsWith(".dead", StringComparison.Ordinal) || described?.Partitions.Any(static at => at.End > at.Start) != true)
         {
             return null;
@@ -55,39 +55,5 @@ internal static class DeletionWarning
         return retried?.Partitions.All(static at => at.Lag == 0) == true
             ? null
             : $"'{topic}' has the name of a hosted consumer's dead-letter topic, and had records that were not retried";
-    }
-
-    /// <summary>Returns null if the number is unknown.</summary>
-    private static async Task<long?> CountOpenLettersAsync(WalrusClient client, string letters, CancellationToken token)
-    {
-        long? total = null;
-        try
-        {
-            var groups = await client.ListGroupsAsync(topic: null, token);
-            foreach (var group in groups.Where(static group => group.Kind == GroupKind.Native))
-            {
-                foreach (var topic in group.Topics)
-                {
-                    var open = (await client.DescribeQueueAsync(topic, group.Group, token)).DeadLetters;
-                    if (open?.Topic != letters)
-                    {
-                        continue;
-                    }
-
-                    if (!open.IsComplete)
-                    {
-                        return null;
-                    }
-
-                    total = (total ?? 0) + open.Count;
-                }
-            }
-        }
-        catch (WalrusException)
-        {
-            return null;
-        }
-
-        return total;
     }
 }

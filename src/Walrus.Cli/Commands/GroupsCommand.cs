@@ -133,7 +133,9 @@ internal static class GroupsCommand
         }
 
         var before = await new GroupOperations(session).FindOffsetsAsync(new(group, GroupKind.Native, topic), cancellationToken);
+        var orphans = await OpenLetterGuard.FindWarningsAsync(session.Client, topic, group, cancellationToken);
         await session.Client.ForgetGroupAsync(topic, group, cancellationToken);
+        Array.ForEach(orphans, session.Warn);
         if (before is [])
         {
             session.NoteUnchanged($"topic '{topic}' has no native group '{group}'");

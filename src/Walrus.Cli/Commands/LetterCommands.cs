@@ -78,7 +78,7 @@ internal static class LetterCommands
             DeadLetterFilter? selected = filter.Read(result, session);
             if (selected is null != result.GetValue(all))
             {
-                throw new CliException(ExitCode.Usage, "give either --all, or any of --letter, --reason, --key, --since and --before");
+                throw new CliException(ExitCode.Usage, "give either --all, or a selection such as --letter, --reason, --key or --since");
             }
 
             DiscardDeadLettersRequest request = new(result.GetRequiredValue(topic), result.GetRequiredValue(group), selected ?? new());
@@ -115,6 +115,13 @@ internal static class LetterCommands
         if (list.Letters is not [var letter])
         {
             throw new CliException(ExitCode.Refused, NoLetters(request));
+        }
+
+        if (!letter.HasCopy)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"the letter has no copy: read offset {letter.SourceOffset} of partition {letter.SourcePartition} in '{request.Topic}'");
         }
 
         if (letter.Value is not { } value || value.Length < letter.ValueBytes)

@@ -114,6 +114,21 @@ internal static class QueueCommands
         return ExitCode.Done;
     }
 
+    private static async Task<string[]> FindOrphansAsync(
+        CommandSession session, string group, Dictionary<string, string?> changes, CancellationToken token)
+    {
+        const string TopicConfig = "errors.deadletterqueue.topic.name";
+        if (!changes.TryGetValue(TopicConfig, out var wanted))
+        {
+            return [];
+        }
+
+        var configs = await session.Client.GetGroupConfigsAsync(group, token).OrUnknownAsync();
+        return configs?.GetValueOrDefault(TopicConfig) is { } stored && stored != wanted
+            ? await OpenLetterGuard.FindWarningsAsync(session.Client, topic: null, group, token)
+            : [];
+    }
+
     private static async Task<ExitCode> ConfigAsync(CommandSession session, string group, string[] words, CancellationToken token)
     {
         var changes = new Dictionary<string, string?>(StringComparer.Ordinal);
@@ -125,9 +140,11 @@ internal static class QueueCommands
             }
         }
 
+        var orphans = await FindOrphansAsync(session, group, changes, token);
         var configs = await (words is []
             ? session.Client.GetGroupConfigsAsync(group, token)
             : session.Client.ConfigureGroupAsync(group, changes, token));
+        Array.ForEach(orphans, session.Warn);
         if (session.Settings.Format == OutputFormat.Json)
         {
             session.Output.WriteLine(JsonSerializer.Serialize(new(configs), ProtocolJson.Default.GroupConfigsDocument));

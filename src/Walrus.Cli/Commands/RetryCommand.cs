@@ -33,10 +33,16 @@ internal static class RetryCommand
     private static async Task<ExitCode> RunAllAsync(CommandSession session, string topic, string group, CancellationToken token)
     {
         var hosted = $"{topic}.{group}.dead";
+        var open = await session.Client.ListDeadLettersAsync(new(topic, group, Limit: 0), token).OrUnknownAsync();
+        if (open is { Total: > 0 })
+        {
+            session.Note($"retrying {QueueTables.Letters(open.Total)}");
+        }
+
         DeadLetterRetryDocument retried;
         try
         {
-            retried = await session.Client.RetryDeadLettersAsync(topic, group, token);
+            retried = await session.Client.RetryDeadLettersAsync(new RetryDeadLettersRequest(topic, group, open?.Ends), token);
         }
         catch (ServerErrorException none) when (none.Code == ServerErrorCode.UnknownCommand
             || none.Message.Contains("has no dead-letter topic", StringComparison.Ordinal))

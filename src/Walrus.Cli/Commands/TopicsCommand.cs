@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Walrus.Cli.Common;
+using Walrus.Cli.Groups;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Settings;
@@ -83,12 +84,10 @@ internal static class TopicsCommand
         }
 
         var warning = await DeletionWarning.FindAsync(session.Client, topic, described, cancellationToken);
+        var orphans = described is null ? [] : await OpenLetterGuard.FindWarningsAsync(session.Client, topic, null, cancellationToken);
         await session.Client.DeleteAsync(topic, cancellationToken);
         session.Results.Done(topic);
-        if (warning is not null)
-        {
-            session.Warn(warning);
-        }
+        Array.ForEach(warning is null ? orphans : [warning, .. orphans], session.Warn);
 
         return ExitCode.Done;
     }

@@ -122,9 +122,13 @@ internal sealed class GroupOperations(CommandSession session)
     public async Task<ExitCode> DeleteAsync(GroupSelection selection, CancellationToken cancellationToken)
     {
         var groups = await FindAsync(selection, cancellationToken);
+        var orphans = groups.Any(static group => group.Queue is not null)
+            ? await OpenLetterGuard.FindWarningsAsync(session.Client, selection.Topic, selection.Group, cancellationToken)
+            : [];
         await ((groups.Length > 0 ? KindOf(selection, groups) : throw Unknown(selection)) == GroupKind.Kafka
             ? session.Client.DeleteKafkaGroupAsync(selection.Group, cancellationToken)
             : session.Client.ForgetGroupAsync(TopicsOf(selection, groups)[0], selection.Group, cancellationToken));
+        Array.ForEach(orphans, session.Warn);
         if (selection is { Kind: GroupKind.Kafka, Topic: { } topic })
         {
             session.Warn($"the Kafka group '{selection.Group}' was deleted with its offsets in all topics, not only in '{topic}'");

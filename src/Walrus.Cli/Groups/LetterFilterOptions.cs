@@ -23,6 +23,12 @@ internal sealed class LetterFilterOptions
         HelpName = "TEXT",
     };
 
+    private readonly Option<string?> _pattern = new("--exact-reason")
+    {
+        Description = "Only the letters of one row in the list's reasons (default: all)",
+        HelpName = "TEXT",
+    };
+
     private readonly Option<string?> _key =
         new("--key", "-k") { Description = "Only letters with this key (default: all)", HelpName = "KEY" };
 
@@ -40,7 +46,7 @@ internal sealed class LetterFilterOptions
 
     public void AddTo(Command command)
     {
-        foreach (Option option in (Option[])[_letters, _reason, _key, _since, _before])
+        foreach (Option option in (Option[])[_letters, _reason, _pattern, _key, _since, _before])
         {
             command.Add(option);
         }
@@ -54,6 +60,7 @@ internal sealed class LetterFilterOptions
         {
             Letters = words is [] ? null : [.. words.SelectMany(static word => word.Split(',')).Select(ParseId).Distinct()],
             Reason = result.GetValue(_reason),
+            Pattern = result.GetValue(_pattern),
             Key = result.GetValue(_key),
             FromTime = ReadTime(result, _since, session),
             ToTime = ReadTime(result, _before, session),

@@ -125,7 +125,9 @@ internal static class GroupTables
     /// <summary>Kafka clients choose group and client IDs freely, so control characters must not reach the terminal.</summary>
     public static string Text(string? text) => string.IsNullOrEmpty(text) ? "-" : Printable(text).EscapeMarkup();
 
-    public static string Printable(string text) => string.Concat(text.Select(static letter => char.IsControl(letter) ? '\uFFFD' : letter));
+    /// <summary>Also replaces the characters that reverse the direction of the following text.</summary>
+    public static string Printable(string text) =>
+        string.Concat(text.Select(static letter => char.IsControl(letter) || letter is '\u202D' or '\u202E' ? '\uFFFD' : letter));
 
     private static string DescribeRetries(int retrying, int archiving) =>
         (retrying > 0 ? $", {Quantity.Count(retrying)} awaiting a retry" : "")

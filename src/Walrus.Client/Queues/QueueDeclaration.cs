@@ -93,7 +93,7 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
             string problem = $"Group {group} cannot be configured: {rejected.Message}.";
             if (rejected.Code == ServerErrorCode.AccessDenied)
             {
-                problem += $" {SetupAdvice(settings)}";
+                problem += $" The consumer needs {configs}. {SetupAdvice(settings)}";
             }
             else if (rejected.Message.Contains($"{GroupConfigPlan.Order} needs", StringComparison.Ordinal)
                 || rejected.Message.Contains($"config {GroupConfigPlan.Order}", StringComparison.Ordinal))

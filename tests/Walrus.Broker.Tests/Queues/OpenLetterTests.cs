@@ -24,6 +24,8 @@ public sealed class OpenLetterTests : QueueFixture
     [InlineData("--letter 0:1", "second")]
     [InlineData("--letter 0:0,0:2", "first third")]
     [InlineData("--reason CUSTOMER", "first third")]
+    [InlineData("--exact-reason timeout", "second")]
+    [InlineData("--exact-reason time", "")]
     [InlineData("--key b", "second")]
     [InlineData("--key a --reason 17", "first")]
     [InlineData("--since @-1h", "first second third")]
@@ -118,6 +120,32 @@ public sealed class OpenLetterTests : QueueFixture
         await RunAsync($"topics delete {Letters}");
 
         (await Client.TopicsAsync()).ShouldNotContain(static topic => topic.Name == Letters);
+    }
+
+    [Fact]
+    public async Task DeleteRecords_OfADeadLetterTopic_StopsAtOpenLetters()
+    {
+        await RejectThreeAsync();
+        await RunAsync("groups discard jobs workers --letter 0:0");
+
+        (await FailAsync($"topics delete-records {Letters} --before 2")).ShouldMention("1 dead letter open", "--force");
+        await RunAsync($"topics delete-records {Letters} --before 1");
+
+        (await OpenOffsetsAsync()).ShouldBe([1, 2]);
+    }
+
+    [Theory]
+    [InlineData("groups config workers errors.deadletterqueue.topic.name=")]
+    [InlineData("groups delete workers")]
+    [InlineData("groups delete jobs workers")]
+    [InlineData("topics delete jobs")]
+    public async Task Command_ThatAbandonsOpenLetters_WarnsAndLeavesThemGuarded(string command)
+    {
+        await RejectThreeAsync();
+
+        (await NotesAsync(command)).ShouldMention("3 dead letters open", Letters);
+
+        (await FailAsync($"topics delete {Letters}")).ShouldMention("may be open", "--force");
     }
 
     [Fact]

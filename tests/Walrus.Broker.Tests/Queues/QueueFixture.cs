@@ -17,7 +17,7 @@ public abstract class QueueFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Cluster = await WalrusCluster.StartAsync(1);
+        Cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { HttpPort = 0 }, nodes: 1);
         Client = Connect(Address);
         await RunAsync("groups create-queue jobs workers");
     }

@@ -44,6 +44,29 @@ public sealed class QueueMonitoringTests : QueueFixture
         await UntilStatusAsync("group workers has lost 2 unfinished records of jobs");
     }
 
+    [Fact]
+    public async Task DeleteRecords_OfOpenLetters_IsCounted()
+    {
+        await RejectAsync("a", "discarded", "timeout");
+        await RejectAsync("b", "lost", "timeout");
+        await RejectAsync("c", "kept", "timeout");
+        await RunAsync("groups discard jobs workers --key a");
+        await UntilAsync($"walrus_queue_open_letters{Labels}", static count => count == 2);
+
+        await RunAsync($"topics delete-records {Letters} --before 2 --force");
+
+        await UntilAsync("walrus_queue_removed_records_total{cause=\"deleted\"}", static count => count == 1);
+        await UntilStatusAsync("group workers has lost 1 open dead letters of workers.dead");
+    }
+
+    [Fact]
+    public async Task Status_OfAPausedQueue_NamesIt()
+    {
+        await RunAsync("groups pause workers");
+
+        await UntilStatusAsync("group workers is paused");
+    }
+
     private Task UntilStatusAsync(string text) => Wait.UntilAsync(async () =>
     {
         (_, string output, string errors) = await WalrusCli.EndAsync(default, ["cluster", "status", "--addr", Address]);

@@ -47,7 +47,8 @@ public sealed class ScheduleRuleTests
         await broker.TestKit.ScheduleAsync("reminder", hours: 1);
         await client.UntilPendingAsync(1);
 
-        string notes = await WalrusCli.NotesAsync("topics", "delete", Later, "--addr", broker.Address);
+        (await WalrusCli.FailAsync("topics", "delete", Later, "--addr", broker.Address)).ShouldMention("records (1)", "--force");
+        string notes = await WalrusCli.NotesAsync("topics", "delete", Later, "--force", "--addr", broker.Address);
 
         notes.ShouldMention(Later, "pending records (1)");
     }

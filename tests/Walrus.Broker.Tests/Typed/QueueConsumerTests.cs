@@ -88,7 +88,8 @@ public sealed class QueueConsumerTests : TypedClientFixture
         await using WalrusConnection shop = new($"walrus://shop:{Password}@{secure.Address}");
         await admin.Producer.ProduceAsync(Topic, "key", 7);
 
-        (await Should.ThrowAsync<QueueSetupException>(FirstAsync)).Message.ShouldMention("groups config workers", Letters);
+        (await Should.ThrowAsync<QueueSetupException>(FirstAsync)).Message
+            .ShouldMention(Letters, "create-queue jobs workers --worker shop");
 
         await admin.Admin.SetAsync(DeadLetters);
         (await Should.ThrowAsync<QueueSetupException>(FirstAsync)).Message.ShouldMention("copy.record.enable=true");

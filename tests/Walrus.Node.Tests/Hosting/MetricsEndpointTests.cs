@@ -91,10 +91,8 @@ public sealed partial class MetricsEndpointTests
     {
         using TempDirectory tier = new();
         await using NodeFixture node = await StartWithTierAsync(tier);
-        using RawConnection client = await node.ConnectAsync();
-        (await client.AskAllAsync("PUT logs a", "PUT logs b", "TAKE logs billing 1")).ShouldNotContain("EMPTY");
 
-        (_, string body) = await node.HttpGetAsync("/metrics");
+        string body = await ScrapeWithAQueueAsync(node);
 
         string[] rows =
         [
@@ -114,10 +112,8 @@ public sealed partial class MetricsEndpointTests
     {
         using TempDirectory tier = new();
         await using NodeFixture node = await StartWithTierAsync(tier);
-        using RawConnection client = await node.ConnectAsync();
-        (await client.AskAllAsync("PUT logs a", "PUT logs b", "TAKE logs billing 1")).ShouldNotContain("EMPTY");
 
-        (_, string body) = await node.HttpGetAsync("/metrics");
+        string body = await ScrapeWithAQueueAsync(node);
 
         string[] names =
         [
@@ -131,6 +127,21 @@ public sealed partial class MetricsEndpointTests
         body.ShouldContain("\nwalrus_cluster_nodes_silent 0\n");
         body.ShouldContain("\nwalrus_node_certificate_expires_seconds +Inf\n");
         body.ShouldContain("\n# TYPE dotnet_thread_pool_thread_count gauge\n");
+    }
+
+    /// <summary>The series of a group exist only with that group. Those of its backlog follow within a few seconds.</summary>
+    private static async Task<string> ScrapeWithAQueueAsync(NodeFixture node)
+    {
+        using RawConnection client = await node.ConnectAsync();
+        (await client.AskAllAsync("PUT logs a", "PUT logs b", "TAKE logs billing 1")).ShouldNotContain("EMPTY");
+        (await client.AskAsync("""CREATE-QUEUE {"topic":"logs","group":"workers"}""")).ShouldBe("{}");
+        string body = "";
+        await Wait.UntilAsync(async () =>
+        {
+            (_, body) = await node.HttpGetAsync("/metrics");
+            return body.Contains("walrus_queue_open_letters", StringComparison.Ordinal);
+        });
+        return body;
     }
 
     /// <summary>The server and the embedded broker always have an object store.</summary>

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Broker.Results;
@@ -17,7 +18,8 @@ internal sealed record GroupBacklog(TopicMetadata Topic, string Group, bool IsKa
 /// Finds the backlog of the groups that this node coordinates, for metrics, <c>cluster status</c> and the console. It runs only when one of
 /// them asks. What cannot be read keeps its previous value, because a missing value would end an alert. Thread-safe.
 /// </summary>
-internal sealed class GroupMonitor(IClusterView view, DataPlane data, QueueOperations queues, OldestRecords oldest, TimeProvider time)
+internal sealed partial class GroupMonitor(
+    IClusterView view, DataPlane data, QueueOperations queues, OldestRecords oldest, TimeProvider time, ILogger logger)
 {
     private const double WarningFrom = 0.75;
     private const int WarningsMax = 5;
@@ -59,6 +61,16 @@ internal sealed class GroupMonitor(IClusterView view, DataPlane data, QueueOpera
         }
     }
 
+    /// <summary>Any node may notice the loss, but only the queue's coordinator counts it.</summary>
+    public void ReportLostLetters(LetterQueue queue, long count)
+    {
+        if (data.OwnedGroups.Any(group => group.Topic == queue.Source.Id && group.Name.Value == queue.Group))
+        {
+            data.QueueLosses.AddDeleted(new(new QueueKey(queue.Letters.Id, new CursorName(queue.Group)), count, time.GetUtcNow()));
+            LogLettersLost(queue.Group, count, queue.Letters.Name);
+        }
+    }
+
     /// <summary>Each text continues the name of this node.</summary>
     public IEnumerable<string> FindWarnings()
     {
@@ -66,8 +78,7 @@ internal sealed class GroupMonitor(IClusterView view, DataPlane data, QueueOpera
             from loss in data.QueueLosses.Recent
             let topic = view.State.FindTopic(loss.Queue.Topic)
             where topic is not null && time.GetUtcNow() - loss.Time < LossShownFor
-            select $"reports that group {loss.Queue.Name} has lost {loss.Count} unfinished records of {topic.Name}: retention or "
-                + "DeleteRecords has deleted them. Keep its consumers running, or raise the topic's retention";
+            select Describe(loss, topic.Name);
         IEnumerable<string> records =
             from backlog in Backlogs
             where backlog.Oldest?.RetentionUsed >= WarningFrom
@@ -80,7 +91,20 @@ internal sealed class GroupMonitor(IClusterView view, DataPlane data, QueueOpera
             let topic = backlog.Letters!.Topic.Name
             select $"reports that retention will soon delete open dead letters of group {backlog.Group} in {topic}: retry or discard "
                 + $"them, or run `walrus-cli topics configure {topic} retention.ms=-1 retention.bytes=-1`";
-        return [.. lost, .. records.Take(WarningsMax), .. letters.Take(WarningsMax)];
+        IEnumerable<string> paused =
+            from name in Backlogs.Where(static one => !one.IsKafka).Select(static one => one.Group).Distinct(StringComparer.Ordinal)
+            where view.State.Queues.Of(name).IsPaused
+            select $"reports that group {name} is paused: run `walrus-cli groups resume {name}` to continue its deliveries";
+        return [.. lost, .. records.Take(WarningsMax), .. letters.Take(WarningsMax), .. paused.Take(WarningsMax)];
+    }
+
+    private string Describe(QueueLoss loss, TopicName topic)
+    {
+        bool areLetters = view.State.Queues.Of(loss.Queue.Name.Value).DeadLetterTopic == topic;
+        string what = areLetters ? "open dead letters" : "unfinished records";
+        string fix = areLetters ? "Close letters sooner" : "Keep its consumers running";
+        return $"reports that group {loss.Queue.Name} has lost {loss.Count} {what} of {topic}: retention or DeleteRecords has deleted "
+            + $"them. {fix}, or raise the topic's retention";
     }
 
     private async Task FindAllAsync()
@@ -131,4 +155,11 @@ internal sealed class GroupMonitor(IClusterView view, DataPlane data, QueueOpera
         Result<OpenLetters?> letters = await queues.FindOpenLettersAsync(topic, group);
         return new GroupBacklog(topic, group, isKafka, first, letters.Error is null ? letters.Value : before?.Letters);
     }
+
+    [LoggerMessage(
+        2316,
+        LogLevel.Warning,
+        "Group {Group} has lost {Count} open dead letters of {Topic}, which retention or DeleteRecords has deleted. Remove the topic's "
+            + "retention limits, or close letters sooner")]
+    private partial void LogLettersLost(string group, long count, TopicName topic);
 }

@@ -23,6 +23,9 @@ internal sealed class OpenLetterCounter(
     private readonly Dictionary<(PartitionId Partition, CursorName Queue), KnownLetters> _known = [];
     private long _runs;
 
+    /// <summary>Called with the number of open letters that this node has counted, and that are now below the log start offset.</summary>
+    public Action<LetterQueue, long>? LettersLost { get; set; }
+
     public async Task<Result<OpenLetterCount[]>> CountAsync(LetterQueue queue)
     {
         long began = time.GetTimestamp();
@@ -50,6 +53,11 @@ internal sealed class OpenLetterCounter(
         }
 
         KnownLetters? known = Find(queue, partition, metadata);
+        if (known is not null && await ReportLostAsync(queue, partition, known, metadata.Start) is { } unreported)
+        {
+            return unreported;
+        }
+
         if (end <= metadata.Start || (known is { Runs.IsEmpty: true } && known.Scanned.From <= metadata.Start && known.Scanned.To >= end))
         {
             return new OpenLetterCount(partition, 0, null, IsComplete: true);
@@ -79,6 +87,46 @@ internal sealed class OpenLetterCounter(
         }
 
         return new OpenLetterCount(partition, count, first, IsComplete: extended.Value.Scanned.To >= end);
+    }
+
+    private async Task<BrokerError?> ReportLostAsync(LetterQueue queue, PartitionId partition, KnownLetters known, Offset start)
+    {
+        if (known.Runs is not [var oldest, ..] || oldest.Offsets.From >= start)
+        {
+            return null;
+        }
+
+        Result<ClosedLetters> closed = await store.ReadAsync(queue, partition);
+        if (closed.Error is not null)
+        {
+            return closed.Error;
+        }
+
+        long lost = known.Runs.Where(run => run.Offsets.From < start)
+            .SelectMany(run => closed.Value.OpenIn(run.Offsets with { To = Offset.Min(run.Offsets.To, start) }, run.Author))
+            .Sum(static open => open.Count);
+        if (TryForget(queue, partition, known) && lost > 0)
+        {
+            LettersLost?.Invoke(queue, lost);
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns false if a concurrent count has replaced the entry.</summary>
+    private bool TryForget(LetterQueue queue, PartitionId partition, KnownLetters known)
+    {
+        lock (_gate)
+        {
+            if (!ReferenceEquals(_known.GetValueOrDefault((partition, queue.ClosingGroup)), known))
+            {
+                return false;
+            }
+
+            _known.Remove((partition, queue.ClosingGroup));
+            _runs -= known.Runs.Length + RunsPerEntry;
+            return true;
+        }
     }
 
     private async Task<Result<KnownLetters>> ExtendAsync(

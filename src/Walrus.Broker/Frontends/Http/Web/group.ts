@@ -59,7 +59,8 @@ export class GroupPage implements Page {
 
         const known = isLoaded(lags) && lags.total > 0 ? lags : undefined;
         const configs = isLoaded(settings) ? settings.configs : {};
-        const isPaused = configs[pausedConfig]?.toLowerCase() === "true";
+        const isPaused =
+            configs[pausedConfig]?.toLowerCase() === "true" || this.#statuses.some(status => isLoaded(status) && status.is_paused);
         const isQueue = isPaused || (isLoaded(details) && details.groups.some(detail => detail.queue));
         const pause = (): Piece => pauseForm(this.frame, this.name, isPaused);
         const entries = Object.entries(configs);

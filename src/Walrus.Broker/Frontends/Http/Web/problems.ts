@@ -83,7 +83,7 @@ export function* clusterProblems({ cluster, isolation, offline_partitions: offli
 
 /** Recognizes a node's warning that retention will delete, or has deleted, a group's unfinished records or open letters. */
 function retentionProblem(warning: string): Problem | null {
-    const pattern = /^node \d+ .*?reports that (.*?group (.+) (?:in|has lost \d+ unfinished records of) (\S+)): (.*)$/su;
+    const pattern = /^node \d+ .*?reports that (.*?group (.+) (?:in|has lost \d+ [a-z ]+ of) (\S+)): (.*)$/su;
     const [, title, group, topic, detail] = pattern.exec(warning) ?? [];
     if (title === undefined) {
         return null;
