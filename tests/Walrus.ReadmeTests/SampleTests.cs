@@ -117,10 +117,62 @@ public sealed class SampleTests : IDisposable
     [Trait("Run", "long")]
     public async Task Worker_AsNativeAot_HandlesOrdersInOrder()
     {
+        IEnumerable<string> source = MarkedText.Block(RepositoryFile.Read("README.md"), "sample: samples/Worker/Program.cs");
+
+        await RunWorkerAsync(await PublishNativeAsync(string.Join('\n', source)));
+    }
+
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task SeveralEventTypes_AsNativeAot_ReachTheirHandlers()
+    {
+        string program = await PublishNativeAsync("""
+            using System.Text.Json.Serialization;
+            using Walrus.Client;
+
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddWalrus(args[0]).AddJsonContext(AppJson.Default)
+                .AddQueueHandler<Placed, Billing>("orders", "billing", queue => (queue.OrderByKey, queue.SkipUnhandledTypes) = (true, true))
+                .AddQueueHandler<Paid, Billing>("orders", "billing");
+            using IHost host = builder.Build();
+            await host.StartAsync();
+            IRecordProducer producer = host.Services.GetRequiredService<IRecordProducer>();
+            await producer.ProduceAsync("orders", "7", new Placed("herrings"));
+            await producer.ProduceAsync<OrderEvent>("orders", "7", new Shipped("by sea"));
+            await producer.ProduceAsync<OrderEvent>("orders", "7", new Paid(12));
+            await host.WaitForShutdownAsync();
+
+            [JsonDerivedType(typeof(Placed), "placed")]
+            [JsonDerivedType(typeof(Paid), "paid")]
+            [JsonDerivedType(typeof(Shipped), "shipped")]
+            abstract record OrderEvent;
+            record Placed(string Item) : OrderEvent;
+            record Paid(int Amount) : OrderEvent;
+            record Shipped(string Route) : OrderEvent;
+
+            [JsonSerializable(typeof(OrderEvent))]
+            partial class AppJson : JsonSerializerContext;
+
+            class Billing(IHostApplicationLifetime lifetime) : IRecordHandler<Placed>, IRecordHandler<Paid>
+            {
+                public Task HandleAsync(QueueRecord<Placed> record, CancellationToken _) => Console.Out.WriteLineAsync(record.Value.Item);
+
+                public async Task HandleAsync(QueueRecord<Paid> record, CancellationToken _)
+                {
+                    await Console.Out.WriteLineAsync($"{record.Value.Amount}");
+                    lifetime.StopApplication();
+                }
+            }
+            """);
+        await using ChildProcess broker = await _sandbox.StartBrokerAsync();
+
+        (await _sandbox.RunAsync(program, _sandbox.ClientAddress)).ShouldBe(new Finished(0, "herrings\n12\n", ""));
+    }
+
+    private async Task<string> PublishNativeAsync(string source)
+    {
         string libraries = Path.GetDirectoryName(BuiltProgram.PathOf("samples/Worker", "Walrus.Samples.Worker"))!;
-        await File.WriteAllLinesAsync(
-            Path.Combine(_sandbox.Folder, "Program.cs"),
-            MarkedText.Block(RepositoryFile.Read("README.md"), "sample: samples/Worker/Program.cs"));
+        await File.WriteAllTextAsync(Path.Combine(_sandbox.Folder, "Program.cs"), source);
         await File.WriteAllTextAsync(Path.Combine(_sandbox.Folder, "worker.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
@@ -144,7 +196,7 @@ public sealed class SampleTests : IDisposable
 
         published.ExitCode.ShouldBe(0, published.Output + published.Errors);
         Directory.GetFiles(Path.Combine(_sandbox.Folder, "native"), "*.dll").ShouldBeEmpty();
-        await RunWorkerAsync(Path.Combine(_sandbox.Folder, "native", "worker"));
+        return Path.Combine(_sandbox.Folder, "native", "worker");
     }
 
     private async Task RunWorkerAsync(string program)

@@ -57,6 +57,19 @@ public sealed class BlockedKeyTests : QueueFixture
     }
 
     [Fact]
+    public async Task Compaction_OfARecordInBackoff_FreesItsKey()
+    {
+        await RunAsync("topics configure jobs cleanup.policy=compact");
+        await BlockAsync();
+
+        await Client.CompactTopicAsync(Topic);
+
+        List<string?> values = [];
+        await Wait.UntilAsync(async () => (values = [.. await NextValuesAsync()]).Count > 0);
+        values.ShouldBe(["2"]);
+    }
+
+    [Fact]
     public async Task Pause_OfAQueue_StopsItsDeliveriesUntilItIsResumed()
     {
         await Client.AddAsync("job");

@@ -1,6 +1,7 @@
 using System.Text;
 using Walrus.Broker.Tests.Tiering;
 using Walrus.Client;
+using Walrus.Protocol;
 using Walrus.Testing;
 using static Walrus.Broker.Tests.Queues.Jobs;
 
@@ -46,6 +47,38 @@ public sealed class DeadLetterSafetyTests
         await client.UntilAsync(at => at.Archiving == 0);
         (await client.ReadAllAsync(Dead)).ShouldHaveSingleItem().Text.ShouldBe("rejected");
         (await client.NextAsync()).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Rebuild_AfterADiscard_KeepsWhichLettersAreOpen(bool areLettersUploaded)
+    {
+        using TestStore store = new();
+        await using (WalrusBroker lost = await WalrusBroker.StartAsync(new() { Topics = Topics, ObjectStore = store }))
+        {
+            await using WalrusClient before = Connect(lost.Address);
+            await before.SetAsync(DeadLetters, "errors.deadletterqueue.copy.record.enable=true");
+            await before.AddAsync("a", "b", "c");
+            await before.RejectAsync(Topic, Group, [.. (await before.NextAsync()).Select(static one => one.Entry.Receipt)]);
+            await before.UntilAsync(static at => at.Lag == 0);
+            await before.DiscardDeadLettersAsync(new(Topic, Group, new() { Letters = [new(0, 1)] }));
+            foreach (string topic in areLettersUploaded ? [Topic, Dead] : (string[])[Topic])
+            {
+                await before.ConfigureAsync(topic, Tiered.Patch("remote.storage.enable=true", "segment.ms=1"));
+                await Wait.UntilAsync(async () => (await before.DescribeAsync(topic)).Partitions[0].Segments[0].Object is not null);
+            }
+        }
+
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { ObjectStore = store });
+        await using WalrusClient client = Connect(broker.Address);
+        await WalrusCli.RunAsync("restore", store.Location, "--adopt", "--addr", broker.Address);
+
+        await client.UntilAsync(static at => at.Archiving == 0);
+
+        // A letter that was uploaded after the last snapshot of the offsets is also written again.
+        DeadLetterListDocument open = await client.ListDeadLettersAsync(new(Topic, Group));
+        open.Letters.Select(static letter => letter.SourceOffset).Distinct().ShouldBe([0, 2]);
     }
 
     [Fact]

@@ -189,6 +189,7 @@ public sealed class OpenLetterTests : QueueFixture
         DeadLetterListDocument list = await Client.ListDeadLettersAsync(new(Topic, Group, Limit: 3));
         (list.Total, list.Letters[2].Id.Offset).ShouldBe((Count / 2, 5));
         await Wait.UntilAsync(async () => (await Client.DescribeQueueAsync(Topic, Group)).DeadLetters is { Count: Count / 2 });
+        await UntilAsync("walrus_state_used_bytes{kind=\"native_groups\"}", static bytes => bytes is > Count and < 4 * 1024 * 1024);
     }
 
     private async Task RejectThreeAsync()

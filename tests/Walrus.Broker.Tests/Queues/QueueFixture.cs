@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Walrus.Client;
 using static Walrus.Broker.Tests.Queues.Jobs;
@@ -55,6 +56,20 @@ public abstract class QueueFixture : IAsyncLifetime
 
     protected async Task<IEnumerable<string?>> NextValuesAsync() =>
         (await Client.NextAsync()).Select(static delivery => Encoding.UTF8.GetString(delivery.Entry.Payload.Span));
+
+    protected async Task UntilAsync(string series, Func<double, bool> holds)
+    {
+        using HttpClient http = new();
+        string? line = null;
+        await Wait.UntilAsync(FindAsync, $"{series} has the expected value", () => line ?? "no series");
+
+        async Task<bool> FindAsync()
+        {
+            string[] lines = (await http.GetStringAsync(new Uri(Cluster.HttpAddressOf(1), "metrics"))).Split('\n');
+            line = Array.Find(lines, one => one.StartsWith($"{series} ", StringComparison.Ordinal));
+            return line is not null && holds(double.Parse(line[series.Length..], CultureInfo.InvariantCulture));
+        }
+    }
 
     private string[] ArgumentsOf(string line) => [.. line.Split(' '), "--addr", Address];
 }

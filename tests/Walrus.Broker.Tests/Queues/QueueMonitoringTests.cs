@@ -1,4 +1,3 @@
-using System.Globalization;
 using Walrus.Client;
 using static Walrus.Broker.Tests.Queues.Jobs;
 
@@ -72,18 +71,4 @@ public sealed class QueueMonitoringTests : QueueFixture
         (_, string output, string errors) = await WalrusCli.EndAsync(default, ["cluster", "status", "--addr", Address]);
         return (output + errors).Contains(text, StringComparison.Ordinal);
     });
-
-    private async Task UntilAsync(string series, Func<double, bool> holds)
-    {
-        using HttpClient http = new();
-        string? line = null;
-        await Wait.UntilAsync(FindAsync, $"{series} has the expected value", () => line ?? "no series");
-
-        async Task<bool> FindAsync()
-        {
-            string[] lines = (await http.GetStringAsync(new Uri(Cluster.HttpAddressOf(1), "metrics"))).Split('\n');
-            line = Array.Find(lines, one => one.StartsWith($"{series} ", StringComparison.Ordinal));
-            return line is not null && holds(double.Parse(line[series.Length..], CultureInfo.InvariantCulture));
-        }
-    }
 }

@@ -54,6 +54,16 @@ public sealed class ScheduleRuleTests
     }
 
     [Fact]
+    public async Task Deletion_OfTheScheduleOfAProtectedTopic_IsRejected()
+    {
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);
+        await using WalrusClient client = Queues.Jobs.Connect(broker.Address);
+        await client.SetAsync(Orders, "deletion.protection", "true");
+
+        (await Should.ThrowAsync<ServerErrorException>(() => client.DeleteAsync(Later))).Message.ShouldMention(Later, "protected", Orders);
+    }
+
+    [Fact]
     public async Task DistantRecord_AmongConcurrentCalls_FailsAlone()
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync(Options);
