@@ -38,7 +38,10 @@ internal sealed class BackoffConsumer(ClusterWorld world, TopicId topic)
         }
 
         QueueRpcResponse response = await CallAsync(request with { Verb = QueueVerb.Release, Receipts = [.. receipts] });
-        if (response.Status == CursorStatus.Done)
+
+        // A move of the coordinator before the release has ended the attempt, which then neither counts nor has a backoff.
+        SegmentNumber coordinator = world.Oracle.Metadata.Newest.FindTopic(CursorTopic.Name)!.Partitions[0].Last.Number;
+        if (response.Status == CursorStatus.Done && receipts[0].Stamp.Segment == coordinator)
         {
             _released.UnionWith(receipts.Where((_, at) => !response.Late.Contains(at)).Select(RecordOf));
         }
@@ -46,7 +49,13 @@ internal sealed class BackoffConsumer(ClusterWorld world, TopicId topic)
 
     private static (PartitionNumber, long) RecordOf(DeliveryReceipt receipt) => (receipt.Partition, receipt.Offset.Value);
 
-    private async Task<QueueRpcResponse> CallAsync(QueueRpcRequest request) => (world.Any() is not { HasEntered: true } any ? null
-        : await any.AskAsync(node => node.Data.Groups.CallAsync(request, CancellationToken.None), world.Clock, RequestTimeout))
-        ?? QueueRpcResponse.Changing;
+    private async Task<QueueRpcResponse> CallAsync(QueueRpcRequest request)
+    {
+        QueueRpcResponse response = (world.Any() is not { HasEntered: true } any ? null
+            : await any.AskAsync(node => node.Data.Groups.CallAsync(request, CancellationToken.None), world.Clock, RequestTimeout))
+            ?? QueueRpcResponse.Changing;
+        IEnumerable<DeliveryReceipt> receipts = request.Receipts.Concat(response.Deliveries.Select(static one => one.Receipt));
+        world.Trace?.Note(Group, $"{request.Verb} {string.Join(' ', receipts)}: {response.Status}");
+        return response;
+    }
 }
