@@ -193,6 +193,15 @@ public sealed class FailedJobTests(Scene scene) : IAsyncLifetime
         await visitor.SeesAsync("1 open dead letter");
         await visitor.ClickAsync("button", "Delete…");
         await visitor.ReviewAsync("delete-letters", "1 open dead letter will be lost");
+        await visitor.GoAsync("/topics?name=workers.dead");
+        await visitor.SeesAsync("1 open dead letter");
+        await visitor.ClickAsync("button", "Delete records…");
+        await visitor.ClickAsync("button", "Preview");
+        await visitor.SeesAsync("Those at these offsets will be lost");
+        await visitor.GoAsync("/groups?name=workers");
+        await visitor.SeesAsync("1 open dead letter");
+        await visitor.ClickAsync("button", "Delete group…");
+        await visitor.SeesAsync("Nothing will count its 1 open dead letter any more");
         await visitor.GoAsync("/topics?name=jobs.later");
         await visitor.SeesAsync("1 record pending");
         await visitor.ClickAsync("button", "Delete…");

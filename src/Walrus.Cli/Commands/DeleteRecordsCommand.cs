@@ -53,11 +53,7 @@ internal static class DeleteRecordsCommand
             starts[row.Partition] = row.Offset;
         }
 
-        if (await OpenLetterGuard.FindBelowAsync(session.Client, request.Topic, starts, token) is { } open)
-        {
-            throw new CliException(
-                ExitCode.Refused, $"'{request.Topic}' has {open} before this position: retry or discard them first, or add --force");
-        }
+        await OpenLetterGuard.RequireNoneBelowAsync(session.Client, request.Topic, starts, token);
     }
 
     private static void Print(CommandSession session, RecordDeletionRequest request, List<PartitionOffsetDocument> rows)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
+using Walrus.Protocol;
 
 namespace Walrus.Cli.Commands;
 
@@ -56,6 +57,7 @@ internal static class NodeCommand
             session.Note($"node {node} is already removed");
         }
 
+        WarnIfTooFewRemain(session, cluster, node);
         long? lastLeft = null;
         try
         {
@@ -83,6 +85,22 @@ internal static class NodeCommand
                 ? $"node {node} is drained, but its removal is not confirmed: keep the node running and repeat `node remove` to check"
                 : $"node {node} is still draining: run `node remove {node}` again to finish, or `node undrain {node}` to keep it");
             throw;
+        }
+    }
+
+    /// <summary>After the removal, the cluster counts the remaining replicas as complete, so no status reports this.</summary>
+    private static void WarnIfTooFewRemain(CommandSession session, ClusterDocument? cluster, long node)
+    {
+        if (cluster?.Nodes.Any(one => one.Id == node && one.Status != "removed") != true)
+        {
+            return;
+        }
+
+        var remaining = cluster.Nodes.Count(one => one.Id != node && one.Status != "removed");
+        if (remaining is 1 or 2)
+        {
+            session.Warn($"without node {node}, each record has at most {(remaining == 1 ? "one replica" : "two replicas")}, whatever its "
+                + "topic's replication factor: add a node to keep three");
         }
     }
 

@@ -27,19 +27,6 @@ internal static class TopicsCommand
         var delete = new Command("delete", "Permanently delete a topic and its records") { deleted, force };
         runner.BindConnected(delete, (session, result, cancellationToken) =>
             DeleteAsync(session, result.GetRequiredValue(deleted), result.GetValue(force), cancellationToken));
-        var trimmed = Arguments.Topic();
-        var first = Arguments.Place("SEGMENT", "First segment to keep, as listed by `topics describe`", 1, int.MaxValue);
-        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
-        var trim = new Command(
-            "trim",
-            "Permanently delete the segments before SEGMENT, including lost ones that block consumers") { trimmed, first, partition };
-        runner.BindConnected(trim, (session, result, cancellationToken) =>
-            TrimAsync(
-                session,
-                result.GetRequiredValue(trimmed),
-                (int)result.GetRequiredValue(first),
-                (int)(result.GetValue(partition) ?? 0),
-                cancellationToken));
         var configured = Arguments.Topic();
         var settings = Arguments.Settings(ArgumentArity.OneOrMore);
         var configure = new Command("configure", "Change a topic's settings. Omitted settings stay unchanged") { configured, settings };
@@ -48,7 +35,7 @@ internal static class TopicsCommand
         var command = new Command("topics", "List or manage topics")
         {
             list, describe, CreateCreate(runner), CreateAddPartitions(runner), configure, CompactCommand.Create(runner),
-            ScheduleCommand.Create(runner), DeleteRecordsCommand.Create(runner), trim, delete,
+            ScheduleCommand.Create(runner), DeleteRecordsCommand.Create(runner), CreateTrim(runner), delete,
         };
         runner.BindConnected(command, (session, _, cancellationToken) => RunAsync(session, cancellationToken));
         return command;
@@ -94,8 +81,16 @@ internal static class TopicsCommand
 
     /// <summary>Deletes the segments before <paramref name="firstSegment"/>.</summary>
     public static async Task<ExitCode> TrimAsync(
-        CommandSession session, string topic, int firstSegment, int partition, CancellationToken cancellationToken)
+        CommandSession session, string topic, int firstSegment, int partition, bool isForced, CancellationToken cancellationToken)
     {
+        var described = isForced ? null : await session.Client.DescribeAsync(topic, cancellationToken).OrUnknownAsync();
+        if (OpenLetterGuard.IsLetterTopic(described) && described?.Partitions.ElementAtOrDefault(partition) is { } trimmed)
+        {
+            var starts = new long[described.Partitions.Count];
+            starts[partition] = trimmed.Segments.FirstOrDefault(segment => segment.Segment >= firstSegment)?.Base ?? long.MaxValue;
+            await OpenLetterGuard.RequireNoneBelowAsync(session.Client, topic, starts, cancellationToken);
+        }
+
         var before = await FindStartAsync(session, topic, partition, cancellationToken);
         await session.Client.TrimAsync(topic, firstSegment, partition, cancellationToken);
         session.Results.Done(topic);
@@ -195,6 +190,28 @@ internal static class TopicsCommand
     }
 
     /// <summary>Returns the log start offset, or null if the broker does not report it.</summary>
+    private static bool Expires(DescriptionDocument topic) => topic.Settings.RetentionAge > 0 || topic.Settings.RetentionBytes > 0;
+
+    private static Command CreateTrim(CommandRunner runner)
+    {
+        var topic = Arguments.Topic();
+        var first = Arguments.Place("SEGMENT", "First segment to keep, as listed by `topics describe`", 1, int.MaxValue);
+        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        var force = new Option<bool>("--force") { Description = "Also delete open dead letters" };
+        var trim = new Command("trim", "Permanently delete the segments before SEGMENT, including lost ones that block consumers")
+        {
+            topic, first, partition, force,
+        };
+        runner.BindConnected(trim, (session, result, cancellationToken) => TrimAsync(
+            session,
+            result.GetRequiredValue(topic),
+            (int)result.GetRequiredValue(first),
+            (int)(result.GetValue(partition) ?? 0),
+            result.GetValue(force),
+            cancellationToken));
+        return trim;
+    }
+
     private static async Task<long?> FindStartAsync(
         CommandSession session, string topic, int partition, CancellationToken cancellationToken)
     {
@@ -219,6 +236,11 @@ internal static class TopicsCommand
             else if (KeyMovement.OfPartitioner(after, before.Settings.Partitioner) is { } warning)
             {
                 session.Warn(warning);
+            }
+
+            if (OpenLetterGuard.IsLetterTopic(after) && !Expires(before) && Expires(after))
+            {
+                session.Warn($"'{topic}' is a dead-letter topic, and retention will now delete its open letters too");
             }
 
             if (before.Schedule is { Pending: > 0 and var pending } && after.Schedule is null)

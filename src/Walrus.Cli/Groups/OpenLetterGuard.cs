@@ -1,3 +1,4 @@
+using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Client;
@@ -36,6 +37,17 @@ internal static class OpenLetterGuard
             0 => null,
             long open => $"{QueueTables.Letters(open)} open",
         };
+    }
+
+    /// <summary>Throws if a topic has open letters below each partition's offset.</summary>
+    public static async Task RequireNoneBelowAsync(WalrusClient client, string letters, long[] ends, CancellationToken token)
+    {
+        if (await FindBelowAsync(client, letters, ends, token) is { } open)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"'{letters}' has {open} before this position: close them while it is their group's dead-letter topic, or add --force");
+        }
     }
 
     /// <summary>Call before a command that ends the queues' use of their dead-letter topics. Null matches all names.</summary>

@@ -32,7 +32,7 @@ internal static class QueueTables
         long more = list.Total - list.Letters.Count;
         return $"{Letters(list.Total)} open in '{Printable(list.Topic)}'\n{render.Render(reasons)}"
             + (list.Letters.Count == 0 ? "" : $"\n{render.Render(letters)}")
-            + (more == 0 || list.Letters.Count == 0 ? "" : $"and {Quantity.Count(more)} more: see `groups letters --limit`\n");
+            + (more == 0 || list.Letters.Count == 0 ? "" : $"and {Quantity.Count(more)} more: add a filter to see them\n");
     }
 
     /// <summary>Formats the lines that <c>groups describe</c> adds for a queue. Empty if there is nothing to report.</summary>

@@ -19,7 +19,8 @@ internal static class ShellExecution
         ShellVerb.Topics => TopicsCommand.RunAsync(session, cancellationToken),
         ShellVerb.Describe => TopicsCommand.DescribeAsync(session, command.Topic, cancellationToken),
         ShellVerb.Configure => TopicsCommand.ConfigureAsync(session, command.Topic, command.Settings!, cancellationToken),
-        ShellVerb.Trim => TopicsCommand.TrimAsync(session, command.Topic, command.Segment, command.Partition, cancellationToken),
+        ShellVerb.Trim => TopicsCommand.TrimAsync(
+            session, command.Topic, command.Segment, command.Partition, isForced: false, cancellationToken),
         ShellVerb.Delete => TopicsCommand.DeleteAsync(session, command.Topic, isForced: false, cancellationToken),
         ShellVerb.Cluster => ClusterCommand.StatusAsync(session, cancellationToken),
         ShellVerb.Defaults => ClusterCommand.DefaultsAsync(session, command.Settings, cancellationToken),

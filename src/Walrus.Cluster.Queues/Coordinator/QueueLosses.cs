@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>Unfinished records that retention or DeleteRecords took from a queue at <paramref name="Time"/>.</summary>
-internal sealed record QueueLoss(QueueKey Queue, long Count, DateTimeOffset Time);
+internal sealed record QueueLoss(QueueKey Queue, long Count, DateTimeOffset Time, bool AreLetters = false);
 
 /// <summary>Counts the unfinished records that this node's queues have lost, for metrics and the cluster's status. Thread-safe.</summary>
 internal sealed class QueueLosses

@@ -134,6 +134,27 @@ public sealed class OpenLetterTests : QueueFixture
         (await OpenOffsetsAsync()).ShouldBe([1, 2]);
     }
 
+    [Fact]
+    public async Task Trim_OfADeadLetterTopic_StopsAtOpenLetters()
+    {
+        await RunAsync($"topics configure {Letters} segment_entries=2");
+        await RejectThreeAsync();
+        await Wait.UntilAsync(async () => (await Client.DescribeAsync(Letters)).Partitions[0].Segments.Count > 1);
+
+        (await FailAsync($"topics trim {Letters} 2")).ShouldMention("dead letters open", "--force");
+        await RunAsync($"topics trim {Letters} 2 --force");
+
+        (await OpenOffsetsAsync()).ShouldNotContain(0);
+    }
+
+    [Fact]
+    public async Task Letters_WithLineBreaksInTheirReason_HaveAPatternThatCanBeTyped()
+    {
+        await RejectAsync("a", "first", "no\r\n  customer 17\n");
+
+        (await Client.ListDeadLettersAsync(new(Topic, Group))).Reasons.ShouldHaveSingleItem().Pattern.ShouldBe("no customer #");
+    }
+
     [Theory]
     [InlineData("groups config workers errors.deadletterqueue.topic.name=")]
     [InlineData("groups delete workers")]
@@ -153,7 +174,7 @@ public sealed class OpenLetterTests : QueueFixture
     {
         await RunAsync("cluster defaults retention.ms=1h");
         (await Client.DescribeQueueAsync(Topic, Group)).DeadLetters!.IsKept.ShouldBeTrue();
-        await RunAsync($"topics configure {Letters} retention.ms=1h");
+        (await NotesAsync($"topics configure {Letters} retention.ms=1h")).ShouldMention("delete its open letters");
 
         await RunAsync((await NotesAsync("groups describe workers")).Split('`')[1]);
 

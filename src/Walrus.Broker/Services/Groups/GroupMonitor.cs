@@ -66,7 +66,8 @@ internal sealed partial class GroupMonitor(
     {
         if (data.OwnedGroups.Any(group => group.Topic == queue.Source.Id && group.Name.Value == queue.Group))
         {
-            data.QueueLosses.AddDeleted(new(new QueueKey(queue.Letters.Id, new CursorName(queue.Group)), count, time.GetUtcNow()));
+            QueueKey letters = new(queue.Letters.Id, new CursorName(queue.Group));
+            data.QueueLosses.AddDeleted(new QueueLoss(letters, count, time.GetUtcNow(), AreLetters: true));
             LogLettersLost(queue.Group, count, queue.Letters.Name);
         }
     }
@@ -98,11 +99,10 @@ internal sealed partial class GroupMonitor(
         return [.. lost, .. records.Take(WarningsMax), .. letters.Take(WarningsMax), .. paused.Take(WarningsMax)];
     }
 
-    private string Describe(QueueLoss loss, TopicName topic)
+    private static string Describe(QueueLoss loss, TopicName topic)
     {
-        bool areLetters = view.State.Queues.Of(loss.Queue.Name.Value).DeadLetterTopic == topic;
-        string what = areLetters ? "open dead letters" : "unfinished records";
-        string fix = areLetters ? "Close letters sooner" : "Keep its consumers running";
+        string what = loss.AreLetters ? "open dead letters" : "unfinished records";
+        string fix = loss.AreLetters ? "Close letters sooner" : "Keep its consumers running";
         return $"reports that group {loss.Queue.Name} has lost {loss.Count} {what} of {topic}: retention or DeleteRecords has deleted "
             + $"them. {fix}, or raise the topic's retention";
     }

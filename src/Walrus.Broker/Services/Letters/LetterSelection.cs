@@ -36,7 +36,7 @@ internal sealed partial class LetterSelection(DeadLetterFilter? filter)
     public static string PatternOf(ParsedLetter letter)
     {
         string pattern = Word().Replace(ReasonOf(letter), static word => word.ValueSpan.ContainsAnyInRange('0', '9') ? "#" : word.Value);
-        return Truncate(pattern, PatternCharsMax);
+        return Truncate(Gap().Replace(pattern, " "), PatternCharsMax).Trim(); // An operator must be able to type it.
     }
 
     /// <summary>Returns the first offset at or after <paramref name="at"/> that can match, or null.</summary>
@@ -84,4 +84,7 @@ internal sealed partial class LetterSelection(DeadLetterFilter? filter)
 
     [GeneratedRegex(@"[\w-]+", RegexOptions.None, matchTimeoutMilliseconds: -1)]
     private static partial Regex Word();
+
+    [GeneratedRegex(@"[\s\p{Cc}\u202D\u202E]+", RegexOptions.None, matchTimeoutMilliseconds: -1)]
+    private static partial Regex Gap();
 }

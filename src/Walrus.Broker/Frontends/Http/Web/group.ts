@@ -133,11 +133,16 @@ export class GroupPage implements Page {
                 h("h2", null, kafka ? "Kafka group" : detail.queue ? "Queue" : "Native group"),
                 h("p", null, facts.filter(Boolean).join(", ")),
                 detail.queue && queueFacts(detail.queue),
-                this.#button("Delete group…", "danger quiet", () => deleteForm(this.frame, question, remove)),
+                this.#button("Delete group…", "danger quiet", () => deleteForm(this.frame, question, remove, this.#openLetters(detail))),
             ),
             detail.members.length > 0 && scrolling("Members", members),
             topics.map(topic => this.#topic({ group: this.name, topic, kafka }, detail, lags)),
         );
+    }
+
+    #openLetters(detail: GroupDetail): number {
+        const status = detail.queue && this.#statuses[this.#watched.indexOf(topicsOf(detail.offsets)[0] ?? "")];
+        return status && isLoaded(status) ? (status.dead_letters?.count ?? 0) : 0;
     }
 
     #topic(place: GroupInTopic, detail: GroupDetail, lags: Groups | undefined): Child {

@@ -1,6 +1,6 @@
 import { admin, type GroupInTopic, type Offsets, type Topic } from "./api.js";
 import { h, type Piece } from "./dom.js";
-import { localTime, number } from "./format.js";
+import { count, localTime, number } from "./format.js";
 import { field, form, select, type Frame } from "./page.js";
 import { scrolling, table } from "./table.js";
 
@@ -84,10 +84,13 @@ function previewForm(frame: Frame, group: GroupInTopic, request: object, preview
 }
 
 /** A confirmation dialog for deleting a consumer group or its offsets in one topic. */
-export const deleteForm = (frame: Frame, title: string, send: () => Promise<unknown>): Piece =>
+export const deleteForm = (frame: Frame, title: string, send: () => Promise<unknown>, openLetters = 0): Piece =>
     form(
         title,
-        h("p", null, "Consumers that start later will not find these offsets."),
+        [
+            h("p", null, "Consumers that start later will not find these offsets."),
+            openLetters > 0 && h("p", { class: "fair" }, `Nothing will count its ${count(openLetters, "open dead letter")} any more.`),
+        ],
         "Delete permanently",
         async () => {
             await send();
@@ -98,7 +101,7 @@ export const deleteForm = (frame: Frame, title: string, send: () => Promise<unkn
     );
 
 /** The dialog that deletes the oldest records of a topic. It shows a preview before it deletes anything. */
-export function deleteRecordsForm(frame: Frame, topic: Topic): Piece {
+export function deleteRecordsForm(frame: Frame, topic: Topic, openLetters: number): Piece {
     const partitions = topic.partitions.map(one => String(one.partition));
     return form(
         `Delete records of ${topic.name}`,
@@ -129,7 +132,9 @@ export function deleteRecordsForm(frame: Frame, topic: Topic): Piece {
                 ["Deleted offsets", "number strong", row => `${number(row.previous ?? 0)} to ${number(row.offset - 1)}`],
                 ["Remaining", "number", row => number(row.end - row.offset)],
             ]);
-            return form(`Delete these records of ${topic.name}?`, scrolling("Offsets", preview), "Delete permanently", submit, frame, true);
+            const warning = `This topic has ${count(openLetters, "open dead letter")}. Those at these offsets will be lost.`;
+            const body = [openLetters > 0 && h("p", { class: "fair" }, warning), scrolling("Offsets", preview)];
+            return form(`Delete these records of ${topic.name}?`, body, "Delete permanently", submit, frame, true);
         },
         frame,
     );

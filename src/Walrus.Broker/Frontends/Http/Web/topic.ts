@@ -48,6 +48,7 @@ export class TopicPage implements Page {
 
         const nodes = cluster && "cluster" in cluster ? cluster.cluster.nodes : [];
         const warnings = deletionWarnings(topic, isLoaded(groups) ? groups : undefined, isLoaded(writers) ? writers : undefined);
+        const deleteRecords = (): Piece => deleteRecordsForm(this.frame, topic, isLoaded(writers) ? writers.open_letters : 0);
         return [
             h(
                 "div",
@@ -62,7 +63,7 @@ export class TopicPage implements Page {
                     this.frame.session.may_change && [
                         h("button", { onclick: () => this.frame.ask(settingsForm(this.frame, topic)) }, "Settings…"),
                         h("button", { onclick: () => this.frame.ask(this.#grow(topic)) }, "Add partitions…"),
-                        h("button", { onclick: () => this.frame.ask(deleteRecordsForm(this.frame, topic)) }, "Delete records…"),
+                        h("button", { onclick: () => this.frame.ask(deleteRecords()) }, "Delete records…"),
                         h("button", { class: "danger quiet", onclick: () => this.frame.ask(this.#delete(topic, warnings)) }, "Delete…"),
                     ],
                 ),
