@@ -78,6 +78,7 @@ public sealed class ShareApiTests
     public async Task Rollover_OfATopicWithAShareGroup_KeepsTheLeaderAndTheLocks()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
+        await cluster.WaitForCopiesAsync();
         await using WalrusClient client = Connect(cluster.AddressOf(1));
         await client.CreateTopicAsync(Topic);
         await WalrusCli.RunAsync("topics", "configure", Topic, "segment_entries=2", "--addr", cluster.AddressOf(1));
@@ -99,6 +100,7 @@ public sealed class ShareApiTests
     public async Task LastAttempt_OfAMemberWithTwoTopics_IsNeverHeldWithAnotherRecord()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(new() { Topics = Topics }, nodes: 2);
+        await cluster.WaitForCopiesAsync(); // A new cluster's coordinators move when they gain replicas, which ends their locks.
         await using WalrusClient client = Connect(cluster.AddressOf(1));
         await client.SetAsync("share.delivery.count.limit=2", "share.auto.offset.reset=earliest", "share.record.lock.duration.ms=3600000");
         await Task.WhenAll(client.AddAsync("job"), client.PutBatchAsync("logs", ["a"u8.ToArray(), "b"u8.ToArray()]));
