@@ -120,6 +120,7 @@ public sealed class ClusterSeedTests
     [InlineData(300_022_912)] // A leader missed a disk replacement that arrived together with its segment.
     [InlineData(300_024_200)] // A reject at a new coordinator looked like a log truncation, and rewound the queue.
     [InlineData(200_000_366)] // An upload corrects the times of a single replica, whose clock is a year ahead.
+    [InlineData(200_001_168)] // A replaced coordinator confirmed a release without storing it.
     [InlineData(364_200_114)] // A leader missed a follower's power failure that arrived together with its segment.
     [InlineData(364_200_542)] // A scheduler neither delivered nor reloaded its only cached record.
     [InlineData(364_200_710)] // Of two replicas, the one whose clock was a year ahead decided a tiered segment's retention.

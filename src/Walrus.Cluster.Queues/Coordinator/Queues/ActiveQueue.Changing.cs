@@ -156,7 +156,9 @@ internal sealed partial class ActiveQueue
         for (int i = 0; i < turn.Question.Receipts.Length; i++)
         {
             DeliveryReceipt receipt = turn.Question.Receipts[i];
-            ReceiptVerdict verdict = Judge(receipt);
+
+            // A later coordinator holds this lock. This node would write nothing, and so not notice that it has been replaced.
+            ReceiptVerdict verdict = receipt.Stamp.Segment.Value > _owner.Segment.Value ? ReceiptVerdict.Late : Judge(receipt);
             if (verdict == ReceiptVerdict.Good)
             {
                 Deliveries part = _deliveries.Of(receipt.Partition);
