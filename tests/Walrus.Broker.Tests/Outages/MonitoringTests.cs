@@ -94,7 +94,8 @@ public sealed class MonitoringTests
         await Wait.UntilAsync(async () => await bench.Client.ClusterAsync() is var status
             && status.UnderReplicatedSegments > 0
             && await HasSeriesAsync(cluster, $"walrus_cluster_segments_under_replicated {status.UnderReplicatedSegments}", 2));
-        (await bench.CliAsync("cluster status", code: 4)).ShouldContain("has a full disk");
+        await Wait.UntilAsync(async () =>
+            (await bench.CliAsync("cluster status", code: 4)).Contains("has a full disk", StringComparison.Ordinal));
         await UntilSeriesAsync(cluster, """walrus_cluster_node_unhealthy{cause="disk_full",node_id="3"} 1""", 2);
         using HttpClient http = new();
         JsonNode topic = JsonNode.Parse(await http.GetStringAsync(new Uri(cluster.HttpAddressOf(1), $"api/v1/topics/{Topic}")))!;
@@ -109,12 +110,14 @@ public sealed class MonitoringTests
     {
         await using Workbench bench = await Workbench.StartAsync(new() { HttpPort = 0 }, nodes: 3);
         await CreateAssignedAsync(bench.Cluster, "[1,2,3]");
-        long partitions = (await bench.Client.ClusterAsync()).Nodes.Sum(static node => node.SegmentsLed);
+        await bench.Cluster.WaitForCopiesAsync();
 
         bench.Cluster.Kill(2);
         bench.Cluster.Kill(3);
 
         await UntilSeriesAsync(bench.Cluster, "walrus_cluster_has_majority 0", 1);
+        long partitions = (await bench.Client.ClusterAsync()).Nodes.Sum(static node => node.SegmentsLed); // No topic can be added now.
+        partitions.ShouldBePositive();
         await UntilSeriesAsync(bench.Cluster, $"walrus_cluster_partitions_offline {partitions}", 1);
         (await bench.CliAsync("cluster status", code: 4)).ShouldNotContain("node remove");
     }
@@ -192,6 +195,10 @@ public sealed class MonitoringTests
 
     private static async Task CreateAssignedAsync(WalrusCluster cluster, string replicas)
     {
+        // A new cluster spreads its leaders. It could move this one between the creation and the assignment.
+        await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.AddressOf(1) });
+        await Wait.UntilAsync(async () => (await client.ClusterAsync()).Nodes.All(static node => node.SegmentsLed >= 2));
+
         string topic = $"'name':'{Topic}','partitions':-1,'replicas':-1,'assignments':[{{'index':0,'nodes':{replicas}}}]";
         (await cluster.CallAsync(1, "CreateTopics", 5, $"'timeout':30000,'topics':[{{{topic}}}]")).Error().ShouldBe(KafkaError.None);
     }

@@ -141,6 +141,24 @@ public sealed class LeaderBalanceTests
         Leaderships(scene)[0].ShouldAllBe(count => count >= 1);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Balancing_OfReassignedPartitionsWithAFailedFollower_KeepsTheirLeader(bool isDown)
+    {
+        Scene scene = Cluster(level: 5, [6, 0, 0]);
+        PartitionId[] all = [.. Enumerable.Range(0, 6).Select(static number => Partition(1, number))];
+        scene.Does(new ReassignPartitions(
+            new TopicId(1), [.. all.Select(static one => new PartitionReassignment(one.Number, [new(1), new(2), new(3)]))], false));
+        IEnumerable<OpenSegmentFacts> open = all.Select(static partition =>
+            new OpenSegmentFacts(partition, Segment(1), Epoch(1), 0, 0) { HasKafkaClients = true });
+
+        IEnumerable<RolloverDecision> decisions = RolloverPolicy.Decide(
+            scene.State, Life(1), open, isLive: node => !isDown || node.Value != 3, isFull: node => !isDown && node.Value == 3);
+
+        decisions.ShouldBeEmpty();
+    }
+
     private static int[] RandomTopic(System.Random random, int nodes)
     {
         int[] leaderships = [.. Enumerable.Range(0, nodes).Select(_ => random.Next(2) * random.Next(9))];

@@ -34,7 +34,7 @@ internal static class LeaderRule
             return Place(cluster, partition, why, keepsLeader: !rotates);
         }
 
-        return MayBalance(cluster, partition, allowed)
+        return MayBalance(cluster, partition)
             ? Decision(cluster, partition, RolloverReason.Balance, cluster.Balance?.Next(partition, cluster.Placement, allowed))
             : null;
     }
@@ -110,7 +110,7 @@ internal static class LeaderRule
         return improvesSpread ? RolloverReason.Zones : null;
     }
 
-    private static bool MayBalance(LeaderContext cluster, LedPartition partition, AllowedNodes allowed)
+    private static bool MayBalance(LeaderContext cluster, LedPartition partition)
     {
         // A leader with a full disk that no node can relieve keeps leading, so that appends fail with a disk-full error.
         if (cluster.Placement.AreDraining || FindOwn(cluster, partition) is not { IsFull: false })
@@ -118,8 +118,9 @@ internal static class LeaderRule
             return false;
         }
 
-        // Tools verify a reassignment's leader, so it stays until something else has moved it.
-        return allowed.Requested is not { IsLeaderReleased: false } requested || !requested.AreMetBy(partition.Segment);
+        // Tools verify a reassignment's leader, so it stays until something else has moved it. A follower's fault does not.
+        RequestedReplicas? requested = cluster.State.Reassignments.GetValueOrDefault(partition.Id);
+        return requested is not { IsLeaderReleased: false } || !requested.AreMetBy(partition.Segment);
     }
 
     /// <summary>Returns null if this node may not lead.</summary>
