@@ -92,8 +92,10 @@ public sealed class DeliveryTests
     [Fact]
     public async Task DueRecord_ThatItsTargetNowRejects_IsPassedAndDeliveredOnceTheTargetAcceptsIt()
     {
-        await using Workbench bench = await Workbench.StartAsync(Options, nodes: 3);
-        await bench.Client.SetAsync(Later, ScheduleNames.Paused, "true");
+        // A later pause could reach the schedule's leader after the first record.
+        Dictionary<string, string> paused = new() { [ScheduleNames.Target] = Orders, [ScheduleNames.Paused] = "true" };
+        WalrusBrokerOptions options = new() { Topics = [new(Orders), new(Later) { Settings = paused }] };
+        await using Workbench bench = await Workbench.StartAsync(options, nodes: 3);
         await bench.Client.PutAsync(Later, "no key");
         await bench.Kit.ScheduleAsync("first", hours: 0);
         await bench.Client.SetAsync(Orders, "cleanup.policy", "compact");
