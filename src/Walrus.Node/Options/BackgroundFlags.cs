@@ -7,20 +7,20 @@ namespace Walrus.Node.Options;
 /// <summary>The flags of repair, disk balancing, compaction and checksum verification.</summary>
 internal sealed class BackgroundFlags
 {
-    private readonly Option<long> _repairRate = Flags.Number(
+    private readonly Option<long> _repairRate = FlagFactory.Number(
         "--repair-rate", "BYTES",
         "Maximum rate at which this node copies sealed replicas from other nodes, in bytes per second. At least 1048576.",
         Limits.RepairBytesPerSecond, 1 << 20, 1L << 40);
 
-    private readonly Option<long> _balanceRate = Flags.Number(
+    private readonly Option<long> _balanceRate = FlagFactory.Number(
         "--balance-rate", "BYTES", "Rate at which sealed replicas move from fuller to emptier disks, in bytes per second. 0 disables it.",
         NodeOptions.BalanceBytesPerSecondDefault, 0, Limits.RepairBytesPerSecond);
 
-    private readonly Option<long> _compactionRate = Flags.Number(
+    private readonly Option<long> _compactionRate = FlagFactory.Number(
         "--compaction-rate", "BYTES", "Maximum rate at which log compaction reads records, in bytes per second.",
         NodeOptions.CompactionBytesPerSecondDefault, 1 << 20, 1L << 40);
 
-    private readonly Option<long> _compactionMemoryBytes = Flags.Number(
+    private readonly Option<long> _compactionMemoryBytes = FlagFactory.Number(
         "--compaction-memory-bytes",
         "BYTES",
         "Memory limit of a compaction pass, at 32 bytes per key. Values below 1 MiB count as 1 MiB. 0 derives it from the heap limit.",
@@ -28,11 +28,11 @@ internal sealed class BackgroundFlags
         0,
         NodeOptions.CompactionMemoryBytesMax);
 
-    private readonly Option<long> _scrubRate = Flags.Number(
+    private readonly Option<long> _scrubRate = FlagFactory.Number(
         "--scrub-rate", "BYTES", "Rate of background checksum verification of sealed segments, in bytes per second. 0 disables it.",
         Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
 
-    private readonly Option<TimeSpan> _scrubEvery = Flags.Flag(
+    private readonly Option<TimeSpan> _scrubEvery = FlagFactory.Flag(
         "--scrub-every",
         "TIME",
         "Interval between background checksum verification passes.",

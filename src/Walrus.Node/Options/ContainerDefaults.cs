@@ -13,8 +13,8 @@ internal static class ContainerDefaults
     /// <summary>Returns arguments that must precede all others, because the last value of a flag wins.</summary>
     public static string[] Arguments(Flags flags) =>
     [
-        flags.DataDirectory.Name, DataDirectory,
-        flags.ClientHost.Name, AllAddresses, flags.HttpHost.Name, AllAddresses, flags.RaftHost.Name, AllAddresses,
+        flags.Storage.DataDirectory.Name, DataDirectory,
+        flags.Clients.ClientHost.Name, AllAddresses, flags.Http.HttpHost.Name, AllAddresses, flags.Cluster.RaftHost.Name, AllAddresses,
     ];
 
     /// <summary>
@@ -23,7 +23,7 @@ internal static class ContainerDefaults
     /// </summary>
     public static string? FindAbandonedStore(ParseResult commandLine, Flags flags, NodeOptions options)
     {
-        return commandLine.GetValue(flags.DataDirectory) is null && HasStore(DataDirectory) && !HasStore(options.DataDirectory)
+        return commandLine.GetValue(flags.Storage.DataDirectory) is null && HasStore(DataDirectory) && !HasStore(options.DataDirectory)
             ? $"The data directory is set to {options.DataDirectory}, which has no store, but {DataDirectory} has one. Images before 0.2 "
                 + $"ignored that setting. Remove the setting or move the files. To start empty, pass --data-dir {options.DataDirectory}."
             : null;

@@ -82,7 +82,7 @@ internal static class EnvironmentSettings
         PackCompression compression = PackCompression.None;
         if (Text(environment, Name) is { } text && !PackCompression.TryParse(text, out compression))
         {
-            warnings.Add($"{Name}: '{text}' is not {Flags.PackCompressionRule}; using {compression}.");
+            warnings.Add($"{Name}: '{text}' is not {StorageFlags.PackCompressionRule}; using {compression}.");
         }
 
         return compression;

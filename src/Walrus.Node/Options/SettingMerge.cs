@@ -29,7 +29,7 @@ internal sealed class SettingMerge(Flags flags, Func<IReadOnlyList<string>, Pars
         foreach (Option option in _options.Where(option => given.GetResult(option) is not { Implicit: false }))
         {
             ExternalSetting? variable = SettingSources.Find(environment, option.Name);
-            if (variable is not null && option == flags.PackCompression)
+            if (variable is not null && option == flags.Storage.PackCompression)
             {
                 continue; // Leave this variable to EnvironmentSettings, where an invalid value is only a warning.
             }
@@ -59,7 +59,7 @@ internal sealed class SettingMerge(Flags flags, Func<IReadOnlyList<string>, Pars
             "false" or "off" or "no" or "0" => [],
             _ => [option.Name, "?"],
         },
-        _ when option == flags.InitialPeers =>
+        _ when option == flags.Cluster.InitialPeers =>
             [.. value.Split(',', StringSplitOptions.TrimEntries).Select(peer => $"{option.Name}={peer}")],
         _ => [$"{option.Name}={value}"],
     };

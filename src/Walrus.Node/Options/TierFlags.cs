@@ -13,26 +13,26 @@ internal sealed class TierFlags
     private const long CacheBytesMin = 8 << 20;
     private const long CacheBytesMax = 1L << 40;
 
-    private readonly Option<string?> _location = Flags.Flag<string?>(
+    private readonly Option<string?> _location = FlagFactory.Flag<string?>(
         "--tier",
         "URL",
         "Object store for tiered topics, the same on all nodes: s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX or a shared "
             + "directory.",
-        null, "a URL or a path", Flags.TryNotEmpty);
+        null, "a URL or a path", FlagFactory.TryNotEmpty);
 
-    private readonly Option<string?> _endpoint = Flags.Flag<string?>(
+    private readonly Option<string?> _endpoint = FlagFactory.Flag<string?>(
         "--tier-endpoint", "URL", "Endpoint URL for --tier (default: Amazon S3 or Azure).", null,
-        ObjectStoreSettings.EndpointRule, Flags.TryNotEmpty);
+        ObjectStoreSettings.EndpointRule, FlagFactory.TryNotEmpty);
 
-    private readonly Option<string?> _credentials = Flags.Flag<string?>(
+    private readonly Option<string?> _credentials = FlagFactory.Flag<string?>(
         "--tier-credentials", "FILE|default", "File with the access keys for --tier, or 'default' for the environment's credentials.", null,
-        "a path or default", Flags.TryNotEmpty);
+        "a path or default", FlagFactory.TryNotEmpty);
 
-    private readonly Option<long?> _cacheBytes = Flags.Flag<long?>(
+    private readonly Option<long?> _cacheBytes = FlagFactory.Flag<long?>(
         "--tier-cache-bytes", "BYTES", "Size of the in-memory read cache for --tier (default: an eighth of the heap limit, up to 256 MiB).",
         null, $"a whole number from {CacheBytesMin} to {CacheBytesMax}", TryCacheBytes);
 
-    private readonly Option<long> _uploadRate = Flags.Number(
+    private readonly Option<long> _uploadRate = FlagFactory.Number(
         "--tier-upload-rate", "BYTES", "Limit of this node's uploads to --tier, in bytes per second.",
         TierOptions.UploadBytesPerSecondDefault, 1024, 1L << 40);
 
