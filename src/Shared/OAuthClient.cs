@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -16,6 +17,9 @@ internal sealed record OAuthResponse(JsonElement Body, string? Problem = null)
 
     /// <summary>Whether the provider rejected the client's own credentials, and not the code or token that it presented.</summary>
     public bool RejectsClient { get; init; }
+
+    /// <summary>Whether the provider rejected the code or token, so that a retry cannot succeed.</summary>
+    public bool RejectsGrant => Error is not null && !RejectsClient;
 
     /// <summary>Returns a string or number field as text.</summary>
     public string? this[string name] => Body.ValueKind == JsonValueKind.Object && Body.TryGetProperty(name, out JsonElement value)
@@ -113,10 +117,34 @@ internal sealed class OAuthClient(Uri issuer, string? caFile)
     private static string CauseOf(Exception failure) => failure switch
     {
         OperationCanceledException => "no response in time",
-        { InnerException: AuthenticationException tls } =>
-            $"{tls.GetBaseException().Message.TrimEnd('.')}; if the provider has a private CA, name its file in --token-ca",
+        { InnerException: AuthenticationException tls } => ExplainTls(tls.GetBaseException().Message.TrimEnd('.')),
         _ => failure.GetBaseException().Message.TrimEnd('.'),
     };
+
+    /// <summary>The runtime reports a certificate's errors only in the message, by the names of their enum members.</summary>
+    private static string ExplainTls(string message)
+    {
+        string explanation = message;
+        if (Has(nameof(SslPolicyErrors.RemoteCertificateNameMismatch)))
+        {
+            explanation += "; the provider's certificate is for another host name, so replace it, or use that name in --token-issuer";
+        }
+
+        if (Has(nameof(X509ChainStatusFlags.NotTimeValid)))
+        {
+            explanation += "; a certificate has expired or is not valid yet, so renew it, or correct this machine's clock";
+        }
+
+        if (Has(nameof(X509ChainStatusFlags.UntrustedRoot)) || Has(nameof(X509ChainStatusFlags.PartialChain))
+            || Has(nameof(SslPolicyErrors.RemoteCertificateChainErrors)))
+        {
+            explanation += "; if the provider has a private CA, name its file in --token-ca";
+        }
+
+        return explanation;
+
+        bool Has(string error) => message.Contains(error, StringComparison.Ordinal);
+    }
 
     private async Task<OAuthResponse> SendAsync(string url, AuthenticationHeaderValue? authorization, (string Name, string? Value)[] form)
     {

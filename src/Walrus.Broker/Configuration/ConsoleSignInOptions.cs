@@ -9,7 +9,11 @@ namespace Walrus.Broker.Configuration;
 /// <param name="ReadSecret">Returns the client's current secret, or null for a public client.</param>
 /// <param name="PublicUrl">The console's URL in a browser. Null takes it from each request.</param>
 /// <param name="Flow">The executable supplies it, so that embedding applications need no OpenID Connect packages.</param>
-internal sealed record ConsoleSignInOptions(string ClientId, Func<string?> ReadSecret, Uri? PublicUrl, ICodeFlow Flow);
+internal sealed record ConsoleSignInOptions(string ClientId, Func<string?> ReadSecret, Uri? PublicUrl, ICodeFlow Flow)
+{
+    /// <summary>Returns why the secret's file cannot be used now, or null. <see cref="ReadSecret"/> then returns the last secret.</summary>
+    public Func<string?>? FindSecretProblem { get; init; }
+}
 
 /// <summary>The authorization code flow with PKCE. Its state is in the browser, so any node can complete it.</summary>
 internal interface ICodeFlow

@@ -54,7 +54,7 @@ internal sealed partial class ClientProtocols(
                 protocol = await ListenAsync(connection.Stream, stopping);
                 if (secured.Certificate is { } certificate)
                 {
-                    access.Value.Authenticator.LogIn(session, certificate, options.ClientCertificates?.Rules);
+                    access.Value.Authenticator.LogIn(session, certificate);
                 }
             }
             else if (tls.IsRequired && protocol is ClientProtocol.Text or ClientProtocol.Kafka)

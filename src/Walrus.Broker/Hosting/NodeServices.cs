@@ -69,7 +69,8 @@ internal static class NodeServices
             ClusterNodeHandle cluster = provider.GetRequiredService<ClusterNodeHandle>();
             ILoggerFactory loggers = provider.GetRequiredService<ILoggerFactory>();
             return SecurityContext.Of(
-                () => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time, options.ClientMemoryBytes);
+                () => cluster.Part!.View.State, options.RecoversAccess, tokens(loggers), loggers, time, options.ClientMemoryBytes,
+                options.ClientCertificates?.Rules);
         }));
         services.AddSingleton(provider => new Lazy<HttpLogin>(() => ForHttp(provider, options, time)));
         services.AddSingleton(provider =>
@@ -85,7 +86,7 @@ internal static class NodeServices
         SecurityContext security = provider.GetRequiredService<Lazy<SecurityContext>>().Value;
         ClusterNodeHandle cluster = provider.GetRequiredService<ClusterNodeHandle>();
         ClusterProtector protector = new(() => cluster.Part!.View.State.PeerAuthentication?.Accepted ?? []);
-        return new HttpLogin(security, options.ClientCertificates?.Rules, time)
+        return new HttpLogin(security, time)
         {
             SignIn = options.ConsoleSignIn is { } client
                 ? new ConsoleSignIn(client, security, protector, () => cluster.Part!.View.State.Level, time)

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using Walrus.Broker.Configuration;
 using Walrus.Protocol;
 using Walrus.Security;
 
@@ -21,13 +22,20 @@ internal static class AccessMapper
         Enum.GetValues<LoginBy>().ToFrozenDictionary(Word, StringComparer.Ordinal);
 
     /// <summary>Builds the ACCESS response, which contains no credentials.</summary>
-    public static AccessDocument Of(AccessTable table) => new(
+    public static AccessDocument Of(AccessTable table, FormatLevel level, TokenOptions? tokens) => new(
         table.Mode == AccessMode.Open ? Open : Required,
-        [.. table.Users.Values.Select(user => new UserDocument(
-            user.Name, user.IsAdministrator,
-            [.. user.Credentials.Select(credential => credential.Mechanism.NameOf()).Order(StringComparer.Ordinal)],
-            user.SentBytesMax, user.ReceivedBytesMax) { LoginBy = LoginByOf(user) })],
+        [.. table.Users.Values.Select(user => Of(user, level, tokens))],
         [.. table.Grants.Select(Of)]);
+
+    public static UserDocument Of(User user, FormatLevel level, TokenOptions? tokens)
+    {
+        string[] mechanisms = [.. user.Credentials.Select(credential => credential.Mechanism.NameOf()).Order(StringComparer.Ordinal)];
+        return new UserDocument(user.Name, user.IsAdministrator, mechanisms, user.SentBytesMax, user.ReceivedBytesMax)
+        {
+            LoginBy = LoginByOf(user),
+            RejectsTokens = TokenPolicy.RejectsForItsPassword(user, level, tokens),
+        };
+    }
 
     /// <summary>Exports the whole table, including credentials, as a patch that recreates it in an empty cluster.</summary>
     public static AccessPatch Save(AccessTable table) => new()
@@ -113,6 +121,12 @@ internal static class AccessMapper
 
     private static string? Read(UserPatch patch, User? known, FormatLevel level, ImmutableArray<AccessChange>.Builder changes)
     {
+        if (patch.LoginBy is not null && patch.Name.Contains(':', StringComparison.Ordinal))
+        {
+            return $"{patch.Name} cannot be limited, because a user's name has no ':'; "
+                + "map its certificate to another name with --client-cert-rules, or grant to the certificate's subject";
+        }
+
         if (patch.IsNew == (known is not null))
         {
             string fix = patch.LoginBy is null ? "" : "; to limit a name that has only grants, create it with --no-password and --login-by";

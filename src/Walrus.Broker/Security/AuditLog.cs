@@ -21,8 +21,10 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     public void TokenAccepted(string warning) => LogTokenAccepted(_log, warning);
 
     /// <summary>Logs the start or end of a person's console session.</summary>
-    public void ConsoleSession(ClientSession session, string what) =>
-        LogConsoleSession(_log, NameOf(session) ?? Anonymous, session.Host, what);
+    public void ConsoleSession(string user, string? displayName, string host, string what) =>
+        LogConsoleSession(_log, NameOf(user, displayName)!, host, what);
+
+    public void ClientSecretUnusable(string problem) => LogSecretUnusable(_log, problem);
 
     public void LargeHeaders(string user, int bytes) => LogLargeHeaders(_log, user, bytes);
 
@@ -48,8 +50,9 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
 
     public void ChangedAccess(AuditScope by, string what) => LogChanged(_log, by.User ?? Anonymous, by.Host, what);
 
-    private static string? NameOf(ClientSession session) =>
-        session.Terms.DisplayName is { } name ? $"{session.User} ({name})" : session.User;
+    private static string? NameOf(ClientSession session) => NameOf(session.User, session.Terms.DisplayName);
+
+    private static string? NameOf(string? user, string? displayName) => displayName is null ? user : $"{user} ({displayName})";
 
     [LoggerMessage(1720, LogLevel.Warning, "A token was accepted, but {Warning}")]
     private static partial void LogTokenAccepted(ILogger logger, string warning);
@@ -63,6 +66,9 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     [LoggerMessage(1724, LogLevel.Warning, "The console session of {User} needs about {Bytes} bytes of response headers. A proxy that "
         + "allows 4,096, as nginx does by default, returns 502: set proxy_buffer_size 16k. See \"Behind a proxy\" in the manual.")]
     private static partial void LogLargeHeaders(ILogger logger, string user, int bytes);
+
+    [LoggerMessage(1725, LogLevel.Warning, "{Problem} The previous secret stays in use. Repair the file before this node restarts.")]
+    private static partial void LogSecretUnusable(ILogger logger, string problem);
 
     [LoggerMessage(1700, LogLevel.Debug, "{User} at {Host} logged in by {Mechanism}")]
     private static partial void LogLoggedIn(ILogger logger, string user, string host, string mechanism);

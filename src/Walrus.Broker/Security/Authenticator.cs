@@ -28,6 +28,9 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
 
     public TokenWarnings? TokenWarnings { get; } = tokens is null ? null : new(tokens, audit);
 
+    /// <summary>The rules of <c>--client-cert-rules</c>. Without them, a certificate's user is its common name.</summary>
+    public SubjectRules? CertificateRules { get; init; }
+
     /// <summary>Whether a mechanism sends a secret in clear text.</summary>
     public static bool NeedsTls(string mechanism) => mechanism is Plain or OAuthBearerMessage.Mechanism;
 
@@ -59,7 +62,8 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         }
 
         string? claimed = session.Login?.Scram?.ClaimedUser;
-        (session.Login, session.TokenFailure) = (null, null);
+        session.Login = null;
+        session.TokenFailure = null;
         bool isLoggedIn = await (mechanism switch
         {
             Plain when PlainServer.Parse(message.Span) is var (user, password) => LogInAsync(session, mechanism, user, password),
@@ -80,16 +84,24 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         ScramCredential? credential = state().Access.Users.GetValueOrDefault(user)?.NewestCredential;
         bool isMatch = password.Length > 0 && await _passwords.VerifyAsync(session.Host, credential, password);
         AccessTable table = state().Access; // The password may have changed while the check was queued.
-        return isMatch && table.Users.GetValueOrDefault(user)?.NewestCredential == credential
-            ? await AdmitAsync(session, mechanism, user, LoginTerms.At(table, user) with { UsedPassword = true })
-            : await RejectAsync(session, mechanism, WrongPassword(user), time.GetElapsedTime(startedAt));
+        if (!isMatch || table.Users.GetValueOrDefault(user)?.NewestCredential != credential)
+        {
+            return await RejectAsync(session, mechanism, WrongPassword(user), time.GetElapsedTime(startedAt));
+        }
+
+        return await AdmitAsync(session, mechanism, user, LoginTerms.At(table, user) with { UsedPassword = true });
     }
 
     /// <summary>Logs in with a bearer token.</summary>
     public async ValueTask<bool> LogInAsync(ClientSession session, string mechanism, string token)
     {
         (ValidatedToken? valid, LoginFailure? failure) = await CheckAsync(token);
-        return await (valid is null ? RejectAsync(session, mechanism, failure!) : LogInAsync(session, mechanism, valid.Value));
+        if (valid is null)
+        {
+            return await RejectAsync(session, mechanism, failure!);
+        }
+
+        return await LogInAsync(session, mechanism, valid.Value);
     }
 
     /// <summary>Logs in with a result of <see cref="CheckAsync"/>.</summary>
@@ -101,24 +113,31 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
             Expires = token.Ends,
             Groups = _groups.Intern(token.Groups),
             DisplayName = token.DisplayName,
+            Lookalike = tokens is null ? null : TokenPolicy.FindLookalike(token.User, state().Level, tokens.Options, CertificateRules),
         };
-        return await (FindConflict(session, token.User, terms) is { } conflict
-            ? RejectAsync(session, mechanism, new LoginFailure(conflict))
-            : AdmitAsync(session, mechanism, token.User, terms));
+        if (FindConflict(session, token.User, terms) is { } conflict)
+        {
+            return await RejectAsync(session, mechanism, new LoginFailure(conflict));
+        }
+
+        return await AdmitAsync(session, mechanism, token.User, terms);
     }
 
     /// <summary>Validates a token, and applies <see cref="TokenPolicy"/>.</summary>
     public async ValueTask<(ValidatedToken? Token, LoginFailure? Failure)> CheckAsync(string token)
     {
-        (ValidatedToken? valid, LoginFailure? failure) = tokens is null
-            ? (null, new LoginFailure("token logins are disabled, because this node was started without --token-issuer"))
-            : await tokens.CheckAsync(token);
+        if (tokens is null)
+        {
+            return (null, new LoginFailure("token logins are disabled, because this node was started without --token-issuer"));
+        }
+
+        (ValidatedToken? valid, LoginFailure? failure) = await tokens.CheckAsync(token);
         if (valid is null)
         {
             return (null, failure);
         }
 
-        (string? problem, string? warning) = TokenPolicy.Check(valid.Value, state().Access, state().Level, tokens!.Options);
+        (string? problem, string? warning) = TokenPolicy.Check(valid.Value, state().Access, state().Level, tokens.Options);
         if (problem is not null)
         {
             return (null, new LoginFailure(problem));
@@ -129,15 +148,15 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
     }
 
     /// <summary>
-    /// Logs in with a certificate that TLS has validated. Without <paramref name="rules"/> the user is the common name. A certificate
-    /// that maps to no user leaves the client anonymous, and free to use SASL.
+    /// Logs in with a certificate that TLS has validated. A certificate that maps to no user leaves the client anonymous, and free to use
+    /// SASL.
     /// </summary>
-    public void LogIn(ClientSession session, X509Certificate2 certificate, SubjectRules? rules)
+    public void LogIn(ClientSession session, X509Certificate2 certificate)
     {
         string? subject = SubjectName.Format(certificate.SubjectName);
         string? user = subject is null ? null
-            : rules is null ? certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false)
-            : rules.Map(subject);
+            : CertificateRules is null ? certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false)
+            : CertificateRules.Map(subject);
         if (string.IsNullOrEmpty(user))
         {
             audit.LoginFailed(session, Certificate, $"the certificate subject '{subject}' maps to no user; check --client-cert-rules");
@@ -168,10 +187,21 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
             ? $"{AccessErrors.WrongNameOrPassword} (user '{user}')"
             : AccessErrors.WrongNameOrPassword;
 
-    private static string WhyEnded(AccessTable table, string user, LoginTerms terms) => terms.IsOfAllowedKind(table, user)
-        ? $"user {user} was deleted; recreate it with `walrus-cli users create` to allow logins again"
-        : $"user {user} cannot log in with a {(terms.UsedToken ? "token" : Certificate)}; "
-            + "use another name, or allow it with `walrus-cli users login-by`";
+    private static string WhyEnded(AccessTable table, string user, LoginTerms terms)
+    {
+        if (!terms.IsOfAllowedKind(table, user))
+        {
+            return $"user {user} cannot log in with a {(terms.UsedToken ? "token" : Certificate)}; "
+                + "use another name, or allow it with `walrus-cli users login-by`";
+        }
+
+        if (terms.Lookalike is { } lookalike && lookalike.TakesGrantsIn(table))
+        {
+            return TokenPolicy.Explain(lookalike, table);
+        }
+
+        return $"user {user} was deleted; recreate it with `walrus-cli users create` to allow logins again";
+    }
 
     /// <summary>As in Kafka, the first SASL login replaces a certificate's user. Re-authentication must keep the same user.</summary>
     private string? FindConflict(ClientSession session, string user, LoginTerms terms) =>

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Broker.Memory;
 using Walrus.Cluster;
+using Walrus.Security;
 
 namespace Walrus.Broker.Security;
 
@@ -19,12 +20,14 @@ internal sealed record SecurityContext(Authorizer Authorizer, Authenticator Auth
         JwtValidator? tokens,
         ILoggerFactory loggers,
         TimeProvider time,
-        long? memoryBytes = null)
+        long? memoryBytes = null,
+        SubjectRules? certificateRules = null)
     {
         AuditLog audit = new(loggers);
         Authorizer gate = new(() => state().Access, recovers, audit);
         FlowControl flow =
             new(gate, new QuotaTracker(() => state().Access, time), new ClientMemory(memoryBytes ?? ClientMemory.DefaultBytes));
-        return new SecurityContext(gate, new Authenticator(state, tokens, audit, time), flow, audit) { Tokens = tokens };
+        Authenticator authenticator = new(state, tokens, audit, time) { CertificateRules = certificateRules };
+        return new SecurityContext(gate, authenticator, flow, audit) { Tokens = tokens };
     }
 }

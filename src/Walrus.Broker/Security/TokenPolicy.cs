@@ -32,10 +32,10 @@ internal static class TokenPolicy
             return level >= FormatLevel.Four ? (problem, null) : (null, $"format level 4 will reject it: {problem}");
         }
 
-        if (PosesAsSubject(token.User, table, options))
+        SubjectLookalike? lookalike = SubjectLookalike.Of(token.User, rules: null, needsUser: !IsAssignedByProvider(options.UserClaim));
+        if (lookalike?.TakesGrantsIn(table) == true)
         {
-            string posing = $"the token's claim {options.UserClaim} is {TokenClaims.Quote(token.User)}, a certificate subject with grants; "
-                + "use another name, or create a user with this one and --no-password --login-by token";
+            string posing = Explain(lookalike, table);
             return level >= FormatLevel.Five ? (posing, null) : (null, $"format level 5 will reject it: {posing}");
         }
 
@@ -56,15 +56,23 @@ internal static class TokenPolicy
     public static string LoginByFix(string user) =>
         $"run `walrus-cli users login-by {user} certificate`, or the same with token (both need format level 5)";
 
-    /// <summary>A stored user with the name is the administrator's word that it is not only a subject.</summary>
-    private static bool PosesAsSubject(string name, AccessTable table, TokenOptions options) =>
-        !IsAssignedByProvider(options.UserClaim) && IsSubject(name) && !table.Users.ContainsKey(name)
-        && table.Grants.Any(grant => grant.IsOfUser(name) && !grant.IsDenied);
+    /// <summary>Whether tokens with the user's name are rejected, because the user has a password.</summary>
+    public static bool RejectsForItsPassword(User user, FormatLevel level, TokenOptions? options) =>
+        options is not null && !user.Credentials.IsEmpty && level >= FormatLevel.Four
+        && !options.AllowedRisks.HasFlag(TokenRisks.PasswordUsers) && !IsAssignedByProvider(options.UserClaim);
 
-    /// <summary>An equals sign alone proves nothing: it also ends an ID in Base64.</summary>
-    private static bool IsSubject(string name) => name.Split('=', 2) is [var attribute, _]
-        && (attribute.Trim().ToUpperInvariant() is "CN" or "C" or "L" or "ST" or "STREET" or "O" or "OU" or "UID" or "DC"
-            || attribute.Trim().All(static letter => letter is '.' or (>= '0' and <= '9')));
+    /// <summary>Returns what a login must watch for if its name has the form of a subject. A grant can be added after the login.</summary>
+    public static SubjectLookalike? FindLookalike(string name, FormatLevel level, TokenOptions options, SubjectRules? rules) =>
+        SubjectLookalike.Of(name, rules, needsUser: level >= FormatLevel.Five && !IsAssignedByProvider(options.UserClaim));
+
+    /// <summary>Returns the reason for rejecting a token that would get a certificate's grants.</summary>
+    public static string Explain(SubjectLookalike lookalike, AccessTable table)
+    {
+        string problem = $"the token's name is {TokenClaims.Quote(lookalike.Name)}, a certificate subject with grants";
+        return lookalike.IsCertificateOnlyIn(table)
+            ? $"{problem}, and its user {lookalike.CertificateUser} is limited to certificates; use another name"
+            : $"{problem}; use another name, or create a user with this one and --no-password --login-by token";
+    }
 
     private static bool IsAssignedByProvider(string claim) => claim is "sub" or "oid" or "azp" or "appid" or "client_id";
 }

@@ -28,7 +28,8 @@ internal static class GrantReview
         {
             var nearest = NearestWord.Find(grant.User, access.Users.Select(static user => user.Name));
             yield return $"user '{grant.User}' does not exist{(nearest is null ? "" : $" (did you mean '{nearest}'?)")}: "
-                + "the grant applies to a certificate, a token or a later user with that name";
+                + "the grant applies to a certificate, a token or a later user with that name; "
+                + "to accept only one kind, create the user with --no-password and --login-by";
         }
 
         if (grant is { IsGroup: false, IsUser: false } && grant.User.StartsWith("group:", StringComparison.OrdinalIgnoreCase))

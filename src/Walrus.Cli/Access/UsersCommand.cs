@@ -21,7 +21,8 @@ internal static class UsersCommand
     public static Command Create(CommandRunner runner)
     {
         var changed = Name();
-        var (changeFile, changeGenerate) = (NewPassword(), Generate());
+        var changeFile = NewPassword();
+        var changeGenerate = Generate();
         var password =
             new Command("password", "Change a user's password. Open connections stay logged in") { changed, changeFile, changeGenerate };
         runner.BindConnected(password, (session, result, cancellationToken) =>
@@ -39,12 +40,8 @@ internal static class UsersCommand
 
         var deleted = Name();
         var delete = new Command("delete", "Delete a user and its allow grants, and revoke its access") { deleted };
-        runner.BindConnected(delete, async (session, result, cancellationToken) =>
-        {
-            await session.Client.ChangeAccessAsync(new AccessPatch { DropUsers = [result.GetRequiredValue(deleted)] }, cancellationToken);
-            session.Results.ClusterDone();
-            return ExitCode.Done;
-        });
+        runner.BindConnected(
+            delete, (session, result, cancellationToken) => DeleteAsync(session, result.GetRequiredValue(deleted), cancellationToken));
 
         var list = new Command("list", "List the users");
         runner.BindConnected(list, ListAsync);
@@ -80,10 +77,31 @@ internal static class UsersCommand
 
     private static string LoginsOf(UserDocument user) => user switch
     {
+        { LoginBy: "token", RejectsTokens: true } => string.Join(", ", user.Mechanisms),
         { LoginBy: { } kind } => string.Join(", ", user.Mechanisms.Append(kind)),
         { Mechanisms: [] } => "certificate, token",
         _ => string.Join(", ", user.Mechanisms),
     };
+
+    /// <summary>Returns null for an unknown user, and if the users cannot be listed.</summary>
+    private static async Task<UserDocument?> FindAsync(CommandSession session, string name, CancellationToken cancellationToken)
+    {
+        var access = await session.Client.AccessAsync(cancellationToken).OrUnknownAsync();
+        return access?.Users.FirstOrDefault(user => user.Name == name);
+    }
+
+    private static async Task<ExitCode> DeleteAsync(CommandSession session, string name, CancellationToken cancellationToken)
+    {
+        var user = await FindAsync(session, name, cancellationToken);
+        await session.Client.ChangeAccessAsync(new AccessPatch { DropUsers = [name] }, cancellationToken);
+        if (user is not null && UserWarnings.OfDeletion(user) is { } warning)
+        {
+            session.Warn(warning);
+        }
+
+        session.Results.ClusterDone();
+        return ExitCode.Done;
+    }
 
     /// <summary>An older broker would ignore the limit, and report success.</summary>
     private static async Task RequireLoginByAsync(CommandSession session, string user, CancellationToken cancellationToken)
@@ -103,8 +121,17 @@ internal static class UsersCommand
             await RequireLoginByAsync(session, user.Name, cancellationToken);
         }
 
-        var known = (await session.Client.AccessAsync(cancellationToken).OrUnknownAsync())?.Users;
+        var before = await FindAsync(session, user.Name, cancellationToken);
         await session.Client.ChangeAccessAsync(new AccessPatch { Users = [user] }, cancellationToken);
+        if (user.LoginBy == "token" || before is { Mechanisms: [] })
+        {
+            var after = await FindAsync(session, user.Name, cancellationToken);
+            if (after is not null && UserWarnings.OfChange(before, after) is { } warning)
+            {
+                session.Warn(warning);
+            }
+        }
+
         if (user.IsNew == true && user.Name != user.Name.Trim())
         {
             session.Warn($"the name '{user.Name}' begins or ends with white space, and is used exactly as written");
@@ -117,7 +144,7 @@ internal static class UsersCommand
         }
 
         if (user.Credentials is null
-            && known?.FirstOrDefault(one => one.Name == user.Name) is { } before
+            && before is not null
             && Keeps(before.SentBytesMax, user.SentBytesMax)
             && Keeps(before.ReceivedBytesMax, user.ReceivedBytesMax)
             && (user.LoginBy is null || user.LoginBy == (before.LoginBy ?? "any")))
@@ -196,8 +223,10 @@ internal static class UsersCommand
         };
         role.AcceptOnlyFromAmong("admin");
         var created = Name();
-        var (createFile, createGenerate, certificate) = (NewPassword(), Generate(),
-            new Option<bool>("--no-password") { Description = "Create the user without a password, for certificate or token login" });
+        var createFile = NewPassword();
+        var createGenerate = Generate();
+        var certificate =
+            new Option<bool>("--no-password") { Description = "Create the user without a password, for certificate or token login" };
         var loginBy = new Option<string?>("--login-by")
         {
             Description = "Accept only a certificate, or only a token, with this name (default: both)",
@@ -236,7 +265,7 @@ internal static class UsersCommand
     private static Command CreateLoginBy(CommandRunner runner)
     {
         var name = Name();
-        var kind = new Argument<string>("KIND") { Description = "certificate, token, or any for both. A password works with each" };
+        var kind = new Argument<string>("KIND") { Description = "certificate, token, or any for both. A password keeps working" };
         kind.AcceptOnlyFromAmong("certificate", "token", "any");
         var command = new Command("login-by", "Limit a user to certificates or to tokens. Ends logins of the other kind") { name, kind };
         runner.BindConnected(command, (session, result, cancellationToken) => ChangeAsync(

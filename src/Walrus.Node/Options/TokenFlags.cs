@@ -22,7 +22,7 @@ internal sealed class TokenFlags
         StringComparer.Ordinal, "client_id", "client_secret", "code_challenge", "code_challenge_method", "nonce", "redirect_uri",
         "request", "request_uri", "response_mode", "response_type", "scope", "state");
 
-    private readonly Option<Uri?> _issuer = Flags.Flag<Uri?>(
+    private readonly Option<Uri?> _issuer = FlagFactory.Flag<Uri?>(
         "--token-issuer", "URL", "Enables OAuth bearer tokens (JWT) from this issuer. Signing keys are found by OpenID Connect discovery.",
         null, "an address such as https://login.example; http is allowed only for localhost", TrySecureUrl);
 
@@ -64,7 +64,7 @@ internal sealed class TokenFlags
     private readonly Option<string?> _consoleSecret =
         Text("--console-client-secret-file", "PATH", "File with the secret of --console-client-id. Changes need no restart.", "a path");
 
-    private readonly Option<Uri?> _consoleUrl = Flags.Flag<Uri?>(
+    private readonly Option<Uri?> _consoleUrl = FlagFactory.Flag<Uri?>(
         "--console-url", "URL", "The console's URL in a browser, for single sign-on (default: the request's host).",
         null, "an address without a path, such as https://walrus.example",
         static (string text, out Uri? url) => TrySecureUrl(text, out url) && url!.PathAndQuery == "/");
@@ -105,7 +105,10 @@ internal sealed class TokenFlags
                 CaFile = parsed.GetValue(_ca),
                 CliClientId = cli,
             },
-            ConsoleSignIn = console is null ? null : new(console, ReadSecret, parsed.GetValue(_consoleUrl), new OpenIdConnectFlow()),
+            ConsoleSignIn = console is null ? null : new(console, ReadSecret, parsed.GetValue(_consoleUrl), new OpenIdConnectFlow())
+            {
+                FindSecretProblem = () => file is null ? null : SecretFile.Read(_consoleSecret.Name, file, out _),
+            },
         });
 
         string[] Values(Option<string[]> flag) => parsed.GetValue(flag) ?? [];
@@ -168,7 +171,7 @@ internal sealed class TokenFlags
     }
 
     private static Option<string?> Text(string name, string value, string description, string rule = "a name", string? fallback = null) =>
-        Flags.Flag(name, value, description, fallback, rule, Flags.TryNotEmpty);
+        FlagFactory.Flag(name, value, description, fallback, rule, FlagFactory.TryNotEmpty);
 
     private static Option<string[]> List(string name, string value, string description) => new(name)
     {

@@ -20,6 +20,10 @@ public sealed record UserDocument(
     /// <summary><c>certificate</c> or <c>token</c> if only that kind can have the user's name, and null if both can.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LoginBy { get; init; }
+
+    /// <summary>Whether the responding node rejects tokens with the user's name, because the user has a password.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RejectsTokens { get; init; }
 }
 
 /// <summary>An ACL entry. Operations and resource types use Kafka's names in lower case.</summary>

@@ -25,6 +25,9 @@ public readonly record struct LoginTerms(long TableVersion, bool WasStored)
     /// <summary>Whether the client authenticated with a token.</summary>
     public bool UsedToken { get; init; }
 
+    /// <summary>Set if the token's name has the form of a certificate subject.</summary>
+    public SubjectLookalike? Lookalike { get; init; }
+
     /// <summary>Records the access table's version, and whether it contains the user, at the time of a login.</summary>
     public static LoginTerms At(AccessTable table, string user) => new(table.Version, table.Users.ContainsKey(user));
 
@@ -33,6 +36,7 @@ public readonly record struct LoginTerms(long TableVersion, bool WasStored)
     /// </summary>
     public bool HoldIn(AccessTable table, string user) =>
         !IsRevoked(table, user) && (Subject is null || !IsRevoked(table, Subject)) && IsOfAllowedKind(table, user)
+        && Lookalike?.TakesGrantsIn(table) != true
         && (!WasStored || (table.Users.GetValueOrDefault(user) is { } stored
             && stored.LoginsValidFrom <= TableVersion && !(UsedPassword && stored.Credentials.IsEmpty)));
 

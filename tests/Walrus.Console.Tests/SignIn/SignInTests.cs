@@ -67,6 +67,11 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         await using Visitor visitor = await SignInWithABrowserAsync("/");
 
         await visitor.SeesAsync("Ask an administrator for one, for User:7f3a");
+        foreach ((string page, string noun) in new[] { ("/groups", "group"), ("/registry", "schema"), ("/transactions", "transaction") })
+        {
+            await visitor.GoAsync(page);
+            await visitor.SeesAsync($"No grant lets you see a {noun}");
+        }
     }
 
     [SkippableFact]

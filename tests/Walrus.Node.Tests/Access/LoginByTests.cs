@@ -143,6 +143,38 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
         (await IsAdministratorAsync(accepted)).ShouldBeTrue();
     }
 
+    [Fact]
+    public async Task Token_LoggedInBeforeItsNameIsGrantedAsASubject_DoesNotGetTheGrant()
+    {
+        await using WalrusClient early = _node.ClientOf(TokenOf(Subject));
+        await early.ConnectAsync();
+
+        await CliAsync(_node, "grants", "add", $"User:{Subject}", "all", "--on", "cluster");
+
+        (await IsAdministratorAsync(early)).ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData("preferred_username")]
+    [InlineData("sub")]
+    public async Task SubjectGrant_OfAUserThatTheRulesName_AppliesToTheCertificateAlone(string claim)
+    {
+        const string granted = "cn = deployer";
+        await using NodeFixture node = await StartAsync(claim, "RULE:CN=(.+)/service-$1/");
+        ClientSecurity byToken = TokenOf(granted, claim);
+        await using WalrusClient early = node.ClientOf(byToken);
+        await early.ConnectAsync();
+
+        await CliAsync(node, "users", "create", $"service-{Deployer}", "--no-password", "--login-by", "certificate");
+        await CliAsync(node, "grants", "add", $"User:{granted}", "all", "--on", "cluster");
+
+        await using WalrusClient late = node.ClientOf(byToken);
+        await using WalrusClient certificate = node.ClientOf(IssueCertificate());
+        (await IsAdministratorAsync(early)).ShouldBeFalse();
+        (await Should.ThrowAsync<LoginFailedException>(late.ConnectAsync())).Reason.ShouldContain("a certificate subject");
+        (await IsAdministratorAsync(certificate)).ShouldBeTrue();
+    }
+
     [Theory]
     [InlineData(4, "preferred_username", Subject, true)]
     [InlineData(5, "sub", Subject, false)]
@@ -211,6 +243,14 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
         AccessMapper.Read(patch, AccessTable.Empty, FormatLevel.Five).Problem.ShouldNotBeNull().ShouldContain("--no-password");
     }
 
+    [Fact]
+    public void Limit_OfANameThatNoUserCanHave_AdvisesToMapIt()
+    {
+        AccessPatch patch = new() { Users = [new("a:b") { IsNew = false, LoginBy = "certificate" }] };
+
+        AccessMapper.Read(patch, AccessTable.Empty, FormatLevel.Five).Problem.ShouldNotBeNull().ShouldContain("--client-cert-rules");
+    }
+
     [Theory]
     [InlineData(4, "token", "format level 5")]
     [InlineData(5, "password", "certificate, token or any")]
@@ -230,8 +270,8 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
         }
     }
 
-    private ClientSecurity TokenOf(string user) =>
-        ClientSecurity.None.WithFiles(_authority.File) with { Token = _ => new(_issuer.Make(user, claim: "preferred_username")) };
+    private ClientSecurity TokenOf(string user, string claim = "preferred_username") =>
+        ClientSecurity.None.WithFiles(_authority.File) with { Token = _ => new(_issuer.Make(user, claim: claim)) };
 
     private ClientSecurity IssueCertificate()
     {
@@ -239,13 +279,16 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
         return ClientSecurity.None.WithFiles(_authority.File, own.Certificate, own.Key);
     }
 
-    private Task<NodeFixture> StartAsync()
+    private Task<NodeFixture> StartAsync(string claim = "preferred_username", string? rules = null)
     {
+        ClientCertificateOptions? certificates = null;
+        (rules is null || ClientCertificateOptions.TryParse(rules, out certificates)).ShouldBeTrue();
         TestCertificate own = _authority.Issue("node", IPAddress.Loopback.ToString());
         return NodeFixture.StartAsync(new NodeOptions
         {
             AdminPassword = "admin",
-            Tokens = _issuer.Options with { UserClaim = "preferred_username" },
+            Tokens = _issuer.Options with { UserClaim = claim },
+            ClientCertificates = certificates,
             ClientTls = new PeerTlsFiles(own.Certificate, own.Key, _authority.File),
         });
     }

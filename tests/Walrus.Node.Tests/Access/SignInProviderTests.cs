@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Frontends.Http.SignIn;
 using Walrus.Broker.Hosting;
+using Walrus.Broker.Security;
 using Walrus.Node.SignIn;
 
 namespace Walrus.Node.Tests.Access;
@@ -24,11 +25,29 @@ public sealed class SignInProviderTests
         issuer.AcceptedCredentials = accepted;
         SignInProvider provider = new(
             new("console", static () => "a:b+", PublicUrl: null, new OpenIdConnectFlow()),
-            TokenKeys.Prepare(issuer.Options, TimeProvider.System)(NullLoggerFactory.Instance)!);
+            TokenKeys.Prepare(issuer.Options, TimeProvider.System)(NullLoggerFactory.Instance)!,
+            new AuditLog(NullLoggerFactory.Instance));
 
         OAuthResponse response = await provider.PostAsync("token_endpoint", ("code", "c"));
 
         issuer.SentCredentials.ShouldBe(sent);
         (response.Problem is null).ShouldBe(sent.Contains(accepted), response.Problem);
+    }
+
+    [Fact]
+    public async Task Secret_WhoseFileIsGone_StaysInUseAndIsLoggedOnce()
+    {
+        await using TestIssuer issuer = await TestIssuer.StartAsync();
+        issuer.AcceptedCredentials = Body;
+        using EventLog log = new();
+        SignInProvider provider = new(
+            new("console", static () => "a:b+", PublicUrl: null, new OpenIdConnectFlow()) { FindSecretProblem = static () => "Gone." },
+            TokenKeys.Prepare(issuer.Options, TimeProvider.System)(NullLoggerFactory.Instance)!,
+            new AuditLog(log));
+
+        (await provider.PostAsync("token_endpoint", ("code", "c"))).Problem.ShouldBeNull();
+        (await provider.PostAsync("token_endpoint", ("code", "c"))).Problem.ShouldBeNull();
+
+        log.Events.ShouldBe([1725]);
     }
 }

@@ -37,8 +37,11 @@ internal sealed class TestIssuer : IAsyncDisposable
 
     public bool IsDown { get; set; }
 
-    /// <summary>Called for each request to the revocation endpoint, which responds once the result completes.</summary>
-    public Func<Task> OnRevocation { get; set; } = static () => Task.CompletedTask;
+    /// <summary>Gets the token of each request to the revocation endpoint, which responds once the result completes.</summary>
+    public Func<string?, Task> OnRevocation { get; set; } = static _ => Task.CompletedTask;
+
+    /// <summary>If set, returns the status and the body of each response of the token endpoint.</summary>
+    public Func<Task<(int Status, string Body)>>? OnToken { get; set; }
 
     public bool HasServedKeys { get; private set; }
 
@@ -110,7 +113,15 @@ internal sealed class TestIssuer : IAsyncDisposable
         HasServedKeys |= context.Request.Path == "/keys";
         if (context.Request.Path == "/revoke")
         {
-            await OnRevocation();
+            IFormCollection form = await context.Request.ReadFormAsync();
+            await OnRevocation(form["token"]);
+            return;
+        }
+
+        if (context.Request.Path == "/token" && OnToken is not null)
+        {
+            (context.Response.StatusCode, string response) = await OnToken();
+            await context.Response.WriteAsync(response);
             return;
         }
 

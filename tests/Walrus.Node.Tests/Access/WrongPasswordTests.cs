@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Walrus.Broker.Frontends.Http;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
@@ -45,7 +43,7 @@ public sealed class WrongPasswordTests
     {
         ManualTime time = new();
         using EventLog log = new();
-        HttpLogin login = new(SecurityContext.Of(() => ClusterMetadata.Empty, recovers: false, tokens: null, log, time), null, time);
+        HttpLogin login = new(SecurityContext.Of(() => ClusterMetadata.Empty, recovers: false, tokens: null, log, time), time);
         DefaultHttpContext context = new() { Connection = { RemoteIpAddress = IPAddress.Loopback } };
         context.Request.Headers.Authorization = header;
 
@@ -59,25 +57,5 @@ public sealed class WrongPasswordTests
             return session.IsCompleted;
         });
         (await session).User.ShouldBeNull();
-    }
-
-    private sealed class EventLog : ILoggerFactory, ILogger
-    {
-        public ConcurrentQueue<int> Events { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Events.Enqueue(eventId.Id);
-
-        public void Dispose() => Events.Clear();
     }
 }

@@ -18,7 +18,7 @@ public sealed class MetricsLoginTests
         AccessTable table = AccessTable.Empty with { Mode = AccessMode.Required };
         SecurityContext open =
             SecurityContext.Of(() => ClusterMetadata.Empty, false, null, NullLoggerFactory.Instance, TimeProvider.System);
-        HttpLogin login = new(open with { Authorizer = new(() => table, recovers: false, open.Audit) }, null, TimeProvider.System);
+        HttpLogin login = new(open with { Authorizer = new(() => table, recovers: false, open.Audit) }, TimeProvider.System);
         DefaultHttpContext request =
             new() { Connection = { RemoteIpAddress = IPAddress.Parse("192.0.2.1") }, Request = { Scheme = scheme } };
 

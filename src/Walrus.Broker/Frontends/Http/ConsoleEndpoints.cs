@@ -57,7 +57,12 @@ internal sealed class ConsoleEndpoints(
             return true;
         }
 
-        return isApi ? await AskAsync(context) : await _files.TryServeAsync(context, path);
+        if (isApi)
+        {
+            return await AskAsync(context);
+        }
+
+        return await _files.TryServeAsync(context, path);
     }
 
     private async Task SignInAsync(HttpContext context, ConsoleSignIn signIn)
@@ -83,12 +88,16 @@ internal sealed class ConsoleEndpoints(
         return next is null ? ApiResponse.Done : ApiResponse.Of(new LogoutDocument(next), ApiJson.Plain.LogoutDocument);
     }
 
+    /// <summary>Neither a password login nor a logout may wait for the identity provider to refresh the session that it ends.</summary>
+    private ValueTask<ClientSession> SessionOfAsync(HttpContext context, string[] path) => path is ["login"]
+        ? ValueTask.FromResult(HttpLogin.Anonymous(context))
+        : login.Value.SessionOfAsync(context, mayRefresh: path is not ["logout"]);
+
     private async Task<bool> AskAsync(HttpContext context)
     {
         (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[ApiPaths.Prefix.Length..]);
 
-        // A password login must not wait for the identity provider to refresh an older session.
-        ClientSession session = path is ["login"] ? HttpLogin.Anonymous(context) : await login.Value.SessionOfAsync(context);
+        ClientSession session = await SessionOfAsync(context, path);
         if (path is not ["session" or "logout" or "live"] && login.Value.RejectToken(context, session) is var (status, reason))
         {
             await HttpBodies.WriteAsync(context, ApiResponse.Error(status, reason));
@@ -107,7 +116,13 @@ internal sealed class ConsoleEndpoints(
         await (hasRecords && isGet
             ? flow.Quotas.WaitAsync(session, QuotaKind.Fetch, context.RequestAborted)
             : memory.AdmitRequestAsync(session, isGet ? 0 : expected, hasRecords, context.RequestAborted));
-        if ((isGet ? [] : await HttpBodies.ReadAsync(context, bytesMax, memory)) is not { } body)
+        byte[]? body = [];
+        if (!isGet)
+        {
+            body = await HttpBodies.ReadAsync(context, bytesMax, memory);
+        }
+
+        if (body is null)
         {
             await HttpBodies.WriteAsync(context, security.Value.Authorizer.NeedsLogin(session)
                 ? ApiResponse.Error(401, Protocol.AccessErrors.LogIn)
@@ -168,10 +183,13 @@ internal sealed class ConsoleEndpoints(
         try
         {
             LoginDocument claim = call.Read(ApiJson.Plain.LoginDocument);
-            return !call.Session.IsSecure
-                ? ApiResponse.Error(403, ApiMutations.PasswordNeedsTls)
-                : await login.Value.TryEnterAsync(context, claim.User, claim.Password) ? ApiResponse.Done
-                : ApiResponse.Error(401, "wrong name or password");
+            if (!call.Session.IsSecure)
+            {
+                return ApiResponse.Error(403, ApiMutations.PasswordNeedsTls);
+            }
+
+            bool isLoggedIn = await login.Value.TryEnterAsync(context, claim.User, claim.Password);
+            return isLoggedIn ? ApiResponse.Done : ApiResponse.Error(401, "wrong name or password");
         }
         catch (ApiException wrong)
         {

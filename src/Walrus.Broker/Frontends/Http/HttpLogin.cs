@@ -9,7 +9,7 @@ using Walrus.Security;
 namespace Walrus.Broker.Frontends.Http;
 
 /// <summary>Authenticates HTTP requests. Credentials are accepted only over TLS, the loopback or a trusted proxy.</summary>
-internal sealed class HttpLogin(SecurityContext security, SubjectRules? certificateRules, TimeProvider time)
+internal sealed class HttpLogin(SecurityContext security, TimeProvider time)
 {
     private const string Basic = "Basic ";
 
@@ -59,7 +59,8 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
     }
 
     /// <summary>Authenticates a request by its Authorization header, else its cookie, else its client certificate.</summary>
-    public async ValueTask<ClientSession> SessionOfAsync(HttpContext context)
+    /// <remarks>Unless <paramref name="mayRefresh"/> is set, a single sign-on is not refreshed at the provider.</remarks>
+    public async ValueTask<ClientSession> SessionOfAsync(HttpContext context, bool mayRefresh = true)
     {
         ClientSession session = Anonymous(context);
         if (!session.IsSecure || await TryHeaderAsync(session, context.Request.Headers.Authorization.ToString()))
@@ -72,12 +73,18 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
         if (LoginCookie.Read(cookie, time.GetUtcNow(), name => KeyOf(table, name)) is var (user, expires))
         {
             session.Enter(user, LoginTerms.At(table, user) with { UsedPassword = true, Expires = expires }, time);
+            return session;
         }
-        else if ((SignIn is null || !await SignIn.Sessions.TryLogInAsync(context, session))
-            && table.Mode == AccessMode.Required && context.Connection.ClientCertificate is { } certificate)
+
+        if (SignIn is not null && await SignIn.Sessions.TryLogInAsync(context, session, mayRefresh))
         {
-            // A certificate is used only when logins are required. Otherwise a metrics scraper that presents one would need a grant.
-            security.Authenticator.LogIn(session, certificate, certificateRules);
+            return session;
+        }
+
+        // A certificate is used only when logins are required. Otherwise a metrics scraper that presents one would need a grant.
+        if (table.Mode == AccessMode.Required && context.Connection.ClientCertificate is { } certificate)
+        {
+            security.Authenticator.LogIn(session, certificate);
         }
 
         return session;
@@ -126,7 +133,7 @@ internal sealed class HttpLogin(SecurityContext security, SubjectRules? certific
     public Task<string?> LogOutAsync(HttpContext context, ClientSession session)
     {
         LoginCookie.Delete(context);
-        if (session.User is { } user)
+        if ((context.Features.Get<SignInTicket>()?.User ?? session.User) is { } user)
         {
             // Any earlier, another window would reconnect with the cookie that this response deletes.
             context.Response.OnCompleted(() =>

@@ -28,6 +28,48 @@ internal sealed class AccessService(
             ? new(tokens.Issuer.OriginalString, client, tokens.SignInScopes) { Parameters = tokens.SignInParameters }
             : null);
 
+    /// <summary>Returns the users and grants as this node knows them.</summary>
+    public AccessDocument Describe() => AccessMapper.Of(view.State.Access, view.State.Level, tokens);
+
+    public UserDocument Describe(User user) => AccessMapper.Of(user, view.State.Level, tokens);
+
+    /// <summary>Names the side effects of a patch that has just been applied to <paramref name="before"/>.</summary>
+    public IEnumerable<string> FindWarnings(AccessTable before, AccessPatch patch)
+    {
+        List<string?> warnings = [];
+        foreach (UserPatch changed in patch.Users ?? [])
+        {
+            if (view.State.Access.Users.TryGetValue(changed.Name, out User? after))
+            {
+                UserDocument? old = before.Users.TryGetValue(changed.Name, out User? known) ? Describe(known) : null;
+                warnings.Add(UserWarnings.OfChange(old, Describe(after)));
+            }
+        }
+
+        foreach (string name in (patch.DropUsers ?? []).Concat(patch.RevokedUsers ?? []))
+        {
+            if (before.Users.TryGetValue(name, out User? deleted))
+            {
+                warnings.Add(UserWarnings.OfDeletion(Describe(deleted)));
+            }
+        }
+
+        return warnings.OfType<string>();
+    }
+
+    /// <summary>Returns why a user who logs in only with tokens may not get a password, or null for any other change.</summary>
+    public string? FindTokenLockout(AccessTable table, User changed)
+    {
+        bool hasOnlyTokens = table.Users.GetValueOrDefault(changed.Name) is { LoginBy: LoginBy.Token, Credentials.IsEmpty: true };
+        if (!hasOnlyTokens || changed.LoginBy != LoginBy.Token || !TokenPolicy.RejectsForItsPassword(changed, view.State.Level, tokens))
+        {
+            return null;
+        }
+
+        return $"user {changed.Name} is limited to tokens, and a password would lock them out; "
+            + "give the password to another user, or start every node with --token-allow password-users";
+    }
+
     /// <summary>Returns why the cluster cannot enforce these grants, or null.</summary>
     public string? FindUnenforceable(IEnumerable<Grant> grants, FormatLevel level) => grants.Select(grant => grant switch
     {
@@ -46,6 +88,11 @@ internal sealed class AccessService(
         {
             (ImmutableArray<AccessChange> changes, problem) = AccessMapper.Read(patch, state.Access, state.Level);
             problem ??= FindUnenforceable(changes.OfType<AddGrant>().Select(static add => add.Grant), state.Level);
+            foreach (SetUser set in changes.OfType<SetUser>())
+            {
+                problem ??= FindTokenLockout(state.Access, set.User);
+            }
+
             return problem is null ? changes : [];
         });
         return problem is null ? error : BrokerError.Invalid(AccessErrors.InvalidAccess(problem));

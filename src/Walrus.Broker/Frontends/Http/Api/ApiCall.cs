@@ -31,7 +31,7 @@ internal sealed record ApiCall
     /// <summary>Cancelled when the node begins to stop. Ends long polls.</summary>
     public CancellationToken Stopping { get; init; }
 
-    /// <summary>Describes the input that was ignored, for the response.</summary>
+    /// <summary>Describes ignored input and side effects, for the response.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>Returns a query parameter, or null if it is missing or empty.</summary>

@@ -108,7 +108,7 @@ internal sealed class ApiHandler(
                 return await _mutations.ExecuteAsync(call, compare, default);
             case ["access"]:
                 Check(call, RequestKind.Access);
-                return ApiResponse.Of(AccessMapper.Of(runtime.View.State.Access), ProtocolJson.Default.AccessDocument);
+                return ApiResponse.Of(services.Access.Describe(), ProtocolJson.Default.AccessDocument);
             default:
                 return null;
         }

@@ -39,7 +39,7 @@ internal sealed class ApiTables(ApiCall call, ClusterMetadata state, BrokerServi
 
     private bool Shows(TopicName topic) => authorizer.Shows(call.Session, topic);
 
-    private UserDocument[] Users() => AccessMapper.Of(state.Access with { Grants = [] }).Users
+    private UserDocument[] Users() => state.Access.Users.Values.Select(services.Access.Describe)
         .Find(call, static user => user.Name)
         .Sort(call, ("name", static user => user.Name), ("role", static user => user.IsAdministrator));
 

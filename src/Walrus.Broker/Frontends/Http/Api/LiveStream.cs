@@ -73,6 +73,11 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
     private async Task<SentDocument> PollAsync(HttpContext context, ApiCall call, int index, SentDocument previous)
     {
         ApiResponse response = await call.Memory.QueryAsync(() => api.HandleAsync(call), call.Left);
+        if (response.Status == StatusCodes.Status401Unauthorized && call.Session.TokenFailure is { } failure)
+        {
+            response = ApiResponse.Error(response.Status, failure.Message);
+        }
+
         SentDocument current = new(response.Status, Convert.ToBase64String(SHA256.HashData(response.Body.Span)));
         if (current != previous)
         {

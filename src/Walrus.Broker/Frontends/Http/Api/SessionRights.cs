@@ -4,7 +4,8 @@ using Walrus.Security;
 namespace Walrus.Broker.Frontends.Http.Api;
 
 /// <summary>The operations that a client may perform, so that the console offers no others. Each request is still authorized.</summary>
-internal sealed record SessionRights(IReadOnlyList<string> Cluster, IReadOnlyList<string> Topic, IReadOnlyList<string> Group)
+internal sealed record SessionRights(
+    IReadOnlyList<string> Cluster, IReadOnlyList<string> Topic, IReadOnlyList<string> Group, IReadOnlyList<string> Transaction)
 {
     /// <summary>Without the query parameter <c>topic</c> or <c>group</c>, an operation is listed if any such resource allows it.</summary>
     public static SessionRights Of(ApiCall call, Authorizer authorizer)
@@ -12,7 +13,8 @@ internal sealed record SessionRights(IReadOnlyList<string> Cluster, IReadOnlyLis
         return new SessionRights(
             List(ResourceKind.Cluster, Grant.ClusterName),
             List(ResourceKind.Topic, call.Parameter("topic")),
-            List(ResourceKind.Group, call.Parameter("group")));
+            List(ResourceKind.Group, call.Parameter("group")),
+            List(ResourceKind.TransactionalId, name: null));
 
         string[] List(ResourceKind resource, string? name) =>
         [

@@ -32,7 +32,7 @@ internal sealed class ConsoleSignIn
         _protector = protector;
         _time = time;
         _tokens = security.Tokens!;
-        _provider = new SignInProvider(client, _tokens);
+        _provider = new SignInProvider(client, _tokens, security.Audit);
 
         // A change of the token settings invalidates the cookies, because their groups were read with the old ones.
         TokenOptions tokens = _tokens.Options;
@@ -126,7 +126,8 @@ internal sealed class ConsoleSignIn
             return await RejectAccountAsync(context, session.TokenFailure!, result.IdToken);
         }
 
-        _security.Audit.ConsoleSession(session, $"signed in to the console with the groups {TokenClaims.Quote(token.Value.Groups)}");
+        string outcome = $"signed in to the console with the groups {TokenClaims.Quote(token.Value.Groups)}";
+        _security.Audit.ConsoleSession(token.Value.User, token.Value.DisplayName, session.Host, outcome);
         SignInTicket ticket = SignInTicket.Of(token.Value, rules, _time.GetUtcNow() + Limits.ConsoleLoginMax);
         Enter(context, ticket with { RefreshToken = result.RefreshToken, IdToken = result.IdToken }, result);
         return null;

@@ -8,7 +8,7 @@ using Walrus.Broker.Security;
 namespace Walrus.Broker.Frontends.Http.SignIn;
 
 /// <summary>Calls the identity provider as the console's OAuth client.</summary>
-internal sealed class SignInProvider(ConsoleSignInOptions client, JwtValidator tokens)
+internal sealed class SignInProvider(ConsoleSignInOptions client, JwtValidator tokens, AuditLog audit)
 {
     private const string SecretInBody = "client_secret_post";
     private const string SecretInHeader = "client_secret_basic";
@@ -17,6 +17,7 @@ internal sealed class SignInProvider(ConsoleSignInOptions client, JwtValidator t
     private const int HintCharsMax = 6_000;
 
     private readonly OAuthClient _http = new(tokens.Options.Issuer, tokens.Options.CaFile);
+    private string? _secretProblem;
 
     public static LoginFailure Unavailable(string problem) =>
         new($"the identity provider is unavailable ({problem}); retry later, or log in with a password", IsTransient: true);
@@ -34,7 +35,7 @@ internal sealed class SignInProvider(ConsoleSignInOptions client, JwtValidator t
     public async Task<OAuthResponse> PostAsync(string endpoint, params (string Name, string? Value)[] form)
     {
         OAuthResponse discovery = await DiscoverAsync();
-        if (client.ReadSecret() is not { } secret)
+        if (ReadSecret() is not { } secret)
         {
             return await _http.CallAsync(discovery, endpoint, [("client_id", client.ClientId), .. form]);
         }
@@ -62,8 +63,8 @@ internal sealed class SignInProvider(ConsoleSignInOptions client, JwtValidator t
     /// <summary>Returns the provider's sign-out page, which leads back to the console, or null if it has none.</summary>
     public async Task<string?> FindSignOutUrlAsync(HttpContext context, string? idToken)
     {
-        OAuthResponse discovery = await DiscoverAsync();
-        if (discovery["end_session_endpoint"] is not { } url || !_http.IsSecure(url))
+        TokenKeySet keys = await tokens.Keys.GetAsync(reload: false); // A reload would wait for a provider that hangs.
+        if (keys.Discovery?["end_session_endpoint"] is not { } url || !_http.IsSecure(url))
         {
             return null;
         }
@@ -74,6 +75,19 @@ internal sealed class SignInProvider(ConsoleSignInOptions client, JwtValidator t
             ["post_logout_redirect_uri"] = RootOf(context).AbsoluteUri,
             ["id_token_hint"] = idToken?.Length <= HintCharsMax ? idToken : null,
         });
+    }
+
+    /// <summary>Logs a problem of the secret's file once, until it changes.</summary>
+    private string? ReadSecret()
+    {
+        string? problem = client.FindSecretProblem?.Invoke();
+        string? previous = Interlocked.Exchange(ref _secretProblem, problem);
+        if (problem is not null && problem != previous)
+        {
+            audit.ClientSecretUnusable(problem);
+        }
+
+        return client.ReadSecret();
     }
 
     private async Task<OAuthResponse> DiscoverAsync()

@@ -22,7 +22,7 @@ internal sealed class SignInSessions(SignInProvider provider, SignInCookie cooki
     private AccessRules Rules => security.Authorizer.Table.Rules;
 
     /// <summary>Logs a request in by its cookie, and refreshes the cookie if necessary. Otherwise gives the session the reason.</summary>
-    public async ValueTask<bool> TryLogInAsync(HttpContext context, ClientSession session)
+    public async ValueTask<bool> TryLogInAsync(HttpContext context, ClientSession session, bool mayRefresh)
     {
         (SignInTicket? ticket, string? ending) = cookie.Read(context);
         if (ticket is null)
@@ -32,9 +32,10 @@ internal sealed class SignInSessions(SignInProvider provider, SignInCookie cooki
         }
 
         LoginFailure? failure = null;
-        if (ticket.RefreshToken is not null && ticket.NeedsRefresh(Rules, time.GetUtcNow()))
+        if (mayRefresh && ticket.RefreshToken is not null && ticket.NeedsRefresh(Rules, time.GetUtcNow()))
         {
-            (ticket, failure) = await RefreshAsync(ticket);
+            SignInTicket received = ticket;
+            (ticket, failure) = await RefreshAsync(_refreshes.WithMissedTokens(ticket));
             if (failure is not null)
             {
                 security.Audit.LoginFailed(session, Mechanism, $"the session of {ticket.User} was not refreshed: {failure.Reason}");
@@ -46,7 +47,11 @@ internal sealed class SignInSessions(SignInProvider provider, SignInCookie cooki
                 return false;
             }
 
-            Save(context, ticket);
+            // An unchanged cookie could overwrite the one that another request has refreshed meanwhile.
+            if (ticket != received)
+            {
+                Save(context, ticket);
+            }
         }
 
         context.Features.Set(ticket);
@@ -100,9 +105,31 @@ internal sealed class SignInSessions(SignInProvider provider, SignInCookie cooki
         return await provider.FindSignOutUrlAsync(context, idToken);
     }
 
+    private static LoginFailure ExplainRefresh(OAuthResponse response)
+    {
+        // A wrong client secret is the node's fault, and the session continues once it is corrected.
+        if (response.RejectsClient)
+        {
+            return new LoginFailure(
+                $"the identity provider rejects the console's client ({response.Problem}); "
+                    + "check --console-client-id and --console-client-secret-file",
+                IsTransient: true);
+        }
+
+        return response.RejectsGrant
+            ? new LoginFailure($"the identity provider has ended the session ({response.Problem}); sign in again")
+            : SignInProvider.Unavailable(response.Problem ?? "it sent no access token");
+    }
+
     /// <summary>Revokes the refresh token, and audits the sign-out. Returns the ID token, if there is one.</summary>
     private async Task<string?> RevokeAsync(ClientSession session, SignInTicket ticket)
     {
+        ticket = _refreshes.WithMissedTokens(ticket);
+        if (await _refreshes.TakeAsync(ticket) is { } refreshed)
+        {
+            ticket = ticket.WithTokensOf(refreshed); // It may have replaced the cookie's refresh token.
+        }
+
         if (ticket is { IdToken: null, RefreshToken: not null })
         {
             // The cookie had no space for the ID token, which the provider's sign-out may require. A refresh returns another.
@@ -116,7 +143,7 @@ internal sealed class SignInSessions(SignInProvider provider, SignInCookie cooki
             outcome += revoked.Problem is { } problem ? $", but the refresh token was not revoked: {problem}" : "";
         }
 
-        security.Audit.ConsoleSession(session, outcome);
+        security.Audit.ConsoleSession(ticket.User, ticket.DisplayName, session.Host, outcome);
         return ticket.IdToken;
     }
 
@@ -134,13 +161,10 @@ internal sealed class SignInSessions(SignInProvider provider, SignInCookie cooki
     /// <summary>After a failure, the ticket still has the newest refresh token.</summary>
     private async Task<(SignInTicket Ticket, LoginFailure? Failure)> RefreshAsync(SignInTicket ticket)
     {
-        OAuthResponse response = await _refreshes.GetOrStartAsync(ticket, () => RequestTokensAsync(ticket));
+        OAuthResponse response = await _refreshes.GetAsync(ticket, () => RequestTokensAsync(ticket));
         if (response["access_token"] is not { } accessToken)
         {
-            // A wrong client secret is the node's fault, and the session continues once it is corrected.
-            return (ticket, response.Error is null || response.RejectsClient
-                ? SignInProvider.Unavailable(response.Problem ?? "it sent no access token")
-                : new($"the identity provider has ended the session ({response.Problem}); sign in again"));
+            return (ticket, ExplainRefresh(response));
         }
 
         AccessRules rules = Rules;

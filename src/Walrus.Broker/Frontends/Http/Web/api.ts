@@ -17,7 +17,7 @@ export interface Session {
     groups: string[];
     problem: string | null;
     /** The allowed operations. A node of an earlier release omits them. */
-    rights?: Record<"cluster" | "topic" | "group", string[]>;
+    rights?: Record<"cluster" | "topic" | "group" | "transaction", string[]>;
 }
 export interface Node {
     id: Id;
@@ -276,6 +276,7 @@ export interface User {
     is_administrator: boolean;
     mechanisms: string[];
     login_by?: string;
+    rejects_tokens?: boolean;
     sent_bytes_max: number | null;
     received_bytes_max: number | null;
 }

@@ -4,6 +4,7 @@ import { h, type Child, type Piece } from "./dom.js";
 import { age, count, duration, number } from "./format.js";
 import { ListView } from "./list.js";
 import { groupLink, incomplete, lettersLink, link, note, pending, topicLink, type Frame, type Page } from "./page.js";
+import { noneOf, whyNone } from "./rights.js";
 
 const filters = {
     "": "All groups",
@@ -42,7 +43,7 @@ export class GroupsPage implements Page {
     readonly title = "Groups";
     readonly #list: ListView;
 
-    constructor(frame: Frame) {
+    constructor(private readonly frame: Frame) {
         this.#list = new ListView(frame, "lag");
     }
 
@@ -59,6 +60,8 @@ export class GroupsPage implements Page {
         const topic = this.#list.get("topic");
         const noun = this.#list.isFiltered || topic !== "" ? "matching group" : groups.complete ? "group" : "reachable group";
         const headline = behind > 0 ? `${count(behind, `${noun} is`, `${noun}s are`)} behind` : `No ${noun} is behind`;
+        const none = noneOf(this.frame.session, `${noun}s`);
+        const reason = whyNone(this.frame.session, "group", "A group is created when its first consumer reads.");
         const name = (group: Group): Child => [
             link(groupLink(group.group), null, group.group),
             group.nears_retention && [" ", h("span", { class: "tag bad" }, "near retention")],
@@ -69,14 +72,14 @@ export class GroupsPage implements Page {
             h(
                 "div",
                 { class: "verdict" },
-                h("h1", { class: total > 0 && behind === 0 ? "good" : "", "aria-live": "polite" }, total > 0 ? headline : `No ${noun}s`),
+                h("h1", { class: total > 0 && behind === 0 ? "good" : "", "aria-live": "polite" }, total > 0 ? headline : none),
                 h("p", null, total > 0 && `${count(groups.group_count, "group")}, ${count(groups.lag, "record")} to go`),
                 groups.open_letters > 0 && h("p", { class: "fair" }, count(groups.open_letters, "open dead letter")),
                 topic !== "" && h("p", null, `Only in ${topic}. `, link("/groups", null, "Show all")),
                 this.#list.toolbar("Find groups or topics", filters),
             ),
             isLoaded(expiring) && expiring.total > 0 && retentionWarning(expiring),
-            total === 0 && note(this.#list.isFiltered ? "No groups or topics match." : "A group is created when its first consumer reads."),
+            total === 0 && note(this.#list.isFiltered ? "No groups or topics match." : reason),
             groups.groups.length > 0 && lagChart(groups),
             this.#list.table("Groups", groups.groups, total, keyOf, [
                 ["Group", "name", name, "name"],

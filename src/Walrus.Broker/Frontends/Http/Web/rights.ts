@@ -1,10 +1,12 @@
 import { path, type Failure, type Session } from "./api.js";
 
+type Resource = keyof NonNullable<Session["rights"]>;
+
 /** An operation on the cluster, or on the page's topic or group. On a page without one, any topic or group counts. */
-export type Right = `${"cluster" | "topic" | "group"} ${"read" | "write" | "create" | "delete" | "alter" | "describe"}${"" | "-configs"}`;
+export type Right = `${Resource} ${"read" | "write" | "create" | "delete" | "alter" | "describe"}${"" | "-configs"}`;
 
 export function has({ rights }: Session, right: Right): boolean {
-    const [resource, operation] = right.split(" ") as ["cluster" | "topic" | "group", string];
+    const [resource, operation] = right.split(" ") as [Resource, string];
     return rights?.[resource].includes(operation) ?? true;
 }
 
@@ -37,10 +39,33 @@ export function denialOf(session: Session, document: string): Failure | undefine
     return denied && { error: `${session.display_name ?? session.user} may not ${denied[2]}. That needs a grant.` };
 }
 
+const askForGrant = (session: Session, noun: string): string =>
+    `No grant lets you see a ${noun}. Ask an administrator for one, for User:${session.user} or one of your groups.`;
+
+/** A list omits what its reader may not see. Whoever may change the grants is told simply that it is empty. */
+export const seesAll = (session: Session): boolean => has(session, "cluster alter") && has(session, "topic describe");
+
+/** Explains an empty list that the grants filter. */
+export function whyNone(session: Session, noun: "group" | "schema" | "transaction", otherwise: string): string {
+    const mayDescribe = {
+        group: has(session, "topic describe") && (has(session, "group describe") || has(session, "cluster describe")),
+        schema: has(session, "topic describe"),
+        transaction: has(session, "transaction describe"),
+    };
+    if (!mayDescribe[noun]) {
+        return askForGrant(session, noun);
+    }
+
+    return seesAll(session) ? otherwise : `There is no ${noun} that your grants let you see. ${otherwise}`;
+}
+
+/** The heading of such a list. */
+export const noneOf = (session: Session, nouns: string): string => (seesAll(session) ? `No ${nouns}` : `No visible ${nouns}`);
+
 /** Explains an empty list of topics. */
 export function whyNoTopics(session: Session, otherwise: string): string {
     if (!has(session, "topic describe")) {
-        return `No grant lets you see a topic. Ask an administrator for one, for User:${session.user} or one of your groups.`;
+        return askForGrant(session, "topic");
     }
 
     return mayCreateTopics(session) || !session.may_change ? otherwise : "There is no topic that your grants let you see.";

@@ -4,7 +4,7 @@ import { count, json } from "./format.js";
 import { ListView } from "./list.js";
 import { link, note, pending, type Frame, type Page } from "./page.js";
 import { levelForm, registerForm, subjectLink, textOf } from "./register.js";
-import { mayChange } from "./rights.js";
+import { mayChange, noneOf, whyNone } from "./rights.js";
 
 const versionsMax = 20;
 
@@ -35,6 +35,8 @@ export class SubjectsPage implements Page {
         }
 
         const isEmpty = list.total === 0 && !this.#list.isFiltered;
+        const none = noneOf(this.frame.session, "schemas");
+        const hint = `Use ${location.origin} as the schema registry URL of your serializers.`;
         const actions = [
             mayChange(this.frame.session, "cluster alter") &&
                 h("button", { onclick: () => this.frame.ask(levelForm(this.frame, null, registry.defaults)) }, "Default compatibility…"),
@@ -45,10 +47,10 @@ export class SubjectsPage implements Page {
             h(
                 "div",
                 { class: "verdict" },
-                h("h1", null, isEmpty ? "No schemas" : count(list.total, this.#list.isFiltered ? "matching subject" : "subject")),
+                h("h1", null, isEmpty ? none : count(list.total, this.#list.isFiltered ? "matching subject" : "subject")),
                 this.#list.toolbar("Find by name", null, actions),
             ),
-            isEmpty && note(`Use ${location.origin} as the schema registry URL of your serializers.`),
+            isEmpty && note(whyNone(this.frame.session, "schema", hint)),
             this.#table(list, registry.defaults.compatibility ?? "BACKWARD"),
         ];
     }

@@ -2,7 +2,7 @@ import { admin, ask, path, type Failure, type FoundSchema, type Loading, type Su
 import { h, type Child, type Piece } from "./dom.js";
 import { field, form, select, type Frame, type Page } from "./page.js";
 import { levelForm, registerForm } from "./register.js";
-import { mayChange } from "./rights.js";
+import { has, mayChange } from "./rights.js";
 import { schemaLink, schemaView } from "./schemas.js";
 import { scrolling, table } from "./table.js";
 
@@ -43,7 +43,8 @@ export class SubjectPage implements Page {
 
         const subject = list.subjects.find(one => one.subject === this.name);
         if (subject === undefined) {
-            return h("p", { class: "wait" }, `There is no subject ${this.name}.`);
+            const isHidden = !has(this.frame.session, "topic describe");
+            return h("p", { class: "wait" }, `${isHidden ? "No grant lets you see the" : "There is no"} subject ${this.name}.`);
         }
 
         const level = subject.settings.compatibility ?? `${list.defaults.compatibility ?? "BACKWARD"} (default)`;

@@ -8,7 +8,7 @@ import { deleteRecordsForm } from "./offsets.js";
 import { factList, field, form, groupLink, incomplete, lettersLink, link, messagesLink, note, pending, ribbon, section } from "./page.js";
 import type { Frame, Page } from "./page.js";
 import { subjectLink } from "./register.js";
-import { has, mayChange } from "./rights.js";
+import { has, mayChange, seesAll } from "./rights.js";
 import { scheduleView } from "./schedule.js";
 import { settingsForm, settingsView } from "./settings.js";
 import { scrolling, table } from "./table.js";
@@ -93,8 +93,9 @@ export class TopicPage implements Page {
 
     #groups({ groups, total, complete }: Groups): Child {
         const lag = (records: number): string => (records === 0 ? "not behind" : `${number(records)} behind`);
+        const none = `No consumer group ${seesAll(this.frame.session) ? "" : "that you may see "}reads this topic.`;
         return [
-            complete ? total === 0 && note("No consumer group reads this topic.") : incomplete("groups"),
+            complete ? total === 0 && note(none) : incomplete("groups"),
             total > 0 && factList(groups.map(group => [link(groupLink(group.group), null, group.group), lag(group.lag)])),
             total > groups.length && link(`/${path(["groups"], { topic: this.name })}`, { class: "more" }, `All ${count(total, "group")}`),
         ];

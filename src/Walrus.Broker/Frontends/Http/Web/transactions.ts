@@ -3,7 +3,7 @@ import { h, type Child } from "./dom.js";
 import { count, duration } from "./format.js";
 import { ListView } from "./list.js";
 import { form, link, note, pending, type Frame, type Page } from "./page.js";
-import { mayChange } from "./rights.js";
+import { mayChange, noneOf, whyNone } from "./rights.js";
 
 export const transactionLink = (id: string): Child => link(`/${path(["transactions"], { id })}`, null, id);
 
@@ -30,16 +30,17 @@ export class TransactionsPage implements Page {
 
         const showsAll = this.#list.get("all") === "true";
         const noun = `${this.#list.isFiltered ? "matching " : ""}${showsAll ? "transactional ID" : "open transaction"}`;
+        const hint = "A Kafka producer with a transactional ID appears here while its transaction is open.";
         const toggle = (): void => this.#list.set({ all: showsAll ? "" : "true" });
         return [
             h(
                 "div",
                 { class: "verdict" },
-                h("h1", null, list.total === 0 ? `No ${noun}s` : count(list.total, noun)),
+                h("h1", null, list.total === 0 ? noneOf(this.frame.session, `${noun}s`) : count(list.total, noun)),
                 this.only !== null && h("p", null, `Only ${this.only}. `, link("/transactions", null, "Show all")),
                 this.#list.toolbar("Find by ID", null, h("button", { onclick: toggle }, `${showsAll ? "Hide" : "Show"} idle producers`)),
             ),
-            list.total === 0 && note("A Kafka producer with a transactional ID appears here while its transaction is open."),
+            list.total === 0 && note(whyNone(this.frame.session, "transaction", hint)),
             this.#table(list),
         ];
     }

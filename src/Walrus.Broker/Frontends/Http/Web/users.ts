@@ -8,15 +8,18 @@ import type { Column } from "./table.js";
 const operations = ["read", "write", "create", "delete", "alter", "describe", "describe-configs", "alter-configs", "all"];
 const resources = ["topic", "group", "cluster", "transactional-id"];
 
-const change = async (patch: object): Promise<void> => void (await ask("access", { method: "PATCH", body: patch }));
 const quota = (limit: number | null): string => (limit === null ? "—" : `${bytes(limit)}/s`);
 const nameOf = (grant: Grant): string => `${grant.name}${grant.is_prefix ? "*" : ""}`;
 const input = (name: string, props: Record<string, unknown> = {}): Piece =>
     h("input", { name, required: true, autocomplete: "off", spellcheck: "false", ...props });
 const check = (name: string, text: string): Piece => h("label", { class: "check" }, h("input", { name, type: "checkbox" }), text);
 
-function loginsOf({ mechanisms, login_by: only }: User): string {
-    return mechanisms.length === 0 ? (only ?? "certificate or token") : only ? `password or ${only}` : "password";
+function loginsOf({ mechanisms, login_by: only, rejects_tokens: rejectsTokens }: User): string {
+    if (mechanisms.length === 0) {
+        return only ?? "certificate or token";
+    }
+
+    return only === undefined || (only === "token" && rejectsTokens) ? "password" : `password or ${only}`;
 }
 
 /** Returns why a new grant may have no effect, or null. */
@@ -137,7 +140,16 @@ export class UsersPage implements Page {
     }
 
     #confirm(title: string, action: string, patch: object): Piece {
-        return form(title, h("p", null, "The change applies to open connections too."), action, () => change(patch), this.frame, true);
+        const submit = (): Promise<void> => this.#send("PATCH", "access", patch);
+        return form(title, h("p", null, "The change applies to open connections too."), action, submit, this.frame, true);
+    }
+
+    /** Sends a change, and shows the side effect that the node reports. */
+    async #send(method: string, what: string, body: object): Promise<void> {
+        const { warnings } = await ask<{ warnings?: string[] }>(what, { method, body });
+        if (warnings !== undefined) {
+            this.frame.tell(warnings.join(". "), true);
+        }
     }
 
     #password(user: User | null): Piece {
@@ -151,7 +163,7 @@ export class UsersPage implements Page {
             "Save",
             async values => {
                 const own = user ? { name: user.name } : { name: values.get("name"), is_administrator: values.has("administrator") };
-                await ask("users", { method: "POST", body: { ...own, password: values.get("password"), is_new: user === null } });
+                await this.#send("POST", "users", { ...own, password: values.get("password"), is_new: user === null });
                 const padded = ["name", "password"].find(name => /^\s|\s$/u.test(String(values.get(name) ?? "")));
                 if (padded !== undefined) {
                     this.frame.tell(`The ${padded} begins or ends with white space, and was saved exactly as written`, true);
@@ -193,7 +205,7 @@ export class UsersPage implements Page {
                     ...(text("user").startsWith("User:Group:") ? { is_user: true } : {}),
                 };
                 const access = await ask<Access>("access");
-                await change({ grants: [grant] });
+                await this.#send("PATCH", "access", { grants: [grant] });
                 const warning = findWarning(grant, access);
                 if (warning !== null) {
                     this.frame.tell(warning, true);

@@ -154,10 +154,10 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
     private async Task<AlterScramUsersResponse> AlterAsync(KafkaCall call, AlterScramUsersRequest request)
     {
         ScramAlteration[] users = ScramAlteration.Of(request);
-        (User? User, KafkaError Error)[] results = new (User?, KafkaError)[users.Length];
+        (User? User, KafkaError Error, string? Reason)[] results = new (User?, KafkaError, string?)[users.Length];
         KafkaError error = await ChangeAsync(call, table =>
         {
-            results = [.. users.Select(user => user.ApplyTo(table))];
+            results = [.. users.Select(user => Apply(user, table))];
             return [.. results.Select(static result => result.User).OfType<User>().Select(static user => new SetUser(user))];
         });
         string? reason = error == KafkaError.PolicyViolation
@@ -165,7 +165,18 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             : error == KafkaError.InvalidRequest ? $"The request has an invalid user, or more than {Limits.AccessChangesMax} users."
             : null;
         return new AlterScramUsersResponse([.. users.Zip(results, (user, result) =>
-            result.Error == KafkaError.None ? (user.Name, error, reason) : (user.Name, result.Error, null))]);
+            result.Error == KafkaError.None ? (user.Name, error, reason) : (user.Name, result.Error, result.Reason))]);
+    }
+
+    private (User? User, KafkaError Error, string? Reason) Apply(ScramAlteration alteration, AccessTable table)
+    {
+        (User? user, KafkaError error) = alteration.ApplyTo(table);
+        if (user is not null && updater.FindTokenLockout(table, user) is { } lockout)
+        {
+            return (null, KafkaError.UnacceptableCredential, lockout);
+        }
+
+        return (user, error, null);
     }
 
     private async Task<AlterClientQuotasResponse> AlterAsync(KafkaCall call, AlterClientQuotasRequest request)

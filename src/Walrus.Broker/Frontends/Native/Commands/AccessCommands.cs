@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using Walrus.Broker.Security;
 using Walrus.Broker.Services;
-using Walrus.Cluster;
 using Walrus.Protocol;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
 /// <summary>ACCESS lists or changes users and grants.</summary>
-internal sealed class AccessCommands(AccessService access, TopicLookup lookup, IClusterView view) : ICommandHandler
+internal sealed class AccessCommands(AccessService access, TopicLookup lookup) : ICommandHandler
 {
     public IEnumerable<RequestKind> Kinds => [RequestKind.Access, RequestKind.SetAccess];
 
@@ -18,7 +17,13 @@ internal sealed class AccessCommands(AccessService access, TopicLookup lookup, I
         _ => throw new UnreachableException(),
     };
 
-    private async ValueTask<Reply> DescribeAsync() => await lookup.CatchUpAsync() is { } stale
-        ? Reply.Of(stale)
-        : Reply.Json(AccessMapper.Of(view.State.Access), ProtocolJson.Default.AccessDocument);
+    private async ValueTask<Reply> DescribeAsync()
+    {
+        if (await lookup.CatchUpAsync() is { } stale)
+        {
+            return Reply.Of(stale);
+        }
+
+        return Reply.Json(access.Describe(), ProtocolJson.Default.AccessDocument);
+    }
 }

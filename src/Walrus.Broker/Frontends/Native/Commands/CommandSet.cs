@@ -17,7 +17,7 @@ internal static class CommandSet
             new TopicCommands(services.Log.Topics, services.Sizes, services.Schedules, node.View, security.Authorizer),
             new AdminCommandHandler(new AdminRequestRouter(services, security.Authorizer)),
             new ClusterCommands(services, node),
-            new AccessCommands(services.Access, services.Log.Lookup, node.View),
+            new AccessCommands(services.Access, services.Log.Lookup),
         ],
         () => node.View.State.Level)
     {
