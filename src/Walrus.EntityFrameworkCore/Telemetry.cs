@@ -50,4 +50,12 @@ internal static partial class Telemetry
         LogLevel.Warning,
         "Group {Group} could not store the failure at partition {Partition}, offset {Offset} of {Topic}, so a repeat may run: {Reason}")]
     public static partial void FailureNotStored(this ILogger log, string group, int partition, long offset, string topic, string reason);
+
+    [LoggerMessage(
+        7,
+        LogLevel.Warning,
+        "Group {Group} skips partition {Partition}, offset {Offset} of {Topic}, which repeats the failed record at {FailedCopy}. "
+            + "Retry its dead letter. If a reset has passed it, produce the record with a new ID.")]
+    public static partial void FailedRepeatSkipped(
+        this ILogger log, string group, int partition, long offset, string topic, string failedCopy);
 }

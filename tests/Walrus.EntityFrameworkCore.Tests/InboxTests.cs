@@ -134,6 +134,7 @@ public abstract class InboxTests(IDatabases databases)
         await app.Producer.ProduceBatchAsync("orders", [Record("a", "herrings"), Record("a", "herrings")]);
         (await shop.NotesAsync()).ShouldBeEmpty();
         (await shop.ReadAsync<string>("billing.dead")).Count.ShouldBe(1);
+        await shop.Log.UntilAsync("repeats the failed record at 0:0");
 
         await app.Admin.RetryDeadLettersAsync("orders", "billing");
         (await shop.NotesAsync()).ShouldBeEmpty();
@@ -144,6 +145,54 @@ public abstract class InboxTests(IDatabases databases)
         (await shop.NotesAsync()).ShouldBeEmpty();
         await app.Admin.RetryDeadLettersAsync("orders", "billing");
         (await shop.NotesAsync()).ShouldBe(["herrings"]);
+    }
+
+    /// <summary>Compaction or retention could delete the failed copy before its retry.</summary>
+    [SkippableFact]
+    public async Task Repeat_WhileTheFailedCopyAwaitsItsRetry_Runs()
+    {
+        await using Shop shop = await CreateShopAsync();
+        Instance app = await shop.StartHandlingAsync();
+        shop.Script = static (record, _) =>
+        {
+            if (record.Offset == 0)
+            {
+                record.Release(TimeSpan.FromHours(1));
+            }
+
+            return Task.CompletedTask;
+        };
+        await app.Producer.ProduceAsync("orders", Record("a", "herrings"));
+        await Wait.UntilAsync(() => shop.QueryAsync(static db => db.Set<InboxRecord>().AnyAsync(row => row.FailedCopy != null)));
+
+        await app.Producer.ProduceAsync("orders", Record("a", "herrings"));
+
+        await Wait.UntilAsync(() => shop.QueryAsync(static db => db.Notes.AnyAsync()));
+        (await shop.QueryAsync(static db => db.Set<InboxRecord>().SingleAsync())).FailedCopy.ShouldBeNull();
+    }
+
+    /// <summary>MirrorMaker changes offsets. The stored position then names another record, or none.</summary>
+    [SkippableTheory]
+    [InlineData("0:1")]
+    [InlineData("0:1000")]
+    [InlineData("5:0")]
+    public async Task Record_ThatFailedAtAnotherPositionBeforeAMove_Runs(string position)
+    {
+        await using Shop shop = await CreateShopAsync();
+        Instance app = await shop.StartHandlingAsync(static queue => queue.OrderByKey = true);
+        shop.Script = static (record, db) =>
+        {
+            record.Reject("not yet");
+            return db.SaveChangesAsync();
+        };
+        await app.Producer.ProduceAsync("orders", Record("a", "herrings"));
+        (await shop.NotesAsync()).ShouldBeEmpty();
+        await shop.QueryAsync(db => db.Set<InboxRecord>().ExecuteUpdateAsync(set => set.SetProperty(row => row.FailedCopy, position)));
+
+        shop.Script = static (_, _) => Task.CompletedTask;
+        await app.Producer.ProduceBatchAsync("orders", [Record("b", "sprats"), Record("a", "herrings"), Record("a", "herrings")]);
+
+        (await shop.NotesAsync()).ShouldBe(["sprats", "herrings"]);
     }
 
     [SkippableFact]

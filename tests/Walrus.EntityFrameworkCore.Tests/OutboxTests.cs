@@ -202,6 +202,40 @@ public abstract class OutboxTests(IDatabases databases)
     }
 
     [SkippableFact]
+    public async Task Records_ThatAreTooLargeOrHaveNoSchedule_AreReportedWithTheFix()
+    {
+        await using Shop shop = await CreateShopAsync();
+        Instance app = await shop.StartAsync();
+
+        await app.RunAsync(static (db, outbox) =>
+        {
+            outbox.Add("orders", "large", new string('x', 1_200_000));
+            outbox.Add("reminders", new ProducerRecord<string>("7", "later") { DeliverAt = TimeProvider.System.GetUtcNow().AddDays(1) });
+            return db.SaveChangesAsync();
+        });
+
+        await shop.Log.UntilAsync("Raise the topic's max.message.bytes");
+        await shop.Log.UntilAsync("create the topic and then its schedule");
+    }
+
+    [SkippableFact]
+    public async Task Shutdown_WhileTheBrokerIsDown_LeavesTheRecordInTheTableAndNotInTheProducer()
+    {
+        await using Shop shop = await CreateShopAsync(new WalrusTopic("orders"));
+        shop.Cluster.Kill(1);
+        Instance app = await shop.StartAsync();
+        await app.SaveAsync("7", "first");
+        await Wait.UntilAsync(() => shop.QueryAsync(static db => db.Set<WalrusLease>().AnyAsync(lease => lease.Id == "outbox")));
+
+        await app.Host.StopAsync();
+
+        await shop.Cluster.RestartAsync(1);
+        await app.Producer.ProduceAsync("orders", "7", "direct");
+        await shop.StartAsync();
+        (await shop.PublishedAsync()).ShouldBe(["direct", "first"]);
+    }
+
+    [SkippableFact]
     public async Task Relay_ThatAloneCannotReachTheBroker_LeavesItsRecordsToAnother()
     {
         await using WalrusCluster unreachable = await WalrusCluster.StartAsync(nodes: 1);

@@ -65,12 +65,18 @@ public sealed class WalrusConnection : IAsyncDisposable, IDisposable
     public async ValueTask DisposeAsync()
     {
         await FlushAsync(CancellationToken.None).ConfigureAwait(false);
-        await _sender.DisposeAsync().ConfigureAwait(false);
-        await Admin.DisposeAsync().ConfigureAwait(false);
+        await AbortAsync().ConfigureAwait(false);
     }
 
     /// <summary>Starts <see cref="DisposeAsync"/> without waiting for it.</summary>
     public void Dispose() => _ = DisposeAsync().AsTask();
+
+    /// <summary>Closes without waiting for the records in flight.</summary>
+    internal async ValueTask AbortAsync()
+    {
+        await _sender.DisposeAsync().ConfigureAwait(false);
+        await Admin.DisposeAsync().ConfigureAwait(false);
+    }
 
     /// <summary>Waits for the records in flight at shutdown. After one timeout, it does not wait again.</summary>
     internal async Task FlushAsync(CancellationToken cancellationToken)

@@ -15,12 +15,13 @@ namespace Walrus.EntityFrameworkCore.Inbox;
 /// The ID is inserted first, so a second holder of the record waits at the primary key and never runs the handler beside the first. After
 /// any failure, including a commit with an unknown outcome, the queue delivers the record again, and the table decides.
 /// </remarks>
-internal sealed class QueueInbox(IServiceProvider services, Type contextType, TimeSpan retention) : IQueueInbox
+internal sealed class QueueInbox(IServiceProvider services, Type contextType, TimeSpan retention, bool isOrderedByKey) : IQueueInbox
 {
     private const string BeforeInsert = "walrus_insert";
     private const string BeforeHandler = "walrus_handler";
 
     private readonly ContextScopes _contexts = new(services, contextType);
+    private readonly RecordCopies _copies = new(services.GetRequiredService<WalrusClient>(), isOrderedByKey);
     private readonly TimeProvider _time = services.GetRequiredService<WalrusClient>().Time;
     private readonly ILogger _log = Telemetry.LogOf(services);
     private readonly Counter<long>? _repeats =
@@ -95,33 +96,47 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
             return true;
         });
 
-    /// <summary>Locks the record's row, unless a handler has committed or another copy has failed.</summary>
-    /// <remarks>The queue retries a failed copy until it succeeds or becomes a dead letter, so the other copies are not needed.</remarks>
-    private static async Task<bool> TryClaimAsync(DbContext db, InboxRecord row, Delivery delivery, CancellationToken cancellationToken)
+    /// <summary>Locks the record's row, unless a handler has committed or another copy has become a dead letter.</summary>
+    /// <remarks>A failed copy that awaits a retry is no reason to skip this one, because compaction could delete it before.</remarks>
+    private async Task<bool> TryClaimAsync(DbContext db, InboxRecord row, Delivery delivery, CancellationToken cancellationToken)
     {
         if (await TryInsertAsync(db, row, cancellationToken))
         {
             return true;
         }
 
-        string copy = PositionOf(delivery);
         bool isRetriedLetter = delivery.Data.FindHeader(DeadLetter.OnlyGroupHeader) is not null;
-        int claimed = await db.Set<InboxRecord>()
-            .Where(stored => stored.Id == row.Id && stored.FailedCopy != null && (isRetriedLetter || stored.FailedCopy == copy))
-            .ExecuteUpdateAsync(
-                set => set.SetProperty(stored => stored.FailedCopy, (string?)null).SetProperty(stored => stored.ExpiresAt, row.ExpiresAt),
-                cancellationToken);
-        if (claimed > 0)
+        string? ownCopy = isRetriedLetter ? null : RecordCopies.PositionOf(delivery);
+        if (await TryTakeOverAsync(db, row, ownCopy, cancellationToken))
         {
             return true;
         }
 
-        if (await ExistsAsync(db, row.Id, cancellationToken))
+        InboxRecord stored = await db.Set<InboxRecord>().AsNoTracking().SingleOrDefaultAsync(one => one.Id == row.Id, cancellationToken)
+            ?? throw new InvalidOperationException("The record's row in the inbox has just expired. The next attempt runs the handler.");
+        if (stored.FailedCopy is null)
         {
             return false;
         }
 
-        throw new InvalidOperationException("The record's row in the inbox has just expired. The next attempt runs the handler.");
+        if (await _copies.IsFinishedAtAsync(delivery, stored.FailedCopy, cancellationToken))
+        {
+            _log.FailedRepeatSkipped(delivery.Group, delivery.Partition, delivery.Offset, delivery.Topic, stored.FailedCopy);
+            return false;
+        }
+
+        return await TryTakeOverAsync(db, row, failedCopy: null, cancellationToken);
+    }
+
+    /// <summary>Locks the row if it names <paramref name="failedCopy"/>. Null stands for any failed copy.</summary>
+    private static async Task<bool> TryTakeOverAsync(DbContext db, InboxRecord row, string? failedCopy, CancellationToken cancellationToken)
+    {
+        int updated = await db.Set<InboxRecord>()
+            .Where(stored => stored.Id == row.Id && stored.FailedCopy != null && (failedCopy == null || stored.FailedCopy == failedCopy))
+            .ExecuteUpdateAsync(
+                set => set.SetProperty(stored => stored.FailedCopy, (string?)null).SetProperty(stored => stored.ExpiresAt, row.ExpiresAt),
+                cancellationToken);
+        return updated > 0;
     }
 
     private static async Task<bool> TryInsertAsync(DbContext db, InboxRecord row, CancellationToken cancellationToken)
@@ -155,7 +170,7 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
                 return;
             }
 
-            string copy = PositionOf(delivery);
+            string copy = RecordCopies.PositionOf(delivery);
             await transaction.GetDbTransaction().RollbackAsync(BeforeHandler);
             await db.Set<InboxRecord>().Where(row => row.Id == id).ExecuteUpdateAsync(set => set.SetProperty(row => row.FailedCopy, copy));
             await transaction.CommitAsync();
@@ -165,8 +180,6 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
             _log.FailureNotStored(delivery.Group, delivery.Partition, delivery.Offset, delivery.Topic, failure.Reason());
         }
     }
-
-    private static string PositionOf(Delivery delivery) => FormattableString.Invariant($"{delivery.Partition}:{delivery.Offset}");
 
     private static async Task SaveAsync(DbContext db, IDbContextTransaction transaction, Guid id, CancellationToken cancellationToken)
     {

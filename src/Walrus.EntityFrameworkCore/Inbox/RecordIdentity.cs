@@ -7,21 +7,23 @@ namespace Walrus.EntityFrameworkCore.Inbox;
 /// <summary>Decides which deliveries are the same record. The result is stored, so the rule must not change.</summary>
 internal static class RecordIdentity
 {
+    public static Guid Of(Delivery delivery) =>
+        Of(delivery.Topic, delivery.Group, new RecordPosition(delivery.Partition, delivery.Offset), delivery.Data);
+
     /// <summary>Returns the key of the record's row in the inbox.</summary>
     /// <remarks>
     /// The content counts too, because applications copy headers to other records, and a recreated topic repeats positions. A different
     /// record is never skipped for either reason.
     /// </remarks>
-    public static Guid Of(Delivery delivery)
+    public static Guid Of(string topic, string group, RecordPosition position, EntryData data)
     {
-        EntryData data = delivery.Data;
         RecordHeaders headers = new(data.Headers);
         ReadOnlyMemory<byte>? origin = NonEmpty(OutboxRecord.IdHeader)
             ?? NonEmpty(ScheduleNames.ScheduledFromHeader)
-            ?? RecordText.Encode(FormattableString.Invariant($"{delivery.Partition}/{delivery.Offset}/{data.Time?.UtcTicks}"));
+            ?? RecordText.Encode(FormattableString.Invariant($"{position.Partition}/{position.Offset}/{data.Time?.UtcTicks}"));
         byte[] hash = FieldHash.Of(
-            RecordText.Encode(delivery.Topic),
-            RecordText.Encode(delivery.Group),
+            RecordText.Encode(topic),
+            RecordText.Encode(group),
             origin,
             data.Key,
             data.Value,

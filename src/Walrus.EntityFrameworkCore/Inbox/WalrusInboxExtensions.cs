@@ -21,7 +21,7 @@ public static class WalrusInboxExtensions
         TimeSpan kept = retention ?? TimeSpan.FromDays(7);
         ArgumentOutOfRangeException.ThrowIfLessThan(kept, TimeSpan.FromSeconds(1), nameof(retention));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(kept, TimeSpan.FromDays(3_653), nameof(retention));
-        queue.CreateInbox = services => new QueueInbox(services, typeof(TContext), kept);
+        queue.CreateInbox = services => new QueueInbox(services, typeof(TContext), kept, queue.OrderByKey);
         return queue;
     }
 }

@@ -17,6 +17,9 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
     private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(2);
 
     private readonly Lease _lease = new(outbox.Contexts, "outbox", outbox.Options.LeaseDuration, outbox.Time);
+
+    // The application's connection would delay a shutdown for the relay's records in flight, although their rows remain.
+    private readonly WalrusConnection _connection = outbox.Connect();
     private volatile bool _hasLostBroker;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -26,6 +29,18 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            await RelayAsync(stoppingToken);
+        }
+        finally
+        {
+            await _connection.AbortAsync();
+        }
+    }
+
+    private async Task RelayAsync(CancellationToken stoppingToken)
     {
         while (!stoppingToken.IsCancellationRequested)
         {
@@ -51,7 +66,7 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
     {
         if (_hasLostBroker)
         {
-            await outbox.Client.TopicsAsync(stopping); // Until this succeeds, the lease is left to instances that can reach the broker.
+            await _connection.Admin.TopicsAsync(stopping); // Until this succeeds, the lease is left to instances that can reach the broker.
             _hasLostBroker = false;
         }
 
@@ -135,7 +150,7 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
         {
             try
             {
-                await outbox.Producer.ProduceSerializedAsync(new TopicName(row.Topic), OutboxRows.ToRecord(row), abandon);
+                await _connection.Records.ProduceSerializedAsync(new TopicName(row.Topic), OutboxRows.ToRecord(row), abandon);
                 results.Acknowledged.Enqueue(row);
             }
             catch (Exception) when (stopping.IsCancellationRequested)
@@ -149,7 +164,7 @@ internal sealed class OutboxRelay(OutboxServices outbox) : BackgroundService
                     _hasLostBroker = true;
                 }
 
-                results.Failed.Enqueue((row, PublishError.Of(failure)));
+                results.Failed.Enqueue((row, PublishError.Of(failure, row)));
                 return;
             }
         }

@@ -50,5 +50,7 @@ internal sealed class OutboxServices
 
     public long Now => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    public WalrusConnection Connect() => new(_services.GetRequiredService<IOptions<WalrusOptions>>().Value);
+
     public void WakeRelay() => Wakeups.Writer.TryWrite(true);
 }
