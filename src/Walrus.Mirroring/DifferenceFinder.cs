@@ -24,7 +24,9 @@ internal sealed class DifferenceFinder(MirrorContext context)
         List<Difference> differences = [];
         foreach (int number in Enumerable.Range(0, Math.Min(starts.Count, topic.Starts!.Count)).Where(one => starts[one] < retained[one]))
         {
-            (PartitionKey key, long start, long kept) = (new(topic.Topic, number), starts[number]!.Value, retained[number]);
+            PartitionKey key = new(topic.Topic, number);
+            long start = starts[number]!.Value;
+            long kept = retained[number];
             differences.AddRange(
                 from reader in groups
                 where reader.Offsets.TryGetValue(key, out long offset) && offset is not SourceGroup.NotStarted && offset < kept
@@ -65,9 +67,14 @@ internal sealed class DifferenceFinder(MirrorContext context)
             differences.AddRange(FindScheduleRisks(source, progress));
             differences.AddRange(OffsetComparison.Compare(source, readersOf[topic.Name], copies));
             differences.AddRange(readersOf[topic.Name].SelectMany(group => FindRepeats(group, source)));
-            differences.AddRange(progress.CopiesAllState
-                ? await AskTargetAsync(source, topic.Target, readersOf[topic.Name], cancellationToken)
-                : FindUnsupported(source, readersOf[topic.Name]));
+            if (progress.CopiesAllState)
+            {
+                differences.AddRange(await AskTargetAsync(source, topic.Target, readersOf[topic.Name], cancellationToken));
+            }
+            else
+            {
+                differences.AddRange(FindUnsupported(source, readersOf[topic.Name]));
+            }
         }
 
         return differences;
@@ -127,11 +134,13 @@ internal sealed class DifferenceFinder(MirrorContext context)
         MirrorSyncDocument result = await context.Target.SendAsync(
             new MirrorSyncRequest(source.Name, "", [], configs, 0) { DryRun = true }, MirrorJson.Default.MirrorSyncDocument,
             cancellationToken);
-        long?[] starts = [.. source.Partitions.Select(static range => range?.Start)];
-        return
-        [
-            .. result.Ignored.Select(name => MirroredConfigs.Ignored(source.Name, name, configs[name])),
-            .. copy is null ? [] : await FindOvertakenAsync(context.Target, copy, starts, readers, cancellationToken),
-        ];
+        List<Difference> differences = [.. result.Ignored.Select(name => MirroredConfigs.Ignored(source.Name, name, configs[name]))];
+        if (copy is not null)
+        {
+            long?[] starts = [.. source.Partitions.Select(static range => range?.Start)];
+            differences.AddRange(await FindOvertakenAsync(context.Target, copy, starts, readers, cancellationToken));
+        }
+
+        return differences;
     }
 }

@@ -24,15 +24,20 @@ internal sealed class GroupConfigCopier(MirrorContext context)
             Dictionary<string, string> configs = readers.Configs.GetValueOrDefault(group) ?? [];
             bool isReader = reads[group].Any(topics.Contains);
             Copy? last = _copied.GetValueOrDefault(group);
-            if (isReader || (!reads.Contains(group) && (configs.Count > 0 || last?.Configs.Count > 0)))
+            bool hasOnlyConfigs = !reads.Contains(group) && (configs.Count > 0 || last?.Configs.Count > 0);
+            if (!isReader && !hasOnlyConfigs)
             {
-                copied[group] = last is { Differences: [] } && last.Configs.ToHashSet().SetEquals(configs) ? last : new Copy(
-                    configs,
-                    [
-                        .. (await CopyAsync(group, configs, last, progress, cancellationToken))
-                            .Select(difference => difference with { IsLoss = difference.IsLoss && isReader }),
-                    ]);
+                continue;
             }
+
+            if (last is { Differences: [] } && last.Configs.ToHashSet().SetEquals(configs))
+            {
+                copied[group] = last;
+                continue;
+            }
+
+            IEnumerable<Difference> differences = await CopyAsync(group, configs, last, progress, cancellationToken);
+            copied[group] = new Copy(configs, [.. differences.Select(one => one with { IsLoss = one.IsLoss && isReader })]);
         }
 
         _copied = copied;

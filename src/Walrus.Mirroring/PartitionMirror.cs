@@ -66,7 +66,9 @@ internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skips
 
         _hasCompetitor &= end != _end;
         _start = target.Starts?[key.Number];
-        (_source, _end, _tombstoneRetention) = (source, end, tombstoneRetention);
+        _source = source;
+        _end = end;
+        _tombstoneRetention = tombstoneRetention;
         RaiseCaughtUp(DateTimeOffset.FromUnixTimeMilliseconds(target.CaughtUpMs));
         if (_stopReason is null && source is { } range && (_goal is null || end >= _goal.Value.Stable))
         {
@@ -78,7 +80,9 @@ internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skips
     /// <summary>Returns the offset to read from. The target's <paramref name="tail"/> is read again, and compared.</summary>
     public long Resume(LogTail tail, DateTimeOffset now)
     {
-        (_next, IsReading, IsVerified) = (_end!.Value, true, false);
+        _next = _end!.Value;
+        IsReading = true;
+        IsVerified = false;
         _check = new TailCheck(tail, _next, _source!.Value.Start, _tombstoneRetention is not null, !skipsLost && tail != _superseded);
         RaiseCaughtUp(tail.Last is null ? now : default); // An empty copy has no key whose tombstone it could have missed.
         return _check.From;
@@ -89,7 +93,8 @@ internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skips
     {
         if (read.IsInterrupted)
         {
-            (IsReading, IsVerified) = (false, false);
+            IsReading = false;
+            IsVerified = false;
         }
 
         List<MirrorBatch> batches = IsReading && Verify(read) ? Encode(read, now) : [];
@@ -112,11 +117,24 @@ internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skips
     public void OnAppended() => _error = IsReading ? null : _error;
 
     /// <summary>Another process has appended first. This one stands by for as long as the target's end keeps moving.</summary>
-    public void OnConflict() => (IsReading, _hasCompetitor, _error) = (false, true, null);
+    public void OnConflict()
+    {
+        IsReading = false;
+        _hasCompetitor = true;
+        _error = null;
+    }
 
-    public void Pause(string? error = null) => (IsReading, _error) = (false, error ?? _error);
+    public void Pause(string? error = null)
+    {
+        IsReading = false;
+        _error = error ?? _error;
+    }
 
-    private void Stop(string reason) => (IsReading, _stopReason) = (false, _stopReason ?? reason);
+    private void Stop(string reason)
+    {
+        IsReading = false;
+        _stopReason ??= reason;
+    }
 
     private void RaiseCaughtUp(DateTimeOffset time) => CaughtUp = time > CaughtUp ? time : CaughtUp;
 
@@ -125,7 +143,8 @@ internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skips
         switch (_check?.Add(read, _source?.Stable ?? long.MaxValue))
         {
             case TailVerdict.Matches:
-                (_check, IsVerified) = (null, true);
+                _check = null;
+                IsVerified = true;
                 break;
             case TailVerdict.Superseded:
                 _superseded = _check.Tail;

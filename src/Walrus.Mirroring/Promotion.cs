@@ -60,15 +60,23 @@ internal sealed class Promotion(MirrorContext context)
         }
 
         long began = context.Time.GetTimestamp();
-        for (bool isFirst = true; !progress.Topics.All(static topic => topic.Topic.IsPromoted); isFirst = false)
+        TimeSpan timeout = wait > QuietPeriod ? wait : QuietPeriod;
+        bool isFirstRound = true;
+        while (!progress.Topics.All(static topic => topic.Topic.IsPromoted))
         {
+            bool isLate = context.Time.GetElapsedTime(began) > timeout;
+
             // The quiet period must have passed before the survey that confirms it begins.
-            bool isLate = context.Time.GetElapsedTime(began) > (wait > QuietPeriod ? wait : QuietPeriod);
-            long? quietSince = _quietSince is { } since && context.Time.GetElapsedTime(since) >= QuietPeriod ? since : null;
+            long? quietSinceBefore = _quietSince;
+            bool wasQuiet = quietSinceBefore is { } since && context.Time.GetElapsedTime(since) >= QuietPeriod;
             List<string> obstacles;
             try
             {
-                progress = isFirst ? progress : await _copier.AdvanceAsync(cancellationToken);
+                if (!isFirstRound)
+                {
+                    progress = await _copier.AdvanceAsync(cancellationToken);
+                }
+
                 obstacles = await FindObstaclesAsync(progress, cancellationToken);
             }
             catch (MirrorException failure)
@@ -76,7 +84,7 @@ internal sealed class Promotion(MirrorContext context)
                 obstacles = [failure.Message];
             }
 
-            bool isQuiet = quietSince is not null && quietSince == _quietSince;
+            bool isQuiet = wasQuiet && _quietSince == quietSinceBefore;
             if (obstacles.Count == 0 && isQuiet)
             {
                 return await FinishAsync(progress, cancellationToken);
@@ -85,10 +93,7 @@ internal sealed class Promotion(MirrorContext context)
             if (!isQuiet && _lastChange is not null)
             {
                 obstacles.Insert(0, $"{_lastChange} is still changing on the source: stop its clients");
-                obstacles.AddRange(
-                    from topic in progress.Topics
-                    where topic.Topic.Source is { } source && MirroredConfigs.IsDelivering(source)
-                    select $"{topic.Topic.Name} still delivers on the source: set {ScheduleNames.Paused}=true on it there");
+                obstacles.AddRange(FindDeliveringSchedules(progress));
             }
 
             if (isLate && obstacles.Count > 0)
@@ -97,10 +102,16 @@ internal sealed class Promotion(MirrorContext context)
             }
 
             OnWaiting(obstacles);
+            isFirstRound = false;
         }
 
         return new PromotionResult([], [.. progress.Problems]);
     }
+
+    private static IEnumerable<string> FindDeliveringSchedules(MirrorProgress progress) =>
+        from topic in progress.Topics
+        where topic.Topic.Source is { } source && MirroredConfigs.IsDelivering(source)
+        select $"{topic.Topic.Name} still delivers on the source: set {ScheduleNames.Paused}=true on it there";
 
     private static async Task<PromotionResult> PromoteAsync(
         IMirrorTarget target, IEnumerable<MirrorTopicDocument> topics, CancellationToken cancellationToken)
@@ -155,7 +166,9 @@ internal sealed class Promotion(MirrorContext context)
             StringComparer.Ordinal);
         if (positions.Except(_positions).FirstOrDefault().Key is { } changed)
         {
-            (_lastChange, _quietSince) = (_quietSince is null ? null : changed, context.Time.GetTimestamp());
+            // The first survey has nothing to compare with, so it starts the quiet period without naming a change.
+            _lastChange = _quietSince is null ? null : changed;
+            _quietSince = context.Time.GetTimestamp();
         }
 
         _positions = positions;
@@ -180,8 +193,11 @@ internal sealed class Promotion(MirrorContext context)
         List<Difference> differences = await context.RetryAsync(token => CopyRestAsync(progress, token), cancellationToken);
         differences = [.. differences.Distinct()];
         string[] losses = [.. differences.Where(one => one.IsLoss && !context.AcceptsLosses).Select(static loss => loss.Text)];
-        differences.ExceptBy(losses, static one => one.Text, StringComparer.Ordinal).ToList()
-            .ForEach(difference => context.Warn(difference.Text));
+        foreach (Difference accepted in differences.ExceptBy(losses, static one => one.Text, StringComparer.Ordinal))
+        {
+            context.Warn(accepted.Text);
+        }
+
         if (losses is not [])
         {
             return new PromotionResult([], losses) { HasOnlyLosses = true };
@@ -195,11 +211,14 @@ internal sealed class Promotion(MirrorContext context)
 
         PromotionResult result =
             await PromoteAsync(context.Target, progress.Topics.Select(static topic => topic.Topic.Target!), cancellationToken);
+        if (result.Problems.Count > 0)
+        {
+            return result;
+        }
+
         try
         {
-            return result.Problems.Count > 0
-                ? result
-                : result with { Problems = await FindChangesAsync(result.Promoted, cancellationToken) };
+            return result with { Problems = await FindChangesAsync(result.Promoted, cancellationToken) };
         }
         catch (MirrorException failure)
         {

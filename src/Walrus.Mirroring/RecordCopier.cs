@@ -85,10 +85,16 @@ internal sealed class RecordCopier(MirrorContext context)
     private async Task ConfirmTopicsAsync(IReadOnlyList<SourceRead> reads, CancellationToken cancellationToken)
     {
         string[] topics = [.. reads.Select(static read => read.Partition.Topic).Distinct(StringComparer.Ordinal)];
-        (IReadOnlyDictionary<string, string>? ids, string? error) = (null, null);
+        if (topics.Length == 0)
+        {
+            return;
+        }
+
+        IReadOnlyDictionary<string, string>? ids = null;
+        string? error = null;
         try
         {
-            ids = topics.Length == 0 ? null : await context.Source.IdentifyAsync(topics, cancellationToken);
+            ids = await context.Source.IdentifyAsync(topics, cancellationToken);
         }
         catch (MirrorException failure)
         {
@@ -168,7 +174,8 @@ internal sealed class RecordCopier(MirrorContext context)
 
     private IEnumerable<PartitionMirror> Observe(DateTimeOffset time, TopicPair topic)
     {
-        (SourceTopic source, MirrorTopicDocument target) = (topic.Source!, topic.Target!);
+        SourceTopic source = topic.Source!;
+        MirrorTopicDocument target = topic.Target!;
         TimeSpan? tombstoneRetention = MirroredConfigs.TombstoneRetention(source);
         for (int number = 0; number < target.Ends.Count; number++)
         {

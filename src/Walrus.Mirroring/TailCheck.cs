@@ -82,7 +82,12 @@ internal sealed class TailCheck(LogTail tail, long end, long sourceStart, bool i
     private bool MayBeMissing()
     {
         bool isExplained = _expected is null || isCompacted;
-        (_soughtKey, _expected) = (_soughtKey ?? (searchesKey ? _expected?.LiveKey : null), null);
+        if (searchesKey)
+        {
+            _soughtKey ??= _expected?.LiveKey;
+        }
+
+        _expected = null;
         return isExplained;
     }
 }

@@ -34,7 +34,8 @@ internal sealed class TopicSurveyor(MirrorContext context)
         bool hasGrown = false;
         foreach (TopicPair topic in survey.Topics.Where(topic => !context.IsDryRun && topic is { Problem: null, IsPromoted: false }))
         {
-            (SourceTopic source, MirrorTopicDocument? target) = (topic.Source!, topic.Target);
+            SourceTopic source = topic.Source!;
+            MirrorTopicDocument? target = topic.Target;
             long time = (target is null ? survey.Time : caughtUp.GetValueOrDefault(target.Id)).ToUnixTimeMilliseconds();
             long[] starts = [.. source.Partitions.Select(static range => range?.Start ?? 0)];
             MirrorSyncRequest request =
@@ -60,7 +61,11 @@ internal sealed class TopicSurveyor(MirrorContext context)
         }
 
         _sent = sent;
-        survey = hasGrown ? await CompareAsync(cancellationToken) : survey;
+        if (hasGrown)
+        {
+            survey = await CompareAsync(cancellationToken);
+        }
+
         return survey with { Topics = [.. survey.Topics.Select(topic => topic with { SyncError = errors.GetValueOrDefault(topic.Name) })] };
     }
 

@@ -31,7 +31,9 @@ internal static class ImportCommand
             Description = "Path of the state file. Implies --resume (default: FILE.walrus-import)",
             HelpName = "PATH",
         };
-        var (retryFor, frameBytes, conversion) = (RecordOptions.RetryFor(), RecordOptions.FrameBytes(), new ConversionOptions());
+        var retryFor = RecordOptions.RetryFor();
+        var frameBytes = RecordOptions.FrameBytes();
+        var conversion = new ConversionOptions();
         var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress progress and the summary" };
         var command = new Command(
             "import",
@@ -55,11 +57,7 @@ internal static class ImportCommand
     private static async Task<ExitCode> RunAsync(
         CommandSession session, ImportRequest request, ImportConversion? conversion, CancellationToken cancellationToken)
     {
-        var summary = conversion is null ? await new ImportRunner(session, request).RunAsync(cancellationToken)
-            : request.Resume ? throw new CliException(
-                ExitCode.Usage,
-                "--resume cannot be used with options that convert the input, such as --format or --encoding: continue with --skip")
-            : await new RecordImport(session, request, conversion).RunAsync(cancellationToken);
+        var summary = await ImportAsync(session, request, conversion, cancellationToken);
         if (session.Settings.Format == OutputFormat.Json)
         {
             new JsonResults(session.Output).WriteObject(json =>
@@ -78,6 +76,24 @@ internal static class ImportCommand
         }
 
         return ExitCode.Done;
+    }
+
+    private static Task<ImportSummary> ImportAsync(
+        CommandSession session, ImportRequest request, ImportConversion? conversion, CancellationToken cancellationToken)
+    {
+        if (conversion is null)
+        {
+            return new ImportRunner(session, request).RunAsync(cancellationToken);
+        }
+
+        if (request.Resume)
+        {
+            throw new CliException(
+                ExitCode.Usage,
+                "--resume cannot be used with options that convert the input, such as --format or --encoding: continue with --skip");
+        }
+
+        return new RecordImport(session, request, conversion).RunAsync(cancellationToken);
     }
 
     private static string Describe(ImportSummary summary, ImportRequest request)

@@ -3,6 +3,7 @@ using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Mirror;
 using Walrus.Cli.Schemas;
+using Walrus.Mirroring.Configuration;
 
 namespace Walrus.Cli.Commands;
 
@@ -68,14 +69,22 @@ internal sealed class MirrorCommand
         CommandSession session, ParseResult result, Func<MirrorSession, Task<ExitCode>> body, CancellationToken cancellationToken)
     {
         var source = await SourceProperties.ReadAsync(result.GetRequiredValue(_source), result.GetValue(_config), cancellationToken);
-        using var registry = (result.GetValue(_schemas), result.GetValue(_login)) switch
-        {
-            ({ } url, var login) => await ForeignRegistry.OpenAsync(session, url, login, cancellationToken),
-            (_, null) => null,
-            _ => throw new CliException(ExitCode.Usage, "--source-login-file needs --schemas: the brokers' login is in --source-config"),
-        };
+        using var registry = await OpenRegistryAsync(session, result, cancellationToken);
         await using var mirror = new MirrorSession(session, new MirrorOptions(
             source, PatternsOf(result), registry, result.GetValue(_acls), result.GetValue(_skipLost), result.GetValue(_acceptLosses)));
         return await body(mirror);
+    }
+
+    private async Task<ForeignRegistry?> OpenRegistryAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
+    {
+        var login = result.GetValue(_login);
+        if (result.GetValue(_schemas) is { } url)
+        {
+            return await ForeignRegistry.OpenAsync(session, url, login, cancellationToken);
+        }
+
+        return login is null
+            ? null
+            : throw new CliException(ExitCode.Usage, "--source-login-file needs --schemas: the brokers' login is in --source-config");
     }
 }

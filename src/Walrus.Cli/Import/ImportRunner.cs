@@ -62,18 +62,18 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             plan.ReadFrom,
             waitsForLines: source.Content is null,
             leavesOpenLine: request.Resume);
-        await using var producer = new LineProducer(session, request);
-        var sender = new BatchSender(session, producer, request.Topic, baseOffset, request.RetryFor, display.Note);
+        await using var sender = new RecordSender(session, request.Topic, request.RetryFor, request.FrameBytesMax);
+        var importer = new BatchImporter(session, sender, request.Topic, baseOffset, request.RetryFor, display.Note);
         var run = new ImportRun(session.Time, started, plan);
         try
         {
-            await MoveAsync(reader, sender, run, display, cancellationToken);
+            await MoveAsync(reader, importer, run, display, cancellationToken);
         }
         catch (Exception exception)
         {
             display.Close();
-            TrySaveAfterFailure(display, producer.MayStillBeStored || cancellationToken.IsCancellationRequested);
-            throw Explain(exception, run, producer.MayStillBeStored, cancellationToken.IsCancellationRequested);
+            TrySaveAfterFailure(display, sender.MayStillBeStored || cancellationToken.IsCancellationRequested);
+            throw Explain(exception, run, sender.MayStillBeStored, cancellationToken.IsCancellationRequested);
         }
 
         display.Close();
@@ -81,7 +81,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         return new ImportSummary(
             run.Lines,
             run.Bytes,
-            run.Lines - plan.LinesAcknowledged - Math.Max(0, sender.Found - plan.LinesOverlapping),
+            run.Lines - plan.LinesAcknowledged - Math.Max(0, importer.Found - plan.LinesOverlapping),
             run.Elapsed,
             WasComplete: false);
     }
@@ -148,13 +148,17 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
                 : null;
         }
 
-        return plan.State is { } resumed
-            ? new Offset(resumed.BaseOffset)
-            : (await TopicExtent.FindAsync(session.Client, request.Topic, partition: 0, cancellationToken)).End;
+        if (plan.State is { } resumed)
+        {
+            return new Offset(resumed.BaseOffset);
+        }
+
+        var extent = await TopicExtent.FindAsync(session.Client, request.Topic, partition: 0, cancellationToken);
+        return extent.End;
     }
 
     private async Task MoveAsync(
-        LineBatchReader reader, BatchSender sender, ImportRun run, ImportDisplay display, CancellationToken cancellationToken)
+        LineBatchReader reader, BatchImporter importer, ImportRun run, ImportDisplay display, CancellationToken cancellationToken)
     {
         using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var batch = new LineBatch();
@@ -172,7 +176,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             var filling = end == BatchEnd.Full ? reader.FillAsync(next, reading.Token) : Task.FromResult(end);
             try
             {
-                await sender.SendAsync(batch, acknowledged, compare, cancellationToken);
+                await importer.ImportAsync(batch, acknowledged, compare, cancellationToken);
             }
             catch
             {
@@ -181,7 +185,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             }
             finally
             {
-                Advance(run, batch, sender.Present);
+                Advance(run, batch, importer.Present);
                 await filling.ContinueWith(
                     _ => { }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
             }
@@ -194,7 +198,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
                 return;
             }
 
-            compare = compare && sender.WasAllFound;
+            compare = compare && importer.WasAllFound;
             acknowledged = 0;
             end = await filling;
             (batch, next) = (next, batch);

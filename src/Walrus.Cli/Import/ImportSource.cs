@@ -48,7 +48,12 @@ internal sealed class ImportSource : IAsyncDisposable
                     Share = FileShare.ReadWrite | FileShare.Delete,
                     BufferSize = 0,
                 });
-            var content = stream.CanSeek ? await LookAsync(stream, path, cancellationToken) : null;
+            SourceContent? content = null;
+            if (stream.CanSeek)
+            {
+                content = await LookAsync(stream, path, cancellationToken);
+            }
+
             return new ImportSource(stream, path, content, isOwned: true);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

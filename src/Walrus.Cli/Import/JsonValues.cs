@@ -29,7 +29,8 @@ internal static class JsonValues
             }
 
             json.ResetWrittenCount();
-            var (state, consumed) = (new JsonReaderState(new JsonReaderOptions { MaxDepth = Limits.SchemaDepthMax }), 0);
+            var state = new JsonReaderState(new JsonReaderOptions { MaxDepth = Limits.SchemaDepthMax });
+            var consumed = 0;
             for (var part = value; !Append(json, part.Span, ref state, ref consumed); part = line.Current.Bytes)
             {
                 if (!await line.MoveNextAsync())
@@ -82,7 +83,8 @@ internal static class JsonValues
             return true;
         }
 
-        (state, consumed) = (reader.CurrentState, consumed + (int)reader.BytesConsumed);
+        state = reader.CurrentState;
+        consumed += (int)reader.BytesConsumed;
         return false;
     }
 }

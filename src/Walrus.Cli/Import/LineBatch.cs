@@ -1,4 +1,5 @@
 using System.Collections;
+using Walrus.Protocol;
 
 namespace Walrus.Cli.Import;
 
@@ -27,6 +28,16 @@ internal sealed class LineBatch : IReadOnlyList<ReadOnlyMemory<byte>>
         {
             var start = index == 0 ? 0 : _ends[index - 1];
             return _bytes.AsMemory(start, _ends[index] - start);
+        }
+    }
+
+    /// <summary>Returns the lines from the index <paramref name="first"/> as records, without copying them.</summary>
+    public IEnumerable<InputRecord> RecordsFrom(int first)
+    {
+        for (var index = first; index < Count; index++)
+        {
+            var line = new InputLine(FirstLine + index + 1, this[index]);
+            yield return new InputRecord(line, new BatchRecord(line.Bytes));
         }
     }
 

@@ -52,7 +52,11 @@ internal sealed class LineSplitter
     }
 
     /// <summary>Marks the end of the source. <paramref name="leavesOpenLine"/> skips a final line that has no newline.</summary>
-    public void Complete(bool leavesOpenLine = false) => (_completed, _leavesOpenLine) = (true, leavesOpenLine);
+    public void Complete(bool leavesOpenLine = false)
+    {
+        _completed = true;
+        _leavesOpenLine = leavesOpenLine;
+    }
 
     /// <summary>Whether a final line without a newline was skipped. Valid after <see cref="LineStep.End"/>.</summary>
     public bool HasOpenLine => _leavesOpenLine && _start < _end;
@@ -69,7 +73,10 @@ internal sealed class LineSplitter
         if (_followsReturn && _start < _end)
         {
             var skipped = _buffer[_start] == Newline ? 1 : 0;
-            (_start, _scanned, BytesTaken, _followsReturn) = (_start + skipped, _scanned + skipped, BytesTaken + skipped, false);
+            _start += skipped;
+            _scanned += skipped;
+            BytesTaken += skipped;
+            _followsReturn = false;
         }
 
         var found = _buffer.AsSpan(_scanned, _end - _scanned).IndexOfAny(Newline, _otherNewline);

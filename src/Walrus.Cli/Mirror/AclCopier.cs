@@ -1,8 +1,7 @@
-using System.Text.Json;
-using Confluent.Kafka.Admin;
 using Walrus.Backup;
 using Walrus.Cli.Access;
 using Walrus.Cli.Common;
+using Walrus.Mirroring.Clients;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Mirror;
@@ -10,9 +9,6 @@ namespace Walrus.Cli.Mirror;
 /// <summary>Adds the source's ACLs to the target. It removes nothing, and cannot copy users, because Kafka exports no passwords.</summary>
 internal sealed class AclCopier(KafkaSource source, RetryingClient target, Action<string> warn)
 {
-    /// <summary>Confluent.Kafka has no name for this value of librdkafka.</summary>
-    private const ResourceType TransactionalId = (ResourceType)5;
-
     public async Task CopyAsync(CancellationToken cancellationToken)
     {
         // Deny entries go first, so that an interrupted copy grants nothing that the source denies.
@@ -50,28 +46,15 @@ internal sealed class AclCopier(KafkaSource source, RetryingClient target, Actio
         return [.. wanted.Except(present.Grants)];
     }
 
-    private GrantDocument? Convert(AclBinding acl)
+    private GrantDocument? Convert(SourceAcl acl)
     {
-        var (entry, pattern) = (acl.Entry, acl.Pattern);
-        var isDenied = entry.PermissionType != AclPermissionType.Allow;
-        var resource = pattern.Type switch
+        if (acl.Grant is { } grant && acl.Principal.Split(':', 2) is ["User", _] or ["Group", not "*"])
         {
-            ResourceType.Topic => "topic",
-            ResourceType.Group => "group",
-            ResourceType.Broker => "cluster",
-            TransactionalId => "transactional-id",
-            _ => null,
-        };
-        var isKnown = resource is not null && entry.Operation is >= AclOperation.All and <= AclOperation.IdempotentWrite;
-        if (isKnown && entry.Principal.Split(':', 2) is ["User", _] or ["Group", not "*"])
-        {
-            return GrantReview.Normalize(new GrantDocument(
-                entry.Principal, JsonNamingPolicy.KebabCaseLower.ConvertName($"{entry.Operation}"), resource!,
-                pattern.Name, pattern.ResourcePatternType == ResourcePatternType.Prefixed, entry.Host, isDenied));
+            return GrantReview.Normalize(grant);
         }
 
-        var problem = $"Walrus has no equivalent of the ACL for {entry.Principal} on {pattern.Name}";
-        if (isKnown && isDenied)
+        var problem = $"Walrus has no equivalent of the ACL for {acl.Principal} on {acl.Name}";
+        if (acl.Grant is { IsDenied: true })
         {
             throw new CliException(ExitCode.Refused, $"{problem}, which denies access: omit --acls, and add the grants yourself");
         }

@@ -21,7 +21,9 @@ internal sealed class MirrorLog(CommandSession session)
 
     public static string Summarize(MirrorProgress progress, MirrorProgress earlier)
     {
-        var (lag, total, problems) = (progress.Lag, Math.Max(progress.Total, progress.Lag), progress.Problems.Count());
+        var lag = progress.Lag;
+        var total = Math.Max(progress.Total, lag);
+        var problems = progress.Problems.Count();
         var state = lag > 0 ? $"{(int)(100.0 * (total - lag) / total)}% copied, lag {Quantity.Count(lag)}"
             : problems > 0 || progress.Topics.Count == 0 ? "incomplete"
             : "caught up";

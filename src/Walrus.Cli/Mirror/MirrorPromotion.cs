@@ -4,6 +4,7 @@ using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
 using Walrus.Client;
 using Walrus.Mirroring;
+using Walrus.Mirroring.Clients;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Mirror;
@@ -40,7 +41,7 @@ internal static class MirrorPromotion
 
     public static async Task<ExitCode> ForceAsync(CommandSession session, string[] patterns, CancellationToken cancellationToken)
     {
-        await using var target = new WalrusTarget(session);
+        await using var target = MirrorSession.CreateTarget(session);
         var result = await Promotion.ForceAsync(
             target, patterns, list => WarnOfRetentionAsync(session, target, list, cancellationToken), cancellationToken);
         if (result.Promoted.Count > 0)

@@ -1,8 +1,9 @@
-using Confluent.Kafka;
-using Confluent.Kafka.Admin;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Rendering;
 using Walrus.Cli.Schemas;
+using Walrus.Client;
 using Walrus.Mirroring;
+using Walrus.Mirroring.Clients;
 
 namespace Walrus.Cli.Mirror;
 
@@ -22,9 +23,10 @@ internal sealed class MirrorSession : IAsyncDisposable
     public MirrorSession(CommandSession command, MirrorOptions options)
     {
         var timeout = command.Settings.Timeout < SourceTimeoutMax ? command.Settings.Timeout : SourceTimeoutMax;
-        (Command, Log) = (command, new MirrorLog(command));
+        Command = command;
+        Log = new MirrorLog(command);
         _source = new KafkaSource(options.Source, options.Patterns, timeout, command.Time);
-        _target = new WalrusTarget(command);
+        _target = CreateTarget(command);
         Context = new MirrorContext(_source, _target, options.Patterns, command.Time, Log.Warn)
         {
             SkipsLost = options.SkipsLost,
@@ -45,6 +47,17 @@ internal sealed class MirrorSession : IAsyncDisposable
 
     public AclCopier? Acls { get; }
 
+    /// <summary>Creates the client of the cluster at <c>--addr</c>.</summary>
+    public static WalrusTarget CreateTarget(CommandSession command)
+    {
+        var address = command.Settings.Address;
+        return new WalrusTarget(command.Client, command.NewClient(), command.Time, Explain);
+
+        string Explain(WalrusException failure) => failure is ServerErrorException or LoginFailedException
+            ? $"the target responded: {FailureText.Describe(failure, address)?.Message}"
+            : $"cannot reach the target at {address}: {FailureText.Cause(failure)}";
+    }
+
     /// <summary>
     /// Copies schemas and ACLs before the first record, unless all topics are promoted. An ACL that fences the old clients must not
     /// reach the target when a command is repeated.
@@ -61,7 +74,11 @@ internal sealed class MirrorSession : IAsyncDisposable
             {
                 var survey = await new TopicSurveyor(Context).CompareAsync(token);
                 var isPromoted = survey.Topics.Count > 0 && survey.Topics.All(static topic => topic.IsPromoted);
-                await (isPromoted ? Task.CompletedTask : CopySchemasAndAclsAsync(token));
+                if (!isPromoted)
+                {
+                    await CopySchemasAndAclsAsync(token);
+                }
+
                 return isPromoted;
             },
             cancellationToken);
@@ -69,22 +86,43 @@ internal sealed class MirrorSession : IAsyncDisposable
 
     public async Task CopySchemasAndAclsAsync(CancellationToken cancellationToken)
     {
-        await (Acls?.CopyAsync(cancellationToken) ?? Task.CompletedTask);
-        await (Schemas?.CopyAsync(cancellationToken) ?? Task.CompletedTask);
+        if (Acls is not null)
+        {
+            await Acls.CopyAsync(cancellationToken);
+        }
+
+        if (Schemas is not null)
+        {
+            await Schemas.CopyAsync(cancellationToken);
+        }
     }
 
     /// <summary>Names the schemas, ACLs and quotas that stay behind. Schemas must have been copied or counted before.</summary>
     public async Task<List<Difference>> FindLeftBehindAsync(MirrorProgress progress, CancellationToken cancellationToken)
     {
         string[] topics = [.. progress.Topics.Where(static topic => !topic.Topic.IsPromoted).Select(static topic => topic.Topic.Name)];
-        var (quotas, acls) = (await _source.CountQuotasAsync(), Acls is null ? await CountAclsAsync(cancellationToken) : 0);
+        var quotas = await _source.CountQuotasAsync();
+        int? acls = 0;
+        if (Acls is null)
+        {
+            acls = await _source.CountAclsAsync(cancellationToken);
+        }
+
         List<Difference> differences =
         [
             .. Schemas?.FindLeftBehind(topics, _source.SchemaIds) ?? topics.Where(_source.SchemaIds.HasOnlyIds)
                 .Select(static topic => Difference.Note($"the values of {topic} seem to have schema IDs: add --schemas to copy them")),
         ];
-        differences.AddRange(quotas == 0 ? [] : [Difference.Note($"{Describe(quotas, "quotas")} are not copied: use kafka-configs.sh")]);
-        differences.AddRange(acls == 0 ? [] : [Difference.Note($"{Describe(acls, "ACLs")} are not copied: add --acls")]);
+        if (quotas != 0)
+        {
+            differences.Add(Difference.Note($"{Describe(quotas, "quotas")} are not copied: use kafka-configs.sh"));
+        }
+
+        if (acls != 0)
+        {
+            differences.Add(Difference.Note($"{Describe(acls, "ACLs")} are not copied: add --acls"));
+        }
+
         return differences;
 
         static string Describe(int? count, string what) => count is null ? $"any {what} of the source" : $"the source's {what} ({count})";
@@ -94,18 +132,5 @@ internal sealed class MirrorSession : IAsyncDisposable
     {
         await _source.DisposeAsync();
         await _target.DisposeAsync();
-    }
-
-    /// <summary>Returns null if the source does not tell.</summary>
-    private async Task<int?> CountAclsAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await _source.ListAclsAsync(cancellationToken)).Count;
-        }
-        catch (MirrorException failure)
-        {
-            return failure.InnerException is DescribeAclsException { Result.Error.Code: ErrorCode.SecurityDisabled } ? 0 : null;
-        }
     }
 }

@@ -16,7 +16,8 @@ internal sealed class MirrorStatus(MirrorSession session)
     public async Task<ExitCode> RunAsync(CancellationToken cancellationToken)
     {
         (MirrorProgress First, MirrorProgress Last)? surveys = null;
-        var (problems, differences) = (new List<string>(), new List<Difference>());
+        var problems = new List<string>();
+        var differences = new List<Difference>();
         try
         {
             surveys = await SurveyAsync(cancellationToken);
@@ -25,8 +26,10 @@ internal sealed class MirrorStatus(MirrorSession session)
             problems.AddRange(
                 last.Partitions.Where(IsUnchecked).Select(static one => $"{one.Key}: the source does not return its records"));
             await CompareSchemasAndAclsAsync(cancellationToken);
-            differences =
-                last.Topics.All(static topic => topic.Topic.IsPromoted) ? [] : await FindDifferencesAsync(last, cancellationToken);
+            if (!last.Topics.All(static topic => topic.Topic.IsPromoted))
+            {
+                differences = await FindDifferencesAsync(last, cancellationToken);
+            }
         }
         catch (MirrorException failure)
         {
@@ -105,7 +108,8 @@ internal sealed class MirrorStatus(MirrorSession session)
     {
         var copier = new RecordCopier(session.Context with { IsDryRun = true, Interval = TimeSpan.FromSeconds(1) });
         var first = await copier.AdvanceAsync(cancellationToken);
-        var (last, advanced) = (first, first);
+        var last = first;
+        var advanced = first;
         while (last.Partitions.Any(IsUnchecked) && last.Time - advanced.Time < StallTimeout)
         {
             last = await copier.AdvanceAsync(cancellationToken);

@@ -4,6 +4,7 @@ using Walrus.Cli.Common;
 using Walrus.Cli.Schemas;
 using Walrus.Client;
 using Walrus.Mirroring;
+using Walrus.Mirroring.Clients;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Mirror;
@@ -26,8 +27,11 @@ internal sealed class SchemaCopier(ForeignRegistry source, RetryingClient target
         var subjects = copy.Subjects with { NextId = int.CreateSaturating((long)copy.Subjects.NextId + IdDistance) };
         try
         {
-            _last = state == _copied ? _last! : await new ForeignSchemas(copy with { Subjects = subjects }, skipped).ImportAsync(
-                request => target.RetryAsync(client => client.ImportSchemasAsync(request, cancellationToken), cancellationToken));
+            if (state != _copied)
+            {
+                _last = await new ForeignSchemas(copy with { Subjects = subjects }, skipped).ImportAsync(
+                    request => target.RetryAsync(client => client.ImportSchemasAsync(request, cancellationToken), cancellationToken));
+            }
         }
         catch (ServerErrorException rejected) when (rejected.Code == ServerErrorCode.InvalidRequest)
         {
@@ -35,7 +39,7 @@ internal sealed class SchemaCopier(ForeignRegistry source, RetryingClient target
         }
 
         _copied = state;
-        warn([.. _last.Skipped.Select(static subject => $"{subject}")]);
+        warn([.. _last!.Skipped.Select(static subject => $"{subject}")]);
     }
 
     /// <summary>Names the skipped subjects. One is a loss if its name or a sampled record shows that one of the topics uses it.</summary>

@@ -15,7 +15,7 @@ internal static class FailureText
     {
         CliException failure => (failure.ExitCode, failure.Message),
         BackupException failure => (failure.IsUsage ? ExitCode.Usage : ExitCode.Refused, failure.Message),
-        Mirroring.MirrorException failure => (ExitCode.Refused, failure.Message),
+        Mirroring.MirrorException failure => (failure.IsUsage ? ExitCode.Usage : ExitCode.Refused, failure.Message),
         ObjectStorage.ObjectStoreException failure => (ExitCode.Refused, failure.Message),
         BrokenOutputException broken => (ExitCode.Refused, $"cannot write the output: {OneLine(broken.Message)}"),
         ServerErrorException error => (ExitCode.Refused, $"ERR {error.Message}{Advice(error)}"),

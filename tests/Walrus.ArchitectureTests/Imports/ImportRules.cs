@@ -13,7 +13,9 @@ internal static class ImportRules
         ["Walrus.Security"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Kafka"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Schemas"] = new(["Walrus.Primitives"], ["protobuf-net.Reflection"], IsPure: true),
-        ["Walrus.Mirroring"] = new(["Walrus.Primitives", "Walrus.Protocol"], [], IsPure: true),
+        ["Walrus.Mirroring"] = new(
+            ["Walrus.Primitives", "Walrus.Protocol", "Walrus.Security", "Walrus.Kafka", "Walrus.Client", "Walrus.Backup"],
+            ["Confluent.Kafka"]),
         ["Walrus.Consensus"] = new(["Walrus.Primitives"], [], IsPure: true),
         ["Walrus.Storage"] = new(
             ["Walrus.Primitives"],
@@ -85,6 +87,9 @@ internal static class ImportRules
             "System.IO.Pipes",
         ];
 
+    private static readonly string[] ClientNamespaces =
+        ["Confluent.", "System.Net", "Walrus.Backup", "Walrus.Client", "Walrus.Mirroring.Clients", "Walrus.Mirroring.Configuration"];
+
     /// <summary>Findings about one project: unlisted, or referencing what its rule does not name.</summary>
     public static IEnumerable<string> Check(
         string project, IEnumerable<string> projects, IEnumerable<string> packages, IEnumerable<string> assemblies)
@@ -118,4 +123,12 @@ internal static class ImportRules
         where file.Project == "Walrus.Cli" && !file.Path.StartsWith(OfflineFolder, StringComparison.Ordinal)
         where file.Text.Contains("Walrus.Storage", StringComparison.Ordinal)
         select $"{file.Path} names Walrus.Storage";
+
+    /// <summary>Files at the top of Walrus.Mirroring that name a client. The simulator runs those files.</summary>
+    public static IEnumerable<string> CheckMirrorDecisions(IEnumerable<SourceFile> files) =>
+        from file in files
+        where file.Path.Split('/') is ["src", "Walrus.Mirroring", _]
+        from name in ClientNamespaces
+        where file.Text.Contains(name, StringComparison.Ordinal)
+        select $"{file.Path} names {name}";
 }

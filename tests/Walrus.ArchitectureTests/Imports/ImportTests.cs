@@ -22,6 +22,18 @@ public sealed class ImportTests
             .ShouldBeNone($"The CLI talks to a broker; only {ImportRules.OfflineFolder} reads a data folder:");
 
     [Fact]
+    public void Mirror_InItsDecisions_KnowsNoClient() =>
+        ImportRules.CheckMirrorDecisions(Repository.Sources("src")).ShouldBeNone("Go through IMirrorSource or IMirrorTarget:");
+
+    [Fact]
+    public void CheckMirrorDecisions_AClientOutsideItsFolder_IsFound()
+    {
+        const string text = "using Confluent.Kafka;";
+        ImportRules.CheckMirrorDecisions([SourceFile.Parse("src/Walrus.Mirroring/Copier.cs", text)]).ShouldHaveSingleItem();
+        ImportRules.CheckMirrorDecisions([SourceFile.Parse("src/Walrus.Mirroring/Clients/Source.cs", text)]).ShouldBeEmpty();
+    }
+
+    [Fact]
     public void Table_HasNoCycle()
     {
         foreach (string project in ImportRules.Table.Keys)

@@ -37,6 +37,19 @@ public sealed class ImportFailureTests
         broker.Entries("logs").ShouldBe(Enumerable.Range(10, 90).Select(line => $"{line}"));
     }
 
+    [Fact]
+    public async Task Import_OfALineThatOnlyTheBrokerFindsTooLong_StoresNothingAfterIt()
+    {
+        await using var broker = new FakeBroker { FrameBytesMax = 100 };
+        broker.Answers = request => request == "PRODUCER" ? "OK 7 0" : null;
+        using var harness = new CliHarness { Text = $"one\ntwo\n{new string('x', 200)}\nfour\nfive\n" };
+
+        var result = await harness.RunAsync("import", "-", "--topic", "logs", "--addr", broker.Address);
+
+        result.Code.ShouldBe((int)ExitCode.Refused, result.Error);
+        broker.Entries("logs").ShouldBe(["one", "two"]);
+    }
+
     /// <summary>Lines on their way to a leader that dies are lost, while those behind them wait for the next one and land.</summary>
     [Fact]
     public async Task Import_ALeaderDies_LeavesNoGap()

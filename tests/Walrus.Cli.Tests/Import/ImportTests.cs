@@ -308,7 +308,8 @@ public sealed class ImportTests
     }
 
     [Theory]
-    [InlineData(5_000, "no line")]
+    [InlineData(0, "no line")]
+    [InlineData(5_000, "3,000 lines")] // A line that is longer than all before it ends a round of requests.
     [InlineData(15_000, "8,192 lines")]
     public async Task Import_Interrupted_ExitsWith130AndKeepsTheState(int line, string said)
     {

@@ -1,5 +1,5 @@
-using Walrus.Cli.Mirror;
 using Walrus.Mirroring;
+using Walrus.Mirroring.Clients;
 
 namespace Walrus.Cli.Tests.Mirror;
 

@@ -1,4 +1,4 @@
-using Walrus.Cli.Mirror;
+using Walrus.Mirroring.Configuration;
 
 namespace Walrus.Cli.Tests.Mirror;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Walrus.Cli.Common;
-using Walrus.Cli.Mirror;
+using Walrus.Mirroring;
+using Walrus.Mirroring.Configuration;
 using Walrus.Testing;
 using Walrus.Testing.Network;
 
@@ -42,7 +42,7 @@ public sealed class SourcePropertiesTests
         {
             string text = string.Concat(random.GetItems(parts, random.Next(12)));
 
-            Record.Exception(() => SourceProperties.Parse(text))?.ShouldBeOfType<CliException>(text);
+            Record.Exception(() => SourceProperties.Parse(text))?.ShouldBeOfType<MirrorException>(text).IsUsage.ShouldBeTrue();
         }
     }
 
@@ -93,13 +93,86 @@ public sealed class SourcePropertiesTests
     }
 
     [Fact]
+    public void Parse_OfAKeystoreWithOtherCertificates_ReturnsOnlyTheKeysChainInOrder()
+    {
+        using TempDirectory folder = new();
+        using TestAuthority root = new("root");
+        using TestAuthority issuer = new("issuer", root);
+        using TestAuthority unrelated = new("unrelated");
+        (string certificate, string key) = issuer.Issue("app", "localhost");
+        using X509Certificate2 own = X509Certificate2.CreateFromPemFile(certificate, key);
+        X509Certificate2Collection store = [];
+        store.ImportFromPem(root.Pem + unrelated.Pem + issuer.Pem);
+        store.Insert(1, own);
+
+        Dictionary<string, string> properties = SourceProperties.Parse(WriteKeystore(folder, store));
+
+        properties["ssl.certificate.pem"].ShouldBe(File.ReadAllText(certificate) + issuer.Pem + root.Pem);
+    }
+
+    [Fact]
+    public void Parse_OfAKeystoreWithTwoKeys_AsksForOne()
+    {
+        using TempDirectory folder = new();
+        using TestAuthority authority = new("root");
+        TestCertificate[] files = [authority.Issue("one", "localhost"), authority.Issue("two", "localhost")];
+        string text = WriteKeystore(folder, [.. files.Select(static one => X509Certificate2.CreateFromPemFile(one.Certificate, one.Key))]);
+
+        Should.Throw<MirrorException>(() => SourceProperties.Parse(text)).Message.ShouldMention("2 private keys", "-srcalias");
+    }
+
+    [Theory]
+    [InlineData("M required username=app password='real' /* password='old' */;", "real")]
+    [InlineData("/* password='old' */ M required username=app password='real'; // password='old'", "real")]
+    [InlineData(@"M required username=app password=real// password='old'\n;", "real")]
+    [InlineData("M required username=app password /* new */ = real/* password=old */;", "real")]
+    [InlineData("M required username=app password='a/*b*/c//d;';", "a/*b*/c//d;")]
+    [InlineData(@"M required username=app password='\\101\\477\\u0041';", "A'7u0041")]
+    [InlineData("M required username=app password=old 'password'=real;", "real")]
+    [InlineData("M required username=app password=a/b==", "a/b==")]
+    public void Parse_OfAJaasEntry_ReturnsOnlyItsRealPassword(string entry, string password) =>
+        SourceProperties.Parse($"{Sasl}sasl.mechanism=PLAIN\nsasl.jaas.config={entry}")["sasl.password"].ShouldBe(password);
+
+    [Theory]
+    [InlineData("bootstrap.servers=file\nmetadata.broker.list=file", "bootstrap.servers", "named")]
+    [InlineData("metadata.broker.list=file", "bootstrap.servers", "named")]
+    [InlineData("sasl.mechanism=PLAIN\nsasl.mechanisms=SCRAM-SHA-256", "sasl.mechanism", "SCRAM-SHA-256")]
+    [InlineData("auto.offset.reset=error\ntopic.auto.offset.reset=latest", "auto.offset.reset", "latest")]
+    public async Task Read_OfAPropertyUnderAnotherName_ReturnsItOnlyOnce(string text, string name, string value)
+    {
+        using TempDirectory folder = new();
+        await File.WriteAllTextAsync(folder.File("source"), text);
+
+        Dictionary<string, string> properties = await SourceProperties.ReadAsync("named", folder.File("source"), CancellationToken.None);
+
+        properties[name].ShouldBe(value);
+        properties.Keys.Except(["bootstrap.servers", "client.id", name]).ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData("security.protocol=SSL\nreceive.buffer.bytes=65536", true)]
+    [InlineData("application.id=shop", true)]
+    [InlineData("security.protocol: SSL", true)]
+    [InlineData("partition.assignment.strategy=org.apache.kafka.clients.consumer.StickyAssignor", true)]
+    [InlineData("auto.offset.reset=none", true)]
+    [InlineData("security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER", true)]
+    [InlineData("ssl.keystore.location=client.jks", true)]
+    [InlineData(@"ssl.keystore.location=C\:\\certs\\client.p12", true)]
+    [InlineData(@"ssl.keystore.location=C:\certs\client.p12", false)]
+    [InlineData("security.protocol=SSL\nfetch.max.bytes=1000000\nmax.poll.records=5", false)]
+    [InlineData("sasl.username=app\nsecurity.protocl=SSL", false)]
+    [InlineData("", false)]
+    public void Dialect_WithoutJavasSecurityNames_FollowsFromTheOtherLines(string text, bool isJava) =>
+        PropertyDialect.IsJava(text, JavaProperties.Parse(text)).ShouldBe(isJava);
+
+    [Fact]
     public void Parse_OfAJksStore_NamesTheConversion()
     {
         using TempDirectory folder = new();
         File.WriteAllBytes(folder.File("store"), [0xFE, 0xED, 0xFE, 0xED, 0, 0, 0, 2]);
         string text = $"security.protocol=SSL\nssl.truststore.location={folder.File("store").Replace('\\', '/')}";
 
-        Should.Throw<CliException>(() => SourceProperties.Parse(text)).Message.ShouldContain("keytool -importkeystore");
+        Should.Throw<MirrorException>(() => SourceProperties.Parse(text)).Message.ShouldContain("keytool -importkeystore");
     }
 
     [Fact]
@@ -127,11 +200,22 @@ public sealed class SourcePropertiesTests
     [InlineData(Sasl + "sasl.mechanism=AWS_MSK_IAM", "IAM")]
     [InlineData(Sasl + "sasl.mechanism=OAUTHBEARER\nsasl.jaas.config=Module required clientSecret=secret;", "token endpoint")]
     [InlineData(Sasl + "config.providers=file\nsasl.jaas.config=${file:secret}", "config provider")]
+    [InlineData(Sasl + "sasl.mechanism=PLAIN\nsasl.jaas.config=M required username=a password=b # password=secret;", "one entry")]
+    [InlineData(Sasl + "sasl.mechanism=PLAIN\nsasl.jaas.config=M required username=a password=b; N required password=secret;", "one entry")]
+    [InlineData(Sasl + "sasl.mechanism=PLAIN\nsasl.jaas.config=M required username=a password=top//secret;", "one entry")]
     public void Parse_OfAnInvalidLine_NamesTheFixButNotThePassword(string text, string expected)
     {
-        string message = Should.Throw<CliException>(() => SourceProperties.Parse(text)).Message;
+        string message = Should.Throw<MirrorException>(() => SourceProperties.Parse(text)).Message;
 
         message.ShouldContain(expected);
         message.ShouldNotContain("secret");
+    }
+
+    /// <summary>Returns the properties that name the store.</summary>
+    private static string WriteKeystore(TempDirectory folder, X509Certificate2Collection store)
+    {
+        File.WriteAllBytes(folder.File("own"), store.Export(X509ContentType.Pfx, "b")!);
+        return "security.protocol=SSL\nssl.keystore.type=PKCS12\nssl.keystore.password=b\n"
+            + $"ssl.keystore.location={folder.File("own").Replace('\\', '/')}";
     }
 }

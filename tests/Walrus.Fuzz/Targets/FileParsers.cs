@@ -2,8 +2,8 @@ using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Import;
 using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Mirror;
 using Walrus.Cli.Shell;
+using Walrus.Mirroring.Configuration;
 using Walrus.Node.Options;
 using Walrus.Protocol;
 
@@ -38,8 +38,8 @@ internal static class FileParsers
             [JsonSamples.Of(ImportStateJson.Default.ImportState)]),
         Parser.OfText("java-properties", static text => JavaProperties.Parse(text).Count > 0, static () =>
             ["# a\nsecurity.protocol = SASL_SSL\nsasl.mechanism:PLAIN\nssl.key\\\n  store=\\u0041\\t\n"]),
-        Parser.OfText("jaas", static text => JavaProperties.ParseJaas(text).Options.Count > 0, static () =>
-            ["org.example.PlainLoginModule required username=\"ann\" password='a\\'b' debug=true;"]),
+        Parser.OfText("jaas", static text => JaasEntry.Parse(text)?.Options.Count > 0, static () =>
+            ["org.example.PlainLoginModule required username=\"ann\" password='a\\'b' /* a */ debug=true; // b"]),
         Parser.OfText("shell-line", static text => ShellLineParser.Parse(text).Command is not null, static () => ShellLines),
         Parser.OfText("duration", static text => DurationText.TryParse(text, out _), static () => ["90s", "1.5h", "7d"]),
         Parser.OfText("position", static text => PositionOption.Parse(text, DateTimeOffset.UnixEpoch.AddYears(50)) is not null, static () =>

@@ -1,21 +1,22 @@
 using System.Buffers;
 using Walrus.Backup;
-using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Rendering;
 using Walrus.Client;
-using Walrus.Mirroring;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
-/// <summary>Writes to the cluster of <c>--addr</c>. Appends have their own connection, because an admin request would stall them.</summary>
-internal sealed class WalrusTarget(CommandSession session) : IMirrorTarget, IAsyncDisposable
+/// <summary>Writes to a Walrus cluster.</summary>
+/// <param name="admin">Sends every request but the appends.</param>
+/// <param name="appends">Another client, because an admin request would stall the appends. The target owns it.</param>
+/// <param name="time">The clock for retries.</param>
+/// <param name="explain">Returns the message for a failed request.</param>
+internal sealed class WalrusTarget(WalrusClient admin, WalrusClient appends, TimeProvider time, Func<WalrusException, string> explain)
+    : IMirrorTarget, IAsyncDisposable
 {
-    private readonly WalrusClient _appends = session.NewClient();
     private readonly BatchCompressor _compressor = new(level: 1);
     private Task _lastSent = Task.CompletedTask;
 
-    public RetryingClient Admin { get; } = new(session.Client, session.Time, TimeSpan.FromSeconds(20), static _ => { });
+    public RetryingClient Admin { get; } = new(admin, time, TimeSpan.FromSeconds(20), static _ => { });
 
     public async Task<byte[]> SendAsync(MirrorRequest request, CancellationToken cancellationToken)
     {
@@ -54,25 +55,27 @@ internal sealed class WalrusTarget(CommandSession session) : IMirrorTarget, IAsy
     /// <summary>Compresses on the thread pool, while the caller reads the next records.</summary>
     public Task<bool> AppendAsync(PartitionKey partition, AppendCondition condition, byte[] batch, CancellationToken cancellationToken)
     {
-        var (topic, previous) = (new TopicName(partition.Topic), _lastSent);
+        var topic = new TopicName(partition.Topic);
+        var previous = _lastSent;
         var sent = Task.Run(SendAfterPreviousAsync, CancellationToken.None);
         _lastSent = sent;
         return IsStoredAsync(sent.Unwrap());
 
         async Task<Task> SendAfterPreviousAsync()
         {
-            var (frame, scratch) = (new ArrayBufferWriter<byte>(), ArrayPool<byte>.Shared.Rent(batch.Length));
+            var frame = new ArrayBufferWriter<byte>();
+            var scratch = ArrayPool<byte>.Shared.Rent(batch.Length);
             RequestWriter.WriteAppendAt(frame, topic, partition.Number, condition, _compressor.Compress(batch, scratch));
             ArrayPool<byte>.Shared.Return(scratch);
             await previous;
-            return _appends.AppendAsync(topic, frame.WrittenMemory, cancellationToken);
+            return appends.AppendAsync(topic, frame.WrittenMemory, cancellationToken);
         }
     }
 
     public ValueTask DisposeAsync()
     {
         _compressor.Dispose();
-        return _appends.DisposeAsync();
+        return appends.DisposeAsync();
     }
 
     private async Task<bool> IsStoredAsync(Task append)
@@ -88,11 +91,7 @@ internal sealed class WalrusTarget(CommandSession session) : IMirrorTarget, IAsy
         }
     }
 
-    private MirrorException Failed(WalrusException failure) => new(
-        failure is ServerErrorException or LoginFailedException
-            ? $"the target responded: {FailureText.Describe(failure, session.Settings.Address)?.Message}"
-            : $"cannot reach the target at {session.Settings.Address}: {FailureText.Cause(failure)}",
-        failure)
+    private MirrorException Failed(WalrusException failure) => new(explain(failure), failure)
     {
         IsPermanent = failure is ServerErrorException or LoginFailedException && !failure.IsTransient,
     };

@@ -6,9 +6,10 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text;
 using Walrus.Kafka;
+using Walrus.Mirroring.Configuration;
 using Walrus.Security;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>
 /// A connection to one broker of the source, for the Kafka requests that librdkafka cannot send. A failure throws
@@ -36,7 +37,11 @@ internal sealed class SourceConnection(string host, int port, SourceLogin login,
             using var deadline = new CancellationTokenSource(timeout, time);
             try
             {
-                await (_stream is null ? ConnectAsync(deadline.Token) : Task.CompletedTask);
+                if (_stream is null)
+                {
+                    await ConnectAsync(deadline.Token);
+                }
+
                 return await ExchangeAsync(key, Math.Min(versionMax, _versions.GetValueOrDefault(key)), write, read, deadline.Token);
             }
             catch (Exception failure)
@@ -88,12 +93,16 @@ internal sealed class SourceConnection(string host, int port, SourceLogin login,
         }
 
         _versions = await ExchangeAsync(ApiKey.ApiVersions, 0, static _ => { }, ReadVersions, cancellationToken);
-        await (login.Mechanism is { } mechanism ? LogInAsync(mechanism, cancellationToken) : Task.CompletedTask);
+        if (login.Mechanism is { } mechanism)
+        {
+            await LogInAsync(mechanism, cancellationToken);
+        }
     }
 
     private async Task LogInAsync(string mechanism, CancellationToken cancellationToken)
     {
-        var (security, scram) = (login.Security, ScramMechanisms.Find(mechanism));
+        var security = login.Security;
+        var scram = ScramMechanisms.Find(mechanism);
         var handshake = ExchangeAsync(ApiKey.SaslHandshake, 1, to => to.Text(mechanism), static (ref at) => at.Int16(), cancellationToken);
         if (await handshake != 0)
         {
@@ -111,9 +120,21 @@ internal sealed class SourceConnection(string host, int port, SourceLogin login,
             return;
         }
 
-        var message = mechanism == "PLAIN" ? Encoding.UTF8.GetBytes($"\0{security.User}\0{security.Password}")
-            : security.Token is { } token ? WithExtensions(OAuthBearerMessage.Write(await token(cancellationToken)))
-            : throw new AuthenticationException($"only librdkafka can log in with {mechanism}");
+        byte[] message;
+        if (mechanism == "PLAIN")
+        {
+            message = Encoding.UTF8.GetBytes($"\0{security.User}\0{security.Password}");
+        }
+        else if (security.Token is { } requestToken)
+        {
+            var token = await requestToken(cancellationToken);
+            message = WithExtensions(OAuthBearerMessage.Write(token));
+        }
+        else
+        {
+            throw new AuthenticationException($"only librdkafka can log in with {mechanism}");
+        }
+
         if (await StepAsync(message) is [_, ..] rejection)
         {
             throw new AuthenticationException($"the broker rejected the login: {Encoding.UTF8.GetString(rejection)}");
@@ -136,7 +157,9 @@ internal sealed class SourceConnection(string host, int port, SourceLogin login,
         // An API that Walrus lacks is newer than the flexible encoding.
         var range = ApiVersionTable.Find((short)key) ?? new(key, 0, 0, 0, Flexible: 0);
         var header = new RequestHeader(range, version, ++_correlation, login.ClientId);
-        var (isFlexible, request, size) = (range.IsFlexible(version), new ArrayBufferWriter<byte>(), new byte[sizeof(int)]);
+        var isFlexible = range.IsFlexible(version);
+        var request = new ArrayBufferWriter<byte>();
+        var size = new byte[sizeof(int)];
         header.Write(request);
         write(new KafkaWriter(request, version, isFlexible));
         new KafkaWriter(request, version, isFlexible).EndStruct();

@@ -1,8 +1,7 @@
 using Walrus.Client;
-using Walrus.Mirroring;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>Reads what only the native protocol shows of a Walrus cluster: partitioners, native groups and cursors.</summary>
 internal sealed class WalrusSource(WalrusClient client)
@@ -20,9 +19,17 @@ internal sealed class WalrusSource(WalrusClient client)
         var described = new List<SourceTopic>();
         foreach (var topic in topics)
         {
-            var partitioner = topic.Error is not null ? null
-                : saved?.GetValueOrDefault(topic.Name) is { } own ? own.Partitioner ?? cluster!.Defaults.Partitioner
-                : (await client.DescribeAsync(topic.Name, cancellationToken)).Settings.Partitioner;
+            string? partitioner = null;
+            if (topic.Error is null && saved?.GetValueOrDefault(topic.Name) is { } own)
+            {
+                partitioner = own.Partitioner ?? cluster!.Defaults.Partitioner;
+            }
+            else if (topic.Error is null)
+            {
+                var description = await client.DescribeAsync(topic.Name, cancellationToken);
+                partitioner = description.Settings.Partitioner;
+            }
+
             var config = new SourceConfig(MirroredConfigs.Partitioner, partitioner ?? Partitioners.NameOf(default), IsOverride: false);
             described.Add(topic with { Configs = [.. topic.Configs, config] });
         }
@@ -95,9 +102,14 @@ internal sealed class WalrusSource(WalrusClient client)
     /// <summary>A denied request is not repeated, because each one would reach the source's audit log.</summary>
     private async Task<SavedClusterDocument?> TrySaveAsync(CancellationToken cancellationToken)
     {
+        if (!_isAdministrator)
+        {
+            return null;
+        }
+
         try
         {
-            return _isAdministrator ? await client.SaveAsync(cancellationToken) : null;
+            return await client.SaveAsync(cancellationToken);
         }
         catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
         {

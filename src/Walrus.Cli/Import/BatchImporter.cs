@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Rendering;
@@ -7,12 +6,12 @@ using Walrus.Client;
 namespace Walrus.Cli.Import;
 
 /// <summary>
-/// Imports a batch of lines without duplicates. The stored lines are always a prefix of the batch, so after a failure the sender reads the
-/// topic and resends only the missing lines. This requires a single writer and one partition. With several partitions,
+/// Imports a batch of lines without duplicates. The stored lines are always a prefix of the batch, so after a failure it reads the topic
+/// and resends only the missing lines. This requires a single writer and one partition. With several partitions,
 /// <paramref name="baseOffset"/> is null, and a request with an unknown outcome ends the import.
 /// </summary>
-internal sealed class BatchSender(
-    CommandSession session, LineProducer producer, string topic, Offset? baseOffset, TimeSpan retryFor, Action<string> note)
+internal sealed class BatchImporter(
+    CommandSession session, RecordSender sender, string topic, Offset? baseOffset, TimeSpan retryFor, Action<string> note)
 {
     /// <summary>The number of leading lines of the batch that are in the topic.</summary>
     public int Present { get; private set; }
@@ -31,7 +30,7 @@ internal sealed class BatchSender(
     /// <param name="acknowledged">The number of lines acknowledged in an earlier run.</param>
     /// <param name="compare">Whether to compare with the topic before sending.</param>
     /// <param name="cancellationToken">Stops the import. Lines in flight may still be stored.</param>
-    public async Task SendAsync(LineBatch batch, int acknowledged, bool compare, CancellationToken cancellationToken)
+    public async Task ImportAsync(LineBatch batch, int acknowledged, bool compare, CancellationToken cancellationToken)
     {
         Present = 0;
         var progressAt = session.Time.GetTimestamp();
@@ -54,7 +53,7 @@ internal sealed class BatchSender(
                 WasAllFound = Present == batch.Count;
                 if (!WasAllFound)
                 {
-                    await PutAsync(batch, cancellationToken);
+                    await SendMissingAsync(batch, cancellationToken);
                 }
 
                 return;
@@ -71,7 +70,7 @@ internal sealed class BatchSender(
 
                 RequireComparable(exception);
                 mayHaveLanded |= !exception.IsTransient;
-                if (producer.MayStillBeStored || pauses.Next(session.Time.GetElapsedTime(progressAt)) is not { } pause)
+                if (sender.MayStillBeStored || pauses.Next(session.Time.GetElapsedTime(progressAt)) is not { } pause)
                 {
                     throw GivenUp(exception, mayHaveLanded);
                 }
@@ -89,24 +88,16 @@ internal sealed class BatchSender(
         }
     }
 
-    private async Task PutAsync(LineBatch batch, CancellationToken cancellationToken)
+    private async Task SendMissingAsync(LineBatch batch, CancellationToken cancellationToken)
     {
-        var rest = new LineBatchRest(batch, Present);
-        var result = await (baseOffset is null
-            ? session.Client.PutBatchAsync(topic, rest, cancellationToken)
-            : producer.PutAsync(rest, cancellationToken));
-        Present += result.Acknowledged;
-        if (result.AcknowledgedAfterError > 0)
+        var before = sender.Acknowledged;
+        try
         {
-            throw new CliException(
-                ExitCode.Refused,
-                $"ERR {result.FirstError!.Message} for line {batch.FirstLine + Present + 1}; "
-                    + $"{Quantity.Lines(result.AcknowledgedAfterError)} after it were still stored, so the topic has a gap there");
+            await sender.SendLinesAsync(batch, Present, hasOnePartition: baseOffset is not null, cancellationToken);
         }
-
-        if (result.FirstError is { } error)
+        finally
         {
-            ExceptionDispatchInfo.Throw(error);
+            Present += (int)(sender.Acknowledged - before);
         }
     }
 
@@ -177,7 +168,7 @@ internal sealed class BatchSender(
 
     private CliException GivenUp(WalrusException exception, bool mayHaveLanded)
     {
-        if (producer.MayStillBeStored)
+        if (sender.MayStillBeStored)
         {
             return new CliException(
                 ExitCode.NoConnection, $"request failed ({FailureText.Cause(exception)}), and retries failed", exception);

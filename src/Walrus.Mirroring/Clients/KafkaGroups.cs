@@ -1,8 +1,8 @@
+using System.Security.Cryptography;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
-using Walrus.Mirroring;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>Describes the source's consumer groups. The failure of one group is part of the result. Not thread-safe.</summary>
 internal sealed class KafkaGroups(Func<IAdminClient> connect, TimeSpan timeout, TimeProvider time) : IDisposable
@@ -40,7 +40,8 @@ internal sealed class KafkaGroups(Func<IAdminClient> connect, TimeSpan timeout, 
             if (_isStale)
             {
                 using var stale = _admin;
-                (_admin, _isStale) = (connect(), false);
+                _admin = connect();
+                _isStale = false;
             }
         }
 
@@ -53,20 +54,27 @@ internal sealed class KafkaGroups(Func<IAdminClient> connect, TimeSpan timeout, 
     /// </summary>
     public async Task<bool> SeesAllGroupsAsync()
     {
+        if (_seesAllGroups is { } known)
+        {
+            return known;
+        }
+
         try
         {
-            _ = _seesAllGroups is null ? await FetchOffsetsAsync(Guid.NewGuid().ToString(), stable: null) : null;
-            return _seesAllGroups ??= true;
+            _ = await FetchOffsetsAsync(RandomNumberGenerator.GetHexString(32, lowercase: true), stable: null);
+            _seesAllGroups = true;
         }
         catch (KafkaException failure) when (ErrorOf(failure).Code is ErrorCode.GroupAuthorizationFailed or ErrorCode.GroupIdNotFound)
         {
-            return _seesAllGroups ??= ErrorOf(failure).Code == ErrorCode.GroupIdNotFound;
+            _seesAllGroups = ErrorOf(failure).Code == ErrorCode.GroupIdNotFound;
         }
         catch (Exception failure) when (failure is KafkaException or TimeoutException)
         {
             _isStale = true;
             throw new IOException($"the source does not tell whether its user may describe all groups: {failure.Message}", failure);
         }
+
+        return _seesAllGroups.Value;
     }
 
     public void Dispose() => _admin.Dispose();
@@ -88,8 +96,18 @@ internal sealed class KafkaGroups(Func<IAdminClient> connect, TimeSpan timeout, 
 
             // Applications that stay on the source have open transactions all the time, so only the promoted topics must be stable.
             var promoted = offsets.Keys.Where(key => promoting?.Contains(key.Topic) == true).ToList();
-            offsets = promoted.Count == 0 ? offsets : await FetchOffsetsAsync(name, promoted);
-            return new SourceGroup(name, offsets, promoting is not null && isConsumerGroup ? await FindTopicsAsync(name, promoted) : null);
+            if (promoted.Count > 0)
+            {
+                offsets = await FetchOffsetsAsync(name, promoted);
+            }
+
+            string[]? topics = null;
+            if (promoting is not null && isConsumerGroup)
+            {
+                topics = await FindTopicsAsync(name, promoted);
+            }
+
+            return new SourceGroup(name, offsets, topics);
         }
         catch (TimeoutException)
         {
@@ -112,7 +130,8 @@ internal sealed class KafkaGroups(Func<IAdminClient> connect, TimeSpan timeout, 
     {
         var options = new ListConsumerGroupOffsetsOptions { RequestTimeout = TimeoutMax, RequireStableOffsets = stable is not null };
         var partitions = stable?.ConvertAll(static key => new TopicPartition(key.Topic, key.Number));
-        return (await _admin.ListConsumerGroupOffsetsAsync([new(name, partitions)], options).WaitAsync(timeout, time))[0].Partitions
+        var groups = await _admin.ListConsumerGroupOffsetsAsync([new(name, partitions)], options).WaitAsync(timeout, time);
+        return groups[0].Partitions
             .Where(static offset => offset.Offset >= 0)
             .ToDictionary(static offset => new PartitionKey(offset.Topic, offset.Partition), static offset => offset.Offset.Value);
     }
@@ -120,8 +139,8 @@ internal sealed class KafkaGroups(Func<IAdminClient> connect, TimeSpan timeout, 
     /// <summary>During a rebalance, members have no assignments. The topics with committed offsets then count as theirs.</summary>
     private async Task<string[]> FindTopicsAsync(string name, IEnumerable<PartitionKey> committed)
     {
-        var group = (await _admin.DescribeConsumerGroupsAsync([name], new() { RequestTimeout = TimeoutMax }).WaitAsync(timeout, time))
-            .ConsumerGroupDescriptions[0];
+        var result = await _admin.DescribeConsumerGroupsAsync([name], new() { RequestTimeout = TimeoutMax }).WaitAsync(timeout, time);
+        var group = result.ConsumerGroupDescriptions[0];
         var assigned = group.Members.SelectMany(static member => member.Assignment?.TopicPartitions ?? []).Select(static one => one.Topic);
         var isRebalancing = group.Members.Count > 0 && group.State != ConsumerGroupState.Stable;
         return [.. assigned.Union(isRebalancing ? committed.Select(static key => key.Topic) : [], StringComparer.Ordinal)];

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Configuration;
 
-/// <summary>Parses the syntax of Java's properties files, and that of <c>sasl.jaas.config</c>.</summary>
+/// <summary>Parses the syntax of Java's properties files.</summary>
 internal static partial class JavaProperties
 {
     /// <summary>Accepts any text, as Java does. Values are trimmed, as Kafka's clients trim them.</summary>
@@ -32,18 +32,6 @@ internal static partial class JavaProperties
         return properties;
     }
 
-    /// <summary>Returns the class of the login module, and its options.</summary>
-    public static (string Module, Dictionary<string, string> Options) ParseJaas(string text)
-    {
-        var options = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var option in JaasOption().Matches(text).Select(static match => match.Groups))
-        {
-            options[option["name"].Value] = option["quoted"].Success ? Unescape(option["quoted"].Value) : option["word"].Value;
-        }
-
-        return (text.Trim().Split(' ', '\t', '\n')[0], options);
-    }
-
     private static string Unescape(string text) => Escape().Replace(text, static match => match.Value[1..] switch
     {
         "t" => "\t",
@@ -60,10 +48,4 @@ internal static partial class JavaProperties
 
     [GeneratedRegex(@"\\(?:u[0-9a-fA-F]{4}|.)", RegexOptions.NonBacktracking, matchTimeoutMilliseconds: -1)]
     private static partial Regex Escape();
-
-    [GeneratedRegex(
-        """(?<name>[\w.$-]+)\s*=\s*(?:"(?<quoted>(?:\\.|[^\\"])*)"|'(?<quoted>(?:\\.|[^\\'])*)'|(?<word>[^\s;]+))""",
-        RegexOptions.NonBacktracking,
-        matchTimeoutMilliseconds: -1)]
-    private static partial Regex JaasOption();
 }

@@ -1,8 +1,8 @@
 using Walrus.Kafka;
-using Walrus.Mirroring;
+using Walrus.Mirroring.Configuration;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>A group with the broker that coordinates it.</summary>
 internal sealed record CoordinatedGroup(GroupListing Listing, SourceConnection Coordinator)
@@ -49,14 +49,21 @@ internal sealed class SourceBrokers(SourceLogin login, TimeSpan timeout, TimePro
             static address => address,
             address => _connections.Remove(address, out var open) ? open : new(address.Host, address.Port, login, timeout, time));
         Dispose();
-        (_connections, _reached) = (connections, null);
-        var (groups, problem) = (new Dictionary<string, CoordinatedGroup>(StringComparer.Ordinal), default(string));
+        _connections = connections;
+        _reached = null;
+        var groups = new Dictionary<string, CoordinatedGroup>(StringComparer.Ordinal);
+        string? problem = null;
         foreach (var (broker, listing) in connections.Values.Select(static broker => (broker, broker.ListGroupsAsync())).ToArray())
         {
             try
             {
                 var (error, listed) = await listing;
-                (problem, _reached) = (error == KafkaError.None ? problem : $"a broker cannot list its groups: {error}", broker);
+                _reached = broker;
+                if (error != KafkaError.None)
+                {
+                    problem = $"a broker cannot list its groups: {error}";
+                }
+
                 Array.ForEach(listed, group => groups[group.Name] = new CoordinatedGroup(group, broker));
             }
             catch (IOException failure)
@@ -71,8 +78,10 @@ internal sealed class SourceBrokers(SourceLogin login, TimeSpan timeout, TimePro
     /// <summary>Returns a share group's progress in the selected topics. Its members count as readers of all of them.</summary>
     public async Task<SourceGroup> DescribeShareGroupAsync(CoordinatedGroup group, Func<string, bool> selects)
     {
-        var (name, (partitions, failure)) = (group.Listing.Name, await group.Coordinator.FetchShareOffsetsAsync(group.Listing.Name));
-        var (offsets, lags) = (new Dictionary<PartitionKey, long>(), new Dictionary<PartitionKey, long>());
+        var name = group.Listing.Name;
+        var (partitions, failure) = await group.Coordinator.FetchShareOffsetsAsync(name);
+        var offsets = new Dictionary<PartitionKey, long>();
+        var lags = new Dictionary<PartitionKey, long>();
         var details = new Dictionary<PartitionKey, OffsetDetails>();
         foreach (var partition in partitions)
         {
@@ -87,7 +96,8 @@ internal sealed class SourceBrokers(SourceLogin login, TimeSpan timeout, TimePro
             }
             else
             {
-                (offsets[key], lags[key]) = (partition.Start, partition.Lag);
+                offsets[key] = partition.Start;
+                lags[key] = partition.Lag;
             }
         }
 
@@ -115,7 +125,12 @@ internal sealed class SourceBrokers(SourceLogin login, TimeSpan timeout, TimePro
 
         var kinds = groups.Where(static group => group.Kind != ReaderKind.Cursor)
             .ToLookup(static one => one.Name, static one => one.Kind, StringComparer.Ordinal);
-        var unused = broker.Supports(ApiKey.ListConfigResources, 1) ? (await broker.ListConfiguredGroupsAsync()).Groups : [];
+        string[] unused = [];
+        if (broker.Supports(ApiKey.ListConfigResources, 1))
+        {
+            (_, unused) = await broker.ListConfiguredGroupsAsync();
+        }
+
         foreach (var some in kinds.Select(static group => group.Key).Union(unused, StringComparer.Ordinal).Chunk(ConfigsAtOnce))
         {
             foreach (var group in await broker.DescribeConfigsAsync(some))
@@ -142,12 +157,20 @@ internal sealed class SourceBrokers(SourceLogin login, TimeSpan timeout, TimePro
     /// <summary>Returns null if the source does not tell.</summary>
     public async Task<int?> CountQuotasAsync()
     {
+        if (_reached is not { } broker)
+        {
+            return null;
+        }
+
+        if (!broker.Supports(ApiKey.DescribeClientQuotas, 0))
+        {
+            return 0;
+        }
+
         try
         {
-            return _reached is null ? null
-                : !_reached.Supports(ApiKey.DescribeClientQuotas, 0) ? 0
-                : await _reached.CountQuotasAsync() is (KafkaError.None, var count) ? count
-                : null;
+            var (error, count) = await broker.CountQuotasAsync();
+            return error == KafkaError.None ? count : null;
         }
         catch (IOException)
         {

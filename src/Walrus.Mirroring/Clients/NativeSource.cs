@@ -1,8 +1,8 @@
 using System.Security.Authentication;
 using Walrus.Client;
-using Walrus.Mirroring;
+using Walrus.Mirroring.Configuration;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>Owns the native connection to a source, if that is a Walrus cluster. Thread-safe.</summary>
 internal sealed class NativeSource(SourceLogin login, TimeSpan timeout, TimeProvider time) : IAsyncDisposable
@@ -35,17 +35,20 @@ internal sealed class NativeSource(SourceLogin login, TimeSpan timeout, TimeProv
                     TimeProvider = time,
                 });
                 await _client.TopicsAsync(cancellationToken);
-                (_source, Problem) = (new WalrusSource(_client), null);
+                _source = new WalrusSource(_client);
+                Problem = null;
             }
         }
         catch (Exception failure) when (failure is AuthenticationException or WalrusException { IsTransient: false })
         {
-            (Problem, _unansweredAt) = (Unreadable(failure, "use another login"), null);
+            Problem = Unreadable(failure, "use another login");
+            _unansweredAt = null;
         }
         catch (WalrusException failure)
         {
             // The source has just responded to a Kafka request, so a proxy may pass only that protocol.
-            (Problem, _unansweredAt) = (Unreadable(failure, "let the mirror reach its nodes without a Kafka proxy"), time.GetTimestamp());
+            Problem = Unreadable(failure, "let the mirror reach its nodes without a Kafka proxy");
+            _unansweredAt = time.GetTimestamp();
         }
         finally
         {

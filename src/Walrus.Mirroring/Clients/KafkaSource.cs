@@ -1,10 +1,9 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
-using Walrus.Cli.Common;
 using Walrus.Client;
-using Walrus.Mirroring;
+using Walrus.Mirroring.Configuration;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>Reads a Kafka or Walrus cluster, mostly through librdkafka. It joins no group, commits nothing and creates no topic.</summary>
 internal sealed class KafkaSource : IMirrorSource, IAsyncDisposable
@@ -22,7 +21,8 @@ internal sealed class KafkaSource : IMirrorSource, IAsyncDisposable
     public KafkaSource(Dictionary<string, string> properties, IReadOnlyList<string> patterns, TimeSpan timeout, TimeProvider time)
     {
         ShippedLibrdkafka.Prefer();
-        (_address, _timeout) = (properties["bootstrap.servers"], timeout);
+        _address = properties["bootstrap.servers"];
+        _timeout = timeout;
         var admins = new AdminClientBuilder(SourceDefaults.ForAdmin(properties)).SetLogHandler(static (_, _) => { }).SetErrorHandler(
             (_, error) => _connectionError = error.Code == ErrorCode.Local_AllBrokersDown ? _connectionError : error.Reason);
         try
@@ -38,12 +38,12 @@ internal sealed class KafkaSource : IMirrorSource, IAsyncDisposable
         }
         catch (DllNotFoundException failure)
         {
-            throw new CliException(
-                ExitCode.Refused, $"mirror needs the librdkafka files of its archive in {AppContext.BaseDirectory}", failure);
+            throw new MirrorException($"mirror needs the librdkafka files of its archive in {AppContext.BaseDirectory}", failure);
         }
 
         var login = new SourceLogin(properties, timeout);
-        (_brokers, _native) = (new SourceBrokers(login, timeout, time), new NativeSource(login, timeout, time));
+        _brokers = new SourceBrokers(login, timeout, time);
+        _native = new NativeSource(login, timeout, time);
         _readers = new SourceGroups(_groups, _brokers, patterns);
     }
 
@@ -55,7 +55,11 @@ internal sealed class KafkaSource : IMirrorSource, IAsyncDisposable
             var cluster = await _admin.DescribeClusterAsync(new() { RequestTimeout = _timeout });
             var topics = await new KafkaTopics(_admin, _timeout).DescribeAsync(patterns);
             var walrus = await _native.FindAsync(cluster.ClusterId, AddressesOf(cluster), cancellationToken);
-            topics = walrus is null ? topics : await walrus.AddPartitionersAsync(topics, cancellationToken);
+            if (walrus is not null)
+            {
+                topics = await walrus.AddPartitionersAsync(topics, cancellationToken);
+            }
+
             return new SourceCluster(cluster.ClusterId, topics);
         },
         cancellationToken);
@@ -76,14 +80,29 @@ internal sealed class KafkaSource : IMirrorSource, IAsyncDisposable
     /// <summary>Returns null if the source does not tell. Valid after <see cref="ListGroupsAsync"/>.</summary>
     public Task<int?> CountQuotasAsync() => _brokers.CountQuotasAsync();
 
-    public async Task<IReadOnlyList<AclBinding>> ListAclsAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<SourceAcl>> ListAclsAsync(CancellationToken cancellationToken)
     {
         var all = new AclBindingFilter
         {
             PatternFilter = new() { Type = ResourceType.Any, ResourcePatternType = ResourcePatternType.Any },
             EntryFilter = new() { Operation = AclOperation.Any, PermissionType = AclPermissionType.Any },
         };
-        return (await AskAsync(() => _admin.DescribeAclsAsync(all, new() { RequestTimeout = _timeout }), cancellationToken)).AclBindings;
+        var result = await AskAsync(() => _admin.DescribeAclsAsync(all, new() { RequestTimeout = _timeout }), cancellationToken);
+        return result.AclBindings.ConvertAll(SourceAcl.Of);
+    }
+
+    /// <summary>Returns null if the source does not tell.</summary>
+    public async Task<int?> CountAclsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var acls = await ListAclsAsync(cancellationToken);
+            return acls.Count;
+        }
+        catch (MirrorException failure)
+        {
+            return failure.InnerException is DescribeAclsException { Result.Error.Code: ErrorCode.SecurityDisabled } ? 0 : null;
+        }
     }
 
     public void Assign(IReadOnlyList<(PartitionKey Partition, long Offset)> starts) => _records.Assign(starts);

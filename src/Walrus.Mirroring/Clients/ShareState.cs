@@ -1,7 +1,7 @@
 using Walrus.Kafka;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>
 /// What Kafka's share coordinator stores of one partition. Kafka advances the stored start offset late, so finished records commonly
@@ -12,8 +12,14 @@ internal sealed record ShareState(long Start, ShareState.Batch[] Batches)
     private const ApiKey ReadShareGroupState = (ApiKey)84;
 
     /// <summary>Returns null unless this broker coordinates the partition, and the user has cluster-action on the cluster.</summary>
-    public static async Task<ShareState?> TryReadAsync(SourceConnection broker, string group, SharePartition partition) =>
-        !broker.Supports(ReadShareGroupState, 0) ? null : await broker.SendAsync(
+    public static async Task<ShareState?> TryReadAsync(SourceConnection broker, string group, SharePartition partition)
+    {
+        if (!broker.Supports(ReadShareGroupState, 0))
+        {
+            return null;
+        }
+
+        return await broker.SendAsync(
             ReadShareGroupState, 0,
             to =>
             {
@@ -28,11 +34,14 @@ internal sealed record ShareState(long Start, ShareState.Batch[] Batches)
             },
             static (ref from) =>
                 from.Structs(static (ref at) => (at.Uuid(), States: at.Structs(Read)).States) is [[var state]] ? state : null);
+    }
 
     /// <summary>Returns the offset of the first unfinished record, the finished ranges after it, and the delivery counts.</summary>
     public (long Offset, OffsetDetails Details) ToProgress()
     {
-        var (offset, done, failures) = (Start, new List<long>(), new List<long>());
+        var offset = Start;
+        var done = new List<long>();
+        var failures = new List<long>();
         foreach (var batch in Batches.Where(batch => batch.Last >= Start).OrderBy(static batch => batch.First))
         {
             if (batch.IsFinished && batch.First <= offset)
@@ -57,7 +66,10 @@ internal sealed record ShareState(long Start, ShareState.Batch[] Batches)
 
     private static ShareState? Read(ref KafkaReader from)
     {
-        var (_, error, _, _) = (from.Int32(), (KafkaError)from.Int16(), from.NullableText(), from.Int32());
+        _ = from.Int32(); // The partition.
+        var error = (KafkaError)from.Int16();
+        _ = from.NullableText(); // The error message.
+        _ = from.Int32(); // The state epoch.
         var state = new ShareState(from.Int64(), from.Structs(static (ref at) => new Batch(at.Int64(), at.Int64(), at.Int8(), at.Int16())));
         return error == KafkaError.None && state.Start >= 0 ? state : null;
     }

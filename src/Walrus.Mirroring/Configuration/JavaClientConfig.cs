@@ -1,25 +1,12 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Configuration;
 
 /// <summary>Translates the security settings of a Java client for librdkafka. Its other settings do not concern a mirror.</summary>
 internal sealed partial class JavaClientConfig(Dictionary<string, string> java)
 {
     public const string NoIam = "MSK's IAM login is not supported: enable SASL/SCRAM or mutual TLS on the source";
-
-    private const string HostCheck = "ssl.endpoint.identification.algorithm";
-    private const int StoreBytesMax = 16 * 1024 * 1024;
-
-    /// <summary>librdkafka has no property whose name starts with one of these.</summary>
-    private static readonly string[] JavaPrefixes =
-    [
-        "sasl.jaas.", "sasl.login.", "sasl.client.", "ssl.truststore.", "ssl.keystore.type", "ssl.keystore.key",
-        "ssl.keystore.certificate.", "ssl.protocol", "ssl.enabled.", "key.", "value.", "schema.registry.", "basic.auth.", "default.api.",
-        "max.poll.records", "config.",
-    ];
+    public const string HostCheck = "ssl.endpoint.identification.algorithm";
 
     /// <summary>These mean the same to both clients, or only librdkafka has them.</summary>
     private static readonly string[] SharedPrefixes =
@@ -28,14 +15,8 @@ internal sealed partial class JavaClientConfig(Dictionary<string, string> java)
         "sasl.password", "sasl.oauthbearer.token.endpoint.url", "sasl.oauthbearer.scope", "enable.ssl.", "https.",
     ];
 
-    /// <summary>A copy of Java's own truststore can have more certificates than the default limit.</summary>
-    private static readonly Pkcs12LoaderLimits StoreLimits = new() { MaxCertificates = 1_000 };
-
     private readonly Dictionary<string, string> _result =
         java.Where(static one => one.Value is not "" && HasPrefix(one.Key, SharedPrefixes)).ToDictionary(StringComparer.Ordinal);
-
-    public static bool IsJava(Dictionary<string, string> properties) =>
-        properties.Keys.Any(static name => HasPrefix(name, JavaPrefixes)) || properties.GetValueOrDefault(HostCheck) is "";
 
     public static Dictionary<string, string> Translate(Dictionary<string, string> properties) =>
         new JavaClientConfig(properties).Translate();
@@ -69,17 +50,38 @@ internal sealed partial class JavaClientConfig(Dictionary<string, string> java)
 
         if (protocol.Contains("SSL", StringComparison.OrdinalIgnoreCase))
         {
-            var (trusted, own) = (Find("ssl.truststore.certificates") ?? ReadStore("ssl.truststore"), ReadStore("ssl.keystore"));
-            Set("ssl.ca.pem", trusted is null ? null : SelectPem(trusted, "CERTIFICATE") ?? throw IsEmpty("the truststore", "certificate"));
-            own ??= Find("ssl.keystore.key") + Find("ssl.keystore.certificate.chain");
-            Set("ssl.certificate.pem", SelectPem(own, "CERTIFICATE"));
-            Set("ssl.key.pem", own is "" ? null : SelectPem(own, "PRIVATE KEY") ?? throw IsEmpty("the keystore", "private key"));
+            TranslateTruststore();
+            TranslateKeystore();
             Set(HostCheck, java.GetValueOrDefault(HostCheck) is "" or "none" ? "none" : null);
         }
 
         return _result;
+    }
 
-        static Exception IsEmpty(string store, string content) => SourceProperties.Invalid($"{store} has no {content}");
+    private void TranslateTruststore()
+    {
+        var pem = Find("ssl.truststore.certificates");
+        if (pem is null && Find("ssl.truststore.location") is { } path)
+        {
+            pem = JavaStores.ReadTruststore(path, Find("ssl.truststore.password"));
+        }
+
+        if (pem is not null)
+        {
+            Set("ssl.ca.pem", SelectPem(pem, "CERTIFICATE") ?? throw SourceProperties.Invalid("the truststore has no certificate"));
+        }
+    }
+
+    private void TranslateKeystore()
+    {
+        var pem = Find("ssl.keystore.location") is { } path
+            ? JavaStores.ReadKeystore(path, Find("ssl.keystore.password"))
+            : Find("ssl.keystore.key") + Find("ssl.keystore.certificate.chain");
+        if (pem.Length > 0)
+        {
+            Set("ssl.certificate.pem", SelectPem(pem, "CERTIFICATE"));
+            Set("ssl.key.pem", SelectPem(pem, "PRIVATE KEY") ?? throw SourceProperties.Invalid("the keystore has no private key"));
+        }
     }
 
     private string? Find(string name) => java.GetValueOrDefault(name) is [_, ..] value ? value : null;
@@ -94,9 +96,9 @@ internal sealed partial class JavaClientConfig(Dictionary<string, string> java)
 
     private void TranslateLogin()
     {
-        var (module, options) = JavaProperties.ParseJaas(Find("sasl.jaas.config") ?? "");
+        var (module, options) = ReadJaas();
         var mechanism = Find("sasl.mechanism") ?? Find("sasl.mechanisms");
-        if (module.Contains("IAMLoginModule", StringComparison.Ordinal)
+        if (mechanism == "AWS_MSK_IAM" || module.Contains("IAMLoginModule", StringComparison.Ordinal)
             || java.Values.Any(static value => value.StartsWith("software.amazon.msk.", StringComparison.Ordinal)))
         {
             throw SourceProperties.Invalid(NoIam);
@@ -108,6 +110,8 @@ internal sealed partial class JavaClientConfig(Dictionary<string, string> java)
                 "Kerberos, which is also Java's default sasl.mechanism, is not supported: use SCRAM, PLAIN, OAUTHBEARER or mutual TLS");
         }
 
+        _result.Remove("sasl.mechanisms");
+        Set("sasl.mechanism", mechanism);
         if (mechanism != "OAUTHBEARER")
         {
             Set("sasl.username", options.GetValueOrDefault("username"));
@@ -142,41 +146,15 @@ internal sealed partial class JavaClientConfig(Dictionary<string, string> java)
         }
     }
 
-    /// <summary>Returns a store as PEM. The content tells the format, because Java reads PKCS #12 under the type JKS too.</summary>
-    private string? ReadStore(string name)
+    private JaasEntry ReadJaas()
     {
-        if (Find($"{name}.location") is not { } path)
+        if (Find("sasl.jaas.config") is not { } text)
         {
-            return null;
+            return new JaasEntry("", []);
         }
 
-        try
-        {
-            return (new FileInfo(path).Length > StoreBytesMax ? throw new IOException("it exceeds 16 MiB") : File.ReadAllBytes(path)) switch
-            {
-                [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..] => throw SourceProperties.Invalid(
-                    $"{name}.location is a JKS file: convert it with "
-                        + $"`keytool -importkeystore -srckeystore {path} -destkeystore store.p12 -deststoretype PKCS12`"),
-                [0x30, ..] bytes => string.Concat(
-                    X509CertificateLoader.LoadPkcs12Collection(bytes, Find($"{name}.password"), X509KeyStorageFlags.Exportable, StoreLimits)
-                        .OrderByDescending(static certificate => certificate.HasPrivateKey).Select(PemOf)),
-                var bytes => Encoding.UTF8.GetString(bytes),
-            };
-        }
-        catch (Exception failure)
-            when (failure is IOException or UnauthorizedAccessException or ArgumentException or CryptographicException)
-        {
-            var hint = failure is CryptographicException ? $" (check {name}.password)" : "";
-            throw SourceProperties.Invalid($"cannot read {name}.location{hint}: {failure.Message}");
-        }
-
-        static string PemOf(X509Certificate2 certificate)
-        {
-            using (certificate)
-            {
-                using var key = certificate.GetRSAPrivateKey() ?? (AsymmetricAlgorithm?)certificate.GetECDsaPrivateKey();
-                return certificate.ExportCertificatePem() + key?.ExportPkcs8PrivateKeyPem();
-            }
-        }
+        return JaasEntry.Parse(text) ?? throw SourceProperties.Invalid(
+            "sasl.jaas.config must be one entry of the form MODULE required NAME=\"VALUE\" ...; "
+                + "close its quotes, and write comments as /* ... */");
     }
 }

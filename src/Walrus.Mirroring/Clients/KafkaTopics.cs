@@ -1,9 +1,8 @@
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
-using Walrus.Mirroring;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>Describes the source's topics. The failure of one topic or partition is part of the result.</summary>
 internal sealed class KafkaTopics(IAdminClient admin, TimeSpan timeout)
@@ -45,10 +44,15 @@ internal sealed class KafkaTopics(IAdminClient admin, TimeSpan timeout)
 
     private async Task<List<TopicDescription>> FindAsync(IReadOnlyList<string> names)
     {
+        if (names.Count == 0)
+        {
+            return [];
+        }
+
         try
         {
-            var topics = TopicCollection.OfTopicNames(names);
-            return names.Count == 0 ? [] : (await admin.DescribeTopicsAsync(topics, new() { RequestTimeout = timeout })).TopicDescriptions;
+            var result = await admin.DescribeTopicsAsync(TopicCollection.OfTopicNames(names), new() { RequestTimeout = timeout });
+            return result.TopicDescriptions;
         }
         catch (DescribeTopicsException partial)
         {
@@ -58,10 +62,15 @@ internal sealed class KafkaTopics(IAdminClient admin, TimeSpan timeout)
 
     private async Task<List<DescribeConfigsReport>> DescribeConfigsAsync(List<TopicDescription> topics)
     {
+        if (topics.Count == 0)
+        {
+            return [];
+        }
+
         try
         {
             var resources = topics.ConvertAll(static topic => new ConfigResource { Type = ResourceType.Topic, Name = topic.Name });
-            var results = topics.Count == 0 ? [] : await admin.DescribeConfigsAsync(resources, new() { RequestTimeout = timeout });
+            var results = await admin.DescribeConfigsAsync(resources, new() { RequestTimeout = timeout });
             return results.ConvertAll(static result => new DescribeConfigsReport { Entries = result.Entries, Error = ErrorCode.NoError });
         }
         catch (DescribeConfigsException partial)
@@ -73,12 +82,17 @@ internal sealed class KafkaTopics(IAdminClient admin, TimeSpan timeout)
     private async Task<Dictionary<TopicPartition, long>> ListOffsetsAsync(
         IReadOnlyCollection<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation)
     {
+        if (partitions.Count == 0)
+        {
+            return [];
+        }
+
         List<ListOffsetsResultInfo> results;
         try
         {
             var specs = partitions.Select(partition => new TopicPartitionOffsetSpec { TopicPartition = partition, OffsetSpec = spec });
             var options = new ListOffsetsOptions { IsolationLevel = isolation, RequestTimeout = timeout };
-            results = partitions.Count == 0 ? [] : (await admin.ListOffsetsAsync(specs, options)).ResultInfos;
+            results = (await admin.ListOffsetsAsync(specs, options)).ResultInfos;
         }
         catch (ListOffsetsException partial)
         {

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using Walrus.Mirroring;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>Remembers the schema IDs at the start of the values that this process has read. Thread-safe.</summary>
 internal sealed class SchemaIdSample
@@ -21,18 +20,29 @@ internal sealed class SchemaIdSample
     {
         foreach (var read in reads)
         {
-            var (known, hasPlainValues) = (Of(read.Partition.Topic), false);
+            var topic = read.Partition.Topic;
+            var known = Of(topic);
+            var hasPlainValues = false;
             foreach (var (record, _) in read.Records)
             {
-                hasPlainValues |= record.Value is { Span: not [0, _, _, _, _, ..] };
-                if (known.Length < IdsPerTopicMax && record.Value is { Span: [0, _, _, _, _, ..] value }
-                    && BinaryPrimitives.ReadInt32BigEndian(value[1..]) is > 0 and var id && !known.Contains(id))
+                if (record.Value is not { Span: [0, _, _, _, _, ..] value })
                 {
-                    _ids[read.Partition.Topic] = known = [.. known, id];
+                    hasPlainValues |= record.Value is not null;
+                    continue;
+                }
+
+                var id = BinaryPrimitives.ReadInt32BigEndian(value[1..]);
+                if (id > 0 && known.Length < IdsPerTopicMax && !known.Contains(id))
+                {
+                    known = [.. known, id];
+                    _ids[topic] = known;
                 }
             }
 
-            _ = hasPlainValues && _hasPlainValues.TryAdd(read.Partition.Topic, true);
+            if (hasPlainValues)
+            {
+                _hasPlainValues[topic] = true;
+            }
         }
     }
 }

@@ -8,7 +8,7 @@ using System.Text.Json;
 using Walrus.Client;
 using Walrus.Security;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Configuration;
 
 /// <summary>Applies librdkafka's TLS and SASL properties to the connections that librdkafka does not make.</summary>
 internal sealed class SourceLogin(IReadOnlyDictionary<string, string> properties, TimeSpan timeout)
@@ -20,7 +20,7 @@ internal sealed class SourceLogin(IReadOnlyDictionary<string, string> properties
     public string ClientId => properties["client.id"];
 
     /// <summary>Null if the source needs no SASL login.</summary>
-    public string? Mechanism => Uses("SASL") ? (Find("sasl.mechanism") ?? Find("sasl.mechanisms") ?? "GSSAPI").ToUpperInvariant() : null;
+    public string? Mechanism => Uses("SASL") ? (Find("sasl.mechanism") ?? "GSSAPI").ToUpperInvariant() : null;
 
     /// <summary>The SASL extensions of OAUTHBEARER, each as <c>NAME=VALUE</c>.</summary>
     public string[] Extensions => (Find("sasl.oauthbearer.extensions") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
@@ -99,7 +99,7 @@ internal sealed class SourceLogin(IReadOnlyDictionary<string, string> properties
     private async ValueTask<string> RequestTokenAsync(CancellationToken cancellationToken)
     {
         if (!Uri.TryCreate(Find("sasl.oauthbearer.token.endpoint.url"), UriKind.Absolute, out var url)
-            || FindClient("id") is not { } id || FindClient("secret") is not { } secret)
+            || Find("sasl.oauthbearer.client.id") is not { } id || Find("sasl.oauthbearer.client.secret") is not { } secret)
         {
             throw new AuthenticationException("OAUTHBEARER needs a token endpoint, a client ID and a client secret");
         }
@@ -122,8 +122,5 @@ internal sealed class SourceLogin(IReadOnlyDictionary<string, string> properties
         {
             throw new AuthenticationException($"the token endpoint returned no token: {failure.Message}", failure);
         }
-
-        string? FindClient(string part) =>
-            Find($"sasl.oauthbearer.client.{part}") ?? Find($"sasl.oauthbearer.client.credentials.client.{part}");
     }
 }

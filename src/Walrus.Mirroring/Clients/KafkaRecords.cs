@@ -1,8 +1,7 @@
 using Confluent.Kafka;
-using Walrus.Mirroring;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>Reads the committed records of the source's partitions. Not thread-safe.</summary>
 internal sealed class KafkaRecords : IDisposable
@@ -72,8 +71,15 @@ internal sealed class KafkaRecords : IDisposable
     {
         var reads = new Dictionary<PartitionKey, SourceRead>();
         var began = _time.GetTimestamp();
-        for (var bytes = 0L; bytes < RoundBytes && (int)(RoundTime - _time.GetElapsedTime(began)).TotalMilliseconds is > 0 and var left;)
+        var bytes = 0L;
+        while (bytes < RoundBytes)
         {
+            var left = (int)(RoundTime - _time.GetElapsedTime(began)).TotalMilliseconds;
+            if (left <= 0)
+            {
+                break;
+            }
+
             try
             {
                 if (_consumer.Consume(left) is { } result && Find(new PartitionKey(result.Topic, result.Partition)) is { } read)
@@ -101,9 +107,16 @@ internal sealed class KafkaRecords : IDisposable
         return [.. reads.Values];
 
         // librdkafka continues after a corrupt batch, so whatever follows an error is dropped.
-        SourceRead? Find(PartitionKey key) => reads.TryGetValue(key, out var read) ? read.Error is null ? read : null
-            : _assigned.ContainsKey(key) ? reads[key] = new SourceRead(key)
-            : null;
+        SourceRead? Find(PartitionKey key)
+        {
+            if (!reads.TryGetValue(key, out var read) && _assigned.ContainsKey(key))
+            {
+                read = new SourceRead(key);
+                reads[key] = read;
+            }
+
+            return read is { Error: null } ? read : null;
+        }
     }
 
     public void Dispose() => _consumer.Dispose();

@@ -1,6 +1,6 @@
 using Confluent.Kafka;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Configuration;
 
 /// <summary>
 /// Adds the settings with which librdkafka leaves a silent broker of the source, unless the user has set them. It leaves when another

@@ -1,7 +1,6 @@
 using Walrus.Kafka;
-using Walrus.Mirroring;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>A group in a ListGroups response. Older brokers leave the state and the type empty.</summary>
 internal sealed record GroupListing(string Name, string Protocol, string State, string Type);
@@ -100,14 +99,19 @@ internal static class SourceRequests
 
     private static SharePartition[] ReadShareTopic(ref KafkaReader from)
     {
-        var (name, id) = (from.Text(), from.Uuid());
+        var name = from.Text();
+        var id = from.Uuid();
         return from.Structs((ref at) =>
             new SharePartition(new(name, at.Int32()), id, at.Int64(), at.Int32(), at.Version >= 1 ? at.Int64() : -1, ReadOutcome(ref at)));
     }
 
     private static DescribedConfig ReadConfig(ref KafkaReader from)
     {
-        var (name, value, _, source, _) = (from.Text(), from.NullableText(), from.Bool(), (ConfigSource)from.Int8(), from.Bool());
+        var name = from.Text();
+        var value = from.NullableText();
+        _ = from.Bool(); // Whether it is read-only.
+        var source = (ConfigSource)from.Int8();
+        _ = from.Bool(); // Whether it is sensitive.
         _ = from.Structs(static (ref synonym) => (synonym.Text(), synonym.NullableText(), synonym.Int8()));
         return new DescribedConfig(name, value, source, ConfigType.Text);
     }

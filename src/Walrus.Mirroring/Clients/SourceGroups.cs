@@ -1,7 +1,6 @@
-using Walrus.Mirroring;
 using Walrus.Protocol;
 
-namespace Walrus.Cli.Mirror;
+namespace Walrus.Mirroring.Clients;
 
 /// <summary>
 /// Combines what the source tells about its readers. librdkafka provides the consumer groups, because it works with every login and
@@ -15,7 +14,8 @@ internal sealed class SourceGroups(KafkaGroups consumers, SourceBrokers brokers,
         IEnumerable<(string Host, int Port)> nodes, WalrusSource? walrus, IReadOnlySet<string>? promoting,
         CancellationToken cancellationToken)
     {
-        var (listed, unknown) = (new Dictionary<string, CoordinatedGroup>(StringComparer.Ordinal), new List<Difference>());
+        var listed = new Dictionary<string, CoordinatedGroup>(StringComparer.Ordinal);
+        var unknown = new List<Difference>();
         string? gap = null;
         try
         {
@@ -41,7 +41,11 @@ internal sealed class SourceGroups(KafkaGroups consumers, SourceBrokers brokers,
                 IsLoss: groups.Count == 0));
         }
 
-        groups = walrus is null ? groups : await AddNativeAsync(groups, walrus, promoting, unknown, cancellationToken);
+        if (walrus is not null)
+        {
+            groups = await AddNativeAsync(groups, walrus, promoting, unknown, cancellationToken);
+        }
+
         return new SourceReaders(groups)
         {
             Configs = await brokers.DescribeConfigsAsync(groups.Where(group => group.Offsets.Count == 0 || IsMirrored(group)), unknown),
@@ -113,9 +117,12 @@ internal sealed class SourceGroups(KafkaGroups consumers, SourceBrokers brokers,
         foreach (var reader in native.Where(static reader => reader.Kind != ReaderKind.ConsumerGroup))
         {
             var members = reader.Kind == ReaderKind.ShareGroup ? shares.GetValueOrDefault(reader.Name)?.Reads : null;
-            var busy = reader.Kind == ReaderKind.Cursor || promoting is null
-                ? []
-                : await walrus.FindBusyTopicsAsync(reader, promoting, cancellationToken);
+            string[] busy = [];
+            if (reader.Kind != ReaderKind.Cursor && promoting is not null)
+            {
+                busy = await walrus.FindBusyTopicsAsync(reader, promoting, cancellationToken);
+            }
+
             groups.Add(reader with { Reads = [.. members ?? [], .. busy] });
         }
 
