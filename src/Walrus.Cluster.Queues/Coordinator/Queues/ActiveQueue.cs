@@ -3,73 +3,72 @@ using System.Collections.Immutable;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// The in-memory state of a native consumer group on its coordinator. Consume requests are served in arrival order and share one wait for
-/// new records. Other requests run immediately. A response is sent only after the writes it depends on have committed.
+/// A queue in memory on its coordinator, from its first request until it is idle or the coordinator stops. Consume requests are served in
+/// arrival order by one loop, and share one wait for new records. Other requests run immediately. A response is sent only after the writes
+/// it depends on have committed. Thread-safe.
 /// </summary>
-internal sealed partial class ActiveQueue
+internal sealed class ActiveQueue
 {
-    private readonly Lock _gate = new();
-    private readonly List<PendingQueueRequest> _waiting = [];
-    private readonly CursorCoordinator _owner;
-    private readonly QueueKey _key;
+    private readonly QueueContext _queue;
     private readonly QueueDeliveries _deliveries;
-    private readonly QueueEntries _entries;
-    private readonly QueueEntries _rereads; // An ordered queue delivers behind its scan, and must not evict the scan's read.
-    private readonly IdlePartitions _idle;
-    private readonly QueueWriter _moves;
-    private readonly AsyncResetEvent _woken = new(); // Set when a request arrives or the group's state changes.
+    private readonly QueueCaches _caches;
+    private readonly QueueSignal _signal;
+    private readonly QueueWriter _writer;
+    private readonly QueueLedger _ledger;
+    private readonly WaitingPolls _polls;
+    private readonly QueueDispatcher _dispatcher;
+    private readonly QueueChanges _changes;
     private TimeSpan _touchedAt;
-    private int _counted;
-    private long _cachedBytes;
-    private bool _isServed;
-    private bool _isClosed;
+    private bool _isServed; // True while the loop runs. It then owns the caches, because it reads them outside the lock.
 
     public ActiveQueue(CursorCoordinator owner, QueueKey key, QueueDeliveries deliveries)
     {
-        _owner = owner;
-        _key = key;
+        _queue = new QueueContext(owner, key);
         _deliveries = deliveries;
-        _entries = new QueueEntries(owner, key.Topic);
-        _rereads = new QueueEntries(owner, key.Topic, Limits.GroupAnswerBytes / 8);
-        _idle = new IdlePartitions(owner.Context, key.Topic);
-        _moves = new QueueWriter(owner, key);
-        _touchedAt = Now;
-        Configure();
+        _touchedAt = _queue.Now;
+        _caches = new QueueCaches(owner, key.Topic);
+        _signal = new QueueSignal(_queue, _caches.Idle);
+        _writer = new QueueWriter(owner, key);
+        _ledger = new QueueLedger(_queue, deliveries, _writer, _caches, _signal);
+        _polls = new WaitingPolls(_queue, _writer, _signal);
+        _dispatcher = new QueueDispatcher(_queue, _ledger, _polls, new RecordFinder(_queue, _ledger, _caches, _signal));
+        _changes = new QueueChanges(_queue, _ledger, _polls, _caches.Entries, _signal);
         foreach (Deliveries part in deliveries.Partitions.Values)
         {
-            part.Failed.ResumeBackoffs(Now, owner.Context.Time.GetUtcNow());
+            part.Failed.ResumeBackoffs(_queue.Now, owner.Context.Time.GetUtcNow());
         }
     }
-
-    private TimeSpan Now => _owner.Context.Now;
 
     /// <summary>The in-flight record count per partition.</summary>
     public Dictionary<PartitionNumber, int> InFlight
     {
         get
         {
-            lock (_gate)
+            lock (_queue.Gate)
             {
                 return _deliveries.InFlightByPartition;
             }
         }
     }
 
+    /// <summary>True if the group has work to do, or memory to account for, even without consumers.</summary>
+    private bool HasStoredState => _deliveries.Policy is null ? _deliveries.HasDead : _deliveries.HasUnfinishedDeliveries;
+
     /// <summary>Accepts a request. Returns false if this instance was evicted and the caller must create another.</summary>
     public bool TryTake(PendingQueueRequest turn)
     {
-        bool begins = false;
-        lock (_gate)
+        bool startsLoop = false;
+        lock (_queue.Gate)
         {
-            if (_isClosed)
+            if (_ledger.IsClosed)
             {
                 return false;
             }
 
-            _touchedAt = Now;
+            _touchedAt = _queue.Now;
             if (turn.Question.IsForEntries)
             {
-                if (_waiting.Count >= Limits.CursorTurnsMax)
+                if (_polls.Count >= Limits.CursorTurnsMax)
                 {
                     turn.Complete(QueueRpcResponse.Unmoved(
                         $"{Limits.CursorTurnsMax} requests are already waiting for the group, which is the limit; retry later"));
@@ -78,36 +77,30 @@ internal sealed partial class ActiveQueue
 
                 turn.Deadline = _touchedAt + turn.Question.Wait;
                 turn.IsPrefetch = _deliveries.HoldsAny(turn.Question.Member);
-                _waiting.Add(turn);
-                begins = !_isServed;
+                startsLoop = !_isServed;
                 _isServed = true;
-                Wake();
+                _polls.Add(turn);
             }
         }
 
-        if (begins)
+        if (startsLoop)
         {
             _ = RunAsync();
         }
         else if (!turn.Question.IsForEntries)
         {
-            _ = ChangeAsync(turn);
+            _ = _changes.RunAsync(turn);
         }
 
         return true;
     }
 
-    /// <summary>Expires the long polls of clients connected to <paramref name="node"/>.</summary>
+    /// <inheritdoc cref="WaitingPolls.Expire"/>
     public void EndWaits(NodeId node)
     {
-        lock (_gate)
+        lock (_queue.Gate)
         {
-            TimeSpan now = Now;
-            foreach (PendingQueueRequest turn in _waiting.Where(turn => turn.From == node && turn.Deadline > now))
-            {
-                turn.Deadline = now;
-                Wake();
-            }
+            _polls.Expire(node);
         }
     }
 
@@ -117,30 +110,29 @@ internal sealed partial class ActiveQueue
     /// </summary>
     public bool TryRetire()
     {
-        lock (_gate)
+        lock (_queue.Gate)
         {
-            ReportRemovals();
+            QueueRemovals.Report(_queue, _ledger);
             if (HasStoredState)
             {
-                Advance();
+                _ledger.Advance();
             }
 
-            TimeSpan idle = Now - _touchedAt;
+            TimeSpan idle = _queue.Now - _touchedAt;
             if (_isServed || idle < Limits.CursorIdleMax)
             {
                 return false;
             }
 
             ClearCaches();
-            Advance();
-            bool isOver = _owner.Context.View.State.FindTopic(_key.Topic) is null
-                || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0 && !HasStoredState);
-            if (!isOver || !_moves.HasSettled)
+            _ledger.Advance();
+            bool isOver = _queue.FindTopic() is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0 && !HasStoredState);
+            if (!isOver || !_writer.HasSettled)
             {
                 return false;
             }
 
-            Close();
+            _ledger.Close();
             return true;
         }
     }
@@ -148,67 +140,82 @@ internal sealed partial class ActiveQueue
     /// <summary>Closes the group and fails its waiting requests.</summary>
     public void Retire(QueueRpcResponse response)
     {
-        lock (_gate)
+        lock (_queue.Gate)
         {
-            Close();
+            _ledger.Close();
             if (!_isServed)
             {
                 ClearCaches();
             }
 
-            Wake();
-            TellAll(response);
+            _signal.Wake();
+            _polls.FailAll(response);
         }
     }
 
     /// <summary>
     /// Returns the group's in-flight deliveries for this node's next coordinator, or null if there are none. Call after
-    /// <see cref="Retire"/>. Unfinished requests will be retried on that coordinator, so their effects are undone. A delivery that was
-    /// never sent is dropped, and a record whose acknowledgement was not written stays leased to its consumer.
+    /// <see cref="Retire"/>. Unfinished requests will be retried on that coordinator, so their effects are undone.
     /// </summary>
     public QueueDeliveries? HandOn()
     {
-        if (_owner.FindGroup(_key) is not { } state)
+        if (_queue.Owner.FindGroup(_queue.Key) is not { } state)
         {
             return null;
         }
 
         QueueDeliveries successor = new(state);
-        lock (_gate)
+        lock (_queue.Gate)
         {
             successor.Inherit(_deliveries);
         }
 
-        foreach ((QueueRpcRequest request, QueueRpcResponse response) in _moves.Untold())
+        foreach ((QueueRpcRequest request, QueueRpcResponse response) in _writer.Untold())
         {
-            foreach (DeliveryReceipt receipt in response.Deliveries.Select(static delivery => delivery.Receipt))
-            {
-                successor.Of(receipt.Partition).Withdraw(receipt.Offset, receipt.Stamp);
-            }
-
-            foreach (DeliveryReceipt receipt in request.Verb == QueueVerb.Acknowledge
-                ? request.Receipts.Where((_, place) => response.Late.BinarySearch(place) < 0)
-                : [])
-            {
-                successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, Now + Limits.RouteWaitMax);
-            }
+            Undo(successor, request, response);
         }
 
         return successor.Tracked > 0 || successor.HasPauses ? successor : null;
     }
 
-    /// <summary>Serves consume requests until the queue is empty.</summary>
+    /// <summary>Drops a delivery that was never sent. A record whose acknowledgement was not written stays with its consumer.</summary>
+    private void Undo(QueueDeliveries successor, QueueRpcRequest request, QueueRpcResponse unsent)
+    {
+        foreach (DeliveryReceipt receipt in unsent.Deliveries.Select(static delivery => delivery.Receipt))
+        {
+            successor.Of(receipt.Partition).Withdraw(receipt.Offset, receipt.Stamp);
+        }
+
+        if (request.Verb != QueueVerb.Acknowledge)
+        {
+            return;
+        }
+
+        foreach ((int index, DeliveryReceipt receipt) in request.Receipts.Index())
+        {
+            bool wasLate = unsent.Late.BinarySearch(index) >= 0;
+            if (!wasLate)
+            {
+                successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, _queue.Now + Limits.RouteWaitMax);
+            }
+        }
+    }
+
+    /// <summary>Serves consume requests until none is waiting.</summary>
     private async Task RunAsync()
     {
         try
         {
-            while (Begin() is [_, ..] heads)
+            while (BeginRound() is [_, ..] heads)
             {
-                bool hasChanged = _isIncomplete = false;
+                bool hasChanged = false;
                 foreach (PendingQueueRequest head in heads)
                 {
-                    _owner.Over.ThrowIfCancellationRequested();
-                    hasChanged |= await ServeAsync(head, isFirst: head == heads[0]);
+                    _queue.Owner.Over.ThrowIfCancellationRequested();
+                    if (await _dispatcher.ServeAsync(head, isFirst: head == heads[0]))
+                    {
+                        hasChanged = true;
+                    }
                 }
 
                 if (!hasChanged)
@@ -217,32 +224,28 @@ internal sealed partial class ActiveQueue
                 }
             }
         }
-        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException && _owner.IsOver)
+        catch (Exception e) when (_queue.IsShutdown(e))
         {
             End(QueueRpcResponse.Changing);
         }
         catch (Exception e)
         {
-            _owner.Context.Log.GroupDied(_key, e);
-            _owner.Break("an internal error");
+            _queue.Fail(e);
             End(QueueRpcResponse.Unmoved($"the group's coordinator failed: {e.Message}"));
         }
     }
 
-    /// <summary>
-    /// Returns the consume requests to serve next: one for all native consumers, and that of each share consumer, because they read
-    /// different partitions.
-    /// </summary>
-    private List<PendingQueueRequest> Begin()
+    /// <summary>Returns the consume requests to serve next. If there are none, the loop must end.</summary>
+    private List<PendingQueueRequest> BeginRound()
     {
-        lock (_gate)
+        lock (_queue.Gate)
         {
-            _woken.Reset();
-            _waiting.RemoveAll(static turn => Abandon(turn));
-            if (_waiting.Count == 0)
+            _signal.Reset();
+            _polls.RemoveAbandoned();
+            if (_polls.Count == 0)
             {
                 _isServed = false;
-                if (_isClosed)
+                if (_ledger.IsClosed)
                 {
                     ClearCaches();
                 }
@@ -250,100 +253,63 @@ internal sealed partial class ActiveQueue
                 return [];
             }
 
-            Advance();
-
-            // At the limit on unacknowledged records, a TAKE can still be served, because it leaves no record in flight.
-            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _owner.Context.Groups.RoomFor(_deliveries.Tracked) == 0;
-            PendingQueueRequest? native = (isFull ? _waiting.Find(static turn => turn.Question.Verb == QueueVerb.Take) : null)
-                ?? _waiting.Find(static turn => turn.Question.Member == 0);
-            return _waiting.FindAll(turn => turn == native || turn.Question.Member != 0);
+            _ledger.Advance();
+            _dispatcher.BeginRound();
+            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _queue.Node.Groups.RoomFor(_deliveries.Tracked) == 0;
+            return _polls.SelectNext(isFull);
         }
-    }
-
-    private static bool Abandon(PendingQueueRequest turn)
-    {
-        if (turn.IsAbandoned)
-        {
-            turn.Complete(QueueRpcResponse.Abandoned);
-            return true;
-        }
-
-        return false;
     }
 
     /// <summary>Waits for new records, a visibility timeout or a long-poll deadline.</summary>
     private ValueTask WaitAsync()
     {
-        TimeSpan due;
+        TimeSpan timeout;
         IPartitionWatch? watch = null;
-        lock (_gate)
+        lock (_queue.Gate)
         {
-            // A search resets the watch, so only this event remembers a wake-up during the search.
-            if (_waiting.Count == 0 || _woken.WhenSet.IsCompleted)
+            if (_polls.Count == 0 || _signal.IsSet)
             {
                 return ValueTask.CompletedTask;
             }
 
-            due = _waiting.Min(turn => turn.Deadline);
-            due = (_deliveries.NextEnd is { } end && end < due ? end : due) - Now;
+            TimeSpan due = _polls.NextDeadline;
+            if (_deliveries.NextEnd is { } lockEnd && lockEnd < due)
+            {
+                due = lockEnd;
+            }
+
+            timeout = due - _queue.Now;
             if (_deliveries.Tracked < Limits.GroupInFlightMax && !_deliveries.IsPaused)
             {
-                watch = _idle.Watch;
-                due = _isIncomplete && due > Limits.GroupWatchPause ? Limits.GroupWatchPause : due;
+                watch = _caches.Idle.Watch;
+                if (_dispatcher.IsIncomplete && timeout > Limits.GroupWatchPause)
+                {
+                    timeout = Limits.GroupWatchPause;
+                }
             }
         }
 
-        return watch is null ? _woken.WaitAsync(due, _owner.Context.Time, _owner.Over) : watch.WaitAsync(due, _owner.Over);
+        return _signal.WaitAsync(watch, timeout);
     }
 
     private void ClearCaches()
     {
-        _entries.Clear();
-        _rereads.Clear();
-        _idle.Clear();
+        _caches.Clear();
         foreach (Deliveries part in _deliveries.Partitions.Values)
         {
             part.Order?.ClearCache();
         }
 
-        Account();
-    }
-
-    private void Wake()
-    {
-        _woken.Set();
-        _idle.Watch?.Wake();
-    }
-
-    /// <summary>Reports this group's unfinished and cached records to the counters that enforce the node-wide limits.</summary>
-    private void Account()
-    {
-        int tracked = _isClosed ? 0 : _deliveries.Tracked;
-        _owner.Context.Groups.Add(tracked - _counted);
-        _counted = tracked;
-        long cached = _isClosed ? 0 : _deliveries.CachedBytes;
-        if (cached != _cachedBytes)
-        {
-            _owner.ReadAhead.Add(cached - _cachedBytes);
-            _cachedBytes = cached;
-        }
-    }
-
-    private void Close()
-    {
-        _isClosed = true;
-        Account();
+        _ledger.Account();
     }
 
     private void End(QueueRpcResponse response)
     {
-        lock (_gate)
+        lock (_queue.Gate)
         {
             _isServed = false;
         }
 
         Retire(response);
     }
-
-    private DeliveryStamp NextStamp() => new(_owner.Segment, _owner.Context.Groups.NextStamp());
 }

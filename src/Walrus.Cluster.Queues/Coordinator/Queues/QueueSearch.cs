@@ -40,6 +40,9 @@ internal sealed class QueueSearch(QueueRpcRequest request, ClusterMetadata began
     /// <summary>The topic was deleted.</summary>
     public bool IsGone { get; set; }
 
+    /// <summary>True if the node-wide limit on unacknowledged records has stopped a scan.</summary>
+    public bool HasMetNodeLimit { get; set; }
+
     /// <summary>Why a partition could not be read.</summary>
     public string? Problem { get; set; }
 

@@ -70,8 +70,16 @@ internal sealed class QueueWriter(CursorCoordinator owner, QueueKey key)
         await _start.WaitAsync();
         while (TryNext(out Move move))
         {
-            Task<AppendOutcome>? append = move.Record is null ? null : await AppendAsync(move.Record);
-            _hasUnwritten |= move.Record is not null && append is null;
+            Task<AppendOutcome>? append = null;
+            if (move.Record is not null)
+            {
+                append = await AppendAsync(move.Record);
+                if (append is null)
+                {
+                    _hasUnwritten = true;
+                }
+            }
+
             lock (_gate)
             {
                 _ = _waiting.Dequeue();
