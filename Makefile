@@ -30,7 +30,7 @@ COMPILE = $(COMPILER) msbuild -restore -maxcpucount -nologo -verbosity:quiet -pr
 CLUSTER_TESTS := $(addprefix cluster-test-,logs rollover resilience recovery stress multi-topic topics kills)
 
 .PHONY: help build compile test test-quick test-all analyze run bench bench-cluster pack standalone simulate simulate-cluster spec screenshots \
-    release audit soak fuzz accept-api accept-docs accept-manifest clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
+    release audit soak fuzz accept-api accept-baseline accept-docs accept-manifest clean cluster-up cluster-bootstrap cluster-down cluster-logs cluster-test $(CLUSTER_TESTS)
 
 help: ## This list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-24s %s\n", $$1, $$2 }' '$(ROOT)/Makefile'
@@ -138,6 +138,10 @@ accept-api: ## Writes the libraries' public surface to src/*/PublicApi.txt; revi
 	@$(COMPILE) '$(ROOT)/tests/Walrus.ArchitectureTests'
 	@WALRUS_ACCEPT=1 $(DOTNET) test '$(ROOT)/tests/Walrus.ArchitectureTests' -c $(CONFIGURATION) --no-build $(QUIET) --filter PublicApi
 	@git -C '$(ROOT)' --no-pager diff --stat -- 'src/*/PublicApi.txt'
+
+accept-baseline: ## Lowers the counts of dense statements that older files may keep
+	@$(COMPILE) '$(ROOT)/tests/Walrus.ArchitectureTests'
+	@WALRUS_ACCEPT=1 $(DOTNET) test '$(ROOT)/tests/Walrus.ArchitectureTests' -c $(CONFIGURATION) --no-build $(QUIET) --filter PlainStatementTests
 
 accept-docs: ## Regenerates the configuration and CLI references, and the table of Kafka's API versions
 	@$(COMPILE) '$(ROOT)/tests/Walrus.Cli.Tests'

@@ -11,11 +11,21 @@ internal static class SegmentFile
 
     /// <summary>Identifies a file from its header and trailer. Returns null if either is corrupt, or does not match the key.</summary>
     public static async Task<(int Partition, BackupRun Run)?> TryIdentifyAsync(
-        IObjectStore store, ObjectInfo file, CancellationToken cancellationToken) =>
-        await ReadEndsAsync(store, file, cancellationToken) is var (segment, trailer) && BackupStore.KeyOf(segment, trailer.End) == file.Key
-            ? (segment.Partition.Value,
-                new BackupRun(segment.Segment.Value, segment.Epoch.Value, segment.First.Value, trailer.End.Value, trailer.FileBytes))
-            : null;
+        IObjectStore store, ObjectInfo file, CancellationToken cancellationToken)
+    {
+        if (await ReadEndsAsync(store, file, cancellationToken) is not var (segment, trailer))
+        {
+            return null;
+        }
+
+        if (BackupStore.KeyOf(segment, trailer.End) != file.Key)
+        {
+            return null;
+        }
+
+        var run = new BackupRun(segment.Segment.Value, segment.Epoch.Value, segment.First.Value, trailer.End.Value, trailer.FileBytes);
+        return (segment.Partition.Value, run);
+    }
 
     /// <summary>Yields a partition's batches with their records, from the file that holds <paramref name="offset"/> on.</summary>
     /// <exception cref="BackupException">A file is missing or corrupt.</exception>
@@ -36,7 +46,8 @@ internal static class SegmentFile
         IObjectStore store, PortableSegment expected, BackupRun run, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var key = BackupStore.KeyOf(expected, new Offset(run.End));
-        if (await store.GetLengthAsync(key, cancellationToken) is var length && length != run.Bytes)
+        var length = await store.GetLengthAsync(key, cancellationToken);
+        if (length != run.Bytes)
         {
             throw Damaged(length is null ? "it is missing" : $"the file has {length} bytes instead of {run.Bytes}");
         }
@@ -48,8 +59,10 @@ internal static class SegmentFile
         }
 
         var builder = new PortableSegmentBuilder(segment);
-        (long at, var end) = (PortableSegment.HeaderBytes, PortableSegment.HeaderBytes + trailer.BatchBytes);
-        (byte[] buffer, ReadOnlyMemory<byte> ahead) = ([], default);
+        long at = PortableSegment.HeaderBytes;
+        var end = PortableSegment.HeaderBytes + trailer.BatchBytes;
+        byte[] buffer = [];
+        ReadOnlyMemory<byte> ahead = default;
         while (at < end)
         {
             await FillAsync(PortableBatch.HeaderBytes);
@@ -59,10 +72,14 @@ internal static class SegmentFile
             }
 
             await FillAsync(batch.Bytes);
-            yield return builder.TryAdd(ahead.Span[..batch.Bytes])
-                ? ahead[..batch.Bytes]
-                : throw Damaged($"the batch at byte {at} does not match its checksum");
-            (at, ahead) = (at + batch.Bytes, ahead[batch.Bytes..]);
+            if (!builder.TryAdd(ahead.Span[..batch.Bytes]))
+            {
+                throw Damaged($"the batch at byte {at} does not match its checksum");
+            }
+
+            yield return ahead[..batch.Bytes];
+            at += batch.Bytes;
+            ahead = ahead[batch.Bytes..];
         }
 
         var tail = builder.Complete();
@@ -77,10 +94,17 @@ internal static class SegmentFile
             if (ahead.Length < bytes)
             {
                 var count = (int)Math.Min(Math.Max(bytes, ReadBytes), run.Bytes - at);
-                buffer = buffer.Length < count ? new byte[count] : buffer;
-                ahead = await store.ReadAsync(key, at, buffer.AsMemory(0, count), cancellationToken) == count
-                    ? buffer.AsMemory(0, count)
-                    : throw Damaged("the file is truncated");
+                if (buffer.Length < count)
+                {
+                    buffer = new byte[count];
+                }
+
+                if (await store.ReadAsync(key, at, buffer.AsMemory(0, count), cancellationToken) != count)
+                {
+                    throw Damaged("the file is truncated");
+                }
+
+                ahead = buffer.AsMemory(0, count);
             }
         }
 
@@ -90,12 +114,28 @@ internal static class SegmentFile
     private static async Task<(PortableSegment Segment, PortableSegmentTrailer Trailer)?> ReadEndsAsync(
         IObjectStore store, ObjectInfo file, CancellationToken cancellationToken)
     {
-        (var header, var end) = (new byte[PortableSegment.HeaderBytes], new byte[PortableSegmentTrailer.Bytes]);
-        return file.Length >= header.Length + end.Length
-            && await store.ReadAsync(file.Key, 0, header, cancellationToken) == header.Length
-            && await store.ReadAsync(file.Key, file.Length - end.Length, end, cancellationToken) == end.Length
-            && PortableSegment.TryRead(header, out var segment) && PortableSegmentTrailer.TryRead(end, file.Length, out var trailer)
-            ? (segment, trailer)
-            : null;
+        var header = new byte[PortableSegment.HeaderBytes];
+        var end = new byte[PortableSegmentTrailer.Bytes];
+        if (file.Length < header.Length + end.Length)
+        {
+            return null;
+        }
+
+        if (await store.ReadAsync(file.Key, 0, header, cancellationToken) != header.Length)
+        {
+            return null;
+        }
+
+        if (await store.ReadAsync(file.Key, file.Length - end.Length, end, cancellationToken) != end.Length)
+        {
+            return null;
+        }
+
+        if (!PortableSegment.TryRead(header, out var segment) || !PortableSegmentTrailer.TryRead(end, file.Length, out var trailer))
+        {
+            return null;
+        }
+
+        return (segment, trailer);
     }
 }

@@ -85,7 +85,8 @@ internal static class GroupsCommand
         int? partition,
         CancellationToken cancellationToken)
     {
-        var (groups, selection) = (new GroupOperations(session), new GroupSelection(group, Kind: null, topic));
+        var groups = new GroupOperations(session);
+        var selection = new GroupSelection(group, Kind: null, topic);
         var before = await groups.FindOffsetsAsync(selection, cancellationToken);
         if (await groups.IsKafkaGroupAsync(topic, group, cancellationToken))
         {
@@ -96,10 +97,18 @@ internal static class GroupsCommand
                 _ => new LogPosition(LogPositionKind.Offset, to.Offset),
             };
 
-            // An offset requires --partition, unless the topic has only one partition.
-            var only = partition ?? (to.Place != SeekPlace.Offset ? null
-                : (await session.Client.StateAsync(topic, cancellationToken)).Partitions.Count == 1 ? 0
-                : throw new CliException(ExitCode.Usage, $"topic '{topic}' has several partitions: an offset also needs --partition"));
+            var only = partition;
+            if (only is null && to.Place == SeekPlace.Offset)
+            {
+                var state = await session.Client.StateAsync(topic, cancellationToken);
+                if (state.Partitions.Count != 1)
+                {
+                    throw new CliException(ExitCode.Usage, $"topic '{topic}' has several partitions: an offset also needs --partition");
+                }
+
+                only = 0;
+            }
+
             var moved = await session.Client.ResetOffsetsAsync(
                 new ResetOffsetsRequest(group, GroupKind.Kafka, topic, position, only is { } one ? [one] : null), cancellationToken);
             PositionOption.WarnIfClamped(session, topic, position, moved[0]);
@@ -150,9 +159,10 @@ internal static class GroupsCommand
         CommandSession session, string topic, string group, TimeSpan? visibility, int count, CancellationToken cancellationToken)
     {
         await new GroupOperations(session).WarnIfKafkaGroupAsync(topic, group, cancellationToken);
-        var deliveries = visibility is { } time
-            ? await session.Client.ReceiveBatchAsync(topic, group, count, time, cancellationToken: cancellationToken)
-            : await session.Client.TakeBatchAsync(topic, group, count, cancellationToken: cancellationToken);
+        var reading = visibility is { } time
+            ? session.Client.ReceiveBatchAsync(topic, group, count, time, cancellationToken: cancellationToken)
+            : session.Client.TakeBatchAsync(topic, group, count, cancellationToken: cancellationToken);
+        var deliveries = await reading;
         foreach (var delivery in deliveries)
         {
             if (delivery.IsToBeAcknowledged && session.Settings.Format == OutputFormat.Text)
@@ -219,7 +229,8 @@ internal static class GroupsCommand
 
     private static Command CreateReset(CommandRunner runner)
     {
-        var (group, kind) = (GroupArgument(), KindOption());
+        var group = GroupArgument();
+        var kind = KindOption();
         var to = PositionOption.Create("--to", "The new position (default: use --shift-by)");
         var topic = TopicOption("Topic to reset (default: every topic in which the group has offsets)");
         var partitions = Arguments.Partitions("Partitions to reset, such as 0,2 (default: all)");
@@ -232,7 +243,9 @@ internal static class GroupsCommand
         };
         reset.Validators.Add(result =>
         {
-            if (result.GetResult(to) is null == result.GetResult(shift) is null)
+            var hasPosition = result.GetResult(to) is not null;
+            var hasShift = result.GetResult(shift) is not null;
+            if (hasPosition == hasShift)
             {
                 result.AddError("either --to or --shift-by is required");
             }
@@ -248,7 +261,8 @@ internal static class GroupsCommand
 
     private static Command CreateSeek(CommandRunner runner)
     {
-        var (topic, group) = (Arguments.Topic(), Arguments.Group());
+        var topic = Arguments.Topic();
+        var group = Arguments.Group();
         var place =
             new Argument<(SeekPlace Place, long Offset)>("PLACE") { Description = "start, end, or an offset", CustomParser = ParsePlace };
         var partition = Arguments.Number(
@@ -274,7 +288,8 @@ internal static class GroupsCommand
 
     private static Command CreateDeleteOffsets(CommandRunner runner)
     {
-        var (group, topic) = (GroupArgument(), TopicOption("The topic. The group must not be subscribed to it"));
+        var group = GroupArgument();
+        var topic = TopicOption("The topic. The group must not be subscribed to it");
         var partitions = Arguments.Partitions("Partitions whose offsets to delete, such as 0,2 (default: all)");
         topic.Required = true;
         var delete = new Command("delete-offsets", "Delete a Kafka group's offsets in a topic") { group, topic, partitions };
@@ -305,8 +320,12 @@ internal static class GroupsCommand
         new Option<string?>("--kind") { Description = "The group's kind (default: the existing group's)", HelpName = "kafka|native" }
             .AcceptOnlyFromAmong("kafka", "native");
 
-    private static GroupKind? KindOf(ParseResult result, Option<string?> kind) =>
-        result.GetValue(kind) is { } name ? name == "kafka" ? GroupKind.Kafka : GroupKind.Native : null;
+    private static GroupKind? KindOf(ParseResult result, Option<string?> kind) => result.GetValue(kind) switch
+    {
+        null => null,
+        "kafka" => GroupKind.Kafka,
+        _ => GroupKind.Native,
+    };
 
     private static (SeekPlace Place, long Offset) ParsePlace(ArgumentResult result)
     {

@@ -26,11 +26,12 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
             await PrepareDeadLetterTopicAsync(settings, dead, cancellationToken).ConfigureAwait(false);
         }
 
-        if (plan.Changes.Count > 0 && await TryConfigureAsync(settings, plan, cancellationToken).ConfigureAwait(false))
+        if (plan.Changes.Count > 0)
         {
-            foreach ((string name, string? value) in plan.Changes.Where(change => before.ContainsKey(change.Key)))
+            bool isApplied = await TryConfigureAsync(settings, plan, cancellationToken).ConfigureAwait(false);
+            if (isApplied)
             {
-                LogChange(group, name, before[name], value);
+                LogChanges(group, plan, before);
             }
         }
 
@@ -38,17 +39,33 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         return settings with { OrdersByKey = plan.OrdersByKey, IsKnownUnordered = !plan.OrdersByKey };
     }
 
+    private static bool IsAboutOrder(string rejection) =>
+        rejection.Contains($"{GroupConfigPlan.Order} needs", StringComparison.Ordinal)
+        || rejection.Contains($"config {GroupConfigPlan.Order}", StringComparison.Ordinal);
+
     private string SetupAdvice(ConsumerSettings settings) =>
         $"An operator can set the queue up with `walrus-cli groups create-queue {settings.Topic} {settings.Group} --worker "
             + $"{client.User ?? "USER"}`.";
+
+    private void LogChanges(string group, GroupConfigPlan plan, IReadOnlyDictionary<string, string> before)
+    {
+        foreach ((string name, string? value) in plan.Changes)
+        {
+            if (before.TryGetValue(name, out string? previous))
+            {
+                LogChange(group, name, previous, value);
+            }
+        }
+    }
 
     private void LogOverriddenOptions(string group, GroupConfigPlan plan, QueueOptions options)
     {
         foreach ((string name, string declared) in plan.Declared)
         {
-            if (!GroupConfigPlan.IsEqual(plan.ValueOf(name), declared))
+            string? actual = plan.ValueOf(name);
+            if (!GroupConfigPlan.IsEqual(actual, declared))
             {
-                LogDifference(group, name, plan.ValueOf(name), declared, $"`walrus-cli groups config {group} {plan.OverriderOf(name)}=`");
+                LogDifference(group, name, actual, declared, $"`walrus-cli groups config {group} {plan.OverriderOf(name)}=`");
             }
         }
 
@@ -95,8 +112,7 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
             {
                 problem += $" The consumer needs {configs}. {SetupAdvice(settings)}";
             }
-            else if (rejected.Message.Contains($"{GroupConfigPlan.Order} needs", StringComparison.Ordinal)
-                || rejected.Message.Contains($"config {GroupConfigPlan.Order}", StringComparison.Ordinal))
+            else if (IsAboutOrder(rejected.Message))
             {
                 problem += " OrderByKey needs a cluster at format level 4.";
             }
@@ -155,17 +171,21 @@ internal sealed partial class QueueDeclaration(WalrusClient client, bool creates
         {
             DescriptionDocument found = await FindOrCreateAsync(topic, accepting, cancellationToken).ConfigureAwait(false);
             string? accepts = found.Configs?.GetValueOrDefault(AcceptsLetters);
-            if (createsTopics && accepts is null && found.Partitions.All(static partition => partition.End == 0))
+            bool mayAdopt = createsTopics && accepts is null && found.Partitions.All(static partition => partition.End == 0);
+            if (mayAdopt)
             {
                 await client.ConfigureAsync(topic, accepting, cancellationToken).ConfigureAwait(false);
+                return;
             }
-            else if (!string.Equals(accepts, "true", StringComparison.OrdinalIgnoreCase))
+
+            if (!string.Equals(accepts, "true", StringComparison.OrdinalIgnoreCase))
             {
                 throw new QueueSetupException(
                     $"Topic {topic} does not accept the dead letters of group {settings.Group}. "
                         + $"Run `walrus-cli topics configure {topic} {AcceptsLetters}=true`, or choose another topic.");
             }
-            else if (found.Settings.RetentionAge > 0 || found.Settings.RetentionBytes > 0)
+
+            if (found.Settings.RetentionAge > 0 || found.Settings.RetentionBytes > 0)
             {
                 LogLettersExpire(topic, settings.Group, $"walrus-cli topics configure {topic} retention.ms=-1 retention.bytes=-1");
             }

@@ -58,7 +58,10 @@ internal sealed partial class ConsumerGroup(
         foreach (Slot slot in _members.Values)
         {
             Renew(slot, now);
-            slot.RevokeBy = slot.RevokeBy is null ? null : now + slot.State.RebalanceTimeout;
+            if (slot.RevokeBy is not null)
+            {
+                slot.RevokeBy = now + slot.State.RebalanceTimeout;
+            }
         }
     }
 
@@ -101,35 +104,58 @@ internal sealed partial class ConsumerGroup(
             return KafkaError.None;
         }
 
-        if (Find(reference, out Slot? slot) is var error and not KafkaError.None)
+        KafkaError error = Find(reference, out Slot? slot);
+        if (error != KafkaError.None)
         {
             return error;
         }
 
-        (ConsumerMember member, int epoch) = (slot!.State, reference.Generation);
-        return kind == CommitKind.WithGeneration && member.Classic is null ? KafkaError.UnsupportedVersion
-            : epoch == member.Epoch || (epoch < member.Epoch && partitions.All(IsHeldSince)) ? KafkaError.None
-            : kind == CommitKind.WithEpoch && member.Classic is null ? KafkaError.StaleMemberEpoch
-            : KafkaError.IllegalGeneration;
+        ConsumerMember member = slot!.State;
+        int epoch = reference.Generation;
+        if (kind == CommitKind.WithGeneration && member.Classic is null)
+        {
+            return KafkaError.UnsupportedVersion;
+        }
+
+        if (epoch == member.Epoch || (epoch < member.Epoch && partitions.All(IsHeldSince)))
+        {
+            return KafkaError.None;
+        }
+
+        return kind == CommitKind.WithEpoch && member.Classic is null ? KafkaError.StaleMemberEpoch : KafkaError.IllegalGeneration;
 
         bool IsHeldSince(PositionKey key) =>
             (member.Assigned.TryGetValue(key, out int since) || member.Revoking.TryGetValue(key, out since)) && since <= epoch;
     }
 
     /// <summary>Validates the member named in an OffsetFetch. An older member epoch is accepted, because the request only reads.</summary>
-    public KafkaError CheckFetch(in MemberReference reference) =>
-        Find(reference, out Slot? slot) is var error and not KafkaError.None ? error
-        : reference.Generation > slot!.State.Epoch ? KafkaError.StaleMemberEpoch
-        : KafkaError.None;
+    public KafkaError CheckFetch(in MemberReference reference)
+    {
+        KafkaError error = Find(reference, out Slot? slot);
+        if (error != KafkaError.None)
+        {
+            return error;
+        }
+
+        return reference.Generation > slot!.State.Epoch ? KafkaError.StaleMemberEpoch : KafkaError.None;
+    }
 
     private KafkaError Find(in MemberReference reference, out Slot? slot)
     {
         slot = reference.InstanceId is { } instance
-            ? FindInstance(instance, reference.MemberId) : _members.GetValueOrDefault(reference.MemberId);
-        return slot is null ? KafkaError.UnknownMemberId
-            : slot.State.Id != reference.MemberId ? KafkaError.FencedInstanceId
-            : slot.State.IsAway ? KafkaError.UnknownMemberId
-            : KafkaError.None;
+            ? FindInstance(instance, reference.MemberId)
+            : _members.GetValueOrDefault(reference.MemberId);
+        if (slot is null)
+        {
+            return KafkaError.UnknownMemberId;
+        }
+
+        if (slot.State.Id != reference.MemberId)
+        {
+            return KafkaError.FencedInstanceId;
+        }
+
+        return slot.State.IsAway ? KafkaError.UnknownMemberId : KafkaError.None;
     }
 
     private Slot? FindInstance(string instance, string likelyId) =>
@@ -145,14 +171,33 @@ internal sealed partial class ConsumerGroup(
     /// Returns an error if the member's subscription or the group would exceed a size limit. <paramref name="replaced"/> is the member's
     /// previous state, or null for a new member.
     /// </summary>
-    private KafkaError CheckLimits(ConsumerMember member, ConsumerMember? replaced) =>
-        HasSameSize(member, replaced) ? KafkaError.None
-        : member.SubscriptionBytes() > KafkaLimits.SubscriptionBytesMax ? KafkaError.InvalidRequest
-        : (replaced is null && _members.Count >= KafkaLimits.GroupMembersMax)
-            || _members.Values.Where(slot => slot.State.Id != replaced?.Id).Sum(static slot => slot.SubscriptionBytes)
-                + member.SubscriptionBytes() > KafkaLimits.GroupBytesMax ? KafkaError.GroupMaxSizeReached
-        : !mayGrow(GroupMemory.Of(member) - (replaced is null ? 0 : GroupMemory.Of(replaced))) ? KafkaError.GroupMaxSizeReached
-        : KafkaError.None;
+    private KafkaError CheckLimits(ConsumerMember member, ConsumerMember? replaced)
+    {
+        if (HasSameSize(member, replaced))
+        {
+            return KafkaError.None;
+        }
+
+        long ownBytes = member.SubscriptionBytes();
+        if (ownBytes > KafkaLimits.SubscriptionBytesMax)
+        {
+            return KafkaError.InvalidRequest;
+        }
+
+        if (replaced is null && _members.Count >= KafkaLimits.GroupMembersMax)
+        {
+            return KafkaError.GroupMaxSizeReached;
+        }
+
+        long othersBytes = _members.Values.Where(slot => slot.State.Id != replaced?.Id).Sum(static slot => slot.SubscriptionBytes);
+        if (othersBytes + ownBytes > KafkaLimits.GroupBytesMax)
+        {
+            return KafkaError.GroupMaxSizeReached;
+        }
+
+        long growth = GroupMemory.Of(member) - (replaced is null ? 0 : GroupMemory.Of(replaced));
+        return mayGrow(growth) ? KafkaError.None : KafkaError.GroupMaxSizeReached;
+    }
 
     private static bool HasSameSize(ConsumerMember member, ConsumerMember? before) => before is not null
         && (member.Subscription, member.Classic, member.Id, member.Rack, member.Client)
@@ -173,7 +218,11 @@ internal sealed partial class ConsumerGroup(
         }
 
         slot = Put(member, now);
-        slot.DefersPattern |= before is null && member.Subscription is { Topics.Count: > 0, Pattern: not null };
+        if (before is null && member.Subscription is { Topics.Count: > 0, Pattern: not null })
+        {
+            slot.DefersPattern = true;
+        }
+
         RefreshTarget(now);
         _ = Put(Reconcile(slot, report), now);
         Renew(slot, now);
@@ -190,7 +239,8 @@ internal sealed partial class ConsumerGroup(
         ConsumerMember? before = _members.TryGetValue(member.Id, out Slot? slot) ? slot.State : null;
         if (slot is null)
         {
-            _members[member.Id] = slot = new Slot(member);
+            slot = new Slot(member);
+            _members[member.Id] = slot;
             Renew(slot, now);
         }
 
@@ -203,12 +253,21 @@ internal sealed partial class ConsumerGroup(
 
         if (!HasSameSize(member, before))
         {
-            (slot.SubscriptionBytes, slot.Bytes) = (member.SubscriptionBytes(), GroupMemory.Of(member));
+            slot.SubscriptionBytes = member.SubscriptionBytes();
+            slot.Bytes = GroupMemory.Of(member);
         }
 
         bool isResubscribed = member.Subscription != before?.Subscription;
-        slot.IsPatternTooComplex &= !isResubscribed;
-        _isTargetStale |= isResubscribed || member.Assignor != before!.Assignor;
+        if (isResubscribed)
+        {
+            slot.IsPatternTooComplex = false;
+        }
+
+        if (isResubscribed || member.Assignor != before!.Assignor)
+        {
+            _isTargetStale = true;
+        }
+
         slot.State = member;
         return slot;
     }

@@ -25,7 +25,12 @@ internal sealed class BackupCutService(
         // The first reading holds no commits. It keeps an unavailable partition from delaying producers, and sizes the lease.
         long began = time.GetTimestamp();
         Result<BackupCutDocument> cut = await ReadEndsAsync();
-        if ((cut.Error ?? await CheckLevelAsync()) is { } error)
+        if (cut.Error is not null)
+        {
+            return cut.Error;
+        }
+
+        if (await CheckLevelAsync() is { } error)
         {
             return error;
         }
@@ -35,28 +40,46 @@ internal sealed class BackupCutService(
             return cut;
         }
 
-        (Guid id, TimeSpan lease) = (Guid.NewGuid(), LeaseMin + (4 * time.GetElapsedTime(began)));
-        cut = await SendToAllAsync(coordinators, partition => new HoldCommits(partition, id, lease)) ?? await ReadEndsAsync();
+        Guid id = Guid.NewGuid();
+        TimeSpan lease = LeaseMin + (4 * time.GetElapsedTime(began));
+        BrokerError? notHeld = await SendToAllAsync(coordinators, partition => new HoldCommits(partition, id, lease));
+        if (notHeld is null)
+        {
+            cut = await ReadEndsAsync();
+        }
+
+        // Release after a failure too, because some coordinators may hold their commits.
         BrokerError? interrupted = await SendToAllAsync(coordinators, partition => new ReleaseCommits(partition, id));
-        return cut.Error ?? interrupted ?? cut;
+        BrokerError? failure = notHeld ?? cut.Error ?? interrupted;
+        return failure is null ? cut : failure;
     }
 
     public async ValueTask<BrokerError?> PauseCompactionAsync(int durationMs)
     {
-        BrokerError? error = durationMs is < 0 or > CompactionPause.DurationMsMax
-            ? BrokerError.Invalid($"invalid request: duration_ms must be from 0 to {CompactionPause.DurationMsMax}")
-            : await CheckLevelAsync();
-        if (error is null)
+        if (durationMs is < 0 or > CompactionPause.DurationMsMax)
         {
-            await pause.BroadcastAsync(durationMs);
+            return BrokerError.Invalid($"invalid request: duration_ms must be from 0 to {CompactionPause.DurationMsMax}");
         }
 
-        return error;
+        if (await CheckLevelAsync() is { } error)
+        {
+            return error;
+        }
+
+        await pause.BroadcastAsync(durationMs);
+        return null;
     }
 
     /// <summary>Catches up with the metadata leader, and checks that all nodes know the requests of this service.</summary>
-    private async ValueTask<BrokerError?> CheckLevelAsync() =>
-        await log.Lookup.CatchUpAsync() ?? (view.State.Level < FormatLevel.Three ? NeedsLevel : null);
+    private async ValueTask<BrokerError?> CheckLevelAsync()
+    {
+        if (await log.Lookup.CatchUpAsync() is { } stale)
+        {
+            return stale;
+        }
+
+        return view.State.Level < FormatLevel.Three ? NeedsLevel : null;
+    }
 
     private async Task<BrokerError?> SendToAllAsync(int coordinators, Func<int, PartitionRequest> request)
     {
@@ -77,8 +100,19 @@ internal sealed class BackupCutService(
     private async Task<Result<BackupCutDocument>> ReadEndsAsync()
     {
         Result<TopicCutDocument[]> groupLog = await ReadEndsAsync(static topic => topic.Name == GroupTopic.Name);
-        return groupLog.Error ?? (await ReadEndsAsync(static topic => !topic.IsInternal)).Map(topics => new BackupCutDocument(
-            [.. groupLog.Value.SelectMany(static topic => topic.Partitions).Select(static partition => partition.End)], topics));
+        if (groupLog.Error is not null)
+        {
+            return groupLog.Error;
+        }
+
+        Result<TopicCutDocument[]> topics = await ReadEndsAsync(static topic => !topic.IsInternal);
+        if (topics.Error is not null)
+        {
+            return topics.Error;
+        }
+
+        return new BackupCutDocument(
+            [.. groupLog.Value.SelectMany(static topic => topic.Partitions).Select(static partition => partition.End)], topics.Value);
     }
 
     private async Task<Result<TopicCutDocument[]>> ReadEndsAsync(Func<TopicMetadata, bool> includes)
@@ -89,10 +123,13 @@ internal sealed class BackupCutService(
         }
 
         List<(TopicId Topic, PartitionCutDocument Cut)> found = [];
-        foreach ((TopicMetadata Topic, PartitionId Id)[] chunk in view.State.Topics.Values.Where(includes)
+        IEnumerable<(TopicMetadata Topic, PartitionId Id)[]> chunks = view.State.Topics.Values
+            .Where(includes)
             .SelectMany(static topic => topic.Partitions.Select((_, number) => (topic, topic.PartitionId(number))))
-            .GroupBy(static partition => partition.topic.IsSchedule).OrderByDescending(static same => same.Key)
-            .SelectMany(static same => same.Chunk(PartitionsAtOnce)))
+            .GroupBy(static partition => partition.topic.IsSchedule)
+            .OrderByDescending(static same => same.Key)
+            .SelectMany(static same => same.Chunk(PartitionsAtOnce));
+        foreach ((TopicMetadata Topic, PartitionId Id)[] chunk in chunks)
         {
             ConfirmedPartition?[] ends = await Task.WhenAll(chunk.Select(partition =>
                 log.Fetch.ConfirmAsync(partition.Id, CancellationToken.None, needsStable: !partition.Topic.IsInternal).AsTask()));

@@ -20,18 +20,38 @@ internal sealed class ConsumerGroupService(
     public async ValueTask<Result<GroupSummaryDocument[]>> ListAsync(TopicName? only, Func<TopicName, bool> shows)
     {
         Result<TopicMetadata[]> topics = await SelectTopicsAsync(only, shows);
-        Result<string[]> names = topics.Error ?? (kafka.HasGroups ? await kafka.ListAsync() : Array.Empty<string>());
-        if (names.Error is { } error)
+        if (topics.Error is not null)
         {
-            return error;
+            return topics.Error;
         }
 
-        Result<GroupSummaryDocument[]> ofKafka = await CollectAsync<string, GroupSummaryDocument>(names.Value, async name =>
-            (await DescribeKafkaAsync(name, shows)).Map(found => found.Select(Summarize)
-                .Where(group => only is not { } topic || group.Topics.Contains(topic.Value, StringComparer.Ordinal)).ToArray()));
-        Result<GroupSummaryDocument[]> ofTopics =
-            ofKafka.Error ?? await CollectAsync<TopicMetadata, GroupSummaryDocument>(topics.Value, ListNativeAsync);
+        Result<string[]> names = Array.Empty<string>();
+        if (kafka.HasGroups)
+        {
+            names = await kafka.ListAsync();
+        }
+
+        if (names.Error is not null)
+        {
+            return names.Error;
+        }
+
+        Result<GroupSummaryDocument[]> ofKafka = await CollectAsync<string, GroupSummaryDocument>(names.Value, SummarizeKafkaAsync);
+        if (ofKafka.Error is not null)
+        {
+            return ofKafka.Error;
+        }
+
+        Result<GroupSummaryDocument[]> ofTopics = await CollectAsync<TopicMetadata, GroupSummaryDocument>(topics.Value, ListNativeAsync);
         return ofTopics.Map(found => ofKafka.Value.Concat(found).OrderBy(static group => group.Group, StringComparer.Ordinal).ToArray());
+
+        async Task<Result<GroupSummaryDocument[]>> SummarizeKafkaAsync(string name)
+        {
+            Result<GroupDetailDocument[]> described = await DescribeKafkaAsync(name, shows);
+            return described.Map(found => found.Select(Summarize).Where(IsSelected).ToArray());
+        }
+
+        bool IsSelected(GroupSummaryDocument group) => only is not { } topic || group.Topics.Contains(topic.Value, StringComparer.Ordinal);
     }
 
     /// <summary>
@@ -40,8 +60,12 @@ internal sealed class ConsumerGroupService(
     public async ValueTask<Result<GroupDetailsDocument>> DescribeAsync(string group, TopicName? only, Func<TopicName, bool> shows)
     {
         Result<TopicMetadata[]> topics = await SelectTopicsAsync(only, shows);
-        Result<GroupDetailDocument[]> ofKafka =
-            topics.Error ?? await DescribeKafkaAsync(group, topic => (only is null || topic == only) && shows(topic));
+        if (topics.Error is not null)
+        {
+            return topics.Error;
+        }
+
+        Result<GroupDetailDocument[]> ofKafka = await DescribeKafkaAsync(group, topic => (only is null || topic == only) && shows(topic));
         if (ofKafka.Error is { } error)
         {
             return error;
@@ -59,16 +83,26 @@ internal sealed class ConsumerGroupService(
     public async ValueTask<Result<OffsetsDocument>> ResetAsync(TopicName topic, ResetOffsetsRequest request)
     {
         CursorName name = default;
-        if (request.Kind == GroupKind.Native ? !GroupAdminService.TryParseName(request.Group, out name) : !IsKafkaName(request.Group))
+        bool isNative = request.Kind == GroupKind.Native;
+        bool isValidName = isNative ? GroupAdminService.TryParseName(request.Group, out name) : IsKafkaName(request.Group);
+        if (!isValidName)
         {
             return BrokerError.Invalid(GroupErrors.InvalidGroupName(request.Group));
         }
 
-        Result<GroupDetailDocument[]> current = GroupAdminService.CheckName(name, view.State.Level)
-            ?? await CheckTimeUnitAsync(topic, request)
-            ?? (request.Kind == GroupKind.Native
-                ? await DescribeNativeAsync(topic, name)
-                : await DescribeKafkaAsync(request.Group, other => other == topic));
+        if (GroupAdminService.CheckName(name, view.State.Level) is { } needsLevel)
+        {
+            return needsLevel;
+        }
+
+        if (await CheckTimeUnitAsync(topic, request) is { } ambiguous)
+        {
+            return ambiguous;
+        }
+
+        Task<Result<GroupDetailDocument[]>> describing =
+            isNative ? DescribeNativeAsync(topic, name) : DescribeKafkaAsync(request.Group, other => other == topic);
+        Result<GroupDetailDocument[]> current = await describing;
         if (current.Error is { } unknown)
         {
             return unknown;
@@ -78,23 +112,35 @@ internal sealed class ConsumerGroupService(
             current.Value.SelectMany(static group => group.Offsets).ToDictionary(static at => at.Partition, static at => at.Offset);
         Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> targets =
             await offsets.ResolveAsync(topic, request.To, request.Partitions, previous);
-        BrokerError? error = targets.Error
-            ?? (current.Value is [{ Members.Count: > 0 }] ? KafkaGroupClient.ErrorOf(request.Group, KafkaError.NonEmptyGroup)
-                : request.DryRun ? null
-                : request.Kind == GroupKind.Native
-                    ? await native.MoveAsync(targets.Value.Topic, name, [.. targets.Value.Offsets.Select(MoveOf)])
-                : await kafka.CommitAsync(request.Group, [new(topic.Value, [.. targets.Value.Offsets.Select(CommitOf)])]));
-        if (error is not null)
+        if (targets.Error is not null)
+        {
+            return targets.Error;
+        }
+
+        if (current.Value is [{ Members.Count: > 0 }])
+        {
+            return KafkaGroupClient.ErrorOf(request.Group, KafkaError.NonEmptyGroup);
+        }
+
+        if (!request.DryRun && await StoreAsync(request, name, targets.Value.Topic, targets.Value.Offsets) is { } error)
         {
             return error;
         }
 
         return new OffsetsDocument(
             [.. targets.Value.Offsets.Select(at => at with { Previous = previous.GetValueOrDefault(at.Partition) })]);
+    }
 
-        static (int, Offset) MoveOf(PartitionOffsetDocument target) => (target.Partition, new Offset(target.Offset));
+    private ValueTask<BrokerError?> StoreAsync(
+        ResetOffsetsRequest request, CursorName nativeName, TopicMetadata topic, PartitionOffsetDocument[] targets)
+    {
+        if (request.Kind == GroupKind.Native)
+        {
+            return native.MoveAsync(topic, nativeName, [.. targets.Select(static at => (at.Partition, new Offset(at.Offset)))]);
+        }
 
-        static CommittedPosition CommitOf(PartitionOffsetDocument target) => new(target.Partition, target.Offset, -1, "");
+        CommittedPosition[] positions = [.. targets.Select(static at => new CommittedPosition(at.Partition, at.Offset, -1, ""))];
+        return kafka.CommitAsync(request.Group, [new(topic.Name.Value, positions)]);
     }
 
     /// <summary>
@@ -112,8 +158,13 @@ internal sealed class ConsumerGroupService(
         // Resolve the upper bound first, so that a concurrent append does not look like a record between the bounds.
         Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> upper =
             await offsets.ResolveAsync(topic, request.To with { Value = request.To.Value * Magnitude }, request.Partitions);
-        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> lower = upper.Error
-            ?? await offsets.ResolveAsync(topic, request.To with { Value = request.To.Value / Magnitude }, request.Partitions);
+        if (upper.Error is not null)
+        {
+            return upper.Error;
+        }
+
+        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Offsets)> lower =
+            await offsets.ResolveAsync(topic, request.To with { Value = request.To.Value / Magnitude }, request.Partitions);
         if (lower.Error is { } error)
         {
             return error;
@@ -123,19 +174,41 @@ internal sealed class ConsumerGroupService(
         return hasSuchRecords ? null : BrokerError.Invalid(ambiguity);
     }
 
-    public async ValueTask<BrokerError?> DeleteKafkaGroupAsync(string group) =>
-        await CheckKafkaGroupsAsync(group) ?? await kafka.DeleteAsync(group);
+    public async ValueTask<BrokerError?> DeleteKafkaGroupAsync(string group)
+    {
+        if (await CheckKafkaGroupsAsync(group) is { } error)
+        {
+            return error;
+        }
+
+        return await kafka.DeleteAsync(group);
+    }
 
     public async ValueTask<BrokerError?> DeleteOffsetsAsync(TopicName topic, DeleteOffsetsRequest request)
     {
         Result<(TopicMetadata Topic, int[] Partitions)> selected = await offsets.SelectAsync(topic, request.Partitions);
-        return selected.Error
-            ?? await CheckKafkaGroupsAsync(request.Group)
-            ?? await kafka.DeleteOffsetsAsync(request.Group, new TopicItems<int>(topic.Value, selected.Value.Partitions));
+        if (selected.Error is not null)
+        {
+            return selected.Error;
+        }
+
+        if (await CheckKafkaGroupsAsync(request.Group) is { } error)
+        {
+            return error;
+        }
+
+        return await kafka.DeleteOffsetsAsync(request.Group, new TopicItems<int>(topic.Value, selected.Value.Partitions));
     }
 
-    private async ValueTask<BrokerError?> CheckKafkaGroupsAsync(string group) => await log.Lookup.CatchUpAsync()
-        ?? (kafka.HasGroups && IsKafkaName(group) ? null : KafkaGroupClient.ErrorOf(group, KafkaError.GroupIdNotFound));
+    private async ValueTask<BrokerError?> CheckKafkaGroupsAsync(string group)
+    {
+        if (await log.Lookup.CatchUpAsync() is { } stale)
+        {
+            return stale;
+        }
+
+        return kafka.HasGroups && IsKafkaName(group) ? null : KafkaGroupClient.ErrorOf(group, KafkaError.GroupIdNotFound);
+    }
 
     /// <summary>Kafka encodes the length of a group ID in 16 bits.</summary>
     private static bool IsKafkaName(string group) => System.Text.Encoding.UTF8.GetByteCount(group) is > 0 and <= short.MaxValue;
@@ -167,16 +240,17 @@ internal sealed class ConsumerGroupService(
 
     private async ValueTask<Result<TopicMetadata[]>> SelectTopicsAsync(TopicName? only, Func<TopicName, bool> shows)
     {
+        Result<TopicMetadata[]> listed = await log.Topics.ListAsync();
         Result<TopicMetadata[]> topics =
-            (await log.Topics.ListAsync())
-                .Map(all => all.Where(topic => (only is null || topic.Name == only) && shows(topic.Name)).ToArray());
+            listed.Map(all => all.Where(topic => (only is null || topic.Name == only) && shows(topic.Name)).ToArray());
         return only is { } name && topics is { Error: null, Value: [] } ? BrokerError.UnknownTopic(name) : topics;
     }
 
     /// <summary>Returns a topic's native groups, or an empty array if the topic was deleted during the request.</summary>
     private async Task<Result<GroupSummaryDocument[]>> ListNativeAsync(TopicMetadata topic)
     {
-        Result<GroupSummaryDocument[]> groups = (await native.ListAsync(topic.Name)).Map(found =>
+        Result<CursorName[]> names = await native.ListAsync(topic.Name);
+        Result<GroupSummaryDocument[]> groups = names.Map(found =>
             found.Select(group => new GroupSummaryDocument(group.Value, GroupKind.Native, null, null, [topic.Name.Value])).ToArray());
         return groups.Error is not null && view.State.FindTopic(topic.Id) is null ? Array.Empty<GroupSummaryDocument>() : groups;
     }
@@ -185,7 +259,12 @@ internal sealed class ConsumerGroupService(
     private async Task<Result<GroupDetailDocument[]>> DescribeNativeAsync(TopicName topic, CursorName group)
     {
         Result<GroupDocument> found = await native.DescribeAsync(topic, group);
-        return found.Error?.Code == BrokerErrorCode.NotFound ? Array.Empty<GroupDetailDocument>() : found.Map<GroupDetailDocument[]>(one =>
+        if (found.Error?.Code == BrokerErrorCode.NotFound)
+        {
+            return Array.Empty<GroupDetailDocument>();
+        }
+
+        return found.Map<GroupDetailDocument[]>(one =>
         [
             new(group.Value, GroupKind.Native, State: null, Assignor: null, Members: [],
                 [.. one.Partitions.Select(at => new GroupOffsetDocument(topic.Value, at.Partition, at.Position, at.End, at.Lag, null))])
@@ -195,20 +274,32 @@ internal sealed class ConsumerGroupService(
         ]);
     }
 
-    private QueueDocument? QueueOf(GroupDocument group) => view.State.Queues.Of(group.Group) is { IsEmpty: false } settings
-        ? new QueueDocument(
+    private QueueDocument? QueueOf(GroupDocument group)
+    {
+        if (view.State.Queues.Of(group.Group) is not { IsEmpty: false } settings)
+        {
+            return null;
+        }
+
+        int deliveryLimit = 0;
+        if (view.State.FindTopic(new TopicName(group.Topic)) is { } topic
+            && settings.PolicyFor(topic.Id) is { DeliveryLimit: < int.MaxValue } policy)
+        {
+            deliveryLimit = policy.DeliveryLimit;
+        }
+
+        return new QueueDocument(
             group.Partitions.Sum(static at => at.InFlight),
             group.Partitions.Sum(static at => at.Retrying),
             group.Partitions.Sum(static at => at.Archiving),
             HasDeadLetterTopic: settings.DeadLetterTopic is not null)
         {
-            DeliveryLimit = view.State.FindTopic(new TopicName(group.Topic)) is { } topic
-                && settings.PolicyFor(topic.Id) is { DeliveryLimit: < int.MaxValue and var limit } ? limit : 0,
+            DeliveryLimit = deliveryLimit,
             BackoffMs = settings.Number(QueueConfig.Backoff),
             OrdersByKey = settings.OrdersByKey,
             Waiting = settings.OrdersByKey ? [.. group.Partitions.Select(static at => at.Waiting).OfType<WaitingRecordsDocument>()] : null,
-        }
-        : null;
+        };
+    }
 
     /// <summary>Returns the Kafka group without lag, or nothing if it does not exist. A share group appears as native groups.</summary>
     private async Task<Result<GroupDetailDocument[]>> DescribeKafkaAsync(string name, Func<TopicName, bool> shows)
@@ -219,7 +310,12 @@ internal sealed class ConsumerGroupService(
         }
 
         Result<DescribedGroup> described = await kafka.DescribeAsync(name);
-        Result<GroupPositions> committed = described.Error ?? await kafka.FetchOffsetsAsync(name);
+        if (described.Error is not null)
+        {
+            return described.Error;
+        }
+
+        Result<GroupPositions> committed = await kafka.FetchOffsetsAsync(name);
         return committed.Map<GroupDetailDocument[]>(positions =>
             described.Value is { State: UnknownState } or { ProtocolType: Kafka.Groups.GroupTable.ShareType }
                 ? []
@@ -271,8 +367,12 @@ internal sealed class ConsumerGroupService(
 
     public async Task<GroupOffsetDocument> AddLagAsync(GroupOffsetDocument row)
     {
-        if (log.Lookup.Find(new TopicName(row.Topic)) is not { } topic || (uint)row.Partition >= topic.Partitions.Length
-            || await log.Fetch.FindEndAsync(topic.PartitionId(row.Partition), CancellationToken.None) is not { Value: var end })
+        if (log.Lookup.Find(new TopicName(row.Topic)) is not { } topic || (uint)row.Partition >= topic.Partitions.Length)
+        {
+            return row;
+        }
+
+        if (await log.Fetch.FindEndAsync(topic.PartitionId(row.Partition), CancellationToken.None) is not { Value: var end })
         {
             return row;
         }

@@ -81,10 +81,14 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
             }
 
             Offset end = Offset.Max(position, committed);
-            long behind = end - await reader.SkipHiddenAsync(topic.PartitionId(number), position, end);
-            partitions.Add(new GroupPartitionDocument(
-                number, position.Value, end.Value, Math.Max(0, Math.Min(behind, end - position - known.DoneAbove)), known.InFlight,
-                known.DoneAbove) { Retrying = known.Retrying, Archiving = known.Archiving, Waiting = WaitingIn(known) });
+            Offset firstVisible = await reader.SkipHiddenAsync(topic.PartitionId(number), position, end);
+            long lag = Math.Max(0, Math.Min(end - firstVisible, end - position - known.DoneAbove));
+            partitions.Add(new GroupPartitionDocument(number, position.Value, end.Value, lag, known.InFlight, known.DoneAbove)
+            {
+                Retrying = known.Retrying,
+                Archiving = known.Archiving,
+                Waiting = WaitingIn(known),
+            });
         }
 
         return new GroupDocument(name.Value, group.Value, partitions);
@@ -99,10 +103,28 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
     public async ValueTask<BrokerError?> DeleteAsync(TopicName name, CursorName group)
     {
         TopicSearch search = await topics.FindAsync(name);
-        return search.Topic is { } topic ? await AuditAsync(topic, group, positions: null, SendAsync) : search.Error;
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
 
-        async ValueTask<BrokerError?> SendAsync() => ErrorOf(await groups.DeleteAsync(topic.Id, group, CancellationToken.None), name)
-            ?? (Configs is not null && groups.SupportsQueues ? await Configs.SetSharedAsync(new(topic.Id, group), isShared: false) : null);
+        return await AuditAsync(topic, group, positions: null, SendAsync);
+
+        async ValueTask<BrokerError?> SendAsync()
+        {
+            QueueRpcResponse deletion = await groups.DeleteAsync(topic.Id, group, CancellationToken.None);
+            if (ErrorOf(deletion, name) is { } error)
+            {
+                return error;
+            }
+
+            if (Configs is null || !groups.SupportsQueues)
+            {
+                return null;
+            }
+
+            return await Configs.SetSharedAsync(new QueueKey(topic.Id, group), isShared: false);
+        }
     }
 
     /// <summary>Creates a group at the log start offsets, unless it exists. Needs format level 3.</summary>
@@ -141,10 +163,16 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
         for (int index = 0; index < positions.Length; index++)
         {
             Offset start = topic.Partitions[first + index].Start;
-            Offset? found = group.Place == SeekPlace.Start
-                ? start
-                : group.Place == SeekPlace.End ? await ends.FindStableAsync(topic.PartitionId(first + index), CancellationToken.None)
-                : await ends.FindAsync(topic.PartitionId(first + index), CancellationToken.None);
+            Offset? found = start;
+            if (group.Place == SeekPlace.End)
+            {
+                found = await ends.FindStableAsync(topic.PartitionId(first + index), CancellationToken.None);
+            }
+            else if (group.Place != SeekPlace.Start)
+            {
+                found = await ends.FindAsync(topic.PartitionId(first + index), CancellationToken.None);
+            }
+
             if (found is not { } end)
             {
                 return BrokerError.EndUnavailable;
@@ -163,8 +191,12 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
             };
         }
 
-        return (asShareGroup ? await Shares!.CreateAsync(topic, group.Group) : null)
-            ?? await MoveAsync(topic, group.Group, [.. positions.Select((offset, index) => (first + index, offset))]);
+        if (asShareGroup && await Shares!.CreateAsync(topic, group.Group) is { } error)
+        {
+            return error;
+        }
+
+        return await MoveAsync(topic, group.Group, [.. positions.Select((offset, index) => (first + index, offset))]);
     }
 
     /// <summary>Sets the group's position in each listed partition, one after another.</summary>
@@ -187,8 +219,14 @@ internal sealed class GroupAdminService(TopicLookup topics, QueueRouter groups, 
 
         QueueRpcResponse before = await groups.DescribeAsync(topic.Id, group, CancellationToken.None);
         bool existed = before.Status != CursorStatus.Empty;
-        BrokerError? error = (existed ? ErrorOf(before, topic.Name) : null) ?? await change();
-        if (error is null or { Code: BrokerErrorCode.OutcomeUnknown } && (existed || positions is not null))
+        BrokerError? error = existed ? ErrorOf(before, topic.Name) : null;
+        if (error is null)
+        {
+            error = await change();
+        }
+
+        bool mayHaveSucceeded = error is null or { Code: BrokerErrorCode.OutcomeUnknown };
+        if (mayHaveSucceeded && (existed || positions is not null))
         {
             IEnumerable<(int Partition, Offset)> old = existed ? before.Places.Select(static at => (at.Partition.Value, at.Position)) : [];
             string? offsets = AuditScope.Differences(

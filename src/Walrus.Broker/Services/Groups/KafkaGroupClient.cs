@@ -18,19 +18,28 @@ internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient cl
 
     /// <summary>Returns the names of the groups of all coordinators.</summary>
     public ValueTask<Result<string[]>> ListAsync() => client.ListAsync(GroupTopic.Name, "the group list", async node =>
-        await client.SendAsync(ApiKey.ListGroups, version: 0, static _ => { }, ListGroupsResponse.Read, node)
-            is { Error: KafkaError.None } response ? response.Groups.Select(static group => group.Group) : null);
+    {
+        ListGroupsResponse? response =
+            await client.SendAsync(ApiKey.ListGroups, version: 0, static _ => { }, ListGroupsResponse.Read, node);
+        return response is { Error: KafkaError.None } ? response.Groups.Select(static group => group.Group) : null;
+    });
 
     /// <summary>Returns a group's state and members. An unknown group has the state <c>Dead</c>.</summary>
     public ValueTask<Result<DescribedGroup>> DescribeAsync(string group) => RetryAsync<DescribedGroup>(group, async () =>
-        await client.SendAsync(
-            ApiKey.DescribeGroups, version: 4, new DescribeGroupsRequest([group], false).Write, DescribeGroupsResponse.Read)
-            is { Groups: [var described] } ? (described.Error, described) : (KafkaError.NotCoordinator, null));
+    {
+        DescribeGroupsRequest request = new([group], false);
+        DescribeGroupsResponse? response =
+            await client.SendAsync(ApiKey.DescribeGroups, version: 4, request.Write, DescribeGroupsResponse.Read);
+        return response is { Groups: [var described] } ? (described.Error, described) : (KafkaError.NotCoordinator, null);
+    });
 
     /// <summary>Returns all committed offsets of a group.</summary>
     public ValueTask<Result<GroupPositions>> FetchOffsetsAsync(string group) => RetryAsync<GroupPositions>(group, async () =>
-        await client.SendAsync(ApiKey.OffsetFetch, version: 8, new OffsetFetchRequest([new(group, null)]).Write, OffsetFetchResponse.Read)
-            is { Groups: [var offsets] } ? (offsets.Error, offsets) : (KafkaError.NotCoordinator, null));
+    {
+        OffsetFetchRequest request = new([new(group, null)]);
+        OffsetFetchResponse? response = await client.SendAsync(ApiKey.OffsetFetch, version: 8, request.Write, OffsetFetchResponse.Read);
+        return response is { Groups: [var offsets] } ? (offsets.Error, offsets) : (KafkaError.NotCoordinator, null);
+    });
 
     /// <summary>Commits offsets for a group without members. Creates the group if needed.</summary>
     public async ValueTask<BrokerError?> CommitAsync(
@@ -38,8 +47,12 @@ internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient cl
     {
         await CreateGroupLogAsync(group);
         OffsetCommitRequest request = new(group, new MemberReference("", null, -1), positions);
-        return await ChangeAsync(group, async () => FirstError(
-            (await client.SendAsync(ApiKey.OffsetCommit, version: 2, request.Write, OffsetCommitResponse.Read, null, clientId))?.Topics));
+        return await ChangeAsync(group, async () =>
+        {
+            OffsetCommitResponse? response =
+                await client.SendAsync(ApiKey.OffsetCommit, version: 2, request.Write, OffsetCommitResponse.Read, null, clientId);
+            return FirstError(response?.Topics);
+        });
     }
 
     /// <summary>Sends FindCoordinator, which creates the internal group topic if it is missing.</summary>
@@ -47,13 +60,18 @@ internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient cl
         client.SendAsync(ApiKey.FindCoordinator, version: 0, to => to.Text(group), static (ref KafkaReader _) => "");
 
     public ValueTask<BrokerError?> DeleteAsync(string group) => ChangeAsync(group, async () =>
-        await client.SendAsync(ApiKey.DeleteGroups, version: 1, new DeleteGroupsRequest([group]).Write, DeleteGroupsResponse.Read)
-            is { Groups: [var deleted] } ? deleted.Error : KafkaError.NotCoordinator);
+    {
+        DeleteGroupsRequest request = new([group]);
+        DeleteGroupsResponse? response = await client.SendAsync(ApiKey.DeleteGroups, version: 1, request.Write, DeleteGroupsResponse.Read);
+        return response is { Groups: [var deleted] } ? deleted.Error : KafkaError.NotCoordinator;
+    });
 
     public ValueTask<BrokerError?> DeleteOffsetsAsync(string group, TopicItems<int> partitions) => ChangeAsync(group, async () =>
-        await client.SendAsync(
-            ApiKey.OffsetDelete, version: 0, new OffsetDeleteRequest(group, [partitions]).Write, OffsetDeleteResponse.Read)
-            is var response && response is { Error: not KafkaError.None } ? response.Error : FirstError(response?.Topics));
+    {
+        OffsetDeleteRequest request = new(group, [partitions]);
+        OffsetDeleteResponse? response = await client.SendAsync(ApiKey.OffsetDelete, version: 0, request.Write, OffsetDeleteResponse.Read);
+        return response is { Error: not KafkaError.None } ? response.Error : FirstError(response?.Topics);
+    });
 
     /// <summary>Converts a coordinator's rejection to an error.</summary>
     public static BrokerError ErrorOf(string group, KafkaError error) => error switch
@@ -74,11 +92,16 @@ internal sealed class KafkaGroupClient(IClusterView view, InternalKafkaClient cl
     /// <summary>
     /// Runs a change with retries. A timeout is reported as an unknown outcome, because the coordinator may have stored the change.
     /// </summary>
-    private async ValueTask<BrokerError?> ChangeAsync(string group, Func<Task<KafkaError>> attempt) =>
-        (await RetryAsync<string>(group, async () => (await attempt(), group))).Error is var error
-        && error?.Code == BrokerErrorCode.Unavailable
-            ? BrokerError.OutcomeUnknown($"the coordinator of group {group} did not respond in time")
-            : error;
+    private async ValueTask<BrokerError?> ChangeAsync(string group, Func<Task<KafkaError>> attempt)
+    {
+        Result<string> result = await RetryAsync<string>(group, async () => (await attempt(), group));
+        if (result.Error?.Code == BrokerErrorCode.Unavailable)
+        {
+            return BrokerError.OutcomeUnknown($"the coordinator of group {group} did not respond in time");
+        }
+
+        return result.Error;
+    }
 
     private ValueTask<Result<T>> RetryAsync<T>(string group, Func<Task<(KafkaError Error, T? Value)>> attempt) =>
         client.RetryAsync($"group {group}", error => ErrorOf(group, error), attempt);

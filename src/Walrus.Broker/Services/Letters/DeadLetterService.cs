@@ -53,9 +53,14 @@ internal sealed class DeadLetterService(
         TopicName topic, DiscardDeadLettersRequest request, Func<TopicName, BrokerError?> authorizeRead)
     {
         Result<LetterScan> scan = await BeginAsync(topic, request.Group, new(request.Filter), request.Until, authorizeRead);
-        if (scan.Error is not null || !store.ClosesSingleLetters)
+        if (scan.Error is not null)
         {
-            return scan.Error ?? BrokerError.Invalid(NeedsLevel);
+            return scan.Error;
+        }
+
+        if (!store.ClosesSingleLetters)
+        {
+            return BrokerError.Invalid(NeedsLevel);
         }
 
         long discarded = 0;
@@ -69,7 +74,11 @@ internal sealed class DeadLetterService(
             HashSet<Offset> closing = [.. page.Selected.Select(static letter => letter.Offset)];
             List<OffsetRange> ranges = page.Closed.Close(page.Scanned, page.Open.Select(static letter => letter.Offset), closing);
             BrokerError? unsaved = await store.CloseAsync(scan.Value.Queue, page.Partition, ranges);
-            discarded += unsaved is null ? closing.Count : 0;
+            if (unsaved is null)
+            {
+                discarded += closing.Count;
+            }
+
             return unsaved;
         }
     }
@@ -79,7 +88,12 @@ internal sealed class DeadLetterService(
     {
         LetterSelection selection = new(request.Filter);
         Result<LetterScan> scan = await BeginAsync(topic, request.Group, selection, request.Until, authorizeRead);
-        if ((scan.Error ?? CheckRetry(scan.Value.Queue, request, selection)) is { } invalid)
+        if (scan.Error is not null)
+        {
+            return scan.Error;
+        }
+
+        if (CheckRetry(scan.Value.Queue, request, selection) is { } invalid)
         {
             return invalid;
         }
@@ -156,15 +170,25 @@ internal sealed class DeadLetterService(
         }
 
         Result<TopicName> name = await FindLetterTopicAsync(topic, group);
-        if ((name.Error ?? authorizeRead(name.Value)) is { } error)
+        if (name.Error is not null)
         {
-            return error;
+            return name.Error;
+        }
+
+        if (authorizeRead(name.Value) is { } denied)
+        {
+            return denied;
         }
 
         Result<(TopicMetadata Topic, long[] Ends)> letters = await FindEndsAsync(name.Value);
-        if (letters.Error is not null || view.State.FindTopic(topic) is not { } source)
+        if (letters.Error is not null)
         {
-            return letters.Error ?? BrokerError.UnknownTopic(topic);
+            return letters.Error;
+        }
+
+        if (view.State.FindTopic(topic) is not { } source)
+        {
+            return BrokerError.UnknownTopic(topic);
         }
 
         if (until is null && await FindOpenTransactionAsync(letters.Value.Topic, letters.Value.Ends) is { } blocked)
@@ -213,10 +237,14 @@ internal sealed class DeadLetterService(
         Result<(TopicMetadata Topic, PartitionOffsetDocument[] Starts)> letters =
             await offsets.ResolveAsync(hosted.Name, new LogPosition(LogPositionKind.Start), partitions: null);
         QueueRpcResponse returned = await groups.DescribeAsync(hosted.Id, HostedLetters.RetryGroup, CancellationToken.None);
-        return letters.Error is null && letters.Value.Starts.All(IsRetried) ? null : hosted.Name.Value;
+        bool areAllRetried = letters.Error is null && letters.Value.Starts.All(IsRetried);
+        return areAllRetried ? null : hosted.Name.Value;
 
-        bool IsRetried(PartitionOffsetDocument at) => at.End <= Math.Max(
-            at.Offset, returned.Places.FirstOrDefault(place => place.Partition.Value == at.Partition).Position.Value);
+        bool IsRetried(PartitionOffsetDocument at)
+        {
+            Offset retriedUntil = returned.Places.FirstOrDefault(place => place.Partition.Value == at.Partition).Position;
+            return at.End <= Math.Max(at.Offset, retriedUntil.Value);
+        }
     }
 
     /// <summary>Letters behind an open transaction are not readable, and the request would appear complete without them.</summary>

@@ -18,10 +18,19 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
         new(view, log.Metadata, _ => log.Lookup.TryCatchUpAsync(), MetadataError.ConfigurationChanged);
 
     /// <summary>Executes an authorized request against up-to-date metadata, and returns its JSON response.</summary>
-    public async ValueTask<Result<MeasuredBytes>> ExecuteAsync(MirrorRequest request) =>
-        await log.Lookup.CatchUpAsync() is { } stale ? stale
-        : view.State.Level < FormatLevel.Three && request is not RetentionPreviewRequest ? BrokerError.Invalid(MirrorTexts.NeedsLevel)
-        : request switch
+    public async ValueTask<Result<MeasuredBytes>> ExecuteAsync(MirrorRequest request)
+    {
+        if (await log.Lookup.CatchUpAsync() is { } stale)
+        {
+            return stale;
+        }
+
+        if (view.State.Level < FormatLevel.Three && request is not RetentionPreviewRequest)
+        {
+            return BrokerError.Invalid(MirrorTexts.NeedsLevel);
+        }
+
+        return request switch
         {
             MirrorListRequest list => Encode(await ListAsync(list.Patterns), MirrorJson.Default.MirrorListDocument),
             MirrorSyncRequest sync => Encode(await SyncAsync(sync), MirrorJson.Default.MirrorSyncDocument),
@@ -29,12 +38,10 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
             MirrorOffsetsRequest offsets => Encode(await RaiseAsync(offsets), MirrorJson.Default.MirrorOffsetsDocument),
             MirrorConfigsRequest configs => Encode(await groups.ConfigureAsync(configs), MirrorJson.Default.MirrorConfigsDocument),
             RetentionPreviewRequest preview => Encode(await PreviewAsync(preview), MirrorJson.Default.RetentionPreviewDocument),
-            MirrorPromotionRequest promote =>
-                await _updater.UpdateAsync(state => MirrorPlans.Promote(state, promote)) is { } error
-                    ? error
-                    : new MeasuredBytes("{}"u8.ToArray()),
+            MirrorPromotionRequest promote => await PromoteAsync(promote),
             _ => throw new UnreachableException(),
         };
+    }
 
     private static Result<MeasuredBytes> Encode<T>(Result<T> result, JsonTypeInfo<T> type) =>
         result.Map(document => MeasuredBytes.OfJson(document, type));
@@ -46,9 +53,24 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
                 .Select(DescribeAsync)),
         view.State.Level.Value);
 
+    private async Task<Result<MeasuredBytes>> PromoteAsync(MirrorPromotionRequest request)
+    {
+        if (await _updater.UpdateAsync(state => MirrorPlans.Promote(state, request)) is { } error)
+        {
+            return error;
+        }
+
+        return new MeasuredBytes("{}"u8.ToArray());
+    }
+
     private async Task<MirrorTopicDocument> DescribeAsync(TopicMetadata topic)
     {
-        PartitionEnd?[] ends = topic.IsMirror ? (await log.Lookup.FindEndsAsync(topic, data.Ends)).Ends : [];
+        PartitionEnd?[] ends = [];
+        if (topic.IsMirror)
+        {
+            (_, ends) = await log.Lookup.FindEndsAsync(topic, data.Ends);
+        }
+
         MirrorState? mirror = topic.Configuration.Extra.Mirror;
         return new MirrorTopicDocument(
             topic.Name.Value, topic.Id.Value, mirror?.Source, mirror?.CaughtUpMs ?? 0, mirror?.PromotedEnd,
@@ -67,16 +89,40 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
 
         TopicName name = new(request.Topic);
         Result<TopicDefinition> definition = MirrorPlans.Define(view.State, request);
-        BrokerError? error = definition.Error
-            ?? (log.Lookup.Find(name) is null ? (await log.Topics.CreateAsync(definition.Value)).Error : null)
-            ?? await _updater.UpdateAsync(state => MirrorPlans.Update(state, request, log.Topics.FindConfigProblem));
-        if (error is null && log.Lookup.Find(name) is { IsMirror: true } topic && topic.Partitions.Length < request.Starts.Count)
+        if (definition.Error is not null)
         {
-            error = await log.Topics.AddPartitionsAsync(topic, request.Starts.Count - topic.Partitions.Length, null, isMirrored: true);
+            return definition.Error;
         }
 
-        error ??= request.Trims is { Count: > 0 } trims ? await TrimAsync(name, request.Source, trims) : null;
-        return error is null ? new MirrorSyncDocument(MirrorPlans.FindIgnored(request)) : error;
+        if (log.Lookup.Find(name) is null)
+        {
+            Result<TopicCreationResult> created = await log.Topics.CreateAsync(definition.Value);
+            if (created.Error is not null)
+            {
+                return created.Error;
+            }
+        }
+
+        if (await _updater.UpdateAsync(state => MirrorPlans.Update(state, request, log.Topics.FindConfigProblem)) is { } updateError)
+        {
+            return updateError;
+        }
+
+        if (log.Lookup.Find(name) is { IsMirror: true } topic && topic.Partitions.Length < request.Starts.Count)
+        {
+            int missing = request.Starts.Count - topic.Partitions.Length;
+            if (await log.Topics.AddPartitionsAsync(topic, missing, requested: null, isMirrored: true) is { } growthError)
+            {
+                return growthError;
+            }
+        }
+
+        if (request.Trims is { Count: > 0 } trims && await TrimAsync(name, request.Source, trims) is { } trimError)
+        {
+            return trimError;
+        }
+
+        return new MirrorSyncDocument(MirrorPlans.FindIgnored(request));
     }
 
     /// <summary>Repeats the source's deletions, up to the high watermarks.</summary>
@@ -95,14 +141,24 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
                where trim.Value > topic.Partitions[trim.Key].Start.Value
                select new PartitionStart(topic.PartitionId(trim.Key), new Offset(trim.Value)),
         ];
-        return starts is [] ? null : await log.Topics.DeleteRecordsAsync([.. starts]);
+        if (starts is [])
+        {
+            return null;
+        }
+
+        return await log.Topics.DeleteRecordsAsync([.. starts]);
     }
 
     private async Task<Result<MirrorTailsDocument>> FindTailsAsync(MirrorTailsRequest request)
     {
         Result<TopicMetadata> topic = FindMirror(request.Topic, request.Id, request.Ends);
+        if (topic.Error is not null)
+        {
+            return topic.Error;
+        }
+
         Dictionary<int, LogTail> tails = [];
-        foreach (KeyValuePair<int, long>[] chunk in topic.Error is null ? request.Ends.Chunk(TailReadsAtOnce) : [])
+        foreach (KeyValuePair<int, long>[] chunk in request.Ends.Chunk(TailReadsAtOnce))
         {
             Result<LogTail>[] found = await Task.WhenAll(chunk.Select(end => FindTailAsync(topic.Value, end.Key, end.Value)));
             foreach ((int index, Result<LogTail> tail) in found.Index().Where(static tail => tail.Item.Error is null))
@@ -111,20 +167,32 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
             }
         }
 
-        return topic.Map(_ => new MirrorTailsDocument(tails));
+        return new MirrorTailsDocument(tails);
     }
 
     /// <summary>Searches backwards in growing steps, because a log can end with any number of gaps and placeholders.</summary>
     private async Task<Result<LogTail>> FindTailAsync(TopicMetadata topic, int partition, long end)
     {
         long start = topic.Partitions[partition].Start.Value;
-        Result<RecordDigest?> last = (RecordDigest?)null;
-        for (long step = 1, until = end; until > start && last is { Error: null } && last.Value is null; until -= step, step *= 2)
+        long until = end;
+        for (long step = 1; until > start; step *= 2)
         {
-            last = await FindLastAsync(topic.PartitionId(partition), new Offset(Math.Max(start, until - step)), new Offset(until));
+            Offset from = new(Math.Max(start, until - step));
+            Result<RecordDigest?> last = await FindLastAsync(topic.PartitionId(partition), from, new Offset(until));
+            if (last.Error is not null)
+            {
+                return last.Error;
+            }
+
+            if (last.Value is not null)
+            {
+                return new LogTail(start, last.Value);
+            }
+
+            until -= step;
         }
 
-        return last.Map(record => new LogTail(start, record));
+        return new LogTail(start, null);
     }
 
     private async Task<Result<RecordDigest?>> FindLastAsync(PartitionId partition, Offset from, Offset until)
@@ -142,7 +210,11 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
                 return BrokerError.EndUnavailable;
             }
 
-            last = records.Where(record => record.Offset < until).ToArray() is [.., var found] ? RecordDigest.Of(found) : last;
+            if (records.Where(record => record.Offset < until).ToArray() is [.., var found])
+            {
+                last = RecordDigest.Of(found);
+            }
+
             from = next;
         }
 
@@ -152,7 +224,12 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
     private async Task<Result<MirrorOffsetsDocument>> RaiseAsync(MirrorOffsetsRequest request)
     {
         Result<TopicMetadata> topic = FindMirror(request.Topic, request.Id, request.Offsets);
-        return topic.Error ?? await groups.RaiseAsync(topic.Value, request);
+        if (topic.Error is not null)
+        {
+            return topic.Error;
+        }
+
+        return await groups.RaiseAsync(topic.Value, request);
     }
 
     private async Task<Result<RetentionPreviewDocument>> PreviewAsync(RetentionPreviewRequest request)
@@ -163,15 +240,31 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
         }
 
         RetentionBounds bounds = request.Bytes is null ? view.State.SettingsOf(topic).Retention : new(AgeMax: null, request.Bytes);
-        return !bounds.IsValid ? BrokerError.Invalid($"invalid request: bytes must be from 1 to {Limits.MetadataNumberMax}")
-            : await data.Retention.PreviewAsync(topic, bounds, CancellationToken.None) is { } starts
-                ? new RetentionPreviewDocument([.. starts.Select(static start => start.Value)])
-            : BrokerError.Unavailable($"too few replicas of topic {topic.Name} respond; retry later");
+        if (!bounds.IsValid)
+        {
+            return BrokerError.Invalid($"invalid request: bytes must be from 1 to {Limits.MetadataNumberMax}");
+        }
+
+        if (await data.Retention.PreviewAsync(topic, bounds, CancellationToken.None) is not { } starts)
+        {
+            return BrokerError.Unavailable($"too few replicas of topic {topic.Name} respond; retry later");
+        }
+
+        return new RetentionPreviewDocument([.. starts.Select(static start => start.Value)]);
     }
 
-    private Result<TopicMetadata> FindMirror(string name, long id, IReadOnlyDictionary<int, long> offsets) =>
-        log.Lookup.Find(new TopicName(name)) is not { IsMirror: true } topic || topic.Id.Value != id ? MirrorPlans.NotAMirror(name)
-        : offsets.Any(offset => (uint)offset.Key >= topic.Partitions.Length || offset.Value is < 0 or > Limits.MetadataNumberMax)
-            ? BrokerError.Invalid($"invalid request: a partition or an offset of topic {name} is out of range")
-        : topic;
+    private Result<TopicMetadata> FindMirror(string name, long id, IReadOnlyDictionary<int, long> offsets)
+    {
+        if (log.Lookup.Find(new TopicName(name)) is not { IsMirror: true } topic || topic.Id.Value != id)
+        {
+            return MirrorPlans.NotAMirror(name);
+        }
+
+        if (offsets.Any(offset => (uint)offset.Key >= topic.Partitions.Length || offset.Value is < 0 or > Limits.MetadataNumberMax))
+        {
+            return BrokerError.Invalid($"invalid request: a partition or an offset of topic {name} is out of range");
+        }
+
+        return topic;
+    }
 }

@@ -14,11 +14,25 @@ internal sealed class MirroredGroups(
     IClusterView view, DataPlane data, KafkaGroupClient kafka, GroupRestorer restorer, ShareGroupService shares,
     ConsumerGroupService groups)
 {
-    public async Task<Result<MirrorOffsetsDocument>> RaiseAsync(TopicMetadata topic, MirrorOffsetsRequest request) =>
-        request.Kind == ReaderKind.ConsumerGroup ? await CommitAsync(request)
-        : !CursorName.TryParse(request.Group, out CursorName name) ? BrokerError.Invalid(GroupErrors.InvalidGroupName(request.Group))
-        : request.Kind == ReaderKind.Cursor ? await RaiseCursorAsync(topic, name, request)
-        : await RaiseQueueAsync(topic, name, request);
+    public async Task<Result<MirrorOffsetsDocument>> RaiseAsync(TopicMetadata topic, MirrorOffsetsRequest request)
+    {
+        if (request.Kind == ReaderKind.ConsumerGroup)
+        {
+            return await CommitAsync(request);
+        }
+
+        if (!CursorName.TryParse(request.Group, out CursorName name))
+        {
+            return BrokerError.Invalid(GroupErrors.InvalidGroupName(request.Group));
+        }
+
+        if (request.Kind == ReaderKind.Cursor)
+        {
+            return await RaiseCursorAsync(topic, name, request);
+        }
+
+        return await RaiseQueueAsync(topic, name, request);
+    }
 
     public async Task<Result<MirrorConfigsDocument>> ConfigureAsync(MirrorConfigsRequest request)
     {
@@ -33,16 +47,25 @@ internal sealed class MirroredGroups(
         KeyValuePair<string, string?>[] changes =
             [.. request.Configs.ExceptBy(ignored, static one => one.Key, StringComparer.Ordinal)
                 .Where(one => configs.GetValueOrDefault(one.Key) != one.Value)];
-        Result<bool> isKept = changes is [] ? true : await ReadsWritableTopicAsync(request.Group);
-        if ((isKept.Error ?? (isKept.Value || request.DryRun ? null : await restorer.ConfigureAsync(request.Group, changes))) is { } error)
+        Result<bool> isKept = true;
+        if (changes is not [])
         {
-            return error;
+            isKept = await ReadsWritableTopicAsync(request.Group);
         }
 
-        foreach ((string name, string? value) in isKept.Value ? [] : changes)
+        if (isKept.Error is not null)
         {
-            _ = configs.Remove(name);
-            _ = value is not null && configs.TryAdd(name, value);
+            return isKept.Error;
+        }
+
+        if (!isKept.Value)
+        {
+            if (!request.DryRun && await restorer.ConfigureAsync(request.Group, changes) is { } error)
+            {
+                return error;
+            }
+
+            Apply(changes, configs);
         }
 
         string? problem = TopicName.TryParse(configs.GetValueOrDefault(QueueConfig.DeadLetterTopic.Name), out TopicName letters)
@@ -51,14 +74,29 @@ internal sealed class MirroredGroups(
         return new MirrorConfigsDocument(configs, ignored, problem);
     }
 
+    private static void Apply(KeyValuePair<string, string?>[] changes, Dictionary<string, string> configs)
+    {
+        foreach ((string name, string? value) in changes)
+        {
+            _ = configs.Remove(name);
+            if (value is not null)
+            {
+                configs.Add(name, value);
+            }
+        }
+    }
+
     /// <summary>Checks one config by itself. Limits that relate two configs are checked when they are stored.</summary>
     private static bool IsSupported(string group, KeyValuePair<string, string?> config) => QueueConfig.Find(config.Key) is { } known
         ? GroupAdminService.TryParseName(group, out _) && (config.Value is null || known.IsValid(config.Value))
         : default(GroupSettings).Describe().Any(other => other.Name == config.Key);
 
-    private async Task<Result<bool>> ReadsWritableTopicAsync(string group) =>
-        (await groups.DescribeAsync(group, only: null, name => view.State.FindTopic(name) is { IsMirror: false }))
-            .Map(static found => found.Groups.Any(static one => one.Offsets.Count > 0));
+    private async Task<Result<bool>> ReadsWritableTopicAsync(string group)
+    {
+        Result<GroupDetailsDocument> described =
+            await groups.DescribeAsync(group, only: null, name => view.State.FindTopic(name) is { IsMirror: false });
+        return described.Map(static found => found.Groups.Any(static one => one.Offsets.Count > 0));
+    }
 
     private async Task<Result<MirrorOffsetsDocument>> CommitAsync(MirrorOffsetsRequest request)
     {
@@ -74,11 +112,22 @@ internal sealed class MirroredGroups(
 
         BrokerError? error = await kafka.CommitAsync(request.Group, [new(request.Topic, offsets)], RelayOrigin.MirrorClientId);
         bool hasMembers = error == KafkaGroupClient.ErrorOf(request.Group, KafkaError.NonEmptyGroup);
-        return error is not null && !hasMembers ? error : (await kafka.FetchOffsetsAsync(request.Group)).Map(
-            stored => new MirrorOffsetsDocument(
-                stored.Topics.Where(topic => topic.Topic == request.Topic).SelectMany(static topic => topic.Partitions)
-                    .ToDictionary(static offset => offset.Partition, static offset => offset.Offset),
-                hasMembers));
+        if (error is not null && !hasMembers)
+        {
+            return error;
+        }
+
+        Result<GroupPositions> committed = await kafka.FetchOffsetsAsync(request.Group);
+        if (committed.Error is not null)
+        {
+            return committed.Error;
+        }
+
+        Dictionary<int, long> stored = committed.Value.Topics
+            .Where(topic => topic.Topic == request.Topic)
+            .SelectMany(static topic => topic.Partitions)
+            .ToDictionary(static offset => offset.Partition, static offset => offset.Offset);
+        return new MirrorOffsetsDocument(stored, hasMembers);
     }
 
     private async Task<Result<MirrorOffsetsDocument>> RaiseCursorAsync(TopicMetadata topic, CursorName name, MirrorOffsetsRequest request)
@@ -88,9 +137,12 @@ internal sealed class MirroredGroups(
         {
             CursorRpcResponse before = await data.Cursors.PositionAsync(topic.PartitionId(number), name, CancellationToken.None);
             stored[number] = Math.Max(offset, before.Position?.Value ?? 0);
-            CursorRpcResponse after = before.Status == CursorStatus.Done && stored[number] == offset
-                ? await data.Cursors.CommitAsync(topic.PartitionId(number), name, new Offset(offset), CancellationToken.None)
-                : before;
+            CursorRpcResponse after = before;
+            if (before.Status == CursorStatus.Done && stored[number] == offset)
+            {
+                after = await data.Cursors.CommitAsync(topic.PartitionId(number), name, new Offset(offset), CancellationToken.None);
+            }
+
             if (after.Status != CursorStatus.Done)
             {
                 return GroupAdminService.ErrorOf(after.Status, topic.Name, after.Reason);
@@ -104,13 +156,22 @@ internal sealed class MirroredGroups(
     private async Task<Result<MirrorOffsetsDocument>> RaiseQueueAsync(TopicMetadata topic, CursorName name, MirrorOffsetsRequest request)
     {
         QueueRpcResponse before = await data.Groups.DescribeAsync(topic.Id, name, CancellationToken.None);
-        BrokerError? error = (before.Status == CursorStatus.Empty ? null : GroupAdminService.ErrorOf(before, topic.Name))
-            ?? await shares.CheckUnusedAsync(new QueueKey(topic.Id, name));
+        BrokerError? error = before.Status == CursorStatus.Empty ? null : GroupAdminService.ErrorOf(before, topic.Name);
+        if (error is null)
+        {
+            error = await shares.CheckUnusedAsync(new QueueKey(topic.Id, name));
+        }
+
         GroupPartitionProgress[] places = before.Status == CursorStatus.Done ? [.. before.Places] : [];
         Dictionary<int, long> stored = places.ToDictionary(static place => place.Partition.Value, static place => place.Position.Value);
         if (error == KafkaGroupClient.ErrorOf(request.Group, KafkaError.NonEmptyGroup) || places.Any(static place => place.InFlight > 0))
         {
             return new MirrorOffsetsDocument(stored, HasMembers: true);
+        }
+
+        if (error is not null)
+        {
+            return error;
         }
 
         foreach ((int number, long offset) in request.Offsets.Where(offset => offset.Value >= stored.GetValueOrDefault(offset.Key)))
@@ -121,10 +182,14 @@ internal sealed class MirroredGroups(
                 Failures = details?.Failures,
                 IsShareGroup = request.Kind == ReaderKind.ShareGroup,
             };
-            error ??= await restorer.ResumeAsync(topic.PartitionId(number), progress);
+            if (await restorer.ResumeAsync(topic.PartitionId(number), progress) is { } resumeError)
+            {
+                return resumeError;
+            }
+
             stored[number] = offset;
         }
 
-        return error is null ? new MirrorOffsetsDocument(stored, HasMembers: false) : error;
+        return new MirrorOffsetsDocument(stored, HasMembers: false);
     }
 }

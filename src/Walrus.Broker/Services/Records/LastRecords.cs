@@ -33,8 +33,11 @@ internal sealed class LastRecords(IPartitionReader reader, PartitionId partition
     /// </summary>
     public async Task<Offset?> FindAsync(Offset end, long count, CancellationToken cancellationToken)
     {
-        (long floor, long upper, long width) = (start.Value, end.Value, FirstRangeMax);
-        (bool isGapless, bool isBisecting) = (true, false);
+        long floor = start.Value;
+        long upper = end.Value;
+        long width = FirstRangeMax;
+        bool isGapless = true;
+        bool isBisecting = false;
         while (count > 0 && upper - floor > count)
         {
             if (isGapless && !isCompacted && _bytesRead >= GaplessBytesMax)
@@ -42,7 +45,15 @@ internal sealed class LastRecords(IPartitionReader reader, PartitionId partition
                 return new Offset(upper - count);
             }
 
-            width = isBisecting ? Math.Max(count, (upper - floor) / 2) : Math.Min(width, isGapless ? count : upper - floor);
+            if (isBisecting)
+            {
+                width = Math.Max(count, (upper - floor) / 2);
+            }
+            else
+            {
+                width = Math.Min(width, isGapless ? count : upper - floor);
+            }
+
             if (await CountAsync(new Offset(upper - width), new Offset(upper), count + 1, cancellationToken) is not var (found, first))
             {
                 return null;
@@ -55,12 +66,19 @@ internal sealed class LastRecords(IPartitionReader reader, PartitionId partition
 
             if (found > count)
             {
-                (floor, isBisecting) = (upper - width, true);
+                floor = upper - width;
+                isBisecting = true;
                 continue;
             }
 
-            isGapless &= found == width;
-            (upper, count, width) = (upper - width, count - found, 2 * width);
+            if (found != width)
+            {
+                isGapless = false;
+            }
+
+            upper -= width;
+            count -= found;
+            width *= 2;
         }
 
         return count == 0 ? Offset.Max(start, end) : new Offset(floor);
@@ -69,7 +87,8 @@ internal sealed class LastRecords(IPartitionReader reader, PartitionId partition
     /// <summary>Counts the records in a range, up to <paramref name="limit"/>, and returns the offset of the first.</summary>
     private async Task<(long Count, Offset First)?> CountAsync(Offset from, Offset to, long limit, CancellationToken cancellationToken)
     {
-        (long count, Offset first) = (0, to);
+        long count = 0;
+        Offset first = to;
         while (from < to && count < limit)
         {
             PartitionRead read = await reader.ReadAsync(partition, from, ReadBytes, cancellationToken);
@@ -78,13 +97,19 @@ internal sealed class LastRecords(IPartitionReader reader, PartitionId partition
                 return null;
             }
 
-            // Retention can delete records during the search.
-            from = read.Status == PartitionReadStatus.OutOfRange && from < read.Start ? read.Start
-                : read.Entries is [.., var last] ? last.Offset.Next
-                : to;
+            if (read.Status == PartitionReadStatus.OutOfRange && from < read.Start)
+            {
+                from = read.Start; // Retention can delete records during the search.
+            }
+            else
+            {
+                from = read.Entries is [.., var last] ? last.Offset.Next : to;
+            }
+
             foreach (Entry entry in read.Entries.TakeWhile(entry => entry.Offset < to))
             {
-                (count, first) = (count + 1, Offset.Min(first, entry.Offset));
+                count++;
+                first = Offset.Min(first, entry.Offset);
             }
 
             _bytesRead += read.Entries.Sum(static entry => RecordOverheadBytes + (long)entry.Value.Length);

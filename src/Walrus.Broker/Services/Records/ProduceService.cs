@@ -74,57 +74,89 @@ internal sealed class ProduceService(
         _lookups.RunAsync(name, () => topics.FindAsync(name), search => append(resolver.TryResolve(name) ?? search.Error));
 
     /// <summary>Appends one value to the next partition in round-robin order.</summary>
-    public ValueTask<RoutedAppend> AppendValueAsync(TopicMetadata topic, in ReadOnlySequence<byte> value) =>
-        CheckSuspension() is { } suspended ? new(suspended)
-        : topic.IsMirror ? RejectReadOnlyAsync(topic)
-        : CheckScheduledValues(topic) is { } rejected ? new(rejected)
-        : CheckValues(topic, [(int)value.Length], value) is { Problem: not null } failed ? RejectAsync(failed)
-        : topic.IsSchedule ? AppendScheduledValuesAsync(topic, _valueRotation.Next(topic), producer: null, [(int)value.Length], value)
-        : router.AppendAsync(topic.PartitionId(_valueRotation.Next(topic)), value);
+    public ValueTask<RoutedAppend> AppendValueAsync(TopicMetadata topic, in ReadOnlySequence<byte> value)
+    {
+        ReadOnlySpan<int> lengths = [(int)value.Length];
+        if (TryRejectValues(topic, lengths, value, out ValueTask<RoutedAppend> rejection))
+        {
+            return rejection;
+        }
+
+        int partition = _valueRotation.Next(topic);
+        if (topic.IsSchedule)
+        {
+            return AppendScheduledValuesAsync(topic, partition, producer: null, lengths, value);
+        }
+
+        return router.AppendAsync(topic.PartitionId(partition), value);
+    }
 
     /// <summary>Appends the values of an idempotent native producer.</summary>
     public ValueTask<RoutedAppend> AppendValuesAsync(
-        TopicMetadata topic, int partition, in ProducerStamp producer, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values) =>
-        CheckSuspension() is { } suspended ? new(suspended)
-        : topic.IsMirror ? RejectReadOnlyAsync(topic)
-        : CheckScheduledValues(topic) is { } rejected ? new(rejected)
-        : CheckValues(topic, lengths, values) is { Problem: not null } failed ? RejectAsync(failed)
-        : topic.IsSchedule ? AppendScheduledValuesAsync(topic, partition, producer, lengths, values)
-        : router.AppendAsync(topic.PartitionId(partition), producer, lengths, values);
+        TopicMetadata topic, int partition, in ProducerStamp producer, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values)
+    {
+        if (TryRejectValues(topic, lengths, values, out ValueTask<RoutedAppend> rejection))
+        {
+            return rejection;
+        }
+
+        if (topic.IsSchedule)
+        {
+            return AppendScheduledValuesAsync(topic, partition, producer, lengths, values);
+        }
+
+        return router.AppendAsync(topic.PartitionId(partition), producer, lengths, values);
+    }
 
     /// <summary>
     /// Returns the outcome for records that have failed their schema ID check. It is retriable if this node's registry may have been
     /// stale, because a serializer can register its schema at another node a moment before.
     /// </summary>
-    public async ValueTask<RoutedAppend> RejectAsync(SchemaIdCheck failed) =>
-        failed.Revision is { } revision && (!await topics.TryCatchUpAsync() || view.State.Schemas.Revision != revision)
-            ? new RoutedAppend(RoutingOutcome.Unavailable, default, "this node does not know the record's schema ID yet; retry")
-            : new RoutedAppend(RoutingOutcome.Failed, default, BatchTexts.Invalid(failed.Problem!));
+    public async ValueTask<RoutedAppend> RejectAsync(SchemaIdCheck failed)
+    {
+        if (failed.Revision is { } revision)
+        {
+            bool hasCaughtUp = await topics.TryCatchUpAsync();
+            if (!hasCaughtUp || view.State.Schemas.Revision != revision)
+            {
+                return new RoutedAppend(RoutingOutcome.Unavailable, default, "this node does not know the record's schema ID yet; retry");
+            }
+        }
+
+        return new RoutedAppend(RoutingOutcome.Failed, default, BatchTexts.Invalid(failed.Problem!));
+    }
 
     /// <summary>Returns the outcome of a write to a mirror topic. It is retriable if this node may have missed the promotion.</summary>
-    public async ValueTask<RoutedAppend> RejectReadOnlyAsync(TopicMetadata topic) =>
-        await topics.TryCatchUpAsync() && view.State.FindTopic(topic.Id) is { IsMirror: true }
-            ? new RoutedAppend(RoutingOutcome.Failed, default, MirrorTexts.ReadOnly(topic.Name))
-            : new RoutedAppend(RoutingOutcome.Unavailable, default, $"this node's metadata of topic {topic.Name} may be stale; retry");
+    public async ValueTask<RoutedAppend> RejectReadOnlyAsync(TopicMetadata topic)
+    {
+        bool hasCaughtUp = await topics.TryCatchUpAsync();
+        if (hasCaughtUp && view.State.FindTopic(topic.Id) is { IsMirror: true })
+        {
+            return new RoutedAppend(RoutingOutcome.Failed, default, MirrorTexts.ReadOnly(topic.Name));
+        }
+
+        return new RoutedAppend(RoutingOutcome.Unavailable, default, $"this node's metadata of topic {topic.Name} may be stale; retry");
+    }
 
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
-    public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, bool isFromKafka) =>
-        (topic.IsSchedule ? ScheduleValidator : _validator).Validate(
-            topic,
-            batch,
-            defaultBytesMax,
-            view.State.Level < FormatLevel.Two ? BatchKind.Plain : isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder,
-            StartSchemaIdCheck(topic),
-            StartScheduleCheck(topic));
+    public BatchValidation Validate(TopicMetadata topic, ReadOnlyMemory<byte> batch, int defaultBytesMax, bool isFromKafka)
+    {
+        BatchValidator validator = topic.IsSchedule ? ScheduleValidator : _validator;
+        BatchKind allowed = BatchKind.Plain;
+        if (view.State.Level >= FormatLevel.Two)
+        {
+            allowed = isFromKafka ? BatchKind.Transactional : BatchKind.Placeholder;
+        }
+
+        return validator.Validate(topic, batch, defaultBytesMax, allowed, StartSchemaIdCheck(topic), StartScheduleCheck(topic));
+    }
 
     /// <summary>Validates a native or HTTP batch, and chooses its partition if the client did not.</summary>
     public Result<PreparedBatch> Prepare(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch, AppendCondition? condition = null)
     {
-        if (condition is not null && (view.State.Level < FormatLevel.Three || condition.Topic != topic.Id))
+        if (condition is not null && CheckCondition(topic, condition) is { } unmet)
         {
-            return view.State.Level < FormatLevel.Three ? BrokerError.Invalid(MirrorTexts.NeedsLevel)
-                : condition.Topic < topic.Id ? BrokerError.Invalid(MirrorTexts.ConditionFailed)
-                : BrokerError.Unavailable($"this node does not know ID {condition.Topic} of topic {topic.Name} yet; retry");
+            return unmet;
         }
 
         if (partition != Request.AnyPartition && (uint)partition >= topic.Partitions.Length)
@@ -141,9 +173,12 @@ internal sealed class ProduceService(
 
         // No default size limit is passed, because the front end has already enforced the frame size limit.
         bool isMirrored = condition?.IsMirrored == true;
-        BatchValidation validation = condition is null ? Validate(topic, batch, int.MaxValue, isFromKafka: false)
-            : isMirrored ? _validator.ValidateMirrored(batch)
-            : _validator.ValidateRestored(topic.Configuration, batch);
+        BatchValidation validation = condition switch
+        {
+            null => Validate(topic, batch, int.MaxValue, isFromKafka: false),
+            { IsMirrored: true } => _validator.ValidateMirrored(batch),
+            _ => _validator.ValidateRestored(topic.Configuration, batch),
+        };
         if (validation.Reason is { } reason)
         {
             return BrokerError.Invalid(BatchTexts.Invalid(reason));
@@ -163,11 +198,25 @@ internal sealed class ProduceService(
     public Result<PreparedBatch> PrepareScheduled(TopicMetadata topic, int partition, ReadOnlyMemory<byte> batch) =>
         ToPrepared(topic, partition, ScheduleValidator.ValidateCopy(topic.Configuration, batch));
 
-    public ValueTask<RoutedAppend> AppendBatchAsync(in PreparedBatch batch) =>
-        CheckSuspension() is { } suspended ? new(suspended)
-        : batch.Topic.IsMirror && !batch.Append.IsMirrored ? RejectReadOnlyAsync(batch.Topic)
-        : batch.SchemaIds is { Problem: not null } failed ? RejectAsync(failed)
-        : router.AppendAsync(batch.Partition, batch.Append);
+    public ValueTask<RoutedAppend> AppendBatchAsync(in PreparedBatch batch)
+    {
+        if (CheckSuspension() is { } suspended)
+        {
+            return new(suspended);
+        }
+
+        if (batch.Topic.IsMirror && !batch.Append.IsMirrored)
+        {
+            return RejectReadOnlyAsync(batch.Topic);
+        }
+
+        if (batch.SchemaIds is { Problem: not null } failed)
+        {
+            return RejectAsync(failed);
+        }
+
+        return router.AppendAsync(batch.Partition, batch.Append);
+    }
 
     /// <summary>
     /// Appends a batch. If this node loses the cluster or its followers meanwhile, returns an unknown outcome at once. The client can then
@@ -230,15 +279,66 @@ internal sealed class ProduceService(
             : AppendBatchAsync(batch.Value);
     }
 
+    private bool TryRejectValues(
+        TopicMetadata topic, ReadOnlySpan<int> lengths, in ReadOnlySequence<byte> values, out ValueTask<RoutedAppend> rejection)
+    {
+        if (CheckSuspension() is { } suspended)
+        {
+            rejection = new(suspended);
+            return true;
+        }
+
+        if (topic.IsMirror)
+        {
+            rejection = RejectReadOnlyAsync(topic);
+            return true;
+        }
+
+        if (CheckScheduledValues(topic) is { } rejected)
+        {
+            rejection = new(rejected);
+            return true;
+        }
+
+        if (CheckValues(topic, lengths, values) is { Problem: not null } failed)
+        {
+            rejection = RejectAsync(failed);
+            return true;
+        }
+
+        rejection = default;
+        return false;
+    }
+
+    private BrokerError? CheckCondition(TopicMetadata topic, AppendCondition condition)
+    {
+        if (view.State.Level < FormatLevel.Three)
+        {
+            return BrokerError.Invalid(MirrorTexts.NeedsLevel);
+        }
+
+        if (condition.Topic == topic.Id)
+        {
+            return null;
+        }
+
+        if (condition.Topic < topic.Id)
+        {
+            return BrokerError.Invalid(MirrorTexts.ConditionFailed);
+        }
+
+        return BrokerError.Unavailable($"this node does not know ID {condition.Topic} of topic {topic.Name} yet; retry");
+    }
+
     private RoutedAppend? CheckSuspension() =>
         metadata.FindSuspension() is { } reason ? new RoutedAppend(RoutingOutcome.Unavailable, default, reason) : null;
 
     /// <summary>A schedule topic applies its target's check.</summary>
-    private SchemaIdCheck? StartSchemaIdCheck(TopicMetadata topic) =>
-        (topic.Configuration.Extra.ScheduleTarget is { } name ? view.State.FindTopic(name) : topic)
-            is { Configuration.Extra.ValidatesSchemaIds: true } target
-            ? new SchemaIdCheck(target, view.State.Schemas)
-            : null;
+    private SchemaIdCheck? StartSchemaIdCheck(TopicMetadata topic)
+    {
+        TopicMetadata? target = topic.Configuration.Extra.ScheduleTarget is { } name ? view.State.FindTopic(name) : topic;
+        return target is { Configuration.Extra.ValidatesSchemaIds: true } ? new SchemaIdCheck(target, view.State.Schemas) : null;
+    }
 
     private ScheduleCheck? StartScheduleCheck(TopicMetadata topic) =>
         ScheduleSettings.Of(topic.Configuration) is { } settings && !topic.IsMirror
@@ -273,9 +373,18 @@ internal sealed class ProduceService(
         && view.State.FindTopic(partition.Topic) is { } topic && view.State.SettingsOf(topic).Acks == AckPolicy.Quorum;
 
     /// <summary>Hashes the first record's key with the topic's partitioner. Without a key, uses round-robin.</summary>
-    private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch) =>
-        topic.Partitions.Length == 1 ? 0
-        : RecordBatchReader.TryRead(batch) is [{ Key: { } key }, ..]
-            ? (int)(Partitioners.Hash(view.State.SettingsOf(topic).Partitioner, key.Span) % (uint)topic.Partitions.Length)
-        : _batchRotation.Next(topic);
+    private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch)
+    {
+        if (topic.Partitions.Length == 1)
+        {
+            return 0;
+        }
+
+        if (RecordBatchReader.TryRead(batch) is [{ Key: { } key }, ..])
+        {
+            return (int)(Partitioners.Hash(view.State.SettingsOf(topic).Partitioner, key.Span) % (uint)topic.Partitions.Length);
+        }
+
+        return _batchRotation.Next(topic);
+    }
 }

@@ -12,37 +12,70 @@ namespace Walrus.Broker.Services;
 /// <summary>Authorizes the subject commands of the CLI and the console, and runs them with the plans of the REST API.</summary>
 internal sealed class SubjectAdmin(SchemaService schemas, SchemaAccess access)
 {
-    public async ValueTask<Result<RegisteredSchemaDocument>> RegisterAsync(RegisterSchemaRequest request) =>
-        access.Authorize(Operation.Write, request.Subject, "register in") ?? await schemas.ChangeAsync(table =>
-            ContentOf(table, request.Schema)
-                .Then(content => SchemaPlans.Register(table, new SchemaRegistration(request.Subject, content)))
-                .Map(static plan => new SchemaPlan<RegisteredSchemaDocument>(
-                    new(plan.Result.At.Version, plan.Result.Schema.Id, Created: !plan.Changes.IsEmpty), plan.Changes)));
+    public async ValueTask<Result<RegisteredSchemaDocument>> RegisterAsync(RegisterSchemaRequest request)
+    {
+        if (access.Authorize(Operation.Write, request.Subject, "register in") is { } denied)
+        {
+            return denied;
+        }
 
-    public async ValueTask<Result<SchemaCheckDocument>> CheckAsync(CheckSchemaRequest request) =>
-        access.Authorize(Operation.Describe, request.Subject, "read") ?? await schemas.ParseAsync(table => Check(table, request));
+        return await schemas.ChangeAsync(table => ContentOf(table, request.Schema)
+            .Then(content => SchemaPlans.Register(table, new SchemaRegistration(request.Subject, content)))
+            .Map(static plan => new SchemaPlan<RegisteredSchemaDocument>(
+                new(plan.Result.At.Version, plan.Result.Schema.Id, Created: !plan.Changes.IsEmpty), plan.Changes)));
+    }
 
-    public async ValueTask<Result<SchemaDiffDocument>> CompareAsync(CompareSchemasRequest request) =>
-        access.Authorize(Operation.Describe, request.Subject, "read") ?? await schemas.ParseAsync(table =>
-            table.FindVersion(request.Subject, request.To, includesDeleted: request.To is not null)
-                .Then(to => Compare(table, request.From, to)));
+    public async ValueTask<Result<SchemaCheckDocument>> CheckAsync(CheckSchemaRequest request)
+    {
+        if (access.Authorize(Operation.Describe, request.Subject, "read") is { } denied)
+        {
+            return denied;
+        }
+
+        return await schemas.ParseAsync(table => Check(table, request));
+    }
+
+    public async ValueTask<Result<SchemaDiffDocument>> CompareAsync(CompareSchemasRequest request)
+    {
+        if (access.Authorize(Operation.Describe, request.Subject, "read") is { } denied)
+        {
+            return denied;
+        }
+
+        return await schemas.ParseAsync(table => table
+            .FindVersion(request.Subject, request.To, includesDeleted: request.To is not null)
+            .Then(to => Compare(table, request.From, to)));
+    }
 
     public async ValueTask<BrokerError?> SetCompatibilityAsync(SetCompatibilityRequest request)
     {
         string? word = request.Compatibility.Equals("default", StringComparison.OrdinalIgnoreCase) ? null : request.Compatibility;
         Result<CompatibilityLevel?> level = Parse<CompatibilityLevel>(word, RegistryError.InvalidLevel);
-        return access.Authorize(Operation.AlterConfigs, request.Subject, "configure")
-            ?? level.Error
-            ?? (await schemas.ChangeAsync(table => table.CheckWritable(request.Subject)
-                ?? SchemaPlans.Configure(table, request.Subject, own => own with { Level = level.Value }))).Error;
+        if (access.Authorize(Operation.AlterConfigs, request.Subject, "configure") is { } denied)
+        {
+            return denied;
+        }
+
+        if (level.Error is not null)
+        {
+            return level.Error;
+        }
+
+        Result<SchemaSettings> stored = await schemas.ChangeAsync(table => table.CheckWritable(request.Subject)
+            ?? SchemaPlans.Configure(table, request.Subject, own => own with { Level = level.Value }));
+        return stored.Error;
     }
 
     public async ValueTask<Result<DeletedVersionsDocument>> DeleteAsync(DeleteSubjectRequest request)
     {
-        Result<int[]> deleted = access.Authorize(Operation.Delete, request.Subject, "delete")
-            ?? await schemas.ChangeAsync(table => request.Version is null
-                ? SchemaPlans.DeleteSubject(table, request.Subject, request.Permanent)
-                : SchemaPlans.DeleteVersion(table, request.Subject, request.Version, request.Permanent));
+        if (access.Authorize(Operation.Delete, request.Subject, "delete") is { } denied)
+        {
+            return denied;
+        }
+
+        Result<int[]> deleted = await schemas.ChangeAsync(table => request.Version is null
+            ? SchemaPlans.DeleteSubject(table, request.Subject, request.Permanent)
+            : SchemaPlans.DeleteVersion(table, request.Subject, request.Version, request.Permanent));
         return deleted.Error?.RegistryCode is RegistryError.SubjectSoftDeleted or RegistryError.VersionSoftDeleted
             ? new DeletedVersionsDocument([])
             : deleted.Map(static versions => new DeletedVersionsDocument(versions));
@@ -69,15 +102,20 @@ internal sealed class SubjectAdmin(SchemaService schemas, SchemaAccess access)
 
     private Result<SchemaCheckDocument> Check(SchemaTable table, CheckSchemaRequest request)
     {
-        (string subject, SchemaSettings settings) = (request.Subject, table.EffectiveSettings(request.Subject));
+        string subject = request.Subject;
+        SchemaSettings settings = table.EffectiveSettings(subject);
         SubjectVersion? only = request.Version is { } version ? new(subject, version) : null;
-        return (only is null ? null : table.FindVersion(subject, request.Version, includesDeleted: false).Error)
-            ?? ContentOf(table, request.Schema)
-                .Then(content => SchemaCandidate.Of(table, subject, content, settings.Normalizes == true))
-                .Map(candidate => new SchemaCheckDocument(
-                    WordOf(settings.Level!.Value),
-                    table.Subject(subject).Numbers(includesDeleted: false).Count(),
-                    candidate.Defect is { } defect ? [defect] : candidate.FindProblems(only)));
+        if (only is not null && table.FindVersion(subject, request.Version, includesDeleted: false).Error is { } unknown)
+        {
+            return unknown;
+        }
+
+        return ContentOf(table, request.Schema)
+            .Then(content => SchemaCandidate.Of(table, subject, content, settings.Normalizes == true))
+            .Map(candidate => new SchemaCheckDocument(
+                WordOf(settings.Level!.Value),
+                table.Subject(subject).Numbers(includesDeleted: false).Count(),
+                candidate.Defect is { } defect ? [defect] : candidate.FindProblems(only)));
     }
 
     private Result<SchemaContent> ContentOf(SchemaTable table, SchemaDocument schema) => Utf8.IsValid(schema.Text.Span)

@@ -32,27 +32,54 @@ internal sealed partial class TopicService(
     public Func<TopicMetadata, ValueTask<BrokerError?>> CheckDependents { get; set; } = static _ => default;
 
     /// <summary>Returns why a client may not change a topic's settings in this way, or null. Restores skip this check.</summary>
-    public string? FindConfigProblem(TopicConfiguration before, TopicConfiguration after) =>
-        view.State.Level < FormatLevel.Three
-        && ((after.Extra.IsProtected && !before.Extra.IsProtected) || (after.Extra.ValidatesSchemaIds && !before.Extra.ValidatesSchemaIds))
-            ? "deletion protection and schema validation need format level 3: run `walrus-cli cluster level 3`"
-            : after.Extra.IsCompacted && after.Extra.Find(QueueConfig.AcceptsDeadLetters) == "true"
-                ? $"compaction would remove dead letters: set cleanup.policy=delete or {QueueConfig.AcceptsDeadLetters}=false"
-            : ScheduleConfigRules.FindProblem(before, after, view.State.Level)
-                ?? TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
+    public string? FindConfigProblem(TopicConfiguration before, TopicConfiguration after)
+    {
+        bool addsProtection = after.Extra.IsProtected && !before.Extra.IsProtected;
+        bool addsValidation = after.Extra.ValidatesSchemaIds && !before.Extra.ValidatesSchemaIds;
+        if (view.State.Level < FormatLevel.Three && (addsProtection || addsValidation))
+        {
+            return "deletion protection and schema validation need format level 3: run `walrus-cli cluster level 3`";
+        }
+
+        if (after.Extra.IsCompacted && after.Extra.Find(QueueConfig.AcceptsDeadLetters) == "true")
+        {
+            return $"compaction would remove dead letters: set cleanup.policy=delete or {QueueConfig.AcceptsDeadLetters}=false";
+        }
+
+        return ScheduleConfigRules.FindProblem(before, after, view.State.Level)
+            ?? TierConfigRules.FindProblem(before, after, view.State.Configuration.TopicDefaults, hasStore: Tiering is not null);
+    }
 
     /// <summary>Returns an error if a client gives a topic a schedule target that does not fit it.</summary>
-    public async ValueTask<BrokerError?> CheckTargetAsync(TopicName name, int partitions, TopicConfiguration after) =>
-        after.Extra.ScheduleTarget is not { } target || target == topics.Find(name)?.Configuration.Extra.ScheduleTarget ? null
-        : await topics.CatchUpAsync() ?? (ScheduleConfigRules.FindTargetProblem(view.State, name, partitions, after) is { } problem
-            ? InvalidConfig(problem)
-            : null);
+    public async ValueTask<BrokerError?> CheckTargetAsync(TopicName name, int partitions, TopicConfiguration after)
+    {
+        if (after.Extra.ScheduleTarget is not { } target || target == topics.Find(name)?.Configuration.Extra.ScheduleTarget)
+        {
+            return null;
+        }
+
+        if (await topics.CatchUpAsync() is { } stale)
+        {
+            return stale;
+        }
+
+        string? problem = ScheduleConfigRules.FindTargetProblem(view.State, name, partitions, after);
+        return problem is null ? null : InvalidConfig(problem);
+    }
 
     /// <summary>Lists the non-internal topics, sorted by name.</summary>
-    public async ValueTask<Result<TopicMetadata[]>> ListAsync() => await topics.CatchUpAsync() is { } stale
-        ? stale
-        : view.State.Topics.Values.Where(static topic => !topic.IsInternal)
-            .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal).ToArray();
+    public async ValueTask<Result<TopicMetadata[]>> ListAsync()
+    {
+        if (await topics.CatchUpAsync() is { } stale)
+        {
+            return stale;
+        }
+
+        return view.State.Topics.Values
+            .Where(static topic => !topic.IsInternal)
+            .OrderBy(static topic => topic.Name.Value, StringComparer.Ordinal)
+            .ToArray();
+    }
 
     /// <summary>
     /// Returns a topic's metadata and each partition's end offsets. A partition's entry is null if its leader is unavailable.
@@ -60,7 +87,12 @@ internal sealed partial class TopicService(
     public async ValueTask<Result<(TopicMetadata Topic, PartitionEnd?[] Ends)>> DescribeAsync(TopicName name)
     {
         TopicSearch search = await topics.FindAsync(name);
-        return search.Topic is { } topic ? await topics.FindEndsAsync(topic, ends) : search.Error;
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
+
+        return await topics.FindEndsAsync(topic, ends);
     }
 
     /// <summary>Creates a topic with default settings, unless it exists.</summary>
@@ -72,7 +104,13 @@ internal sealed partial class TopicService(
             return null;
         }
 
-        return CheckName(name) ?? (await CreateAsync(new TopicDefinition(name, partitions))).Error;
+        if (CheckName(name) is { } reserved)
+        {
+            return reserved;
+        }
+
+        Result<TopicCreationResult> created = await CreateAsync(new TopicDefinition(name, partitions));
+        return created.Error;
     }
 
     /// <summary>Creates a topic with settings. Fails if the topic exists.</summary>
@@ -81,25 +119,55 @@ internal sealed partial class TopicService(
         BrokerError exists = BrokerError.Invalid($"{ErrorTexts.TopicExists}: {name}");
         int nodes = view.State.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
         Result<TopicConfiguration> configuration = Apply(settings, TopicConfiguration.Default);
-        BrokerError? error = partitions is < 1 or > Limits.TopicPartitionsMax ? BrokerError.Invalid(ErrorTexts.InvalidPartitionCount)
-            : settings.ReplicationFactor.Value > nodes ? BrokerError.Invalid(
-                ErrorTexts.InvalidSettings($"the replication factor must not exceed the number of active nodes, which is {nodes}"))
-            : (await topics.CatchUpAndFindAsync(name)).Topic is not null ? exists
-            : CheckName(name) ?? configuration.Error;
-        Result<TopicCreationResult> created = error ?? await CreateAsync(
+        if (partitions is < 1 or > Limits.TopicPartitionsMax)
+        {
+            return BrokerError.Invalid(ErrorTexts.InvalidPartitionCount);
+        }
+
+        if (settings.ReplicationFactor.Value > nodes)
+        {
+            return BrokerError.Invalid(
+                ErrorTexts.InvalidSettings($"the replication factor must not exceed the number of active nodes, which is {nodes}"));
+        }
+
+        TopicSearch search = await topics.CatchUpAndFindAsync(name);
+        if (search.Topic is not null)
+        {
+            return exists;
+        }
+
+        if ((CheckName(name) ?? configuration.Error) is { } invalid)
+        {
+            return invalid;
+        }
+
+        Result<TopicCreationResult> created = await CreateAsync(
             new TopicDefinition(name, partitions) { Configuration = configuration.Value, IsDryRun = settings.IsDryRun });
-        return created.Error ?? (created.Value.AlreadyExisted ? exists : null);
+        if (created.Error is { } error)
+        {
+            return error;
+        }
+
+        return created.Value.AlreadyExisted ? exists : null;
     }
 
     /// <summary>Raises a topic's partition count to <paramref name="total"/>.</summary>
     public async ValueTask<BrokerError?> GrowAsync(TopicName name, int total)
     {
         TopicSearch search = await topics.CatchUpAndFindAsync(name);
-        return search.Topic is not { } topic ? search.Error
-            : total <= topic.Partitions.Length || total > Limits.TopicPartitionsMax ? BrokerError.Invalid(
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
+
+        if (total <= topic.Partitions.Length || total > Limits.TopicPartitionsMax)
+        {
+            return BrokerError.Invalid(
                 $"{ErrorTexts.InvalidPartitionCount}: topic {name} has {topic.Partitions.Length} partitions; the new total must be higher, "
-                    + $"and at most {Limits.TopicPartitionsMax}")
-            : await AddPartitionsAsync(topic, total - topic.Partitions.Length, requested: null);
+                    + $"and at most {Limits.TopicPartitionsMax}");
+        }
+
+        return await AddPartitionsAsync(topic, total - topic.Partitions.Length, requested: null);
     }
 
     public async ValueTask<Result<TopicCreationResult>> CreateAsync(TopicDefinition topic)
@@ -109,7 +177,13 @@ internal sealed partial class TopicService(
             return unfit;
         }
 
-        if ((topic.Assignments ?? await _placer.BeginAsync(topic.Partitions, topic.Configuration.ReplicationFactor)) is not { } assignments)
+        ImmutableArray<SegmentAssignment>? placed = topic.Assignments;
+        if (placed is null)
+        {
+            placed = await _placer.BeginAsync(topic.Partitions, topic.Configuration.ReplicationFactor);
+        }
+
+        if (placed is not { } assignments)
         {
             return TooFewNodes;
         }
@@ -169,26 +243,44 @@ internal sealed partial class TopicService(
             return BrokerError.Invalid(problem) with { KafkaCode = KafkaError.InvalidPartitions };
         }
 
-        BrokerError? error = await PlacePartitionsAsync(topic, count, requested);
-        foreach (TopicMetadata schedule in ScheduleConfigRules.SchedulesOf(view.State, topic.Name).Where(static one => !one.IsMirror))
+        if (await PlacePartitionsAsync(topic, count, requested) is { } error)
         {
-            error ??= total - schedule.Partitions.Length is > 0 and var more ? await PlacePartitionsAsync(schedule, more, null) : null;
+            return error;
         }
 
-        return error;
+        foreach (TopicMetadata schedule in ScheduleConfigRules.SchedulesOf(view.State, topic.Name).Where(static one => !one.IsMirror))
+        {
+            int missing = total - schedule.Partitions.Length;
+            if (missing > 0 && await PlacePartitionsAsync(schedule, missing, requested: null) is { } scheduleError)
+            {
+                return scheduleError;
+            }
+        }
+
+        return null;
     }
 
     private async ValueTask<BrokerError?> PlacePartitionsAsync(TopicMetadata topic, int count, ImmutableArray<SegmentAssignment>? requested)
     {
-        if ((requested ?? await _placer.BeginAsync(count, view.State.SettingsOf(topic).ReplicationFactor)) is not { } assignments)
+        ImmutableArray<SegmentAssignment>? placed = requested;
+        if (placed is null)
+        {
+            placed = await _placer.BeginAsync(count, view.State.SettingsOf(topic).ReplicationFactor);
+        }
+
+        if (placed is not { } assignments)
         {
             return TooFewNodes;
         }
 
         try
         {
-            return CheckMemory(topic.Name, requested)
-                ?? await metadata.ChangeAsync(new AddPartitions(topic.Id, topic.Partitions.Length, assignments));
+            if (CheckMemory(topic.Name, requested) is { } full)
+            {
+                return full;
+            }
+
+            return await metadata.ChangeAsync(new AddPartitions(topic.Id, topic.Partitions.Length, assignments));
         }
         finally
         {
@@ -205,8 +297,22 @@ internal sealed partial class TopicService(
         }
 
         Result<TopicConfiguration> configuration = Apply(patch, topic.Configuration);
-        return configuration.Error ?? await CheckTargetAsync(name, topic.Partitions.Length, configuration.Value)
-            ?? (patch.IsDryRun ? null : await ConfigureAsync(topic, configuration.Value));
+        if (configuration.Error is { } invalid)
+        {
+            return invalid;
+        }
+
+        if (await CheckTargetAsync(name, topic.Partitions.Length, configuration.Value) is { } unfit)
+        {
+            return unfit;
+        }
+
+        if (patch.IsDryRun)
+        {
+            return null;
+        }
+
+        return await ConfigureAsync(topic, configuration.Value);
     }
 
     /// <summary>Replaces a topic's configuration. Fails if the configuration has changed since <paramref name="topic"/> was read.</summary>
@@ -228,7 +334,12 @@ internal sealed partial class TopicService(
     public async ValueTask<BrokerError?> DeleteAsync(TopicName name)
     {
         TopicSearch search = await topics.FindAsync(name);
-        return search.Topic is { } topic ? await DeleteAsync(topic) : search.Error;
+        if (search.Topic is not { } topic)
+        {
+            return search.Error;
+        }
+
+        return await DeleteAsync(topic);
     }
 
     public async ValueTask<BrokerError?> DeleteAsync(TopicMetadata topic)
@@ -239,9 +350,16 @@ internal sealed partial class TopicService(
         }
 
         // Below level 3 the metadata ignores the setting, as older nodes do, but a restored topic can have it.
-        BrokerError? error = view.State.Level < FormatLevel.Three && topic.Configuration.Extra.IsProtected
-            ? BrokerError.Rejected(MetadataResult.Reject(MetadataError.TopicProtected))
-            : await CommitDeletionAsync(new DeleteTopic(topic.Id));
+        BrokerError? error;
+        if (view.State.Level < FormatLevel.Three && topic.Configuration.Extra.IsProtected)
+        {
+            error = BrokerError.Rejected(MetadataResult.Reject(MetadataError.TopicProtected));
+        }
+        else
+        {
+            error = await CommitDeletionAsync(new DeleteTopic(topic.Id));
+        }
+
         if (error is null && view.State.Queues.WithDeadLettersIn(topic.Name).ToArray() is [var group, ..] groups)
         {
             LogDeadLettersDeleted(Log, topic.Name, group, groups.Length - 1);
@@ -285,10 +403,22 @@ internal sealed partial class TopicService(
         }
 
         PartitionId id = topic.Value.PartitionId(number);
-        BrokerError? error = index > 0
-            ? await TrimAsync(id, segment, index)
-            : await CommitDeletionAsync(new TrimSegments(id, new SegmentNumber(first.Value - 1)));
-        return error is null ? new TrimOutcome(partition, index > 0 || segment.Base > partition.Start) : error;
+        BrokerError? error;
+        if (index > 0)
+        {
+            error = await TrimAsync(id, segment, index);
+        }
+        else
+        {
+            error = await CommitDeletionAsync(new TrimSegments(id, new SegmentNumber(first.Value - 1)));
+        }
+
+        if (error is not null)
+        {
+            return error;
+        }
+
+        return new TrimOutcome(partition, HasFreed: index > 0 || segment.Base > partition.Start);
     }
 
     /// <summary>
@@ -345,14 +475,23 @@ internal sealed partial class TopicService(
     /// <summary>Trims within a segment, but never beyond the high watermark.</summary>
     private async ValueTask<BrokerError?> TrimAsync(PartitionId partition, SegmentMetadata segment, long index)
     {
-        if ((segment.SealedEnd ?? await ends.FindAsync(partition, CancellationToken.None)) is not { } end)
+        Offset? found = segment.SealedEnd;
+        if (found is null)
+        {
+            found = await ends.FindAsync(partition, CancellationToken.None);
+        }
+
+        if (found is not { } end)
         {
             return BrokerError.EndUnavailable;
         }
 
-        return index > end - segment.Base
-            ? BrokerError.Invalid(ErrorTexts.TrimBeyondEnd)
-            : await DeleteRecordsAsync([new PartitionStart(partition, segment.Base + index)]);
+        if (index > end - segment.Base)
+        {
+            return BrokerError.Invalid(ErrorTexts.TrimBeyondEnd);
+        }
+
+        return await DeleteRecordsAsync([new PartitionStart(partition, segment.Base + index)]);
     }
 
     private void WarnOfMinInSync(TopicName topic, TopicConfiguration own)

@@ -8,6 +8,7 @@ using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Protocol;
+using Walrus.Security;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 
@@ -46,8 +47,12 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     /// <summary>Authorizes and executes an administrative request.</summary>
     public async Task<ApiResponse> ExecuteAsync(ApiCall call, AdminRequest request, TopicName topic)
     {
-        Result<MeasuredBytes> json = authorizer.Authorize(call.Session, request, topic)
-            ?? await _admin.ExecuteAsync(call.Session, request, topic);
+        if (authorizer.Authorize(call.Session, request, topic) is { } denied)
+        {
+            return ApiResponse.Of(denied);
+        }
+
+        Result<MeasuredBytes> json = await _admin.ExecuteAsync(call.Session, request, topic);
         return json.Error is { } error ? ApiResponse.Of(error) : new ApiResponse(200, json.Value);
     }
 
@@ -61,23 +66,53 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
         }
 
         Request request = RequestParser.ParseAdmin(kind, new ReadOnlySequence<byte>(call.Body));
-        return request.Admin is { } admin ? await ExecuteAsync(call, admin, request.Topic) : ApiResponse.Error(400, request.Error!);
+        if (request.Admin is not { } admin)
+        {
+            return ApiResponse.Error(400, request.Error!);
+        }
+
+        return await ExecuteAsync(call, admin, request.Topic);
     }
 
-    private async ValueTask<BrokerError?> ChangeAccessAsync(ApiCall call) => authorizer.Authorize(call.Session, RequestKind.SetAccess)
-        ?? await services.Access.ApplyAsync(call.Session, call.Read(ProtocolJson.Default.AccessPatch));
+    private async ValueTask<BrokerError?> ChangeAccessAsync(ApiCall call)
+    {
+        if (authorizer.Authorize(call.Session, RequestKind.SetAccess) is { } denied)
+        {
+            return denied;
+        }
+
+        return await ApplyAsync(call, call.Read(ProtocolJson.Default.AccessPatch));
+    }
+
+    private async ValueTask<BrokerError?> ApplyAsync(ApiCall call, AccessPatch patch)
+    {
+        AccessTable before = authorizer.Table;
+        BrokerError? error = await services.Access.ApplyAsync(call.Session, patch);
+        if (error is null)
+        {
+            call.Warnings.AddRange(services.Access.FindWarnings(before, patch));
+        }
+
+        return error;
+    }
 
     /// <summary>Derives the credentials on the node, because browsers offer no cryptography to pages that are served without TLS.</summary>
     private async ValueTask<BrokerError?> SetPasswordAsync(ApiCall call)
     {
         PasswordDocument user = call.Read(ApiJson.Plain.PasswordDocument);
-        BrokerError? error = authorizer.Authorize(call.Session, RequestKind.SetAccess)
-            ?? (!call.Session.IsSecure ? new BrokerError(BrokerErrorCode.Forbidden, PasswordNeedsTls)
-                : user.Password.Length == 0 ? BrokerError.Invalid("the password must not be empty")
-                : null);
-        if (error is not null)
+        if (authorizer.Authorize(call.Session, RequestKind.SetAccess) is { } denied)
         {
-            return error;
+            return denied;
+        }
+
+        if (!call.Session.IsSecure)
+        {
+            return new BrokerError(BrokerErrorCode.Forbidden, PasswordNeedsTls);
+        }
+
+        if (user.Password.Length == 0)
+        {
+            return BrokerError.Invalid("the password must not be empty");
         }
 
         UserPatch patch = new(user.Name)
@@ -86,37 +121,69 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             IsAdministrator = user.IsAdministrator,
             Credentials = AccessMapper.CredentialsOf(PasswordUsers.Create(user.Name, user.Password, isAdministrator: false)),
         };
-        return await services.Access.ApplyAsync(call.Session, new AccessPatch { Users = [patch] });
+        return await ApplyAsync(call, new AccessPatch { Users = [patch] });
     }
 
     private async ValueTask<BrokerError?> CreateTopicAsync(ApiCall call)
     {
         NewTopicDocument topic = call.Read(ApiJson.Plain.NewTopicDocument);
         TopicName name = ParseTopic(topic.Name);
-        BrokerError? error = topic.Partitions is < 1 or > Limits.TopicPartitionsMax
-            ? BrokerError.Invalid(ErrorTexts.InvalidPartitionCount)
-            : authorizer.Authorize(call.Session, RequestKind.Register, name)
-                ?? await services.Log.Topics.EnsureAsync(name, topic.Partitions ?? 1);
-        if (error is null && topic.Partitions is { } requested && view.State.FindTopic(name)?.Partitions.Length is { } count
-            && count != requested)
+        if (topic.Partitions is < 1 or > Limits.TopicPartitionsMax)
+        {
+            return BrokerError.Invalid(ErrorTexts.InvalidPartitionCount);
+        }
+
+        if (authorizer.Authorize(call.Session, RequestKind.Register, name) is { } denied)
+        {
+            return denied;
+        }
+
+        if (await services.Log.Topics.EnsureAsync(name, topic.Partitions ?? 1) is { } error)
+        {
+            return error;
+        }
+
+        if (topic.Partitions is { } requested && view.State.FindTopic(name)?.Partitions.Length is { } count && count != requested)
         {
             call.Warnings.Add($"topic '{name}' exists and keeps its partition count of {count}: raise it with admin/create-partitions");
         }
 
-        return error;
+        return null;
     }
 
-    private async ValueTask<BrokerError?> ConfigureTopicAsync(ApiCall call, TopicName topic) =>
-        !Utf8.IsValid(call.Body.Span) ? BrokerError.Invalid(ErrorTexts.InvalidUtf8)
-        : !SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(call.Body), out SettingsPatch? patch, out string? problem)
-            ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem))
-        : authorizer.Authorize(call.Session, RequestKind.Configure, topic) ?? authorizer.AuthorizeTarget(call.Session, patch, topic)
-            ?? await services.Log.Topics.ConfigureAsync(topic, patch);
+    private async ValueTask<BrokerError?> ConfigureTopicAsync(ApiCall call, TopicName topic)
+    {
+        if (!Utf8.IsValid(call.Body.Span))
+        {
+            return BrokerError.Invalid(ErrorTexts.InvalidUtf8);
+        }
+
+        if (!SettingsPatchJson.TryRead(new ReadOnlySequence<byte>(call.Body), out SettingsPatch? patch, out string? problem))
+        {
+            return BrokerError.Invalid(ErrorTexts.InvalidSettings(problem));
+        }
+
+        if (authorizer.Authorize(call.Session, RequestKind.Configure, topic) is { } denied)
+        {
+            return denied;
+        }
+
+        if (authorizer.AuthorizeTarget(call.Session, patch, topic) is { } targetDenied)
+        {
+            return targetDenied;
+        }
+
+        return await services.Log.Topics.ConfigureAsync(topic, patch);
+    }
 
     private async ValueTask<BrokerError?> DeleteTopicAsync(ApiCall call, TopicName topic)
     {
-        BrokerError? error =
-            authorizer.Authorize(call.Session, RequestKind.Delete, topic) ?? await services.Log.Topics.DeleteAsync(topic);
+        if (authorizer.Authorize(call.Session, RequestKind.Delete, topic) is { } denied)
+        {
+            return denied;
+        }
+
+        BrokerError? error = await services.Log.Topics.DeleteAsync(topic);
         if (error is null && view.State.Queues.WithDeadLettersIn(topic).Any())
         {
             call.Warnings.Add(
@@ -136,13 +203,28 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             _ => (SeekPlace.Offset, ParseNumber(seek.Place) ?? throw new ApiException(400, GroupErrors.InvalidPlace)),
         };
         GroupRequest request = new() { Group = group, Place = place, Offset = offset, Partition = seek.Partition };
-        return seek.Partition < 0
-            ? BrokerError.Invalid("the partition must not be negative")
-            : Authorize(call, RequestKind.Seek, topic, group) ?? await services.Groups.SeekAsync(topic, request);
+        if (seek.Partition < 0)
+        {
+            return BrokerError.Invalid("the partition must not be negative");
+        }
+
+        if (Authorize(call, RequestKind.Seek, topic, group) is { } denied)
+        {
+            return denied;
+        }
+
+        return await services.Groups.SeekAsync(topic, request);
     }
 
-    private async ValueTask<BrokerError?> DeleteGroupAsync(ApiCall call, TopicName topic, CursorName group) =>
-        Authorize(call, RequestKind.Forget, topic, group) ?? await services.Groups.DeleteAsync(topic, group);
+    private async ValueTask<BrokerError?> DeleteGroupAsync(ApiCall call, TopicName topic, CursorName group)
+    {
+        if (Authorize(call, RequestKind.Forget, topic, group) is { } denied)
+        {
+            return denied;
+        }
+
+        return await services.Groups.DeleteAsync(topic, group);
+    }
 
     /// <summary>Unlike <c>admin/retry-dead-letters</c>, this route can encode the value with a schema.</summary>
     private async Task<ApiResponse> RetryEditedAsync(ApiCall call, TopicName topic, CursorName group)
@@ -165,18 +247,28 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
 
         EntryEncoder encoder = new(services.Schemas, new(authorizer, call.Session));
         Result<BatchRecord> encoded = await encoder.EncodeAsync(new BatchRecord(value), null, letter.ValueSchema);
-        return encoded.Error is { } invalid
-            ? ApiResponse.Of(invalid)
-            : await ExecuteAsync(call, request with { Value = encoded.Value.Value }, topic);
+        if (encoded.Error is { } invalid)
+        {
+            return ApiResponse.Of(invalid);
+        }
+
+        return await ExecuteAsync(call, request with { Value = encoded.Value.Value }, topic);
     }
 
     private async ValueTask<BrokerError?> DrainAsync(ApiCall call, string node)
     {
         bool isDraining = call.Read(ApiJson.Plain.DrainDocument).Draining;
-        return ParseNumber(node) is not (> 0 and var id)
-            ? BrokerError.Invalid($"'{node}' is not a valid node ID")
-            : authorizer.Authorize(call.Session, isDraining ? RequestKind.Drain : RequestKind.Undrain)
-                ?? await services.Admin.SetDrainingAsync(new NodeId(id), isDraining);
+        if (ParseNumber(node) is not (> 0 and var id))
+        {
+            return BrokerError.Invalid($"'{node}' is not a valid node ID");
+        }
+
+        if (authorizer.Authorize(call.Session, isDraining ? RequestKind.Drain : RequestKind.Undrain) is { } denied)
+        {
+            return denied;
+        }
+
+        return await services.Admin.SetDrainingAsync(new NodeId(id), isDraining);
     }
 
     private async Task<ApiResponse> ProduceAsync(ApiCall call, TopicName name)
@@ -188,7 +280,11 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             return ApiResponse.Error(400, "a tombstone cannot have a value: omit the value or the 'tombstone' field");
         }
 
-        value ??= entry.Tombstone ? default(ReadOnlyMemory<byte>?) : ReadOnlyMemory<byte>.Empty;
+        if (value is null && !entry.Tombstone)
+        {
+            value = ReadOnlyMemory<byte>.Empty;
+        }
+
         BatchRecord record = new(value)
         {
             Timestamp = EntryTimestamp.From(time.GetUtcNow()),
@@ -202,30 +298,47 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             return ApiResponse.Error(400, "keys, headers and tombstones need format level 1: run `walrus-cli cluster level 1`");
         }
 
-        Result<BatchRecord> encoded = authorizer.Authorize(call.Session, RequestKind.Append, name)
-            ?? await new EntryEncoder(services.Schemas, new(authorizer, call.Session))
-                .EncodeAsync(record, entry.KeySchema, entry.ValueSchema);
+        if (authorizer.Authorize(call.Session, RequestKind.Append, name) is { } denied)
+        {
+            return ApiResponse.Of(denied);
+        }
+
+        EntryEncoder encoder = new(services.Schemas, new(authorizer, call.Session));
+        Result<BatchRecord> encoded = await encoder.EncodeAsync(record, entry.KeySchema, entry.ValueSchema);
         if (encoded.Error is { } rejection)
         {
             return ApiResponse.Of(rejection);
         }
 
         await services.Log.Produce.WaitForCapacityAsync();
-        return await (services.Log.Produce.TryResolveInOrder(name) is { } known
-            ? AppendAsync(known)
-            : services.Log.Produce.ResolveInOrderAsync(name, AppendAsync));
+        if (services.Log.Produce.TryResolveInOrder(name) is { } known)
+        {
+            return await AppendAsync(known);
+        }
 
-        ValueTask<ApiResponse> AppendAsync(Result<TopicMetadata> topic) =>
-            topic.Error is { } error ? new(ApiResponse.Of(error))
-            : isValueOnly ? AppendValueAsync(topic.Value, value.GetValueOrDefault())
-            : AppendBatchAsync(topic.Value, entry.Partition ?? Request.AnyPartition, RecordBatchWriter.Write([encoded.Value]));
+        return await services.Log.Produce.ResolveInOrderAsync(name, AppendAsync);
+
+        ValueTask<ApiResponse> AppendAsync(Result<TopicMetadata> topic)
+        {
+            if (topic.Error is { } error)
+            {
+                return new(ApiResponse.Of(error));
+            }
+
+            if (isValueOnly)
+            {
+                return AppendValueAsync(topic.Value, value.GetValueOrDefault());
+            }
+
+            return AppendBatchAsync(topic.Value, entry.Partition ?? Request.AnyPartition, RecordBatchWriter.Write([encoded.Value]));
+        }
     }
 
-    private async ValueTask<ApiResponse> AppendValueAsync(TopicMetadata topic, ReadOnlyMemory<byte> value) =>
-        Encode(
-            topic,
-            await services.Log.Produce.AppendValueAsync(topic, new ReadOnlySequence<byte>(value)),
-            new RecordPositionDocument(-1, -1));
+    private async ValueTask<ApiResponse> AppendValueAsync(TopicMetadata topic, ReadOnlyMemory<byte> value)
+    {
+        RoutedAppend result = await services.Log.Produce.AppendValueAsync(topic, new ReadOnlySequence<byte>(value));
+        return Encode(topic, result, new RecordPositionDocument(-1, -1));
+    }
 
     private async ValueTask<ApiResponse> AppendBatchAsync(TopicMetadata topic, int partition, ReadOnlyMemory<byte> bytes)
     {

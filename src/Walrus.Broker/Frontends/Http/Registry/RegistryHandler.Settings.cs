@@ -12,23 +12,17 @@ internal sealed partial class RegistryHandler
 {
     private async ValueTask<Result<JsonNode>> ConfigAsync(string? subject) => call.Method switch
     {
-        "GET" => MayDescribe(subject) ?? await ReadAsync(table => GetConfig(table, subject)),
+        "GET" => await ReadSubjectAsync(subject, table => GetConfig(table, subject)),
         "PUT" => await SetConfigAsync(subject),
-        "DELETE" => MayConfigure(subject) ?? (await UpdateAsync(table =>
-            table.CheckWritable(subject) ?? Unset(table, subject, static settings => new(Level: null, settings.Mode, Normalizes: null))))
-            .Map(static before => Of(before, "compatibilityLevel")),
+        "DELETE" => await DeleteConfigAsync(subject),
         _ => UnknownRoute(),
     };
 
     private async ValueTask<Result<JsonNode>> ModeAsync(string? subject) => call.Method switch
     {
-        "GET" => MayDescribe(subject) ?? await ReadAsync(table => SettingsOf(table, subject).Mode is { } mode
-            ? Of(mode)
-            : BrokerError.Of(RegistryError.ModeNotSet, $"Subject '{subject}' does not have subject-level mode configured.")),
-        "PUT" => MayConfigure(subject: null) ?? await SetModeAsync(subject),
-        "DELETE" => MayConfigure(subject: null)
-            ?? (await UpdateAsync(table => Unset(table, subject, static settings => settings with { Mode = null })))
-                .Map(static before => Of(before.Mode!.Value)),
+        "GET" => await ReadSubjectAsync(subject, table => GetMode(table, subject)),
+        "PUT" => await SetModeAsync(subject),
+        "DELETE" => await DeleteModeAsync(subject),
         _ => UnknownRoute(),
     };
 
@@ -58,26 +52,90 @@ internal sealed partial class RegistryHandler
         Result<SchemaSettings> read = call.ReadBody().Then(static body => SchemaQueries
             .Parse<CompatibilityLevel>(body.Compatibility ?? (body.Normalize is null ? "" : null), RegistryError.InvalidLevel)
             .Map(level => new SchemaSettings(level, Mode: null, body.Normalize)));
-        return read.Error ?? _access.Authorize(Operation.Describe, subject, "configure")
-            ?? (await UpdateAsync(table => Plan(table, read.Value))).Map(_ => Of(read.Value, "compatibility"));
+        if (read.Error is not null)
+        {
+            return read.Error;
+        }
 
+        if (_access.Authorize(Operation.Describe, subject, "configure") is { } denied)
+        {
+            return denied;
+        }
+
+        Result<SchemaSettings> stored = await UpdateAsync(table => PlanConfig(table, subject, read.Value));
+        return stored.Map(_ => Of(read.Value, "compatibility"));
+    }
+
+    private Result<SchemaPlan<SchemaSettings>> PlanConfig(SchemaTable table, string? subject, SchemaSettings given)
+    {
         // After its first registration, KafkaJS sets the compatibility level to the value that is already in effect. Such a request needs
         // only the Write permission. It then stores nothing, or a producer could exempt its subject from a later, stricter default.
-        Result<SchemaPlan<SchemaSettings>> Plan(SchemaTable table, SchemaSettings given) =>
-            (given == new SchemaSettings(table.EffectiveSettings(subject).Level, null, null) && _access.May(Operation.Write, subject)
-                ? null : MayConfigure(subject))
-            ?? table.CheckWritable(subject)
-            ?? SchemaPlans.Configure(table, subject, own => _access.May(Operation.AlterConfigs, subject)
-                ? new(given.Level ?? own.Level, own.Mode, given.Normalizes ?? own.Normalizes)
-                : own);
+        bool isInEffect = given == new SchemaSettings(table.EffectiveSettings(subject).Level, Mode: null, Normalizes: null);
+        bool isExempt = isInEffect && _access.May(Operation.Write, subject);
+        if (!isExempt && MayConfigure(subject) is { } denied)
+        {
+            return denied;
+        }
+
+        if (table.CheckWritable(subject) is { } readOnly)
+        {
+            return readOnly;
+        }
+
+        return SchemaPlans.Configure(table, subject, own => _access.May(Operation.AlterConfigs, subject)
+            ? new(given.Level ?? own.Level, own.Mode, given.Normalizes ?? own.Normalizes)
+            : own);
+    }
+
+    private async ValueTask<Result<JsonNode>> DeleteConfigAsync(string? subject)
+    {
+        if (MayConfigure(subject) is { } denied)
+        {
+            return denied;
+        }
+
+        Result<SchemaSettings> previous = await UpdateAsync(table =>
+            table.CheckWritable(subject) ?? Unset(table, subject, static settings => new(Level: null, settings.Mode, Normalizes: null)));
+        return previous.Map(static before => Of(before, "compatibilityLevel"));
+    }
+
+    private Result<JsonNode> GetMode(SchemaTable table, string? subject)
+    {
+        if (SettingsOf(table, subject).Mode is not { } mode)
+        {
+            return BrokerError.Of(RegistryError.ModeNotSet, $"Subject '{subject}' does not have subject-level mode configured.");
+        }
+
+        return Of(mode);
     }
 
     private async ValueTask<Result<JsonNode>> SetModeAsync(string? subject)
     {
+        if (MayConfigure(subject: null) is { } denied)
+        {
+            return denied;
+        }
+
         Result<SchemaMode> mode = call.ReadBody()
             .Then(static body => SchemaQueries.Parse<SchemaMode>(body.Mode ?? "", RegistryError.InvalidMode))
             .Map(static given => given!.Value);
-        return mode.Error
-            ?? (await UpdateAsync(table => SchemaPlans.SetMode(table, subject, mode.Value, call.Flag("force")))).Map(_ => Of(mode.Value));
+        if (mode.Error is not null)
+        {
+            return mode.Error;
+        }
+
+        Result<SchemaSettings> stored = await UpdateAsync(table => SchemaPlans.SetMode(table, subject, mode.Value, call.Flag("force")));
+        return stored.Map(_ => Of(mode.Value));
+    }
+
+    private async ValueTask<Result<JsonNode>> DeleteModeAsync(string? subject)
+    {
+        if (MayConfigure(subject: null) is { } denied)
+        {
+            return denied;
+        }
+
+        Result<SchemaSettings> previous = await UpdateAsync(table => Unset(table, subject, static own => own with { Mode = null }));
+        return previous.Map(static before => Of(before.Mode!.Value));
     }
 }

@@ -33,10 +33,18 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
                 return Encode(await RouteAsync(path));
             }
 
-            Result<JsonNode> whole = call.Method == "GET" ? await RouteAsync(path[..^1]) : UnknownRoute();
-            return whole.Error is null && whole.Value is JsonObject document && document["schema"] is { } text
-                ? new ApiResponse(200, Encoding.UTF8.GetBytes(text.GetValue<string>()))
-                : Encode(whole.Error ?? UnknownRoute());
+            if (call.Method != "GET")
+            {
+                return Encode(UnknownRoute());
+            }
+
+            Result<JsonNode> whole = await RouteAsync(path[..^1]);
+            if (whole.Error is null && whole.Value is JsonObject document && document["schema"] is { } text)
+            {
+                return new ApiResponse(200, Encoding.UTF8.GetBytes(text.GetValue<string>()));
+            }
+
+            return Encode(whole.Error ?? UnknownRoute());
         }
         catch (ApiException invalid)
         {
@@ -89,17 +97,16 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
         ("GET", ["schemas", "guids", var word]) => await GetSchemaAsync(null, Guid.TryParse(word, out Guid guid) ? guid : Guid.Empty),
         ("GET", ["schemas", "ids", var id, "versions" or "subjects"]) => await ReadAsync(table => ListUses(table, IdOf(id), path[3])),
         ("GET", ["subjects"]) => await ReadAsync(ListSubjects),
-        ("GET", ["subjects", var subject, "versions"]) => MayDescribe(subject) ?? await ReadAsync(table => ListVersions(table, subject)),
+        ("GET", ["subjects", var subject, "versions"]) => await ReadSubjectAsync(subject, table => ListVersions(table, subject)),
         ("GET", ["subjects", var subject, "versions", var version]) => await GetVersionAsync(subject, version),
         ("GET", ["subjects", var subject, "versions", var version, "referencedby"]) =>
             await ReadAsync(table => FindVersion(table, subject, version).Map(at => ListReferrers(table, at))),
-        ("POST", ["subjects", var subject]) => MayDescribe(subject) ?? await schemas.ParseAsync(table => Lookup(table, subject)),
-        ("POST", ["subjects", var subject, "versions"]) =>
-            _access.Authorize(Operation.Write, subject, "register in") ?? await RegisterAsync(subject),
+        ("POST", ["subjects", var subject]) => await ParseForSubjectAsync(subject, table => Lookup(table, subject)),
+        ("POST", ["subjects", var subject, "versions"]) => await RegisterAsync(subject),
         ("POST", ["compatibility", "subjects", var subject, "versions", .. { Length: <= 1 } version]) =>
-            MayDescribe(subject) ?? await schemas.ParseAsync(table => Check(table, subject, version.FirstOrDefault())),
-        ("DELETE", ["subjects", var subject]) => MayDelete(subject) ?? await DeleteSubjectAsync(subject),
-        ("DELETE", ["subjects", var subject, "versions", var version]) => MayDelete(subject) ?? await DeleteVersionAsync(subject, version),
+            await ParseForSubjectAsync(subject, table => Check(table, subject, version.FirstOrDefault())),
+        ("DELETE", ["subjects", var subject]) => await DeleteSubjectAsync(subject),
+        ("DELETE", ["subjects", var subject, "versions", var version]) => await DeleteVersionAsync(subject, version),
         (_, ["config", .. { Length: <= 1 } subject]) => await ConfigAsync(subject.FirstOrDefault()),
         (_, ["mode", .. { Length: <= 1 } subject]) => await ModeAsync(subject.FirstOrDefault()),
         _ => UnknownRoute(),
@@ -111,6 +118,26 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
 
     private async ValueTask<Result<JsonNode>> ReadAsync(Func<SchemaTable, Result<JsonNode>> read) => (await schemas.ReadAsync()).Then(read);
 
+    private async ValueTask<Result<JsonNode>> ReadSubjectAsync(string? subject, Func<SchemaTable, Result<JsonNode>> read)
+    {
+        if (MayDescribe(subject) is { } denied)
+        {
+            return denied;
+        }
+
+        return await ReadAsync(read);
+    }
+
+    private async ValueTask<Result<JsonNode>> ParseForSubjectAsync(string subject, Func<SchemaTable, Result<JsonNode>> parse)
+    {
+        if (MayDescribe(subject) is { } denied)
+        {
+            return denied;
+        }
+
+        return await schemas.ParseAsync(parse);
+    }
+
     private async ValueTask<Result<T>> UpdateAsync<T>(Func<SchemaTable, Result<SchemaPlan<T>>> plan)
     {
         using AuditScope scope = security.Audit.Begin(call.Session);
@@ -119,9 +146,14 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
 
     private async ValueTask<Result<JsonNode>> RegisterAsync(string subject)
     {
+        if (_access.Authorize(Operation.Write, subject, "register in") is { } denied)
+        {
+            return denied;
+        }
+
         // The plan reads the body, so that a request which waits for its turn holds only the bytes that flow control has admitted.
-        return (await UpdateAsync(table => call.ReadBody().Then(body => Plan(table, body))))
-            .Map(static registered => Of(registered.Schema, registered.At));
+        Result<RegisteredSchema> result = await UpdateAsync(table => call.ReadBody().Then(body => Plan(table, body)));
+        return result.Map(static registered => Of(registered.Schema, registered.At));
 
         Result<SchemaPlan<RegisteredSchema>> Plan(SchemaTable table, RegistryBody body) =>
             body.ContentIn(table, _access).Then(content => SchemaPlans.Register(table, new SchemaRegistration(subject, content)
@@ -133,15 +165,33 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
             }));
     }
 
-    private async ValueTask<Result<JsonNode>> DeleteSubjectAsync(string subject) =>
-        (await UpdateAsync(table => SchemaPlans.DeleteSubject(table, subject, call.Flag("permanent")))).Map(static all => List(all));
+    private async ValueTask<Result<JsonNode>> DeleteSubjectAsync(string subject)
+    {
+        if (MayDelete(subject) is { } denied)
+        {
+            return denied;
+        }
+
+        Result<int[]> deleted = await UpdateAsync(table => SchemaPlans.DeleteSubject(table, subject, call.Flag("permanent")));
+        return deleted.Map(static versions => List(versions));
+    }
 
     private async ValueTask<Result<JsonNode>> DeleteVersionAsync(string subject, string word)
     {
+        if (MayDelete(subject) is { } denied)
+        {
+            return denied;
+        }
+
         Result<int?> version = RegistryCall.VersionOf(word);
-        return version.Error
-            ?? (await UpdateAsync(table => SchemaPlans.DeleteVersion(table, subject, version.Value, call.Flag("permanent"))))
-                .Map<JsonNode>(static deleted => deleted[0]);
+        if (version.Error is not null)
+        {
+            return version.Error;
+        }
+
+        Result<int[]> deleted =
+            await UpdateAsync(table => SchemaPlans.DeleteVersion(table, subject, version.Value, call.Flag("permanent")));
+        return deleted.Map<JsonNode>(static versions => versions[0]);
     }
 
     private Result<SchemaContent> ReadContent(SchemaTable table) => call.ReadBody().Then(body => body.ContentIn(table, _access));
@@ -169,10 +219,15 @@ internal sealed partial class RegistryHandler(SchemaService schemas, SecurityCon
     private Result<JsonNode> Check(SchemaTable table, string subject, string? word)
     {
         Result<int?> version = RegistryCall.VersionOf(word ?? "latest");
-        Result<SubjectVersion> at = version.Then(number => table.FindVersion(subject, number, includesDeleted: false));
-        if (version.Error is not null || (version.Value is not null && at.Error is not null))
+        if (version.Error is not null)
         {
-            return version.Error ?? BrokerError.Of(RegistryError.VersionNotFound, $"Version {word} not found.");
+            return version.Error;
+        }
+
+        Result<SubjectVersion> at = table.FindVersion(subject, version.Value, includesDeleted: false);
+        if (version.Value is not null && at.Error is not null)
+        {
+            return BrokerError.Of(RegistryError.VersionNotFound, $"Version {word} not found.");
         }
 
         // If the subject has no versions, "latest" is not an error, and any valid schema is compatible.

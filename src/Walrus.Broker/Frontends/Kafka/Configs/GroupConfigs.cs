@@ -15,14 +15,28 @@ internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queu
     public async ValueTask<(KafkaError Error, string? Reason, DescribedConfig[] Configs)> DescribeAsync(string group)
     {
         GroupConfigResult own = await SendAsync(new GroupConfigRequest(group, []));
-        Result<QueueSettings> queue = own.Error == KafkaError.None && HasQueues ? await queues.FindAsync(group) : QueueSettings.None;
-        return own.Error != KafkaError.None ? (own.Error, own.Reason, [])
-            : queue.Error is { } error ? (AdminErrors.Of(error), error.Message, [])
-            : (KafkaError.None, null,
-            [
-                .. own.Settings.Describe(context.Options.ConsumerHeartbeatInterval),
-                .. QueueConfig.All.Where(config => config.Level <= context.View.State.Level).Select(one => Describe(one, queue.Value)),
-            ]);
+        if (own.Error != KafkaError.None)
+        {
+            return (own.Error, own.Reason, []);
+        }
+
+        Result<QueueSettings> queue = QueueSettings.None;
+        if (HasQueues)
+        {
+            queue = await queues.FindAsync(group);
+        }
+
+        if (queue.Error is { } error)
+        {
+            return (AdminErrors.Of(error), error.Message, []);
+        }
+
+        DescribedConfig[] configs =
+        [
+            .. own.Settings.Describe(context.Options.ConsumerHeartbeatInterval),
+            .. QueueConfig.All.Where(config => config.Level <= context.View.State.Level).Select(one => Describe(one, queue.Value)),
+        ];
+        return (KafkaError.None, null, configs);
     }
 
     public async ValueTask<(KafkaError Error, string? Reason)> AlterAsync(ConfigChanges changes, AlterConfigsRequest request)
@@ -42,33 +56,73 @@ internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queu
         GroupConfigRequest own = new(changes.Name, [.. isOfQueue[false]], request.ReplacesAll, request.ValidateOnly);
 
         // Neither part is stored if the other is invalid.
-        GroupConfigResult result = ofQueue is [] ? new(KafkaError.None) : await SendAsync(own with { ValidateOnly = true });
-        if (result.Error == KafkaError.None && ofQueue is not []
-            && (await queues.ChangeAsync(changes.Name, ofQueue, request.ValidateOnly)).Error is { } error)
+        if (ofQueue is not [])
         {
-            return (AdminErrors.Of(error), error.Message);
+            GroupConfigResult validation = await SendAsync(own with { ValidateOnly = true });
+            if (validation.Error != KafkaError.None)
+            {
+                return (validation.Error, validation.Reason);
+            }
+
+            Result<QueueSettings> changed = await queues.ChangeAsync(changes.Name, ofQueue, request.ValidateOnly);
+            if (changed.Error is { } error)
+            {
+                return (AdminErrors.Of(error), error.Message);
+            }
         }
 
-        result = result.Error == KafkaError.None ? await ChangeAsync(own) : result;
+        GroupConfigResult result = await ChangeAsync(own);
         return (result.Error, result.Reason);
     }
 
     private static bool IsOfQueue(string name) => name.Split('.', 2)[0] is "share" or "errors" or "walrus";
 
-    private DescribedConfig Describe(QueueConfig config, QueueSettings settings) => new(
-        config.Name,
-        config == QueueConfig.HeartbeatInterval
-            ? $"{(long)GroupHost.TimeoutsOf(settings).HeartbeatIntervalOr(context.Options.ConsumerHeartbeatInterval).TotalMilliseconds}"
-            : settings.Text(config) ?? "",
-        settings.Configs.ContainsKey(config.Name) ? ConfigSource.Group : ConfigSource.Default,
-        config.IsNumber ? ConfigType.Int : config.Default is "true" or "false" ? ConfigType.Boolean : ConfigType.Text);
+    private static ConfigType TypeOf(QueueConfig config)
+    {
+        if (config.IsNumber)
+        {
+            return ConfigType.Int;
+        }
 
-    private async ValueTask<GroupConfigResult> SendAsync(GroupConfigRequest request) =>
-        request.Group.Length == 0 ? new(KafkaError.InvalidRequest, "the group ID is empty")
-        : context.View.State.Level < FormatLevel.Two
-            ? new(KafkaError.InvalidRequest, "group configs need format level 2: run `walrus-cli cluster level 2`")
-        : await context.EnsureCoordinatorsAsync(GroupTopic.Name) ? await context.Data.KafkaGroups.Configs.SendAsync(request)
-        : new(KafkaError.RequestTimedOut);
+        return config.Default is "true" or "false" ? ConfigType.Boolean : ConfigType.Text;
+    }
+
+    private DescribedConfig Describe(QueueConfig config, QueueSettings settings)
+    {
+        ConfigSource source = settings.Configs.ContainsKey(config.Name) ? ConfigSource.Group : ConfigSource.Default;
+        return new DescribedConfig(config.Name, ValueOf(config, settings), source, TypeOf(config));
+    }
+
+    private string ValueOf(QueueConfig config, QueueSettings settings)
+    {
+        if (config != QueueConfig.HeartbeatInterval)
+        {
+            return settings.Text(config) ?? "";
+        }
+
+        TimeSpan interval = GroupHost.TimeoutsOf(settings).HeartbeatIntervalOr(context.Options.ConsumerHeartbeatInterval);
+        return $"{(long)interval.TotalMilliseconds}";
+    }
+
+    private async ValueTask<GroupConfigResult> SendAsync(GroupConfigRequest request)
+    {
+        if (request.Group.Length == 0)
+        {
+            return new(KafkaError.InvalidRequest, "the group ID is empty");
+        }
+
+        if (context.View.State.Level < FormatLevel.Two)
+        {
+            return new(KafkaError.InvalidRequest, "group configs need format level 2: run `walrus-cli cluster level 2`");
+        }
+
+        if (!await context.EnsureCoordinatorsAsync(GroupTopic.Name))
+        {
+            return new(KafkaError.RequestTimedOut);
+        }
+
+        return await context.Data.KafkaGroups.Configs.SendAsync(request);
+    }
 
     private async ValueTask<GroupConfigResult> ChangeAsync(GroupConfigRequest request)
     {
@@ -78,12 +132,17 @@ internal sealed class GroupConfigs(KafkaContext context, QueueConfigService queu
         }
 
         GroupConfigResult before = await SendAsync(new GroupConfigRequest(request.Group, []));
-        GroupConfigResult after = before.Error == KafkaError.None ? await SendAsync(request) : before;
+        if (before.Error != KafkaError.None)
+        {
+            return before;
+        }
+
+        GroupConfigResult after = await SendAsync(request);
         if (after.Error == KafkaError.None && AuditScope.Differences(ValuesOf(before), ValuesOf(after)) is { } changes)
         {
             audit.Record($"configured group {request.Group}: {changes}");
         }
-        else if (before.Error == KafkaError.None && after.Error == KafkaError.RequestTimedOut)
+        else if (after.Error == KafkaError.RequestTimedOut)
         {
             audit.Record($"configured group {request.Group}", isConfirmed: false);
         }

@@ -33,7 +33,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     private long _heldBytes;
     private long _sentBytes;
     private int _inFlight;
-    private int _prompt;
+    private int _prompt; // The first attempts in flight that do not count as slow yet.
     private bool _isCounting;
     private bool _isFull;
 
@@ -56,7 +56,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     /// <summary>Collects the finished reads, and starts new ones in the session's order.</summary>
     public async ValueTask AdvanceAsync()
     {
-        (FoundBytes, _heldBytes, _inFlight, _prompt, HasFirstAttempt, Grace) = (0, 0, 0, 0, false, TimeSpan.Zero);
+        ResetTotals();
         foreach (SessionPartition partition in session.Active)
         {
             Collect(partition);
@@ -83,7 +83,11 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
                 }
             }
 
-            earlierBytes += partition.Found.Bytes + (GraceOf(partition) > TimeSpan.Zero ? partition.Read!.BytesMax : 0);
+            earlierBytes += partition.Found.Bytes;
+            if (GraceOf(partition) > TimeSpan.Zero)
+            {
+                earlierBytes += partition.Read!.BytesMax;
+            }
         }
     }
 
@@ -99,7 +103,11 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         }
 
         bool starts = !_isCounting && FoundBytes > 0;
-        _isCounting |= starts;
+        if (starts)
+        {
+            _isCounting = true;
+        }
+
         foreach (SessionPartition partition in session.Active)
         {
             partition.DropRead();
@@ -113,13 +121,18 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     /// <summary>Leaves counting mode. Returns true if the request was in that mode, so its records must now be read again.</summary>
     public bool StopCounting()
     {
-        foreach (SessionPartition partition in _isCounting ? session.Active : [])
+        if (!_isCounting)
+        {
+            return false;
+        }
+
+        foreach (SessionPartition partition in session.Active)
         {
             partition.Rewind();
         }
 
-        (bool wasCounting, _isCounting) = (_isCounting, false);
-        return wasCounting;
+        _isCounting = false;
+        return true;
     }
 
     /// <summary>Returns a partition's part of the response. Call once for each active partition, in order.</summary>
@@ -163,7 +176,11 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     public void EndRequest()
     {
         long bytes = _sent.Sum(static read => SizeOf(read.Result!.Value));
-        _lease ??= bytes > 0 ? call.Responses?.Charge(0) : null;
+        if (_lease is null && bytes > 0)
+        {
+            _lease = call.Responses?.Charge(0);
+        }
+
         _lease?.Resize(bytes);
     }
 
@@ -176,22 +193,51 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
 
     private static long SizeOf(in PartitionRead read) => read.Buffer?.Bytes ?? read.Batches.Length;
 
+    private void ResetTotals()
+    {
+        FoundBytes = 0;
+        HasFirstAttempt = false;
+        Grace = TimeSpan.Zero;
+        _heldBytes = 0;
+        _inFlight = 0;
+        _prompt = 0;
+    }
+
     /// <summary>Starts a read. Returns false if this and all later partitions must wait for other reads or for the next request.</summary>
     private bool TryStart(SessionPartition partition, Offset from, long reservedBytes)
     {
         PartitionTail tail = partition.Tail!.Value;
         long wanted = Math.Min(partition.Request.BytesMax - partition.Found.Bytes, Limits.SegmentPieceBytesMax);
-        long free = Math.Min(ResponseBytesMax - reservedBytes, _lease?.Bytes - _heldBytes ?? long.MaxValue);
-        bool isBacklog = tail.HighWatermark - from > TailRecordsMax;
-        bool isFirst = reservedBytes == 0 && !(_heldBytes >= _lease?.Bytes);
-        if (_prompt > 0 ? free < wanted || (isBacklog && _prompt >= BacklogReadsMax) : free <= 0 && !isFirst)
+        long free = ResponseBytesMax - reservedBytes;
+        if (_lease is not null)
         {
-            _isFull |= _prompt == 0;
-            return false;
+            free = Math.Min(free, _lease.Bytes - _heldBytes);
         }
 
-        (PartitionId id, int bytesMax) = (partition.Id!.Value, (int)Math.Max(Math.Min(wanted, free), 1));
-        ValueTask<PartitionRead> read = isBacklog && session.Active.Count > 1 ? new(BackgroundWork.Start(() => Read().AsTask())) : Read();
+        bool isBacklog = tail.HighWatermark - from > TailRecordsMax;
+        if (_prompt > 0)
+        {
+            bool hasTooManyReads = isBacklog && _prompt >= BacklogReadsMax;
+            if (free < wanted || hasTooManyReads)
+            {
+                return false;
+            }
+        }
+        else
+        {
+            bool isLeaseSpent = _lease is not null && _heldBytes >= _lease.Bytes;
+            bool isFirst = reservedBytes == 0 && !isLeaseSpent;
+            if (free <= 0 && !isFirst)
+            {
+                _isFull = true;
+                return false;
+            }
+        }
+
+        PartitionId id = partition.Id!.Value;
+        int bytesMax = (int)Math.Max(Math.Min(wanted, free), 1);
+        bool runsInBackground = isBacklog && session.Active.Count > 1;
+        ValueTask<PartitionRead> read = runsInBackground ? new(BackgroundWork.Start(() => Read().AsTask())) : Read();
         Task<PartitionRead> task = session.WakingAsync(read, new PartitionRead(PartitionReadStatus.Unavailable, [], default));
         partition.BeginRead(new PendingRead(task, from, tail, bytesMax, context.Time.GetTimestamp()));
         FoundBytes -= partition.Found.Bytes;
@@ -216,10 +262,16 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
         else if (partition.Read is { } read)
         {
             _inFlight++;
-            HasFirstAttempt |= !partition.HasFailed;
-            if (GraceOf(partition) is var grace && grace > TimeSpan.Zero)
+            if (!partition.HasFailed)
             {
-                (_prompt, _heldBytes) = (_prompt + 1, _heldBytes + (2L * read.BytesMax));
+                HasFirstAttempt = true;
+            }
+
+            TimeSpan grace = GraceOf(partition);
+            if (grace > TimeSpan.Zero)
+            {
+                _prompt++;
+                _heldBytes += 2L * read.BytesMax;
                 Grace = grace > Grace ? grace : Grace;
             }
         }

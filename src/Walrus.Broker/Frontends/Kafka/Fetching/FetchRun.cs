@@ -63,7 +63,8 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
             if (wait > TimeSpan.Zero)
             {
                 CancellationToken stop = call.StopWaiting.IsCancellationRequested ? call.Left : call.StopWaiting;
-                await session.Watch.WaitAsync(wait < WaitSliceMax ? wait : WaitSliceMax, stop);
+                TimeSpan slice = wait < WaitSliceMax ? wait : WaitSliceMax;
+                await session.Watch.WaitAsync(slice, stop);
             }
         }
     }
@@ -74,24 +75,51 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
     /// <summary>How long to wait before examining the partitions again. Null if the response must be sent now.</summary>
     private TimeSpan? NextWait()
     {
-        (bool hasError, bool hasUnavailable, bool hasUnconfirmed) = (false, false, false);
+        bool hasError = false;
+        bool hasUnavailable = false;
+        bool hasUnconfirmed = false;
         foreach (SessionPartition partition in session.Active)
         {
-            hasUnavailable |= partition.HasFailed;
-            hasError |= partition.Rejection is not null && !partition.HasFailed;
-            hasUnconfirmed |= partition is { Rejection: null, Tail: null, HasFailed: false };
+            if (partition.HasFailed)
+            {
+                hasUnavailable = true;
+            }
+            else if (partition.Rejection is not null)
+            {
+                hasError = true;
+            }
+            else if (partition.Tail is null)
+            {
+                hasUnconfirmed = true;
+            }
         }
 
         TimeSpan waitMax = hasUnavailable && _request.WaitMax > UnavailableWaitMax ? UnavailableWaitMax : _request.WaitMax;
         TimeSpan left = waitMax - context.Time.GetElapsedTime(_began);
-        _isDue |= hasError || _reads.IsEnough || session.Requested == 0;
-        _isDue |= left <= TimeSpan.Zero || call.StopWaiting.IsCancellationRequested;
-        if (!_isDue)
+        bool isReady = hasError || _reads.IsEnough || session.Requested == 0;
+        bool isOutOfTime = left <= TimeSpan.Zero || call.StopWaiting.IsCancellationRequested;
+        if (isReady || isOutOfTime)
         {
-            // Wake up when the current reads start to count as slow, because reads of further partitions can then start.
-            return _reads.ReleaseWhileWaiting() ? TimeSpan.Zero : _reads.Grace > TimeSpan.Zero && _reads.Grace < left ? _reads.Grace : left;
+            _isDue = true;
         }
 
+        return _isDue ? NextWaitWhenDue(hasError, hasUnconfirmed) : NextWaitForRecords(left);
+    }
+
+    private TimeSpan NextWaitForRecords(TimeSpan left)
+    {
+        if (_reads.ReleaseWhileWaiting())
+        {
+            return TimeSpan.Zero;
+        }
+
+        // Wake up when the current reads start to count as slow, because reads of further partitions can then start.
+        return _reads.Grace > TimeSpan.Zero && _reads.Grace < left ? _reads.Grace : left;
+    }
+
+    /// <summary>How long a response that is due still waits for the operations in flight. Null if it must be sent now.</summary>
+    private TimeSpan? NextWaitWhenDue(bool hasError, bool hasUnconfirmed)
+    {
         if (_reads.StopCounting())
         {
             return TimeSpan.Zero;
@@ -101,7 +129,12 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         {
             // There are no records or errors to return yet, so keep waiting for the operations in flight. The wait is bounded, because
             // every topic lookup, leader query and read has its own timeout.
-            return _reads.Grace > TimeSpan.Zero ? _reads.Grace : hasUnconfirmed || _reads.HasFirstAttempt ? WaitSliceMax : null;
+            if (_reads.Grace > TimeSpan.Zero)
+            {
+                return _reads.Grace;
+            }
+
+            return hasUnconfirmed || _reads.HasFirstAttempt ? WaitSliceMax : null;
         }
 
         if (_catchUp is { IsCompleted: false } && context.View.State.Nodes.Count == 1)
@@ -111,8 +144,14 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         }
 
         // A partition that is still unconfirmed gets an error. A leader that is merely busy therefore gets the whole failure timeout.
-        TimeSpan grace = context.View.Timeouts.Failure - context.Time.GetElapsedTime(_readyAt ??= context.Time.GetTimestamp());
-        grace = grace < _reads.Grace || (hasUnconfirmed && session.Active.Any(ExpectsConfirmation)) ? grace : _reads.Grace;
+        _readyAt ??= context.Time.GetTimestamp();
+        TimeSpan timeoutLeft = context.View.Timeouts.Failure - context.Time.GetElapsedTime(_readyAt.Value);
+        TimeSpan grace = _reads.Grace;
+        if (timeoutLeft < grace || (hasUnconfirmed && session.Active.Any(ExpectsConfirmation)))
+        {
+            grace = timeoutLeft;
+        }
+
         return grace > TimeSpan.Zero ? grace : null;
     }
 
@@ -159,15 +198,16 @@ internal sealed class FetchRun(KafkaContext context, FetchSession session, Kafka
         }
         else if (partition.Lookup is null)
         {
-            partition.BeginLookup(_catchUp ??= session.WakingAsync(context.Topics.TryCatchUpAsync(), false));
+            _catchUp ??= session.WakingAsync(context.Topics.TryCatchUpAsync(), false);
+            partition.BeginLookup(_catchUp);
         }
 
         if (id is null && partition.Lookup is null)
         {
-            partition.Reject(
-                !isInvalid && finished is { IsCompleted: true } && !finished.GetAwaiter().GetResult() ? KafkaError.NotLeader
-                : topic is null && partition.Topic.Name is null ? KafkaError.UnknownTopicId
-                : KafkaError.UnknownTopicOrPartition);
+            bool hasLookupFailed = !isInvalid && finished is { IsCompleted: true } && !finished.GetAwaiter().GetResult();
+            bool isUnknownId = topic is null && partition.Topic.Name is null;
+            KafkaError unknown = isUnknownId ? KafkaError.UnknownTopicId : KafkaError.UnknownTopicOrPartition;
+            partition.Reject(hasLookupFailed ? KafkaError.NotLeader : unknown);
         }
 
         return partition.Lookup is { IsCompleted: true } ? Resolve(partition) : id;

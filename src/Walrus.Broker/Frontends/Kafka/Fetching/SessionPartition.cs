@@ -92,11 +92,24 @@ internal sealed class SessionPartition(TopicReference topic)
 
         // A consumer that left the partition out or has a new leader epoch may have read from another node since its last request here.
         bool mayHaveMoved = !IsRequested || fetch.LeaderEpoch != Request.LeaderEpoch;
-        _isConfirmed &= !mayHaveMoved;
-        _isConfirmingTooOld |= mayHaveMoved;
-        Response = IsRequested ? Response : null;
-        _undecided = mayHaveMoved || fetch.Offset > _undecided?.Offset.Value ? null : _undecided;
-        (Request, IsRequested) = (fetch, true);
+        if (mayHaveMoved)
+        {
+            _isConfirmed = false;
+            _isConfirmingTooOld = true;
+        }
+
+        if (mayHaveMoved || fetch.Offset > _undecided?.Offset.Value)
+        {
+            _undecided = null;
+        }
+
+        if (!IsRequested)
+        {
+            Response = null;
+        }
+
+        Request = fetch;
+        IsRequested = true;
         return isChanged;
     }
 
@@ -131,15 +144,23 @@ internal sealed class SessionPartition(TopicReference topic)
     public void Rebind(PartitionId? id)
     {
         Rewind();
-        (Id, Tail) = (id, null);
-        (_confirming, _isConfirmed, _logEnd, _confirmedEnds, _undecided) = (null, false, default, default, null);
+        Id = id;
+        Tail = null;
+        _confirming = null;
+        _isConfirmed = false;
+        _logEnd = default;
+        _confirmedEnds = default;
+        _undecided = null;
     }
 
     /// <summary>Suspends the partition until its leader has confirmed the high watermark again.</summary>
     public void RequireConfirmation()
     {
         _isConfirmed = false;
-        _confirming = _confirming is { IsCompleted: false } ? _confirming : null;
+        if (_confirming is { IsCompleted: true })
+        {
+            _confirming = null;
+        }
     }
 
     public void Reject(KafkaError error)
@@ -159,7 +180,9 @@ internal sealed class SessionPartition(TopicReference topic)
     public void Redirect(NodeId replica)
     {
         Rewind();
-        (HasFailed, _isConfirmed, _isConfirmingTooOld) = (false, false, true);
+        HasFailed = false;
+        _isConfirmed = false;
+        _isConfirmingTooOld = true;
         Rejection = new FetchedPartition(Request.Partition, KafkaError.None)
         {
             HighWatermark = Tail!.Value.HighWatermark.Value,
@@ -192,7 +215,9 @@ internal sealed class SessionPartition(TopicReference topic)
                 return;
             }
 
-            (_confirming, _confirmingFor, _leaderFailures) = (confirm(id), Request, tail.LeaderFailures);
+            _confirming = confirm(id);
+            _confirmingFor = Request;
+            _leaderFailures = tail.LeaderFailures;
             _isConfirmingTooOld = false;
         }
     }
@@ -207,8 +232,13 @@ internal sealed class SessionPartition(TopicReference topic)
         }
 
         Offset from = Found.Bytes > 0 ? Found.Next : new Offset(Request.Offset);
-        HasFailed &= from < ReadableEnd;
-        return from < ReadableEnd ? from : null;
+        if (from >= ReadableEnd)
+        {
+            HasFailed = false;
+            return null;
+        }
+
+        return from;
     }
 
     public void BeginRead(PendingRead read) => Read = read;
@@ -298,16 +328,26 @@ internal sealed class SessionPartition(TopicReference topic)
         return isChanged;
     }
 
-    public void DropRecords() =>
-        Response = Response is { Records.IsEmpty: false } ? Response with { Records = default, Aborted = null } : Response;
+    public void DropRecords()
+    {
+        if (Response is { Records.IsEmpty: false })
+        {
+            Response = Response with { Records = default, Aborted = null };
+        }
+    }
 
     /// <summary>Clears the finished request's state. Deactivates the partition and returns true if it is idle.</summary>
     public bool EndRequest()
     {
         bool isIdle = Rejection is null && _confirming is null && Read is null && Tail is not null && ReadableEnd.Value <= Request.Offset;
         DropRecords();
-        _isConfirmingTooOld |= HasFailed;
-        (Rejection, Found) = (null, default);
+        if (HasFailed)
+        {
+            _isConfirmingTooOld = true;
+        }
+
+        Rejection = null;
+        Found = default;
         IsActive = !isIdle;
         return isIdle;
     }
@@ -316,11 +356,16 @@ internal sealed class SessionPartition(TopicReference topic)
     private static FetchedPartition? Check(FetchPartition fetch, ConfirmedPartition known, bool fencesStale)
     {
         PartitionMetadata metadata = known.Metadata;
-        (int Epoch, long End)? diverging = Epochs.FindEnd(metadata, fetch.LastEpoch, new Offset(long.MaxValue)) is var (epoch, end)
-            && (end.Value < fetch.Offset || epoch < fetch.LastEpoch) ? (epoch, end.Value) : null;
+        (int Epoch, long End)? diverging = null;
+        if (Epochs.FindEnd(metadata, fetch.LastEpoch, new Offset(long.MaxValue)) is var (epoch, end)
+            && (end.Value < fetch.Offset || epoch < fetch.LastEpoch))
+        {
+            diverging = (epoch, end.Value);
+        }
 
         // Kafka never returns a diverging epoch for a stale leader epoch. @platformatic/kafka would repeat its request indefinitely.
-        if (Epochs.Check(metadata, fetch.LeaderEpoch, fencesStale || diverging is not null) is var error and not KafkaError.None)
+        KafkaError error = Epochs.Check(metadata, fetch.LeaderEpoch, fencesStale || diverging is not null);
+        if (error != KafkaError.None)
         {
             return new FetchedPartition(fetch.Partition, error);
         }
@@ -355,14 +400,16 @@ internal sealed class SessionPartition(TopicReference topic)
         }
 
         ConfirmedPartition? result = finished.GetAwaiter().GetResult();
-        (_confirming, _isConfirmed) = (null, result is not null && !_isConfirmingTooOld);
+        _confirming = null;
+        _isConfirmed = result is not null && !_isConfirmingTooOld;
         if (result is not { } confirmed)
         {
             Reject(KafkaError.NotLeader);
             return false;
         }
 
-        (_logEnd, HasFailed) = ((confirmed.Metadata.Last.Number, confirmed.LogEnd), false);
+        HasFailed = false;
+        _logEnd = (confirmed.Metadata.Last.Number, confirmed.LogEnd);
         _confirmedEnds = (confirmed.HighWatermark, confirmed.StableEnd);
         Rejection = _isConfirmed && _confirmingFor == Request ? Check(Request, confirmed, fencesStale) : null;
         return Rejection is null;

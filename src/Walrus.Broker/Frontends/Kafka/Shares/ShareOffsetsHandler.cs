@@ -41,19 +41,28 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
 
     private async Task<(TopicMetadata? Topic, ShareOutcome Outcome)> FindAsync(KafkaCall call, Operation operation, string name)
     {
-        (TopicMetadata? topic, KafkaError error) = call.AllowsTopic(operation, name)
-            ? await context.FindAsync(new TopicReference(Guid.Empty, name), KafkaError.CoordinatorNotAvailable)
-            : (null, KafkaError.TopicAuthorizationFailed);
+        if (!call.AllowsTopic(operation, name))
+        {
+            return (null, new ShareOutcome(KafkaError.TopicAuthorizationFailed));
+        }
+
+        (TopicMetadata? topic, KafkaError error) =
+            await context.FindAsync(new TopicReference(Guid.Empty, name), KafkaError.CoordinatorNotAvailable);
         return topic is { IsInternal: true } ? (null, new(KafkaError.InvalidTopic)) : (topic, new(error));
     }
 
     private async Task<ShareGroupOffsets> DescribeAsync(KafkaCall call, GroupPositionsQuery query)
     {
         ShareOutcome check = ShareErrors.CheckGroup(query.Group, context.View.State);
-        Result<TopicMetadata[]> known = check == default ? await queues.Shares.TopicsOfAsync(query.Group) : default;
-        if (check != default || known.Error is not null)
+        if (check != default)
         {
-            return new(query.Group, [], check == default ? ShareErrors.Of(known.Error) : check);
+            return new(query.Group, [], check);
+        }
+
+        Result<TopicMetadata[]> known = await queues.Shares.TopicsOfAsync(query.Group);
+        if (known.Error is not null)
+        {
+            return new(query.Group, [], ShareErrors.Of(known.Error));
         }
 
         IEnumerable<TopicPartitions> wanted = query.Topics ?? known.Value
@@ -70,10 +79,15 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
         if (topic is not null)
         {
             Result<GroupDocument> found = await queues.Admin.DescribeAsync(topic.Name, group);
-            (known, outcome) = (found.Error is null ? found.Value.Partitions : [], ShareErrors.Of(found.Error));
+            known = found.Error is null ? found.Value.Partitions : [];
+            outcome = ShareErrors.Of(found.Error);
         }
 
-        outcome = outcome.Error == KafkaError.UnknownTopicOrPartition ? default : outcome;
+        if (outcome.Error == KafkaError.UnknownTopicOrPartition)
+        {
+            outcome = default;
+        }
+
         return new(wanted.Topic, topic?.Uuid.Value ?? default, [.. wanted.Partitions.Select(number =>
             known.ElementAtOrDefault(number) is { } at ? new ShareOffset(number, at.Position, at.Lag) : new(number, Outcome: outcome))]);
     }
@@ -82,9 +96,18 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
         string group, bool isDeletion, IEnumerable<T> topics, Func<T, Task<ShareTopicOffsets>> change)
     {
         ShareOutcome check = ShareErrors.CheckGroup(group, context.View.State);
-        check = check == default ? await queues.Shares.CheckEmptyAsync(group, mayBeNew: !isDeletion) : check;
-        List<ShareTopicOffsets> results = check == default ? await EachAsync(topics, change) : [];
-        return new(isDeletion, check == default ? FindUnavailable(results) : check, results);
+        if (check == default)
+        {
+            check = await queues.Shares.CheckEmptyAsync(group, mayBeNew: !isDeletion);
+        }
+
+        if (check != default)
+        {
+            return new(isDeletion, check, []);
+        }
+
+        List<ShareTopicOffsets> results = await EachAsync(topics, change);
+        return new(isDeletion, FindUnavailable(results), results);
     }
 
     /// <summary>Each partition takes a commit, so a request may name it only once.</summary>
@@ -102,12 +125,31 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
         bool isCreated = false;
         foreach (ShareOffset at in wanted.Partitions)
         {
-            ShareOutcome result = outcome != default ? outcome
-                : at.Partition < 0 || at.Start < 0 ? new(KafkaError.InvalidRequest, "the partition and the offset must not be negative")
-                : !named.Add((wanted.Topic, at.Partition)) ? new(KafkaError.InvalidRequest, "the partition is repeated")
-                : ShareErrors.Of(await queues.Admin.SeekAsync(
-                    topic!.Name, new() { Group = group, Partition = at.Partition, Offset = at.Start }, asShareGroup: !isCreated));
-            isCreated |= result == default;
+            ShareOutcome result;
+            if (outcome != default)
+            {
+                result = outcome;
+            }
+            else if (at.Partition < 0 || at.Start < 0)
+            {
+                result = new(KafkaError.InvalidRequest, "the partition and the offset must not be negative");
+            }
+            else if (!named.Add((wanted.Topic, at.Partition)))
+            {
+                result = new(KafkaError.InvalidRequest, "the partition is repeated");
+            }
+            else
+            {
+                GroupRequest seek = new() { Group = group, Partition = at.Partition, Offset = at.Start };
+                BrokerError? error = await queues.Admin.SeekAsync(topic!.Name, seek, asShareGroup: !isCreated);
+                result = ShareErrors.Of(error);
+            }
+
+            if (result == default)
+            {
+                isCreated = true;
+            }
+
             results.Add(at with { Outcome = result });
         }
 
@@ -117,8 +159,12 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
     private async Task<ShareTopicOffsets> DeleteAsync(KafkaCall call, CursorName group, string name)
     {
         (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, Operation.Read, name);
-        return topic is null
-            ? new(name, default, [], outcome)
-            : new(name, topic.Uuid.Value, [], ShareErrors.Of(await queues.Admin.DeleteAsync(topic.Name, group)));
+        if (topic is null)
+        {
+            return new(name, default, [], outcome);
+        }
+
+        BrokerError? error = await queues.Admin.DeleteAsync(topic.Name, group);
+        return new(name, topic.Uuid.Value, [], ShareErrors.Of(error));
     }
 }
