@@ -1,0 +1,20 @@
+using Walrus.Security;
+
+namespace Walrus.Cluster.Tests.Metadata.Encoding;
+
+public sealed class RevocationTests
+{
+    private static readonly ChangeAccess Revoke = new(0, [new RevokeUser("app")]);
+
+    [Fact]
+    public void Revocation_BelowLevelTwo_IsNotProposed() => CommandLevels.Fit(Revoke, FormatLevel.One).ShouldBeNull();
+
+    [Fact]
+    public void Snapshot_WithARevocation_EndsWithTheDocumentedBytes()
+    {
+        Scene scene = Scene.Of(1, level: 2);
+        scene.Does(Revoke);
+        Convert.ToHexString(scene.Snapshot()).ShouldEndWith("80010000" + "01" + "03617070" + "01");
+        SnapshotCodec.Read(scene.Snapshot())!.Access.IsRevoked("app").ShouldBeTrue();
+    }
+}
