@@ -55,7 +55,7 @@ public sealed class DiskTests
         node.Propose(new byte[1]);
         node.TryTakeReady(out Ready? ready).ShouldBeTrue();
         disk.FillUp(room: 2);
-        Should.Throw<DiskFullException>(() => disk.Write(ready, hardStateFirst: true)).Message.ShouldContain("1 of 2 landed");
+        Should.Throw<DiskFullException>(() => disk.Write(ready, hardStateFirst: true)).Message.ShouldContain("1 of 2 written");
         (disk.Last.Value, disk.Durable.Last.Value, disk.IsFull).ShouldBe((1, 0, true));
 
         disk.MakeRoom();

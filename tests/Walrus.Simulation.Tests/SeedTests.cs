@@ -36,7 +36,7 @@ public sealed class SeedTests
     {
         string story = SeedRunner.Explain(seed, Mutation.None);
         SeedRunner.Explain(seed, Mutation.None).ShouldBe(story);
-        story.ShouldEndWith("nothing wrong");
+        story.ShouldEndWith("passed");
     }
 
     [Fact]
@@ -45,12 +45,13 @@ public sealed class SeedTests
     {
         List<string> missing =
         [
-            "stops: no room for entries",
+            "stops: no space for entries",
             "finds its disk still full and stays down",
-            "is gone: its disk is empty",
-            "damaged: 0..0 is left, neither term nor vote",
-            "removed and switched off",
-            "with an empty disk, in the place of node", "are left alone",
+            "stops permanently: its disk is empty",
+            "corrupt: 0..0 is left, without term and vote",
+            "it was removed, and its corrupt disk is wiped",
+            "with the empty node",
+            "are isolated together",
         ];
         for (int seed = 1; seed <= 300 && missing.Count > 0; seed++)
         {

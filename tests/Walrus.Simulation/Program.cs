@@ -25,16 +25,17 @@ static int Usage()
 {
     Console.Error.WriteLine(
         """
-        run FIRST SEEDS MINUTES   runs that many seeds from FIRST on, on all processors; 0 minutes: however long it takes
-        explain SEED              runs one seed and tells its story
-        mutations SEEDS           says how many seeds it takes to find each deliberate mistake, SEEDS at most
+        Raft simulator:
+        run FIRST SEEDS MINUTES   runs SEEDS seeds from FIRST, on all processors; 0 minutes is no time limit
+        explain SEED              prints the trace of one seed
+        mutations SEEDS           prints the first seed that detects each injected bug, and tries at most SEEDS
 
-        The same of the whole cluster:
-        cluster-run FIRST SEEDS MINUTES
-        cluster-explain SEED [MISTAKE]
-        cluster-shorten SEED MISTAKE           with as few faults as it takes; "Mistake" for none
-        cluster-mistakes SEEDS AT STRIDE       of every STRIDE mistakes the one at AT
-        cluster-work FIRST SEEDS STRIDE MISTAKE   in this process, a line for each
+        Cluster simulator (the BUG "Mistake" injects none):
+        cluster-run FIRST SEEDS MINUTES           like run
+        cluster-explain SEED [BUG]                like explain
+        cluster-shorten SEED BUG                  shrinks a failing seed to the faults that it needs
+        cluster-mistakes SEEDS AT STRIDE          like mutations, for the bugs AT, AT + STRIDE and so on
+        cluster-work FIRST SEEDS STRIDE BUG       runs seeds in this process, and prints a line for each
         cluster-survey FIRST SEEDS [FEATURE...]   the same, but continues after a failure; only seeds with those features
         """);
     return 2;

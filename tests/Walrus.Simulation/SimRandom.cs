@@ -1,7 +1,7 @@
 namespace Walrus.Simulation;
 
 /// <summary>
-/// A small generator (SplitMix64): the same numbers for the same seed on every machine and runtime, which System.Random does not promise.
+/// The SplitMix64 generator. Unlike System.Random, it guarantees the same numbers for a seed on every machine and runtime.
 /// </summary>
 internal sealed class SimRandom(ulong seed)
 {
@@ -19,7 +19,7 @@ internal sealed class SimRandom(ulong seed)
     /// <summary>0 to <paramref name="below"/> - 1.</summary>
     public int Below(int below) => (int)(Bits() % (ulong)below);
 
-    /// <summary>Both ends included.</summary>
+    /// <summary>Returns a number in a range, including both ends.</summary>
     public int Between(int low, int high) => low + Below(high - low + 1);
 
     /// <summary>True with a probability of <paramref name="perMille"/> in a thousand.</summary>
@@ -28,7 +28,7 @@ internal sealed class SimRandom(ulong seed)
     /// <summary>One of <paramref name="items"/>.</summary>
     public T Pick<T>(IReadOnlyList<T> items) => items[Below(items.Count)];
 
-    /// <summary>One of <paramref name="items"/>, each as often as its weight says.</summary>
+    /// <summary>One of <paramref name="items"/>, with a probability that is proportional to its weight.</summary>
     public T PickWeighted<T>(IReadOnlyList<(T Item, int Weight)> items)
     {
         int drawn = Below(items.Sum(item => item.Weight));

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Walrus.Testing;
 
 /// <summary>
-/// Reads the annotated dumps of docs/internals/formats/golden: hexadecimal bytes, <c>78*100</c> for a repeated one, <c>#</c> begins a
-/// comment.
+/// Reads the annotated dumps of docs/internals/formats/golden. They have hexadecimal bytes, <c>78*100</c> for a repeated byte, and comments
+/// that begin with <c>#</c>.
 /// </summary>
 public static class GoldenFile
 {

@@ -1,8 +1,8 @@
 namespace Walrus.Testing;
 
 /// <summary>
-/// A clock that stands still until it is advanced. Timers fire inside <see cref="Advance"/>, on its thread, in the order of their due
-/// times (equal ones in the order in which they were armed), each at exactly its due time.
+/// A clock that moves only when a test advances it. Timers fire inside <see cref="Advance"/>, on its thread, each at exactly its due time.
+/// Timers with equal due times fire in the order in which they were armed.
 /// </summary>
 public sealed class ManualTime : TimeProvider
 {
@@ -21,7 +21,7 @@ public sealed class ManualTime : TimeProvider
     /// <inheritdoc/>
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    /// <summary>Timers that wait to fire.</summary>
+    /// <summary>The number of armed timers.</summary>
     public int ArmedTimers
     {
         get
@@ -45,9 +45,7 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    /// <summary>
-    /// Whether a timer fires in exactly <paramref name="time"/> from now: a sign of who waits, where others arm timers, too.
-    /// </summary>
+    /// <summary>Whether a timer fires in exactly <paramref name="time"/>. That identifies one waiter among several timers.</summary>
     public bool IsArmedFor(TimeSpan time)
     {
         lock (_gate)
@@ -82,7 +80,7 @@ public sealed class ManualTime : TimeProvider
         return timer;
     }
 
-    /// <summary>Lets <paramref name="by"/> pass, firing what becomes due on the way, also timers that a callback arms within it.</summary>
+    /// <summary>Advances the time and fires the timers that become due, including those that a callback arms meanwhile.</summary>
     public void Advance(TimeSpan by)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(by, TimeSpan.Zero);
@@ -98,9 +96,7 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    /// <summary>
-    /// Lets time pass until the next timer fires, and all that are due at the same time. False, and no time passes, when none is armed.
-    /// </summary>
+    /// <summary>Advances to the next timer, and fires all that are due then. Returns false if none is armed.</summary>
     public bool TryAdvanceToNext()
     {
         if (UntilNext is not { } due)
@@ -112,10 +108,7 @@ public sealed class ManualTime : TimeProvider
         return true;
     }
 
-    /// <summary>
-    /// Lets <paramref name="by"/> pass without anybody noticing before its end, as when a process is suspended: what became due meanwhile
-    /// fires then, late.
-    /// </summary>
+    /// <summary>Advances the time as if the process were suspended. The timers that became due fire late, at the end.</summary>
     public void Stall(TimeSpan by)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(by, TimeSpan.Zero);
@@ -127,7 +120,7 @@ public sealed class ManualTime : TimeProvider
         Advance(TimeSpan.Zero);
     }
 
-    /// <summary>Moves the wall clock alone, as an administrator or NTP may; elapsed time and timers do not notice.</summary>
+    /// <summary>Moves only the wall clock, as an administrator or NTP may. Elapsed time and timers are unaffected.</summary>
     public void JumpWallClock(TimeSpan by)
     {
         lock (_gate)
@@ -136,7 +129,9 @@ public sealed class ManualTime : TimeProvider
         }
     }
 
-    /// <summary>Completes when at least <paramref name="count"/> timers are armed: the signal that a background loop waits again.</summary>
+    /// <summary>
+    /// Completes when at least <paramref name="count"/> timers are armed, which shows that a background loop is waiting again.
+    /// </summary>
     public Task WaitForArmedAsync(int count)
     {
         lock (_gate)
@@ -159,7 +154,7 @@ public sealed class ManualTime : TimeProvider
             _armed.Remove(timer);
             if (timer.IsDisposed)
             {
-                return; // On another thread, since this one looked.
+                return; // Another thread has disposed it since the caller's check.
             }
 
             timer.Due = _elapsed + dueTime;
@@ -185,8 +180,8 @@ public sealed class ManualTime : TimeProvider
     }
 
     /// <summary>
-    /// The next timer due by <paramref name="target"/>, with the clock moved to its due time; null (and the clock at the target) when none
-    /// is.
+    /// Advances to the next timer that is due by <paramref name="target"/>, and returns it. Without one, advances to the target and returns
+    /// null.
     /// </summary>
     private ManualTimer? TakeDue(TimeSpan target)
     {

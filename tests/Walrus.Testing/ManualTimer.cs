@@ -9,7 +9,7 @@ internal sealed class ManualTimer(ManualTime time, TimerCallback callback, objec
     /// <summary>When it fires, in elapsed time. Guarded by the clock's lock.</summary>
     public TimeSpan Due { get; set; }
 
-    /// <summary>It never fires again.</summary>
+    /// <summary>A disposed timer never fires again.</summary>
     public bool IsDisposed => _disposed;
 
     /// <inheritdoc/>
@@ -20,7 +20,7 @@ internal sealed class ManualTimer(ManualTime time, TimerCallback callback, objec
             return false;
         }
 
-        // As the system's timers: a period of zero means once.
+        // As with a system timer, a period of zero fires once.
         _period = period <= TimeSpan.Zero ? Timeout.InfiniteTimeSpan : period;
         if (dueTime == Timeout.InfiniteTimeSpan)
         {
@@ -35,7 +35,7 @@ internal sealed class ManualTimer(ManualTime time, TimerCallback callback, objec
         return true;
     }
 
-    /// <summary>Runs the callback, with the next round armed before it, so that the callback may change or dispose the timer.</summary>
+    /// <summary>Arms the next period and then runs the callback, so that the callback may change or dispose the timer.</summary>
     public void Fire()
     {
         if (_disposed)

@@ -1,6 +1,6 @@
 namespace Walrus.Testing;
 
-/// <summary>A seeded test failed; the message says how to repeat just that run.</summary>
+/// <summary>A seeded test failed. The message shows how to repeat that seed.</summary>
 public sealed class SeedFailedException(int seed, Exception cause)
     : Exception($"Seed {seed} failed (repeat with {Seeds.Variable}={seed}): {cause?.Message}", cause)
 {

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Walrus.Testing;
 
 /// <summary>
-/// Runs a test once for each of many seeds. A failure names its seed; <c>WALRUS_SEEDS</c> (for example <c>17</c>, <c>1,5,9</c> or
-/// <c>100..200</c>, both ends included) replaces the seeds, to repeat one or to search longer.
+/// Runs a test once for each of many seeds. A failure names its seed. <c>WALRUS_SEEDS</c> replaces the seeds, to repeat one or to search
+/// longer. Examples are <c>17</c>, <c>1,5,9</c> and the inclusive range <c>100..200</c>.
 /// </summary>
 public static class Seeds
 {
@@ -18,8 +18,8 @@ public static class Seeds
     public static int SweepStride => Count(5, all: 1);
 
     /// <summary>
-    /// How many seeds a long test runs: the <paramref name="first"/> with every change, <paramref name="all"/> before a release (<c>make
-    /// test-all</c>).
+    /// The number of seeds for a long test: <paramref name="first"/> in <c>make test</c>, and <paramref name="all"/> in
+    /// <c>make test-all</c>.
     /// </summary>
     public static int Count(int first, int all) => Environment.GetEnvironmentVariable("WALRUS_RUN") == "all" ? all : first;
 
@@ -40,8 +40,8 @@ public static class Seeds
     }
 
     /// <summary>
-    /// As <see cref="Run"/>, with several seeds at a time, each on a thread of its own: for tests that spend their time waiting for threads
-    /// to take turns. They must share nothing.
+    /// Like <see cref="Run"/>, but runs several seeds at once, each on its own thread. This suits tests that mostly wait for other threads.
+    /// The seeds must share no state.
     /// </summary>
     public static void RunSideBySide(int count, Action<int> test)
     {
@@ -87,7 +87,7 @@ public static class Seeds
         }
     }
 
-    /// <summary>As <see cref="RunSideBySide"/>, for tests that do not hold their thread.</summary>
+    /// <summary>Like <see cref="RunSideBySide"/>, for asynchronous tests.</summary>
     public static Task RunSideBySideAsync(int count, Func<int, Task> test) => Parallel.ForEachAsync(
         Choose(count),
         new ParallelOptions { MaxDegreeOfParallelism = SideBySide },
@@ -103,7 +103,7 @@ public static class Seeds
             }
         });
 
-    /// <summary>The seeds that <paramref name="text"/> lists; <see cref="FormatException"/> for anything else, and for none.</summary>
+    /// <summary>Parses a list of seeds. Throws <see cref="FormatException"/> if it is invalid or empty.</summary>
     public static IReadOnlyList<int> Parse(string text)
     {
         List<int> seeds = [];

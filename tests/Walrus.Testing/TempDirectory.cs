@@ -1,15 +1,15 @@
 namespace Walrus.Testing;
 
-/// <summary>A directory of its own under the system's temporary folder, removed with all that is in it when disposed.</summary>
+/// <summary>A new directory in the system's temporary folder. Disposing it deletes it with its content.</summary>
 public sealed class TempDirectory : IDisposable
 {
-    /// <summary>Makes the directory.</summary>
+    /// <summary>Creates the directory.</summary>
     public TempDirectory() => Path = Directory.CreateTempSubdirectory("walrus-test-").FullName;
 
     /// <summary>Its full path.</summary>
     public string Path { get; }
 
-    /// <summary>The path of <paramref name="name"/> in it; nothing is made.</summary>
+    /// <summary>Returns the path of <paramref name="name"/> in the directory, without creating a file.</summary>
     public string File(string name) => System.IO.Path.Combine(Path, name);
 
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Walrus.Testing;
 
 /// <summary>
-/// A small file system of its own, mounted on a temporary directory: a disk that can really be full or read-only. Linux, as root.
+/// A small file system that is mounted on a temporary directory, so it can really be full or read-only. Needs Linux and root.
 /// </summary>
 public sealed class TempMount : IDisposable
 {
@@ -17,12 +17,12 @@ public sealed class TempMount : IDisposable
         _image = image;
     }
 
-    /// <summary>Where it is mounted.</summary>
+    /// <summary>The mount point.</summary>
     public string Path => _at.Path;
 
     /// <summary>
-    /// Mounts a file system that needs no device, for example <c>tmpfs</c> with <c>size=1m</c>; null, with the reason, where that is not
-    /// permitted (the caller skips its test).
+    /// Mounts a file system that needs no device, such as <c>tmpfs</c> with <c>size=1m</c>. Returns null and a reason if that is not
+    /// permitted, so that the caller can skip its test.
     /// </summary>
     public static TempMount? TryCreate(string type, string options, out string reason)
     {
@@ -43,12 +43,12 @@ public sealed class TempMount : IDisposable
         return new TempMount(at);
     }
 
-    /// <summary>Where the bytes of the volume lie; null when it has no device.</summary>
+    /// <summary>The path of the image file, or null if the file system has no device.</summary>
     public string? Image => _image is null ? null : System.IO.Path.Combine(_image.Path, "volume");
 
     /// <summary>
-    /// Mounts a new file system of <paramref name="type"/>, for example <c>btrfs</c>, in a file of <paramref name="bytes"/> bytes; null,
-    /// with the reason, where that is not possible (the caller skips its test).
+    /// Mounts a new file system of <paramref name="type"/>, such as <c>btrfs</c>, in a file of <paramref name="bytes"/> bytes. Returns null
+    /// and a reason if that is not possible, so that the caller can skip its test.
     /// </summary>
     public static TempMount? TryCreateOnImage(string type, long bytes, out string reason)
     {
@@ -76,9 +76,7 @@ public sealed class TempMount : IDisposable
         return null;
     }
 
-    /// <summary>
-    /// Unmounts a volume in an image, calls <paramref name="change"/> with its path, and mounts it again: nothing of it is cached then.
-    /// </summary>
+    /// <summary>Unmounts an image, calls <paramref name="change"/> with its path, and mounts it again with an empty cache.</summary>
     public void Change(Action<string> change)
     {
         string error = Run("umount", Path);
@@ -105,8 +103,8 @@ public sealed class TempMount : IDisposable
     }
 
     /// <summary>
-    /// Unmounts; throws when this process still has a file on it open, which is a leak of the test. Others may for a moment, which is why
-    /// it is unmounted lazily: a program that another test is just starting has copies of all that is open here until it runs.
+    /// Unmounts the file system. Throws if this process still has a file open on it, which is a leak in the test. The unmount is lazy,
+    /// because a process that another test is starting briefly has copies of all file descriptors.
     /// </summary>
     public void Dispose()
     {
@@ -121,14 +119,14 @@ public sealed class TempMount : IDisposable
         _image?.Dispose();
     }
 
-    /// <summary>A file below a directory that this process has open or mapped.</summary>
+    /// <summary>Returns a file below a directory that this process has open or mapped, or null.</summary>
     private static string? FindOpen(string directory) =>
         Directory.EnumerateFileSystemEntries("/proc/self/fd")
             .Select(open => new FileInfo(open).LinkTarget)
             .Concat(File.ReadLines("/proc/self/maps"))
             .FirstOrDefault(open => open?.Contains(directory, StringComparison.Ordinal) == true);
 
-    /// <summary>Empty when the command succeeded.</summary>
+    /// <summary>Returns the error, or an empty string if the command succeeded.</summary>
     private static string Run(string command, params string[] arguments)
     {
         try

@@ -161,6 +161,6 @@ public sealed class ClusterSeedTests
         string hash = (await ClusterProgram.Fleet().AskAsync("cluster-work", "7", "1", "1", nameof(Mistake))).Split(' ')[4];
         string story = await ClusterProgram.Fleet().AskAsync("cluster-explain", "7");
         story.ShouldContain(hash);
-        story.TrimEnd().ShouldEndWith("nothing wrong");
+        story.TrimEnd().ShouldEndWith("passed");
     }
 }

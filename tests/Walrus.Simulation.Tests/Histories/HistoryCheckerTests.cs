@@ -229,7 +229,7 @@ public sealed class HistoryCheckerTests
         HistoryContradictedException thrown =
             Should.Throw<HistoryContradictedException>(() => HistoryContradictedException.ThrowIfContradicted(history));
         thrown.Message.ShouldContain(
-            "OutOfOrder: 'two' stands at offset 0 of partition 0, below 'one' at offset 1, which was acknowledged before it was sent");
+            "OutOfOrder: 'two' is at offset 0 of partition 0, below 'one' at offset 1, which was acknowledged before it was sent");
         thrown.Message.ShouldContain("#0 a [0 to 1]: append 'one', acknowledged");
         thrown.Contradictions[0].Operations.Count.ShouldBe(2);
 

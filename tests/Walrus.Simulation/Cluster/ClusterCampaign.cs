@@ -3,12 +3,12 @@ using System.Globalization;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What the console runs of the whole cluster. Returns the exit code.</summary>
+/// <summary>The commands of the cluster simulator. Each returns an exit code.</summary>
 internal static class ClusterCampaign
 {
     private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(30);
 
-    /// <summary>Runs seeds on all processors until one fails, all are run, or time is up (0: no bound).</summary>
+    /// <summary>Runs seeds on all processors until one fails, all have run, or the time limit expires. 0 minutes is no limit.</summary>
     public static async Task<int> RunAsync(int first, int seeds, int minutes)
     {
         Stopwatch watch = Stopwatch.StartNew();
@@ -34,18 +34,18 @@ internal static class ClusterCampaign
         if (int.TryParse(seed, NumberStyles.None, CultureInfo.InvariantCulture, out _))
         {
             Console.WriteLine(await fleet.AskAsync("cluster-shorten", seed, nameof(Mistake)));
-            Console.WriteLine($"Tell it again with: make simulate-cluster SEED={seed}");
+            Console.WriteLine($"Replay it with: make simulate-cluster SEED={seed}");
         }
 
         return 1;
 
         void Tell(FleetReport so) => Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{so.Seeds} seeds from {first}: {so.Steps} steps, {so.Acknowledged} acknowledged, {so.HandedOut} handed out, "
+            $"{so.Seeds} seeds from {first}: {so.Steps} steps, {so.Acknowledged} acknowledged, {so.HandedOut} delivered, "
                 + $"{watch.Elapsed.TotalSeconds:F0} s, skipped checks: [{string.Join(", ", so.SkippedChecks)}]"));
     }
 
-    /// <summary>Runs seeds one after another in this process, a line for each.</summary>
+    /// <summary>Runs seeds sequentially in this process, and prints a line for each.</summary>
     public static int Work(int first, int seeds, int stride, string mistake, bool stopsAtFailure = true, params string[] features)
     {
         (Mistake wrong, int exitCode) = (MistakeList.Find(mistake), 0);
@@ -69,7 +69,8 @@ internal static class ClusterCampaign
     }
 
     /// <summary>
-    /// How many seeds each deliberate mistake takes; of every <paramref name="stride"/> the one at <paramref name="at"/>.
+    /// Prints the seed that detects each injected bug. Starts with the bug at <paramref name="at"/>, and advances by
+    /// <paramref name="stride"/>.
     /// </summary>
     public static int Mistakes(int seedsMax, int at, int stride)
     {
@@ -90,14 +91,14 @@ internal static class ClusterCampaign
         return isAnyMissed ? 1 : 0;
     }
 
-    /// <summary>Tells the story of one seed.</summary>
+    /// <summary>Prints the trace of one seed.</summary>
     public static int Explain(int seed, string mistake)
     {
         Console.WriteLine(ClusterRunner.Explain(ClusterPlan.Of(seed), MistakeList.Find(mistake)));
         return 0;
     }
 
-    /// <summary>Tells the story of a failing seed with as few faults as it takes.</summary>
+    /// <summary>Shrinks a failing seed to the faults that it needs, and prints its trace.</summary>
     public static int Shorten(int seed, string mistake)
     {
         Mistake wrong = MistakeList.Find(mistake);

@@ -3,11 +3,11 @@ using System.Globalization;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What came of many seeds.</summary>
+/// <summary>The results of many seeds.</summary>
 /// <param name="Seeds">Seeds that were run.</param>
-/// <param name="Steps">Pieces of work in all of them.</param>
-/// <param name="Acknowledged">Entries that were acknowledged.</param>
-/// <param name="HandedOut">Entries that shared cursors handed out.</param>
+/// <param name="Steps">Scheduler steps in all seeds.</param>
+/// <param name="Acknowledged">Records that were acknowledged.</param>
+/// <param name="HandedOut">Records that shared cursors delivered.</param>
 /// <param name="Failures">A failed check begins with its seed. A hang or a crash does not.</param>
 internal sealed record FleetReport(int Seeds, long Steps, long Acknowledged, long HandedOut, IReadOnlyList<string> Failures)
 {
@@ -17,8 +17,8 @@ internal sealed record FleetReport(int Seeds, long Steps, long Acknowledged, lon
     public IReadOnlyList<string> SkippedChecks { get; init; } = [];
 }
 
-/// <summary>Runs seeds in several processes of this program at once, for each of them has one thread.</summary>
-/// <param name="program">The program: an executable, or a library for the runtime's host.</param>
+/// <summary>Runs seeds in several processes of this program, because each process has only one pool thread.</summary>
+/// <param name="program">An executable, or an assembly that <c>dotnet</c> runs.</param>
 internal sealed class ClusterFleet(string program)
 {
     private const int LongSeedsMin = 2_000;
@@ -31,7 +31,7 @@ internal sealed class ClusterFleet(string program)
     private long _acknowledged;
     private long _handedOut;
 
-    /// <summary>So far.</summary>
+    /// <summary>The results so far.</summary>
     public FleetReport Report
     {
         get
@@ -60,7 +60,7 @@ internal sealed class ClusterFleet(string program)
         return Report;
     }
 
-    /// <summary>Runs the program and gives what it writes.</summary>
+    /// <summary>Runs the program and returns its output.</summary>
     public async Task<string> AskAsync(params IEnumerable<string> arguments)
     {
         using Process process = Start(arguments);
@@ -127,11 +127,13 @@ internal sealed class ClusterFleet(string program)
         }
         catch (InvalidOperationException)
         {
-            // It has ended by itself.
+            // The process has already exited.
         }
     }
 
-    /// <summary>seed, steps, acknowledged, handed out, hash with skipped checks, "ok" or what went wrong.</summary>
+    /// <summary>
+    /// The fields are the seed, steps, acknowledged and delivered records, the hash with skipped checks, and "ok" or the failure.
+    /// </summary>
     private void Count(string[] words)
     {
         lock (_gate)
@@ -159,11 +161,11 @@ internal sealed class ClusterFleet(string program)
             RedirectStandardError = true,
         };
 
-        // A good third of the time of a short run is compiling, and these make it cheaper. A long run gains more from profiles than they
-        // cost.
+        // The JIT takes over a third of a short run, and these settings reduce that. Profile-guided optimization pays off only in a long
+        // run.
         start.Environment["DOTNET_EnableWriteXorExecute"] = "0";
         start.Environment["DOTNET_TieredPGO"] = isLong ? "1" : "0";
         start.Environment["DOTNET_GCgen0size"] = "0x1000000";
-        return Process.Start(start) ?? throw new InvalidOperationException($"{program} does not start.");
+        return Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start.");
     }
 }

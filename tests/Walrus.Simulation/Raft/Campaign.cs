@@ -2,14 +2,12 @@ using System.Diagnostics;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>
-/// What the console runs: many seeds, one seed with its story, or the search for each deliberate mistake. Returns the exit code.
-/// </summary>
+/// <summary>The commands of the Raft simulator. Each returns an exit code.</summary>
 internal static class Campaign
 {
     private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(30);
 
-    /// <summary>Runs seeds until one fails, all are run, or time is up (0: no bound).</summary>
+    /// <summary>Runs seeds until one fails, all have run, or the time limit expires. 0 minutes is no limit.</summary>
     public static int Run(int first, int seeds, int minutes)
     {
         Stopwatch watch = Stopwatch.StartNew();
@@ -53,14 +51,14 @@ internal static class Campaign
             Console.WriteLine($"{count} seeds from {first}: {events} events, {commits} commits, {watch.Elapsed.TotalSeconds:F0} s");
     }
 
-    /// <summary>Tells the story of one seed.</summary>
+    /// <summary>Prints the trace of one seed.</summary>
     public static int Explain(int seed)
     {
         Console.WriteLine(SeedRunner.Explain(seed, Mutation.None));
         return 0;
     }
 
-    /// <summary>How many seeds each deliberate mistake takes.</summary>
+    /// <summary>Prints the first seed that detects each injected bug.</summary>
     public static int Mutations(int seedsMax)
     {
         bool isAnyMissed = false;
@@ -86,7 +84,7 @@ internal static class Campaign
     private static int Tell(SeedResult failed)
     {
         Console.WriteLine(SeedRunner.Explain(failed.Seed, Mutation.None));
-        Console.WriteLine($"Seed {failed.Seed} failed: {failed.Failure!.Message}\nTell it again with: make simulate SEED={failed.Seed}");
+        Console.WriteLine($"Seed {failed.Seed} failed: {failed.Failure!.Message}\nReplay it with: make simulate SEED={failed.Seed}");
         return 1;
     }
 }

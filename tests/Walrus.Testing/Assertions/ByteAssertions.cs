@@ -3,8 +3,7 @@ using Shouldly;
 namespace Walrus.Testing.Assertions;
 
 /// <summary>
-/// Comparisons of bytes, which the compiler prefers to Shouldly's own: those look at each byte through two objects, which was half of the
-/// time of whole test projects.
+/// Byte comparisons that the compiler prefers to Shouldly's. Those box each byte, which took half the time of some test projects.
 /// </summary>
 [ShouldlyMethods]
 public static class ByteAssertions

@@ -3,12 +3,12 @@ using FsCheck.Fluent;
 
 namespace Walrus.Testing.Assertions;
 
-/// <summary>Checks properties. Compiled into every test project, because only those know FsCheck.</summary>
+/// <summary>Checks FsCheck properties. Each test project compiles this file, because only those reference FsCheck.</summary>
 internal static class SeededProperties
 {
     /// <summary>
-    /// The gate draws the same cases every time, so it fails only for a change. <c>make test-all</c> draws new ones, and a failure prints
-    /// its seed.
+    /// <c>make test</c> draws the same cases every time, so it fails only after a change. <c>make test-all</c> draws new ones, and a
+    /// failure prints its seed.
     /// </summary>
     public static void ShouldHold(this Property property, int cases = 100)
     {

@@ -1,8 +1,8 @@
 namespace Walrus.Testing.Disks;
 
 /// <summary>
-/// Decides what of the unflushed a power cut spares. Each crash first draws how much: nearly nothing, nearly all, or a mix; single coin
-/// flips per sector alone would never leave a long run whole, nor lose just one piece of it.
+/// Decides which unflushed data survives a power failure. Each crash first draws a survival rate, from none to all. With one fixed rate, a
+/// long write would never survive whole, or lose just one sector.
 /// </summary>
 internal sealed class CrashDice
 {
@@ -11,7 +11,7 @@ internal sealed class CrashDice
     private readonly Random? _random;
     private readonly double _keep;
 
-    /// <summary>Without a generator, all that was not flushed is lost.</summary>
+    /// <summary>Without a generator, all unflushed data is lost.</summary>
     public CrashDice(Random? random)
     {
         _random = random;
@@ -22,7 +22,7 @@ internal sealed class CrashDice
     public bool Keep() => _random is not null && _random.NextDouble() < _keep;
 
     /// <summary>
-    /// Which of a thing's states survives: the <paramref name="newest"/>, the <paramref name="durable"/>, or one in between.
+    /// Selects the state that survives: the <paramref name="newest"/>, the <paramref name="durable"/>, or one in between.
     /// </summary>
     public T Choose<T>(T durable, IReadOnlyList<T>? superseded, T newest)
     {

@@ -2,7 +2,7 @@ using Walrus.Storage.Files.Backends;
 
 namespace Walrus.Testing.Disks;
 
-/// <summary>A journal file that wants its groups whole: write and flush in one call. Owns the file below.</summary>
+/// <summary>A journal file that takes a write and its flush in one call. It owns the wrapped file.</summary>
 internal sealed class LinkingJournalFile(IJournalFile inner) : IJournalFile
 {
     public string Path => inner.Path;

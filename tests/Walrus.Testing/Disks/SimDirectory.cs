@@ -1,15 +1,14 @@
 namespace Walrus.Testing.Disks;
 
 /// <summary>
-/// A simulated directory: the names that are seen, the names that are durable, and the changes between them in order.
-/// Not synchronised; the file system's lock guards it.
+/// A simulated directory: its visible names, its durable names, and the ordered changes between them. The file system's lock guards it.
 /// </summary>
 internal sealed class SimDirectory
 {
     private readonly Dictionary<string, SimInode> _durable = new(StringComparer.Ordinal);
     private readonly List<Change> _pending = [];
 
-    /// <summary>What a process finds in it.</summary>
+    /// <summary>The names that a process sees.</summary>
     public Dictionary<string, SimInode> Entries { get; } = new(StringComparer.Ordinal);
 
     public void Add(string name, SimInode inode) => Apply(new Change(From: null, To: name, inode));
@@ -28,7 +27,7 @@ internal sealed class SimDirectory
         _pending.Clear();
     }
 
-    /// <summary>The same state with copies of the files.</summary>
+    /// <summary>Returns a copy of the directory and its files.</summary>
     public SimDirectory Clone(Func<SimInode, SimInode> copyOf)
     {
         SimDirectory copy = new();
@@ -47,8 +46,8 @@ internal sealed class SimDirectory
     }
 
     /// <summary>
-    /// What may be left after a power cut. Changes of different names survive independently of one another; a change survives only if all
-    /// earlier ones of the same names do, since it was made on top of them. A rename is one change: never both names, never neither.
+    /// Returns a possible state after a power failure. Changes of different names survive independently. A change survives only if all
+    /// earlier changes of its names do. A rename is atomic.
     /// </summary>
     public SimDirectory Survivor(CrashDice dice, Func<SimInode, SimInode> survivorOf)
     {

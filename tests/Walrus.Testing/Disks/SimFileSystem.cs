@@ -6,45 +6,45 @@ using Walrus.Storage.Files.Backends;
 namespace Walrus.Testing.Disks;
 
 /// <summary>
-/// A disk in memory that remembers what was flushed and what was not, so that a test can cut the power at any moment and look at what may
-/// be left. Harsher than most real ones: a new name is gone unless its directory was flushed, unflushed sectors survive in any subset, and
-/// a directory's changes in any consistent one. Directories themselves are durable at once (<see cref="IFileSystem.CreateDirectory"/>).
+/// An in-memory disk that tracks what was flushed, so that a test can simulate a power failure at any moment. It is harsher than most real
+/// disks. A new name can be lost until its directory is flushed. Any subset of the unflushed sectors survives, and any consistent subset of
+/// a directory's changes. A new directory is durable at once (<see cref="IFileSystem.CreateDirectory"/>).
 /// </summary>
 internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 1L << 40) : IFileSystem
 {
     private readonly SortedDictionary<string, SimDirectory> _directories = new(StringComparer.Ordinal);
     private readonly HashSet<string> _locked = new(StringComparer.Ordinal);
 
-    /// <summary>Files that are open now: a test of closing compares it with zero. Guarded by <see cref="Gate"/>.</summary>
+    /// <summary>The number of open files, for tests of leaks. Guarded by <see cref="Gate"/>.</summary>
     public int OpenFiles { get; internal set; }
 
     /// <summary>Paths of the files that the engine has dropped from the page cache, in that order.</summary>
     public ConcurrentQueue<string> LeftCache { get; } = new();
 
-    /// <summary>What readers have asked for ahead. Nothing counts as cached here.</summary>
+    /// <summary>The read-ahead requests. No data counts as cached.</summary>
     public ConcurrentQueue<(string Path, long Position, long Bytes)> AskedAhead { get; } = new();
 
-    /// <summary>Whether its journal files link a flush behind a write, as an io_uring does: the engine then takes that path.</summary>
+    /// <summary>Whether its journal files link a flush to a write, as io_uring does. The engine then uses that path.</summary>
     public bool LinksFlush { get; init; }
 
     /// <summary>Whether a punched hole adds to the free space. By default it does not.</summary>
     public bool FreesHoles { get; init; }
 
-    /// <summary>Guards everything below this file system.</summary>
+    /// <summary>Guards the file system with all its directories and files.</summary>
     internal Lock Gate { get; } = new();
 
     /// <summary>
-    /// The disk as it may look after a power cut now: what was flushed, and whatever part of the rest the generator spares. This disk
-    /// stays as it is and usable, so many crashes can be tried from one moment. Locks do not survive. The same seed gives the same disk.
+    /// Returns a possible disk after a power failure, with the flushed data and a random part of the rest. The same seed returns the same
+    /// disk. Locks do not survive. This disk stays usable, so a test can try many crashes at one moment.
     /// </summary>
     public SimFileSystem Crash(Random random) => Survivor(new CrashDice(random));
 
-    /// <summary>The disk after a power cut that spares nothing that was not flushed.</summary>
+    /// <summary>Returns the disk after a power failure that loses all unflushed data.</summary>
     public SimFileSystem CrashLosingUnflushed() => Survivor(new CrashDice(null));
 
     /// <summary>
-    /// The disk as the next process finds it after this one was killed: everything that was written is there, but what was not flushed is
-    /// still not, so a later power cut may take it. A copy; this disk goes on for itself. Locks are released.
+    /// Returns a copy of the disk as the next process finds it after a kill. All writes are visible, but a later power failure can still
+    /// lose the unflushed ones. Locks are released.
     /// </summary>
     public SimFileSystem Kill()
     {
@@ -55,9 +55,7 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         }
     }
 
-    /// <summary>
-    /// Inverts the bits of <paramref name="mask"/> in one byte, on the platter and in the cache alike: silent corruption.
-    /// </summary>
+    /// <summary>Silently corrupts one byte by inverting the bits of <paramref name="mask"/>, both on the disk and in the cache.</summary>
     public void Corrupt(string path, long position, byte mask)
     {
         lock (Gate)
@@ -69,8 +67,7 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
     }
 
     /// <summary>
-    /// Loses the file's unflushed writes for good while they stay readable: the state after a failed flush (a later one "succeeds" and
-    /// writes nothing of them).
+    /// Simulates a failed flush. The file's unflushed writes stay readable, but a later flush succeeds without making them durable.
     /// </summary>
     public void LoseUnflushed(string path)
     {
@@ -80,12 +77,12 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         }
     }
 
-    /// <summary>Sectors of the file that a power cut may lose.</summary>
+    /// <summary>The number of the file's sectors that a power failure may lose.</summary>
     public int UnflushedSectors(string path)
     {
         lock (Gate)
         {
-            return Inode(path, "look at").DirtySectors;
+            return Inode(path, "inspect").DirtySectors;
         }
     }
 
@@ -235,7 +232,7 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
         return LinksFlush ? new LinkingJournalFile(file) : file;
     }
 
-    /// <summary>Called under the gate before a file grows.</summary>
+    /// <summary>Called under the lock before a file grows.</summary>
     internal void TakeRoom(string path, long growth)
     {
         if (growth > 0 && growth > FreeBytes())
@@ -250,7 +247,7 @@ internal sealed class SimFileSystem(int sectorBytes = 512, long capacityBytes = 
 
     private static string Parent(string path) => Path.GetDirectoryName(Normal(path)) ?? string.Empty;
 
-    /// <summary>A file may be reached by a durable and by a seen name; both must lead to one copy.</summary>
+    /// <summary>A file may have both a durable and a visible name. Both must refer to the same copy.</summary>
     private static SimInode Once<T>(Dictionary<SimInode, SimInode> made, SimInode inode, Func<SimInode, T, SimInode> make, T argument)
     {
         if (!made.TryGetValue(inode, out SimInode? copy))

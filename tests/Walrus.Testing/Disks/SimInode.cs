@@ -3,13 +3,12 @@ using System.Runtime.InteropServices;
 namespace Walrus.Testing.Disks;
 
 /// <summary>
-/// A simulated file's content: what the page cache shows and what the platter holds, sector by sector. A sector's bytes are never
-/// changed in place (null is a sector of zeros), so images share them and a copy of a file is a copy of references.
-/// Not synchronised; the file system's lock guards it.
+/// A simulated file's sectors, in the page cache and on the disk. A sector's bytes are immutable, so the images and the copies of a file
+/// share them. Null is a sector of zeros. The file system's lock guards it.
 /// </summary>
 internal sealed class SimInode(int sectorBytes)
 {
-    /// <summary>States of one sector between two flushes that are remembered; older ones are forgotten, to bound memory.</summary>
+    /// <summary>The most states of one sector that are kept between two flushes. Older ones are dropped, to bound memory.</summary>
     private const int SupersededMax = 4;
 
     // The states since the last flush that are neither durable nor current, oldest first; null for none.
@@ -20,7 +19,7 @@ internal sealed class SimInode(int sectorBytes)
     private List<byte[]?> _durable = [];
     private long _durableLength;
 
-    /// <summary>Bytes that a reader finds.</summary>
+    /// <summary>The length that a reader sees.</summary>
     public long Length { get; private set; }
 
     /// <summary>The size of the sectors that were deallocated and not written again. A crash resets it.</summary>
@@ -67,7 +66,7 @@ internal sealed class SimInode(int sectorBytes)
         }
     }
 
-    /// <summary>All zeros, of that length.</summary>
+    /// <summary>Replaces the content with zeros of this length.</summary>
     public void Zero(long length)
     {
         int sectors = (int)((Math.Max(length, Length) + sectorBytes - 1) / sectorBytes);
@@ -80,7 +79,7 @@ internal sealed class SimInode(int sectorBytes)
         ChangeLength(length);
     }
 
-    /// <summary>Zeros within the length, which stays.</summary>
+    /// <summary>Zeroes a range without changing the length.</summary>
     public void PunchHole(long position, long bytes)
     {
         byte[] zeros = new byte[sectorBytes];
@@ -99,7 +98,7 @@ internal sealed class SimInode(int sectorBytes)
         }
     }
 
-    /// <summary>Changes bits in both images, behind everyone's back.</summary>
+    /// <summary>Flips bits in both images, without marking the sector as dirty.</summary>
     public void Corrupt(long position, byte mask)
     {
         (int sector, int at) = Locate(position);
@@ -121,7 +120,7 @@ internal sealed class SimInode(int sectorBytes)
     }
 
     /// <summary>
-    /// What a kernel does after a failed write-back: the pages stay readable and count as clean, so no later flush writes them.
+    /// Acts like a kernel after a failed write-back: the pages stay readable but count as clean, so no later flush writes them.
     /// </summary>
     public void Forget()
     {
@@ -129,7 +128,7 @@ internal sealed class SimInode(int sectorBytes)
         _supersededLengths.Clear();
     }
 
-    /// <summary>The same state in another object: what another process sees after this one was killed.</summary>
+    /// <summary>Returns a copy, as another process sees the file after a kill.</summary>
     public SimInode Clone()
     {
         SimInode copy = new(sectorBytes) { Length = Length, _live = [.. _live], _durable = [.. _durable], _durableLength = _durableLength };
@@ -142,7 +141,7 @@ internal sealed class SimInode(int sectorBytes)
         return copy;
     }
 
-    /// <summary>What may be left after a power cut; all of it durable.</summary>
+    /// <summary>Returns a possible state after a power failure, all of which is durable.</summary>
     public SimInode Survivor(CrashDice dice)
     {
         long length = Length == _durableLength && _supersededLengths.Count == 0
@@ -171,7 +170,7 @@ internal sealed class SimInode(int sectorBytes)
         image[sector] = bytes;
     }
 
-    /// <summary>Bytes beyond the end are no part of the file: were it to grow again, they must read as zeros.</summary>
+    /// <summary>Discards the bytes after the end, so that they read as zeros if the file grows again.</summary>
     private void CutAt(long length)
     {
         (int sector, int at) = Locate(length);

@@ -5,8 +5,8 @@ using Walrus.Testing.Disks;
 namespace Walrus.Testing.Faults;
 
 /// <summary>
-/// Counts and records every call to another file system, and makes those fail that the plan strikes. A struck call does not reach the other
-/// one, save for writes and allocations, of which half does. Files and journal files opened through it are wrapped too.
+/// Records every call to another file system, and fails those that the plan selects. A failed write or allocation is half done, and other
+/// failed calls have no effect. It also wraps the files and journal files that it opens.
 /// </summary>
 internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
 {
@@ -45,7 +45,7 @@ internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
         }
     }
 
-    /// <summary>The calls that failed under the present plan.</summary>
+    /// <summary>The calls that failed under the current plan.</summary>
     public IReadOnlyList<IoCall> Failed
     {
         get
@@ -57,7 +57,7 @@ internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
         }
     }
 
-    /// <summary>Fails calls from now on as <paramref name="plan"/> says; replaces an earlier plan.</summary>
+    /// <summary>Fails later calls as <paramref name="plan"/> specifies. Replaces an earlier plan.</summary>
     public void Fail(FaultPlan plan)
     {
         lock (_gate)
@@ -70,13 +70,13 @@ internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
     /// <summary>Completes when the first flush waits for <see cref="ReleaseFlushes"/>.</summary>
     public Task Held => _held.Task;
 
-    /// <summary>From now on every flush waits: a disk that hangs.</summary>
+    /// <summary>Blocks all later flushes, like a hung disk.</summary>
     public void HoldFlushes() => Volatile.Write(ref _holding, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
-    /// <summary>The flushes that wait, and later ones, go on.</summary>
+    /// <summary>Resumes the blocked flushes, and stops blocking.</summary>
     public void ReleaseFlushes() => Volatile.Read(ref _holding)?.TrySetResult();
 
-    /// <summary>Nothing fails any more (the disk has room again).</summary>
+    /// <summary>Ends the plan's faults.</summary>
     public void Heal()
     {
         lock (_gate)
@@ -92,7 +92,7 @@ internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
         inner.CreateDirectory(directory);
     }
 
-    /// <summary>Not counted: .NET answers false for every fault, so there is nothing to inject.</summary>
+    /// <summary>Not counted, because .NET returns false for every fault.</summary>
     public bool DirectoryExists(string directory) => inner.DirectoryExists(directory);
 
     /// <inheritdoc/>
@@ -157,7 +157,7 @@ internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
         return new FaultJournalFile(this, inner.OpenJournalFile(path, length));
     }
 
-    /// <summary>Counts a call, and throws when the plan strikes it.</summary>
+    /// <summary>Counts a call, and throws if the plan fails it.</summary>
     internal void Meet(IoKind kind, string path, string operation)
     {
         if (kind == IoKind.Flush && Volatile.Read(ref _holding) is { Task.IsCompleted: false } holding)
@@ -172,7 +172,7 @@ internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
         }
     }
 
-    /// <summary>Counts a call; the fault that strikes it, or null.</summary>
+    /// <summary>Counts a call, and returns its fault or null.</summary>
     internal InjectedFault? Strike(IoKind kind, string path)
     {
         lock (_gate)
@@ -189,7 +189,7 @@ internal sealed class FaultFileSystem(IFileSystem inner) : IFileSystem
         }
     }
 
-    /// <summary>What the caller sees, as the real file system words it.</summary>
+    /// <summary>Returns the exception that the real file system would throw.</summary>
     internal Exception Exception(InjectedFault fault, IoKind kind, string path, string operation)
     {
         bool flush = kind is IoKind.Flush or IoKind.FlushDirectory;

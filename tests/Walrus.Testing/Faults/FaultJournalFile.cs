@@ -9,7 +9,7 @@ internal sealed class FaultJournalFile(FaultFileSystem faults, IJournalFile inne
 
     public long Length => inner.Length;
 
-    /// <summary>The default of the interface writes and flushes through this file, so each of the two can be struck.</summary>
+    /// <summary>The interface's default implementation writes and flushes through this file, so either call can fail.</summary>
     public bool LinksFlush => inner.LinksFlush;
 
     public void Write(long position, ReadOnlySpan<byte> bytes)

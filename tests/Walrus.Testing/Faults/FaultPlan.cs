@@ -1,9 +1,9 @@
 namespace Walrus.Testing.Faults;
 
-/// <summary>When the calls of a <see cref="FaultFileSystem"/> fail: pure, so that a sweep over all positions is a loop.</summary>
-/// <param name="Fault">What goes wrong.</param>
-/// <param name="FromCall">The first call, counted from 1, that may fail; the first at or after it that can meet the fault does.</param>
-/// <param name="Persistent">Whether every later such call fails too, until <see cref="FaultFileSystem.Heal"/>.</param>
+/// <summary>Selects the calls of a <see cref="FaultFileSystem"/> that fail. It is pure, so a loop can try every position.</summary>
+/// <param name="Fault">The kind of fault.</param>
+/// <param name="FromCall">The number of the first call that may fail, from 1. The first applicable call from there on fails.</param>
+/// <param name="Persistent">Whether all later applicable calls fail too, until <see cref="FaultFileSystem.Heal"/>.</param>
 /// <param name="Only">Restricts the fault to some calls.</param>
 internal sealed record FaultPlan(InjectedFault Fault, int FromCall, bool Persistent = false, Func<IoCall, bool>? Only = null)
 {
@@ -11,11 +11,11 @@ internal sealed record FaultPlan(InjectedFault Fault, int FromCall, bool Persist
     public static FaultPlan NextJournalFlush(FaultFileSystem files) =>
         new(InjectedFault.FlushFailure, files.CallCount + 1, Only: static call => call.Path.EndsWith(".wal", StringComparison.Ordinal));
 
-    /// <summary>Whether <paramref name="call"/> fails, when <paramref name="failedBefore"/> calls have.</summary>
+    /// <summary>Whether <paramref name="call"/> fails, after <paramref name="failedBefore"/> calls have failed.</summary>
     public bool Strikes(IoCall call, int failedBefore) =>
         call.Number >= FromCall && (Persistent || failedBefore == 0) && CanMeet(Fault, call.Kind) && (Only?.Invoke(call) ?? true);
 
-    /// <summary>Whether a call of that kind can end that way in life.</summary>
+    /// <summary>Whether this kind of call can have this fault on a real disk.</summary>
     public static bool CanMeet(InjectedFault fault, IoKind kind) => fault switch
     {
         InjectedFault.DiskFull =>

@@ -7,7 +7,7 @@ internal readonly record struct IoCall(int Number, IoKind Kind, string Path)
     public override string ToString() => $"#{Number} {Kind} {System.IO.Path.GetFileName(Path)}";
 }
 
-/// <summary>What was asked for.</summary>
+/// <summary>The kind of a file system call.</summary>
 internal enum IoKind
 {
     CreateDirectory,
@@ -27,20 +27,22 @@ internal enum IoKind
     Flush,
 }
 
-/// <summary>What goes wrong. Each fault meets only the calls that can meet it in life (see <see cref="FaultPlan"/>).</summary>
+/// <summary>
+/// The kind of a disk fault. Each applies only to the calls that can have it on a real disk (see <see cref="FaultPlan"/>).
+/// </summary>
 internal enum InjectedFault
 {
-    /// <summary>ENOSPC: creating, allocating, writing (half of it is written), renaming.</summary>
+    /// <summary>ENOSPC when creating, allocating, writing or renaming. A write is half done.</summary>
     DiskFull,
 
-    /// <summary>EIO: any call; a write is half done, a flush is a failed flush.</summary>
+    /// <summary>EIO in any call. A write is half done, and a flush acts like <see cref="FlushFailure"/>.</summary>
     InputOutput,
 
     /// <summary>
-    /// A flush of a file or directory fails; on a simulated disk the unflushed writes are then lost while they stay readable.
+    /// A flush of a file or directory fails. On a simulated disk, the unflushed writes stay readable but never become durable.
     /// </summary>
     FlushFailure,
 
-    /// <summary>EMFILE: whatever needs a descriptor.</summary>
+    /// <summary>EMFILE in any call that needs a file descriptor.</summary>
     TooManyOpenFiles,
 }

@@ -2,15 +2,12 @@ using System.Runtime.InteropServices;
 
 namespace Walrus.Testing.Faults;
 
-/// <summary>
-/// Memory that is lent until this is disposed. Then it is overwritten before it goes back, as its next user would, so that whoever still
-/// looks at it does not see what was there.
-/// </summary>
-/// <param name="lent">Parts of it that nobody else writes to.</param>
-/// <param name="giveBack">What is done after that.</param>
+/// <summary>Overwrites rented memory before it is returned, as its next user would. That exposes a use after release.</summary>
+/// <param name="lent">The parts to overwrite. No other code may write to them.</param>
+/// <param name="giveBack">Returns the memory.</param>
 public sealed class SpoiledMemory(IEnumerable<ReadOnlyMemory<byte>> lent, Action giveBack) : IDisposable
 {
-    /// <summary>What it is overwritten with.</summary>
+    /// <summary>The byte that overwrites the memory.</summary>
     public const byte Spoil = (byte)'~';
 
     /// <inheritdoc/>

@@ -1,9 +1,9 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// The third step: when each entry of a partition came to be in the log. <see cref="After"/>: not before its append began, nor before a
-/// reading began that said "no more" at its offset or below. <see cref="Before"/>: not after its append was acknowledged, nor after a
-/// reading that found it ended.
+/// The third step of the check: bounds the time at which each record entered the log. <see cref="After"/> is the start of its append, or of
+/// a read that reported the log end at or below its offset. <see cref="Before"/> is its acknowledgement, or the end of a read that returned
+/// it.
 /// </summary>
 internal sealed class AppendTimes
 {
@@ -23,13 +23,13 @@ internal sealed class AppendTimes
         }
     }
 
-    /// <summary>By offset. What holds for an offset holds for all above it, too.</summary>
+    /// <summary>The lower bounds by offset. Each also applies to all higher offsets.</summary>
     public Bound[] After { get; }
 
-    /// <summary>By offset. What holds for an offset holds for all below it, too.</summary>
+    /// <summary>The upper bounds by offset. Each also applies to all lower offsets.</summary>
     public Bound[] Before { get; }
 
-    /// <summary>Goes up the log: nothing at or below an offset may have come later than what that offset's entry allows.</summary>
+    /// <summary>Checks that no lower bound at or below an offset is later than that offset's upper bound.</summary>
     public IEnumerable<Contradiction> Check(EntryPlaces places, int partition)
     {
         IReadOnlyList<PlacedEntry?> log = places.Log(partition);
@@ -62,8 +62,8 @@ internal sealed class AppendTimes
         {
             return HistoryWords.Tell(
                 Breach.StaleEnd,
-                $"partition {partition} was said to end at offset {late.By.End}, "
-                    + $"by a reading that began after {entry} {known} at offset {early.Offset}",
+                $"partition {partition} was reported to end at offset {late.By.End}, "
+                    + $"by a read that began after {entry} {known} at offset {early.Offset}",
                 late.By,
                 early.By,
                 log[early.Offset]!.Append);
@@ -77,7 +77,7 @@ internal sealed class AppendTimes
                 early.By)
             : HistoryWords.Tell(
                 Breach.OutOfOrder,
-                $"{HistoryWords.Value(log[late.Offset]!.Value)} stands at offset {late.Offset} of partition {partition}, "
+                $"{HistoryWords.Value(log[late.Offset]!.Value)} is at offset {late.Offset} of partition {partition}, "
                     + $"below {entry} at offset {early.Offset}, which {known} before it was sent",
                 late.By,
                 early.By,

@@ -1,23 +1,23 @@
 namespace Walrus.Testing.Histories;
 
-/// <summary>A time before or after which something happened, and the operation by which that is known; null for none.</summary>
+/// <summary>A bound on the time of an event, and the operation that proves it, if any.</summary>
 internal readonly record struct Bound(long Time, Operation? By)
 {
-    /// <summary>It may have happened any time ago.</summary>
+    /// <summary>No lower bound.</summary>
     public static Bound Earliest { get; } = new(long.MinValue, null);
 
-    /// <summary>It may happen ever so late.</summary>
+    /// <summary>No upper bound.</summary>
     public static Bound Latest { get; } = new(Operation.Never, null);
 
-    /// <summary>Not before an operation began.</summary>
+    /// <summary>The start of an operation, as a lower bound.</summary>
     public static Bound After(Operation operation) => new(operation.Started, operation);
 
-    /// <summary>Not after an operation ended.</summary>
+    /// <summary>The end of an operation, as an upper bound.</summary>
     public static Bound Before(Operation operation) => new(operation.Ended, operation);
 
-    /// <summary>The later one; this one when they are the same.</summary>
+    /// <summary>Returns the later bound, or this one if they are equal.</summary>
     public Bound Max(Bound other) => other.Time > Time ? other : this;
 
-    /// <summary>The earlier one; this one when they are the same.</summary>
+    /// <summary>Returns the earlier bound, or this one if they are equal.</summary>
     public Bound Min(Bound other) => other.Time < Time ? other : this;
 }

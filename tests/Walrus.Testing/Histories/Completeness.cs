@@ -1,9 +1,9 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// The second step: every acknowledged append has a place, and nothing between the places is unknown. An append without one is lost when,
-/// in every partition where it could be, a reading that began after it was acknowledged came to the end; when nobody read that far after
-/// it, the history cannot be judged, and says so instead of passing.
+/// The second step of the check: every acknowledged append has an offset, and the known offsets have no gaps. An append without an offset
+/// is lost if a later read reached the end of each partition that could have it. Without such reads, the history is reported as incomplete,
+/// and does not pass.
 /// </summary>
 internal static class Completeness
 {
@@ -18,7 +18,7 @@ internal static class Completeness
                 if (log[offset] is null)
                 {
                     yield return HistoryWords.Tell(
-                        Breach.Unread, $"nobody read offset {offset} of partition {partition}, and there is an entry behind it");
+                        Breach.Unread, $"no client read offset {offset} of partition {partition}, but a later record exists");
                     yield break;
                 }
             }
@@ -32,17 +32,17 @@ internal static class Completeness
                 yield return Array.TrueForAll(candidates, end => end?.Started > append.Ended)
                     ? HistoryWords.Tell(
                         Breach.Lost,
-                        $"{HistoryWords.Value(append.Values[0])} was acknowledged and is not in the log, which was read to its end later",
+                        $"{HistoryWords.Value(append.Values[0])} was acknowledged but is missing from a later read of the whole log",
                         [append, .. candidates.OfType<Operation>()])
                     : HistoryWords.Tell(
                         Breach.Unread,
-                        $"{HistoryWords.Value(append.Values[0])} was acknowledged, and nobody began to read to the end after that",
+                        $"{HistoryWords.Value(append.Values[0])} was acknowledged, but no later read reached the end of the log",
                         append);
             }
         }
     }
 
-    /// <summary>The reading to the end that began last.</summary>
+    /// <summary>Returns the last read to start among those that reached the log end.</summary>
     private static Operation? LastEnd(History history, int partition) => history.Operations
         .Where(operation =>
             operation is { Kind: OperationKind.Read, Outcome: OperationOutcome.Done, SaidEnd: true } && operation.Partition == partition)

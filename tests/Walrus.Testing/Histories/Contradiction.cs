@@ -1,64 +1,62 @@
 namespace Walrus.Testing.Histories;
 
-/// <summary>Which promise a history breaks.</summary>
+/// <summary>The guarantee that a history violates.</summary>
 public enum Breach
 {
-    /// <summary>An acknowledged append is nowhere.</summary>
+    /// <summary>An acknowledged append is missing.</summary>
     Lost = 0,
 
-    /// <summary>One append has two places.</summary>
+    /// <summary>One append is stored at two offsets.</summary>
     Twice = 1,
 
-    /// <summary>Two entries have one place, or an append is elsewhere than was told.</summary>
+    /// <summary>Two records have the same offset, or a record is not at its acknowledged offset.</summary>
     Differs = 2,
 
-    /// <summary>An entry that nobody appended.</summary>
+    /// <summary>The log has a record that no client appended.</summary>
     Invented = 3,
 
-    /// <summary>An entry whose append certainly was not done.</summary>
+    /// <summary>The log has a record whose append definitely failed.</summary>
     NotDoneButThere = 4,
 
-    /// <summary>Places that do not follow real time.</summary>
+    /// <summary>The order of offsets contradicts real time.</summary>
     OutOfOrder = 5,
 
-    /// <summary>An entry was seen or given before it was sent.</summary>
+    /// <summary>A record was read or delivered before it was sent.</summary>
     TooEarly = 6,
 
-    /// <summary>"No more" was said where an entry was known to be: acknowledged or seen before.</summary>
+    /// <summary>A read reported the log end below a record that had been acknowledged or read.</summary>
     StaleEnd = 7,
 
-    /// <summary>The cursor gave an entry twice.</summary>
+    /// <summary>The cursor delivered a record twice.</summary>
     HandedOutTwice = 8,
 
-    /// <summary>The cursor gave entries in another order than theirs.</summary>
+    /// <summary>The cursor delivered records out of order.</summary>
     HandedOutOfOrder = 9,
 
-    /// <summary>The cursor passed an entry that no GET can have been given.</summary>
+    /// <summary>The cursor skipped a record that no GET can have received.</summary>
     Skipped = 10,
 
-    /// <summary>GET said EMPTY although an entry waited all the time.</summary>
+    /// <summary>GET returned EMPTY although a record was available during the whole request.</summary>
     EmptyUnjustified = 11,
 
     /// <summary>
-    /// Not a fault of the product: the history does not tell enough. Somebody has to read each partition from 0 to its end after the last
+    /// The history is incomplete, which is the test's fault. A client must read each partition from 0 to its end after the last
     /// acknowledgement.
     /// </summary>
     Unread = 12,
 
-    /// <summary>A group was given an entry again that it was done with: acknowledged, or taken for good.</summary>
+    /// <summary>A group redelivered a record that had been acknowledged or taken.</summary>
     DeliveredAgain = 13,
 
-    /// <summary>A group was given an entry again while it was another consumer's.</summary>
+    /// <summary>A group redelivered a record while another consumer held it.</summary>
     DeliveredTooSoon = 14,
 
-    /// <summary>A group was given an entry, and one before it that it had never been given came later, or never.</summary>
+    /// <summary>A group delivered a record before the first delivery of an earlier one.</summary>
     PassedOver = 15,
 }
 
-/// <summary>A promise that a history breaks.</summary>
-/// <param name="Breach">Which.</param>
-/// <param name="Words">The story, for people.</param>
-/// <param name="Operations">
-/// The two or three operations that contradict each other (four or more only where an EMPTY is refuted step by step).
-/// </param>
+/// <summary>A violation in a history.</summary>
+/// <param name="Breach">The violated guarantee.</param>
+/// <param name="Words">The description for a failure message.</param>
+/// <param name="Operations">The two or three operations that contradict each other. Refuting an EMPTY can take more.</param>
 public sealed record Contradiction(Breach Breach, string Words, IReadOnlyList<Operation> Operations);

@@ -1,8 +1,8 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// The fourth step: the shared cursor in one partition, see <see cref="HistoryChecker"/>. A GET of unknown outcome may have moved it in any
-/// partition: each counts it for itself, and <see cref="CheckTogether"/> for all.
+/// The fourth step of the check: the shared cursor in one partition (see <see cref="HistoryChecker"/>). A GET with an unknown outcome may
+/// have moved the cursor in any partition. Each partition counts all such GETs, and <see cref="CheckTogether"/> checks the total.
 /// </summary>
 internal sealed class CursorCheck
 {
@@ -46,10 +46,7 @@ internal sealed class CursorCheck
         return found.Count > 0 ? found : Empties();
     }
 
-    /// <summary>
-    /// Entries that the cursors went past without giving them to anybody each need an unknown GET of their own that began in time,
-    /// whichever partition they are in.
-    /// </summary>
+    /// <summary>Each skipped record, in any partition, needs its own GET with an unknown outcome that began early enough.</summary>
     public static IEnumerable<Contradiction> CheckTogether(IReadOnlyList<CursorCheck> partitions)
     {
         Operation[] unknown = partitions[0]._unknown;
@@ -61,7 +58,7 @@ internal sealed class CursorCheck
             {
                 yield return HistoryWords.Tell(
                     Breach.Skipped,
-                    $"the cursors went past {i + 1} entries without giving them to anybody, {HistoryWords.Value(passed[i].Entry.Value)} "
+                    $"the cursors skipped {i + 1} records without delivering them, {HistoryWords.Value(passed[i].Entry.Value)} "
                         + $"among them, and only {Math.Min(i, unknown.Length)} GETs with an unknown outcome began in time",
                     passed[i].Entry.Append,
                     passed[i].By);
@@ -70,7 +67,7 @@ internal sealed class CursorCheck
         }
     }
 
-    /// <summary>Each entry that no GET was given although one above it was, with the GET above it that ended first.</summary>
+    /// <summary>Returns each undelivered record below a delivered one, with the first GET to complete above it.</summary>
     private IEnumerable<(PlacedEntry Entry, Operation By)> PassedOver()
     {
         Operation? first = null;
@@ -87,7 +84,7 @@ internal sealed class CursorCheck
         }
     }
 
-    /// <summary>Which GET was given which offset.</summary>
+    /// <summary>Maps each offset to the GET that received it.</summary>
     private IEnumerable<Contradiction> Place(EntryPlaces places)
     {
         foreach (Operation take in Given)
@@ -96,13 +93,13 @@ internal sealed class CursorCheck
             if (places.Find(take.Values[0]) is not { } place)
             {
                 yield return places.AppendOf(take.Values[0]) is { } append
-                    ? HistoryWords.Tell(Breach.Differs, $"GET gave {value}, which is not in the log", append, take)
-                    : HistoryWords.Tell(Breach.Invented, $"nobody sent {value}", take);
+                    ? HistoryWords.Tell(Breach.Differs, $"GET returned {value}, which is not in the log", append, take)
+                    : HistoryWords.Tell(Breach.Invented, $"no client sent {value}", take);
             }
             else if (_takers[place.Offset] is { } other)
             {
                 yield return HistoryWords.Tell(
-                    Breach.HandedOutTwice, $"two GETs were given {value}, at offset {place.Offset}", other, take);
+                    Breach.HandedOutTwice, $"two GETs received {value}, at offset {place.Offset}", other, take);
             }
             else
             {
@@ -112,8 +109,9 @@ internal sealed class CursorCheck
     }
 
     /// <summary>
-    /// When the cursor passed each offset at the earliest: when the GET began that was given it, or the unknown GET that may have been.
-    /// Those that began first serve the lowest offsets: any other choice allows less. What no unknown GET is left for was not passed.
+    /// Finds the earliest time at which the cursor passed each offset: the start of the GET that received it, or of an unknown GET that may
+    /// have. The earliest unknown GETs take the lowest offsets, which is the most lenient choice. An offset without such a GET was not
+    /// passed.
     /// </summary>
     private IEnumerable<Contradiction> Pass()
     {
@@ -136,7 +134,7 @@ internal sealed class CursorCheck
                     : $"{_unknown.Length} GETs with an unknown outcome account for others";
                 yield return HistoryWords.Tell(
                     Breach.Skipped,
-                    $"the cursor went past {HistoryWords.Value(_log[offset]!.Value)} at offset {offset} without giving it to anybody "
+                    $"the cursor skipped {HistoryWords.Value(_log[offset]!.Value)} at offset {offset} without delivering it "
                         + $"({spare})",
                     _log[offset]!.Append,
                     _takers[last]!);
@@ -149,7 +147,7 @@ internal sealed class CursorCheck
     }
 
     /// <summary>
-    /// Goes up the log: nothing at or below an offset may have come, or been passed, later than the GET ended that was given that offset.
+    /// No record at or below an offset may have been appended or passed after the end of the GET that received that offset.
     /// </summary>
     private IEnumerable<Contradiction> Order()
     {
@@ -168,7 +166,7 @@ internal sealed class CursorCheck
             if (sent.Time > taker.Ended)
             {
                 yield return HistoryWords.Tell(
-                    Breach.TooEarly, $"GET gave {value} at offset {offset} before it can have been in the log", sent.By!, taker);
+                    Breach.TooEarly, $"GET returned {value} at offset {offset} before it can have been in the log", sent.By!, taker);
             }
 
             if (passed.Time > taker.Ended)
@@ -176,13 +174,13 @@ internal sealed class CursorCheck
                 yield return passed.By!.Outcome == OperationOutcome.Unknown
                     ? HistoryWords.Tell(
                         Breach.Skipped,
-                        $"GET gave {value} at offset {offset}, and an entry below it was given to nobody: "
-                            + $"the only GET that is left for it began later",
+                        $"GET returned {value} at offset {offset}, but an earlier record was not delivered: "
+                            + $"the only GET that could have received it began later",
                         taker,
                         passed.By)
                     : HistoryWords.Tell(
                         Breach.HandedOutOfOrder,
-                        $"GET gave {value} at offset {offset}, and a GET that began after it ended gave an entry below",
+                        $"GET returned {value} at offset {offset}, and a GET that began after it ended returned an earlier record",
                         taker,
                         passed.By);
             }
@@ -190,9 +188,9 @@ internal sealed class CursorCheck
     }
 
     /// <summary>
-    /// EMPTY needs a moment between its beginning and its end at which all that was in the log had been passed. An entry speaks against the
-    /// moments after which it was certainly in the log and before which it certainly was not passed. Both rise with the offset, so the
-    /// moments of a GET are gone through from the first on, each time to where the highest entry that speaks against it lets go.
+    /// EMPTY needs a moment during the request at which the cursor had passed every record in the log. A record rules out the moments at
+    /// which it was definitely in the log and definitely not passed. Both bounds rise with the offset. The search therefore starts with the
+    /// request, and skips to the end of the interval that the highest such record rules out.
     /// </summary>
     private IEnumerable<Contradiction> Empties()
     {
@@ -220,14 +218,14 @@ internal sealed class CursorCheck
             {
                 yield return HistoryWords.Tell(
                     Breach.EmptyUnjustified,
-                    $"GET said EMPTY, and at every moment between its beginning and its end an entry was in the log and waited ({last} at "
+                    $"GET returned EMPTY, but an undelivered record was in the log at every moment of the request ({last} at "
                         + $"the end)",
                     against);
             }
         }
     }
 
-    /// <summary>When each offset was in the log at the latest: also by what is known of those above it.</summary>
+    /// <summary>The latest time at which each offset entered the log, including the bounds of higher offsets.</summary>
     private Bound[] There()
     {
         Bound[] there = new Bound[_log.Count];
@@ -241,7 +239,7 @@ internal sealed class CursorCheck
         return there;
     }
 
-    /// <summary>When each offset was passed at the earliest: also by what is known of those below it.</summary>
+    /// <summary>The earliest time at which each offset was passed, including the bounds of lower offsets.</summary>
     private Bound[] Passed()
     {
         Bound[] passed = new Bound[_log.Count];

@@ -1,8 +1,8 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// The first step of a check: where each entry stands, by everybody who was told. What does not fit already here (two entries at one place,
-/// one at two, an entry that nobody sent, one that was certainly not sent) is a contradiction by itself.
+/// The first step of the check: finds each record's offset from all responses. It reports two records at one offset, one record at two
+/// offsets, and a record whose append failed or never happened.
 /// </summary>
 internal sealed class EntryPlaces
 {
@@ -11,8 +11,8 @@ internal sealed class EntryPlaces
     private readonly Dictionary<string, (int Partition, long Offset, Operation Witness)> _places = [];
     private readonly List<Contradiction> _contradictions = [];
 
-    /// <summary>Places everything.</summary>
-    /// <exception cref="ArgumentException">Two appends sent the same entry, or a partition is not there.</exception>
+    /// <summary>Finds the offsets of all records.</summary>
+    /// <exception cref="ArgumentException">Two appends sent the same value, or a partition does not exist.</exception>
     public EntryPlaces(History history)
     {
         _logs = [.. Enumerable.Range(0, history.Partitions).Select(_ => new List<PlacedEntry?>())];
@@ -21,7 +21,7 @@ internal sealed class EntryPlaces
             if (!_appends.TryAdd(append.Values[0], append))
             {
                 throw new ArgumentException(
-                    $"Two appends sent {HistoryWords.Value(append.Values[0])}: which of them is in the log nobody could tell.",
+                    $"Two appends sent {HistoryWords.Value(append.Values[0])}. Each append needs a unique value.",
                     nameof(history));
             }
         }
@@ -32,19 +32,19 @@ internal sealed class EntryPlaces
         }
     }
 
-    /// <summary>What does not fit.</summary>
+    /// <summary>The violations that this step has found.</summary>
     public IReadOnlyList<Contradiction> Contradictions => _contradictions;
 
-    /// <summary>Everything that was sent.</summary>
+    /// <summary>All appends.</summary>
     public IEnumerable<Operation> Appends => _appends.Values;
 
-    /// <summary>A partition's entries by offset, null where nobody was told of one.</summary>
+    /// <summary>A partition's records by offset. An offset that no response has reported is null.</summary>
     public IReadOnlyList<PlacedEntry?> Log(int partition) => _logs[partition];
 
-    /// <summary>Who sent an entry; null when nobody did.</summary>
+    /// <summary>Returns the append that sent a value, or null.</summary>
     public Operation? AppendOf(string value) => _appends.GetValueOrDefault(value);
 
-    /// <summary>Where an entry is; null when nobody was told.</summary>
+    /// <summary>Returns a value's position, or null if no response has reported it.</summary>
     public (int Partition, long Offset)? Find(string value) =>
         _places.TryGetValue(value, out var place) ? (place.Partition, place.Offset) : null;
 
@@ -80,8 +80,8 @@ internal sealed class EntryPlaces
         {
             Add(
                 Breach.NotDoneButThere,
-                $"{HistoryWords.Value(value)} stands at offset {offset} of partition {partition}, "
-                    + $"and its client was told that it was not stored",
+                $"{HistoryWords.Value(value)} is at offset {offset} of partition {partition}, "
+                    + $"but its append was reported as failed",
                 append,
                 witness);
             return;
@@ -91,7 +91,7 @@ internal sealed class EntryPlaces
         {
             Add(
                 Breach.Differs,
-                $"{HistoryWords.Value(value)} was sent to partition {meant} and stands in partition {partition}",
+                $"{HistoryWords.Value(value)} was sent to partition {meant} but is in partition {partition}",
                 append,
                 witness);
             return;
@@ -107,8 +107,8 @@ internal sealed class EntryPlaces
         {
             Add(
                 Breach.Differs,
-                $"offset {offset} of partition {partition} is {HistoryWords.Value(there.Value)} for one and {HistoryWords.Value(value)} "
-                    + $"for another",
+                $"offset {offset} of partition {partition} is {HistoryWords.Value(there.Value)} and also {HistoryWords.Value(value)} "
+                    + $"in another response",
                 there.Witness,
                 witness);
             return;
@@ -121,7 +121,7 @@ internal sealed class EntryPlaces
                 : Breach.Twice;
             Add(
                 breach,
-                $"{HistoryWords.Value(value)} stands at offset {place.Offset} of partition {place.Partition} and at offset {offset} of "
+                $"{HistoryWords.Value(value)} is at offset {place.Offset} of partition {place.Partition} and at offset {offset} of "
                     + $"partition {partition}",
                 append,
                 place.Witness,
@@ -137,7 +137,7 @@ internal sealed class EntryPlaces
         }
     }
 
-    private void Invented(Operation witness, string value) => Add(Breach.Invented, $"nobody sent {HistoryWords.Value(value)}", witness);
+    private void Invented(Operation witness, string value) => Add(Breach.Invented, $"no client sent {HistoryWords.Value(value)}", witness);
 
     private void Add(Breach breach, string what, params IReadOnlyList<Operation> operations)
     {

@@ -1,17 +1,14 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// The last step: what a consumer group was given. A group may be given an entry again whenever its owner changes, and nobody outside knows
-/// when that is; so this finds what no owner and no sequence of owners may do:
+/// The last step of the check: the deliveries of a consumer group. A group may redeliver a record whenever its owner changes, and clients
+/// cannot observe that. This therefore checks only what holds for any sequence of owners:
 /// <list type="bullet">
-/// <item>What a group is given is the entry at that place, and was there.</item>
-/// <item>What was acknowledged, with an answer, or taken for good is not given to anybody who asks afterwards.</item>
-/// <item>While an entry is a consumer's, the same owner gives it to nobody else. That it is the same owner is known by its count, which
-/// goes on.</item>
-/// <item>First deliveries follow the order of the partition. An entry below one that was given, which had never been given itself, needs a
-/// request that may have had it and whose answer was lost.</item>
-/// <item>"Nothing there" needs that nothing was there: no entry that was in the log before the question, and that until its answer had been
-/// given to nobody.</item>
+/// <item>A delivered record is the one at that offset, and was in the log at that time.</item>
+/// <item>A record that was taken, or whose acknowledgement was confirmed, is not delivered to a later request.</item>
+/// <item>An owner does not redeliver a record while a consumer holds it. A consecutive delivery count identifies the same owner.</item>
+/// <item>First deliveries follow the order of the partition. Each skipped record needs a request whose response was lost.</item>
+/// <item>An empty response requires that no earlier record stayed undelivered during the whole request.</item>
 /// </list>
 /// </summary>
 internal sealed class GroupCheck
@@ -64,7 +61,7 @@ internal sealed class GroupCheck
         return found;
     }
 
-    /// <summary>Each entry is that of the log, and was there when it was given.</summary>
+    /// <summary>Each delivered record must match the log, and must have been in the log at that time.</summary>
     private IEnumerable<Contradiction> Place(Operation operation)
     {
         foreach (GivenEntry entry in operation.Given)
@@ -72,25 +69,25 @@ internal sealed class GroupCheck
             string value = HistoryWords.Value(entry.Value);
             if (_places.AppendOf(entry.Value) is not { } append)
             {
-                yield return HistoryWords.Tell(Breach.Invented, $"nobody sent {value}", operation);
+                yield return HistoryWords.Tell(Breach.Invented, $"no client sent {value}", operation);
             }
             else if (_places.Find(entry.Value) != (entry.Partition, entry.Offset))
             {
                 yield return HistoryWords.Tell(
                     Breach.Differs,
-                    $"group {_group} was given {value} as offset {entry.Offset} of partition {entry.Partition}, where it is not",
+                    $"group {_group} received {value} with the wrong offset {entry.Offset} of partition {entry.Partition}",
                     append,
                     operation);
             }
             else if (_appends[entry.Partition].After[entry.Offset] is var after && after.Time > operation.Ended)
             {
                 yield return HistoryWords.Tell(
-                    Breach.TooEarly, $"group {_group} was given {value} before it can have been in the log", after.By!, operation);
+                    Breach.TooEarly, $"group {_group} received {value} before it can have been in the log", after.By!, operation);
             }
         }
     }
 
-    /// <summary>Deliveries of one entry, against what was done with it and against one another.</summary>
+    /// <summary>Checks the deliveries of one record against its acknowledgements and against each other.</summary>
     private IEnumerable<Contradiction> Again((Operation By, GivenEntry Entry)[] deliveries, Operation[] settled)
     {
         string value = HistoryWords.Value(deliveries[0].Entry.Value);
@@ -102,11 +99,11 @@ internal sealed class GroupCheck
             if (done is not null && by.Started > done.Ended)
             {
                 yield return HistoryWords.Tell(
-                    Breach.DeliveredAgain, $"group {_group} was given {value} again, which it was done with", done, by);
+                    Breach.DeliveredAgain, $"group {_group} received {value} again after completing it", done, by);
             }
 
-            // One of these was the delivery before. It was handed out after its request began, so it was its consumer's until so long after
-            // that at least.
+            // One of these is the previous delivery. Its consumer held the record for at least the visibility timeout, measured from the
+            // start of its request.
             Operation[] before =
             [
                 .. deliveries.Where(delivery => delivery.Entry.Count == entry.Count - 1 && delivery.By.Started < by.Ended)
@@ -119,12 +116,12 @@ internal sealed class GroupCheck
                         !operation.IsAcknowledgement && operation.Outcome != OperationOutcome.NotDone && operation.Started < by.Ended))
             {
                 yield return HistoryWords.Tell(
-                    Breach.DeliveredTooSoon, $"group {_group} was given {value} again while it was another consumer's", before[0], by);
+                    Breach.DeliveredTooSoon, $"group {_group} received {value} again while another consumer held it", before[0], by);
             }
         }
     }
 
-    /// <summary>By offset, the request that was given the entry and began first; null for none.</summary>
+    /// <summary>For each offset, the earliest request that received the record, or null.</summary>
     private Operation?[] First(ILookup<(int Partition, long Offset), (Operation By, GivenEntry Entry)> deliveries, int partition) =>
         [
             .. Enumerable.Range(0, _places.Log(partition).Count)
@@ -143,9 +140,9 @@ internal sealed class GroupCheck
             {
                 yield return HistoryWords.Tell(
                     Breach.PassedOver,
-                    $"group {_group} was given an entry of partition {partition}, and "
-                        + $"{HistoryWords.Value(_places.Log(partition)[offset]!.Value)} at offset {offset} below it had not been given to "
-                        + $"anybody",
+                    $"group {_group} received a record of partition {partition}, but "
+                        + $"{HistoryWords.Value(_places.Log(partition)[offset]!.Value)} at offset {offset} below it was not delivered to "
+                        + $"any consumer",
                     [above, .. new[] { first[offset] }.OfType<Operation>()]);
                 yield break;
             }
@@ -167,8 +164,8 @@ internal sealed class GroupCheck
                     .First(offset => there[offset].Time < empty.Started && (first[offset] is not { } by || by.Started > empty.Ended));
                 yield return HistoryWords.Tell(
                     Breach.EmptyUnjustified,
-                    $"group {_group} was told that there is nothing, and {HistoryWords.Value(_places.Log(partition)[offset]!.Value)} at "
-                        + $"offset {offset} of partition {partition} was there and had been given to nobody",
+                    $"group {_group} got an empty response, but {HistoryWords.Value(_places.Log(partition)[offset]!.Value)} at "
+                        + $"offset {offset} of partition {partition} was in the log and undelivered",
                     [there[offset].By!, empty]);
                 yield break;
             }

@@ -1,7 +1,7 @@
 namespace Walrus.Testing.Histories;
 
-/// <summary>What clients did to one topic and what they were told. Unchanging.</summary>
-/// <param name="Topic">The topic, for people.</param>
-/// <param name="Partitions">How many partitions it has, from 0 on.</param>
-/// <param name="Operations">In any order, each with a <see cref="Operation.Number"/> of its own.</param>
+/// <summary>The requests and responses of one topic's clients. Immutable.</summary>
+/// <param name="Topic">The topic's name, for messages.</param>
+/// <param name="Partitions">The number of partitions.</param>
+/// <param name="Operations">The operations in any order, each with a unique <see cref="Operation.Number"/>.</param>
 public sealed record History(string Topic, int Partitions, IReadOnlyList<Operation> Operations);

@@ -1,6 +1,6 @@
 namespace Walrus.Testing.Histories;
 
-/// <summary>A history breaks a promise; the message tells the story, and where the whole history is kept.</summary>
+/// <summary>A history violates a guarantee. The message describes the violation, and names the file with the whole history.</summary>
 public sealed class HistoryContradictedException : Exception
 {
     private const int Told = 3;
@@ -8,13 +8,11 @@ public sealed class HistoryContradictedException : Exception
     private HistoryContradictedException(string message, IReadOnlyList<Contradiction> contradictions)
         : base(message) => Contradictions = contradictions;
 
-    /// <summary>All that were found.</summary>
+    /// <summary>All contradictions that were found.</summary>
     public IReadOnlyList<Contradiction> Contradictions { get; }
 
-    /// <summary>
-    /// Does nothing when a history is linearizable. Otherwise keeps it in a file below the temporary folder, which stays, and throws.
-    /// </summary>
-    /// <exception cref="HistoryContradictedException">It is not.</exception>
+    /// <summary>Checks a history. If it is not linearizable, saves it permanently in the temporary folder, and throws.</summary>
+    /// <exception cref="HistoryContradictedException">The history is not linearizable.</exception>
     public static void ThrowIfContradicted(History history)
     {
         IReadOnlyList<Contradiction> contradictions = HistoryChecker.Check(history);
@@ -27,7 +25,7 @@ public sealed class HistoryContradictedException : Exception
         HistoryFile.Write(path, history);
         string more = contradictions.Count > Told ? $"\n(and {contradictions.Count - Told} more)" : "";
         throw new HistoryContradictedException(
-            $"The history of topic {history.Topic} ({history.Operations.Count} operations) cannot be that of one log:\n"
+            $"The history of topic {history.Topic} ({history.Operations.Count} operations) is not linearizable:\n"
                 + $"{string.Join('\n', contradictions.Take(Told).Select(each => each.Words))}{more}\nThe whole history: {path}",
             contradictions);
     }

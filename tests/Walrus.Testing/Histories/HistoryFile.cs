@@ -3,13 +3,15 @@ using System.Text.Json;
 
 namespace Walrus.Testing.Histories;
 
-/// <summary>A history as a file: JSON lines, the first with the topic and its partitions, then one for each operation.</summary>
+/// <summary>
+/// Stores a history as JSON lines. The first has the topic and its partition count, and each other line has one operation.
+/// </summary>
 public static class HistoryFile
 {
     private static readonly JsonSerializerOptions Form =
         new() { DefaultIgnoreCondition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull };
 
-    /// <summary>Writes it, over whatever is there.</summary>
+    /// <summary>Writes a history, and replaces an existing file.</summary>
     public static void Write(string path, History history)
     {
         using StreamWriter file = new(path, append: false, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
@@ -21,7 +23,7 @@ public static class HistoryFile
     }
 
     /// <summary>Reads what <see cref="Write"/> wrote.</summary>
-    /// <exception cref="InvalidDataException">It is no such file.</exception>
+    /// <exception cref="InvalidDataException">The file is not a valid history.</exception>
     public static History Read(string path)
     {
         string[] lines = File.ReadAllLines(path);
@@ -34,7 +36,7 @@ public static class HistoryFile
         }
         catch (Exception problem) when (problem is JsonException or IndexOutOfRangeException)
         {
-            throw new InvalidDataException($"{path} is no history: {problem.Message}", problem);
+            throw new InvalidDataException($"{path} is not a valid history: {problem.Message}", problem);
         }
     }
 }

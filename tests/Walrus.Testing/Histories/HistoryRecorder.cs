@@ -1,9 +1,9 @@
 namespace Walrus.Testing.Histories;
 
 /// <summary>
-/// Writes down what clients of one topic ask and what they are told, outside of the cluster, on one monotonic clock. An operation begins
-/// with a call here, before its request leaves, and ends with one on its <see cref="Invocation"/>, after its answer is there; one that
-/// never ends stays unknown. Thread-safe.
+/// Records the requests and responses of one topic's clients, on one monotonic clock. A client starts an operation here before it sends the
+/// request, and ends it on its <see cref="Invocation"/> after the response. An operation that never ends has an unknown outcome.
+/// Thread-safe.
 /// </summary>
 public sealed class HistoryRecorder
 {
@@ -13,7 +13,7 @@ public sealed class HistoryRecorder
     private readonly int _partitions;
     private readonly TimeProvider _time;
 
-    /// <summary>A history that is empty.</summary>
+    /// <summary>Creates an empty history.</summary>
     public HistoryRecorder(string topic, int partitions, TimeProvider time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(partitions, 1);
@@ -22,7 +22,7 @@ public sealed class HistoryRecorder
         _time = time;
     }
 
-    /// <summary>A client is about to append an entry, which no other append may be like.</summary>
+    /// <summary>Starts an append. The value must be unique in the history.</summary>
     public Invocation Append(string client, string value, int? partition = null) => Begin(new Operation
     {
         Number = 0,
@@ -33,7 +33,7 @@ public sealed class HistoryRecorder
         Started = 0,
     });
 
-    /// <summary>A client is about to read from an offset on.</summary>
+    /// <summary>Starts a read from an offset.</summary>
     public Invocation Read(string client, int partition, long from) => Begin(new Operation
     {
         Number = 0,
@@ -44,11 +44,11 @@ public sealed class HistoryRecorder
         Started = 0,
     });
 
-    /// <summary>A client is about to take the next entry of the shared cursor.</summary>
+    /// <summary>Starts a GET of the shared cursor's next record.</summary>
     public Invocation Take(string client) => Begin(new Operation { Number = 0, Client = client, Kind = OperationKind.Take, Started = 0 });
 
     /// <summary>
-    /// A client is about to ask for a group's next entries; without <paramref name="visibility"/> they are done with when they are given.
+    /// Starts a request for a group's next records. Without <paramref name="visibility"/>, their delivery completes them.
     /// </summary>
     public Invocation Receive(string client, string group, int entriesMax, TimeSpan? visibility) => Begin(new Operation
     {
@@ -61,7 +61,7 @@ public sealed class HistoryRecorder
         Started = 0,
     });
 
-    /// <summary>A client is about to acknowledge an entry that a group was given, or to give it back.</summary>
+    /// <summary>Starts the acknowledgement or release of a delivered record.</summary>
     public Invocation Settle(string client, string group, GivenEntry entry, bool isAcknowledgement) => Begin(new Operation
     {
         Number = 0,
@@ -73,7 +73,7 @@ public sealed class HistoryRecorder
         Started = 0,
     });
 
-    /// <summary>Everything so far; what has not ended is unknown in it.</summary>
+    /// <summary>Returns the history so far. Operations in flight have an unknown outcome.</summary>
     public History Snapshot()
     {
         lock (_gate)
@@ -82,7 +82,7 @@ public sealed class HistoryRecorder
         }
     }
 
-    /// <summary>An operation has ended, now.</summary>
+    /// <summary>Ends an operation at the current time.</summary>
     internal void End(int number, Func<Operation, Operation> change)
     {
         long now = _time.GetTimestamp();
@@ -90,7 +90,7 @@ public sealed class HistoryRecorder
         {
             if (_operations[number].Ended != Operation.Never)
             {
-                throw new InvalidOperationException($"Operation {number} has ended already.");
+                throw new InvalidOperationException($"Operation {number} has already ended.");
             }
 
             _operations[number] = change(_operations[number]) with { Ended = now };

@@ -2,14 +2,12 @@ using System.Globalization;
 
 namespace Walrus.Testing.Histories;
 
-/// <summary>Operations and contradictions in words.</summary>
+/// <summary>Formats operations and contradictions.</summary>
 internal static class HistoryWords
 {
     private const int ValueCharsMax = 40;
 
-    /// <summary>
-    /// Tells a contradiction: what is wrong, then the operations in the order in which they began, with times from the first on.
-    /// </summary>
+    /// <summary>Describes a violation, and lists its operations by start time. Times are relative to the first operation.</summary>
     public static Contradiction Tell(Breach breach, string what, params IReadOnlyList<Operation> operations)
     {
         Operation[] told = [.. operations.Distinct().OrderBy(operation => operation.Started)];
@@ -18,7 +16,7 @@ internal static class HistoryWords
         return new Contradiction(breach, $"{breach}: {what}{(told.Length == 0 ? "" : "\n")}{story}", told);
     }
 
-    /// <summary>An entry, short.</summary>
+    /// <summary>Quotes a value, and shortens a long one.</summary>
     public static string Value(string value) => value.Length <= ValueCharsMax ? $"'{value}'" : $"'{value[..ValueCharsMax]}…'";
 
     private static string Of(Operation operation, long zero)
@@ -32,7 +30,7 @@ internal static class HistoryWords
     }
 
     private static string Of(GivenEntry entry) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Value(entry.Value)} at {entry.Partition}:{entry.Offset} (time {entry.Count})");
+        string.Create(CultureInfo.InvariantCulture, $"{Value(entry.Value)} at {entry.Partition}:{entry.Offset} (delivery {entry.Count})");
 
     private static string Deed(Operation operation) => (operation.Kind, operation.Outcome) switch
     {
@@ -41,24 +39,24 @@ internal static class HistoryWords
                 CultureInfo.InvariantCulture,
                 $"append {Value(operation.Values[0])}, acknowledged as offset {offset} of partition {operation.Partition}"),
         (OperationKind.Append, OperationOutcome.Done) => $"append {Value(operation.Values[0])}, acknowledged",
-        (OperationKind.Append, OperationOutcome.NotDone) => $"append {Value(operation.Values[0])}, told that it was not done",
+        (OperationKind.Append, OperationOutcome.NotDone) => $"append {Value(operation.Values[0])}, failed",
         (OperationKind.Append, _) => $"append {Value(operation.Values[0])}, outcome unknown",
         (OperationKind.Read, OperationOutcome.Done) => string.Create(
             CultureInfo.InvariantCulture,
             $"read partition {operation.Partition} from offset {operation.Offset}: "
-                + $"{operation.Values.Count} entries{(operation.SaidEnd ? ", then the end" : "")}"),
-        (OperationKind.Read, _) => "read without an answer",
+                + $"{operation.Values.Count} records{(operation.SaidEnd ? ", then the end" : "")}"),
+        (OperationKind.Read, _) => "read without a response",
         (OperationKind.Receive, OperationOutcome.Done) =>
-            $"group {operation.Group} was given {string.Join(", ", operation.Given.Select(Of))}",
-        (OperationKind.Receive, OperationOutcome.Empty) => $"group {operation.Group} was told that there is nothing",
+            $"group {operation.Group} received {string.Join(", ", operation.Given.Select(Of))}",
+        (OperationKind.Receive, OperationOutcome.Empty) => $"group {operation.Group} got an empty response",
         (OperationKind.Receive, _) =>
-            $"group {operation.Group} asked, outcome {(operation.Outcome == OperationOutcome.NotDone ? "not done" : "unknown")}",
-        (OperationKind.Settle, _) => $"group {operation.Group} {(operation.IsAcknowledgement ? "acknowledged" : "gave back")} "
+            $"group {operation.Group} polled, {(operation.Outcome == OperationOutcome.NotDone ? "failed" : "outcome unknown")}",
+        (OperationKind.Settle, _) => $"group {operation.Group} {(operation.IsAcknowledgement ? "acknowledged" : "released")} "
             + $"{Of(operation.Given[0])}, "
             + operation.Outcome switch { OperationOutcome.Done => "done", OperationOutcome.NotDone => "too late", _ => "outcome unknown" },
-        (_, OperationOutcome.Done) => $"GET gave {Value(operation.Values[0])}",
-        (_, OperationOutcome.Empty) => "GET said EMPTY",
-        (_, OperationOutcome.NotDone) => "GET, told that it was not done",
+        (_, OperationOutcome.Done) => $"GET returned {Value(operation.Values[0])}",
+        (_, OperationOutcome.Empty) => "GET returned EMPTY",
+        (_, OperationOutcome.NotDone) => "GET, failed",
         _ => "GET, outcome unknown",
     };
 }

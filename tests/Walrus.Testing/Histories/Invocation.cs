@@ -1,6 +1,6 @@
 namespace Walrus.Testing.Histories;
 
-/// <summary>An operation that has begun. One of these ends it, once; without one it stays unknown.</summary>
+/// <summary>An operation in flight. Call one method to end it. Otherwise its outcome stays unknown.</summary>
 public readonly struct Invocation
 {
     private readonly HistoryRecorder _recorder;
@@ -12,7 +12,7 @@ public readonly struct Invocation
         _number = number;
     }
 
-    /// <summary>An append was acknowledged, and its place was told if the protocol tells it.</summary>
+    /// <summary>The append was acknowledged, with its position if the protocol reports one.</summary>
     public void Appended((int Partition, long Offset)? place = null) => _recorder.End(_number, operation => operation with
     {
         Outcome = OperationOutcome.Done,
@@ -20,13 +20,11 @@ public readonly struct Invocation
         Offset = place?.Offset,
     });
 
-    /// <summary>
-    /// A read found these entries one behind the other; <paramref name="saidEnd"/> when it was said that there is no more.
-    /// </summary>
+    /// <summary>The read returned these consecutive records. <paramref name="saidEnd"/> is true if it also reported the log end.</summary>
     public void Found(IReadOnlyList<string> values, bool saidEnd) =>
         _recorder.End(_number, operation => operation with { Outcome = OperationOutcome.Done, Values = values, SaidEnd = saidEnd });
 
-    /// <summary>The shared cursor gave this entry; null when it said that there is none.</summary>
+    /// <summary>The shared cursor returned this record, or null for EMPTY.</summary>
     public void Took(string? value) => _recorder.End(_number, operation => operation with
     {
         Outcome = value is null ? OperationOutcome.Empty : OperationOutcome.Done,
@@ -34,8 +32,8 @@ public readonly struct Invocation
     });
 
     /// <summary>
-    /// A group was given these entries; none when it was said that there are none. <paramref name="mayBeRepeated"/> when the client may
-    /// have asked before on a connection that broke: what that was given came to nobody.
+    /// The group delivered these records, or none. <paramref name="mayBeRepeated"/> is true if the client may have sent the request before
+    /// on a broken connection, which lost that response's records.
     /// </summary>
     public void Received(IReadOnlyList<GivenEntry> entries, bool mayBeRepeated = false) =>
         _recorder.End(_number, operation => operation with
@@ -45,14 +43,12 @@ public readonly struct Invocation
             MayBeRepeated = mayBeRepeated,
         });
 
-    /// <summary>It was said that the acknowledgement holds, or that the entry is given back.</summary>
+    /// <summary>The broker confirmed the acknowledgement or release.</summary>
     public void Settled() => _recorder.End(_number, operation => operation with { Outcome = OperationOutcome.Done });
 
-    /// <summary>It was said that it was not done.</summary>
+    /// <summary>The broker reported that the request had no effect.</summary>
     public void NotDone() => _recorder.End(_number, operation => operation with { Outcome = OperationOutcome.NotDone });
 
-    /// <summary>
-    /// Nobody knows, and the client has given up waiting. It may be done later than this: the time of giving up bounds nothing.
-    /// </summary>
+    /// <summary>The client stopped waiting without an outcome. The request may still take effect later.</summary>
     public void Unknown() => _recorder.End(_number, operation => operation with { Outcome = OperationOutcome.Unknown });
 }

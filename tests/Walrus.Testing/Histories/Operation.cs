@@ -1,106 +1,103 @@
 namespace Walrus.Testing.Histories;
 
-/// <summary>What a client asked for.</summary>
+/// <summary>The kind of a request.</summary>
 public enum OperationKind
 {
-    /// <summary>PUT or PRODUCE of one entry.</summary>
+    /// <summary>PUT or PRODUCE of one record.</summary>
     Append = 0,
 
-    /// <summary>FETCH of one entry, or of several one after another: a reading by offset, which moves no cursor.</summary>
+    /// <summary>FETCH of one or more consecutive records by offset. It moves no cursor.</summary>
     Read = 1,
 
-    /// <summary>GET: the next entry of the shared cursor.</summary>
+    /// <summary>GET of the shared cursor's next record.</summary>
     Take = 2,
 
-    /// <summary>RECEIVE or TAKE: entries for a consumer group.</summary>
+    /// <summary>RECEIVE or TAKE of records for a consumer group.</summary>
     Receive = 3,
 
-    /// <summary>ACK or RELEASE of one entry that was received.</summary>
+    /// <summary>ACK or RELEASE of one received record.</summary>
     Settle = 4,
 }
 
-/// <summary>What the client was told.</summary>
+/// <summary>The outcome that the client observed.</summary>
 public enum OperationOutcome
 {
     /// <summary>
-    /// Nothing for certain: no answer, a lost connection, "outcome unknown". It may have been done, may be done yet, or never.
+    /// No response, a lost connection, or "outcome unknown". The request may have taken effect, may do so later, or never.
     /// </summary>
     Unknown = 0,
 
-    /// <summary>It was done.</summary>
+    /// <summary>The request succeeded.</summary>
     Done = 1,
 
-    /// <summary>Take only: nothing was there, and the cursor did not move.</summary>
+    /// <summary>No record was available, and the position did not move.</summary>
     Empty = 2,
 
-    /// <summary>It was certainly not done, and never will be.</summary>
+    /// <summary>The request definitely had no effect, and never will.</summary>
     NotDone = 3,
 }
 
-/// <summary>An entry that a consumer group was given.</summary>
-/// <param name="Partition">Where it is.</param>
-/// <param name="Offset">Its place there.</param>
-/// <param name="Count">How often the group has been given it by its present owner, this time included.</param>
-/// <param name="Value">The entry.</param>
+/// <summary>A record that a consumer group delivered.</summary>
+/// <param name="Partition">The record's partition.</param>
+/// <param name="Offset">The record's offset.</param>
+/// <param name="Count">How often the group's current owner has delivered it, including this time.</param>
+/// <param name="Value">The record's value.</param>
 public sealed record GivenEntry(int Partition, long Offset, int Count, string Value);
 
-/// <summary>One request of one client: what it asked, when on the history's one clock, and what it was told.</summary>
+/// <summary>One request of one client, with its times and its response.</summary>
 public sealed record Operation
 {
-    /// <summary>What <see cref="Ended"/> is while there is no answer.</summary>
+    /// <summary>The value of <see cref="Ended"/> while there is no response.</summary>
     public const long Never = long.MaxValue;
 
-    /// <summary>Its place in the order in which operations were recorded; names it in messages.</summary>
+    /// <summary>Its position in the order of recording. Identifies it in messages.</summary>
     public required int Number { get; init; }
 
-    /// <summary>Who asked, for people.</summary>
+    /// <summary>The client's name, for messages.</summary>
     public required string Client { get; init; }
 
-    /// <summary>What was asked.</summary>
+    /// <summary>The kind of request.</summary>
     public required OperationKind Kind { get; init; }
 
-    /// <summary>Append and read: the partition; null for an append whose partition the cluster chose and did not tell.</summary>
+    /// <summary>Append and read: the partition. Null for an append whose partition the cluster chose and did not report.</summary>
     public int? Partition { get; init; }
 
-    /// <summary>Append: the offset that was told, if one was. Read: the first offset that was asked for.</summary>
+    /// <summary>Append: the acknowledged offset, if one was reported. Read: the first requested offset.</summary>
     public long? Offset { get; init; }
 
-    /// <summary>
-    /// Append: the entry, unlike that of every other append. Take: the entry that was given. Read: what was found, in order. Otherwise
-    /// nothing.
-    /// </summary>
+    /// <summary>Append: the unique value. Take: the delivered value. Read: the returned values, in order. Otherwise empty.</summary>
     public IReadOnlyList<string> Values { get; init; } = [];
 
-    /// <summary>Read: behind the last of <see cref="Values"/> it was said that there is no more.</summary>
+    /// <summary>Read: whether the response reported the log end after the last of <see cref="Values"/>.</summary>
     public bool SaidEnd { get; init; }
 
     /// <summary>Receive and settle: the consumer group.</summary>
     public string? Group { get; init; }
 
-    /// <summary>Receive: what was given. Settle: the one entry that it is about.</summary>
+    /// <summary>Receive: the delivered records. Settle: the one record that it settles.</summary>
     public IReadOnlyList<GivenEntry> Given { get; init; } = [];
 
-    /// <summary>Receive: the most entries that may have been given.</summary>
+    /// <summary>Receive: the most records that the request can return.</summary>
     public int GivenMax { get; init; }
 
-    /// <summary>Receive: an earlier attempt, whose answer was lost, may have been given as many entries.</summary>
+    /// <summary>Receive: an earlier attempt, whose response was lost, may have received as many records.</summary>
     public bool MayBeRepeated { get; init; }
 
-    /// <summary>Receive: for how long the entries are the client's, in the clock's ticks; null when they are so for good (TAKE).</summary>
+    /// <summary>Receive: how long the client holds the records, in the clock's ticks. Null for TAKE, which completes them.</summary>
     public long? Visibility { get; init; }
 
-    /// <summary>Settle: the entry is done with; otherwise it is given back.</summary>
+    /// <summary>Settle: true for an acknowledgement, and false for a release.</summary>
     public bool IsAcknowledgement { get; init; }
 
-    /// <summary>Taken before the request was handed over.</summary>
+    /// <summary>The time just before the request was sent.</summary>
     public required long Started { get; init; }
 
-    /// <summary>Taken after the answer was there; <see cref="Never"/> without one.</summary>
+    /// <summary>The time just after the response arrived, or <see cref="Never"/>.</summary>
     public long Ended { get; init; } = Never;
 
-    /// <summary>What was told.</summary>
+    /// <summary>The outcome that the client observed.</summary>
     public OperationOutcome Outcome { get; init; }
 
-    /// <summary>Read: the offset at which it was said that there is no more, if that was said.</summary>
+    /// <summary>Read: the log end that the response reported, if any.</summary>
     public long? End => SaidEnd ? Offset + Values.Count : null;
 }

@@ -1,13 +1,13 @@
 namespace Walrus.Testing.Histories;
 
-/// <summary>An entry whose place is known.</summary>
-/// <param name="Append">Who sent it.</param>
-/// <param name="Witness">Who told of its place first: the append itself, when it was told its offset, or a reading.</param>
+/// <summary>A record whose offset is known.</summary>
+/// <param name="Append">The append that sent it.</param>
+/// <param name="Witness">The first operation that reported its offset: the append or a read.</param>
 internal sealed record PlacedEntry(Operation Append, Operation Witness)
 {
-    /// <summary>The reading that found it and ended first; null when none did.</summary>
+    /// <summary>The first read to complete that returned it, or null.</summary>
     public Operation? Seen { get; set; }
 
-    /// <summary>The entry.</summary>
+    /// <summary>The record's value.</summary>
     public string Value => Append.Values[0];
 }

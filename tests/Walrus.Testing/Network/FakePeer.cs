@@ -10,7 +10,7 @@ public sealed class FakePeer(Socket socket) : IDisposable
 {
     private readonly NetworkStream _stream = new(socket, ownsSocket: true);
 
-    /// <summary>Bytes that have come and were not read.</summary>
+    /// <summary>The number of received bytes that are unread.</summary>
     public int Available => socket.Available;
 
     /// <summary>The next request's text.</summary>

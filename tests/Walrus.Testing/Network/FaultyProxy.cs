@@ -4,9 +4,9 @@ using System.Net.Sockets;
 namespace Walrus.Testing;
 
 /// <summary>
-/// A TCP proxy in front of a port, for tests of networks that fail. Each direction of all its connections passes bytes, holds them (as a
-/// partition does: nothing is lost, nothing arrives, and what was held goes on afterwards), or drops them (bytes vanish from the stream,
-/// which no network does and no peer may survive unnoticed). Connections may go by <see cref="ProxyRoad"/>s of their own.
+/// A TCP proxy for tests of network faults. Each direction forwards, holds or drops bytes. Holding acts like a network partition, after
+/// which the bytes still arrive. Dropping removes bytes from the stream, which no real network does, and which every peer must detect.
+/// Connections can have separate <see cref="ProxyRoad"/>s.
 /// </summary>
 public sealed class FaultyProxy : IAsyncDisposable
 {
@@ -20,17 +20,19 @@ public sealed class FaultyProxy : IAsyncDisposable
     private readonly int _introductionBytes;
     private readonly Func<ReadOnlyMemory<byte>, ProxyRoad>? _choose;
 
-    /// <summary>Listens on a free port of this machine and passes everything on to <paramref name="target"/>.</summary>
+    /// <summary>Listens on a free loopback port, and forwards to <paramref name="target"/>.</summary>
     public FaultyProxy(IPEndPoint target)
         : this(new IPEndPoint(IPAddress.Loopback, 0), target)
     {
     }
 
-    /// <summary>Listens on <paramref name="listen"/> and passes everything on to <paramref name="target"/>.</summary>
-    /// <param name="listen">Port 0 takes a free one.</param>
-    /// <param name="target">Need not be there yet.</param>
-    /// <param name="introductionBytes">How many bytes of a client are read before <paramref name="choose"/> is asked.</param>
-    /// <param name="choose">The road of a connection by these first bytes. Null: all go by the one that <see cref="Set"/> is for.</param>
+    /// <summary>Listens on <paramref name="listen"/>, and forwards to <paramref name="target"/>.</summary>
+    /// <param name="listen">Port 0 selects a free port.</param>
+    /// <param name="target">The server, which need not be listening yet.</param>
+    /// <param name="introductionBytes">The number of a client's bytes that are read before <paramref name="choose"/> is called.</param>
+    /// <param name="choose">
+    /// Selects a connection's faults by those bytes. If it is null, <see cref="Set"/> applies to all connections.
+    /// </param>
     public FaultyProxy(
         IPEndPoint listen, IPEndPoint target, int introductionBytes = 0, Func<ReadOnlyMemory<byte>, ProxyRoad>? choose = null)
     {
@@ -44,7 +46,7 @@ public sealed class FaultyProxy : IAsyncDisposable
         _running.Add(AcceptAsync());
     }
 
-    /// <summary>Where to connect instead of the target.</summary>
+    /// <summary>The address that clients use instead of the target's.</summary>
     public IPEndPoint EndPoint { get; }
 
     /// <summary>The delay in each direction. It does not limit the throughput, so the bytes in flight are kept in memory.</summary>
@@ -53,7 +55,7 @@ public sealed class FaultyProxy : IAsyncDisposable
     /// <summary>Changes each block of bytes that a client sends, in place.</summary>
     public Action<Span<byte>>? Rewrite { get; set; }
 
-    /// <summary>Connections that exist now.</summary>
+    /// <summary>The number of open connections.</summary>
     public int Connections
     {
         get
@@ -65,15 +67,13 @@ public sealed class FaultyProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// What happens to bytes on their way to the target, and back from it; new connections are made all the same, as far as the proxy.
-    /// </summary>
+    /// <summary>Sets the fault of each direction. The proxy still accepts new connections.</summary>
     public void Set(ProxyFault toTarget, ProxyFault fromTarget) => _road.Set(toTarget, fromTarget);
 
-    /// <summary>Everything passes.</summary>
+    /// <summary>Forwards all bytes again.</summary>
     public void Heal() => Set(ProxyFault.None, ProxyFault.None);
 
-    /// <summary>Resets all connections; new ones may be made.</summary>
+    /// <summary>Resets all connections. New connections succeed.</summary>
     public void Cut()
     {
         (Socket Client, Socket Server)[] pairs;
@@ -89,7 +89,7 @@ public sealed class FaultyProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>Resets everything and listens no more.</summary>
+    /// <summary>Resets all connections and stops listening.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -113,7 +113,7 @@ public sealed class FaultyProxy : IAsyncDisposable
         }
         catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
         {
-            // It has been closed already.
+            // The socket is already closed.
         }
 
         socket.Dispose();
@@ -159,7 +159,7 @@ public sealed class FaultyProxy : IAsyncDisposable
         }
         catch (Exception broken) when (broken is SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // The target is not there, or one side went away: so does the other.
+            // The target is down, or one side has closed. Both sides are reset below.
         }
         finally
         {
@@ -195,7 +195,7 @@ public sealed class FaultyProxy : IAsyncDisposable
         }
     }
 
-    /// <summary>Copies one direction; towards the target when there is an introduction, which goes first.</summary>
+    /// <summary>Copies one direction. Only the direction to the target has an introduction, which is sent first.</summary>
     private async Task CopyAsync(Socket from, Socket to, ProxyRoad road, ReadOnlyMemory<byte>? introduction)
     {
         byte[] buffer = new byte[64 * 1024];

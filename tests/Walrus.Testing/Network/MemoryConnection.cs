@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Walrus.Testing;
 
-/// <summary>One end of a connection in memory. Aborting breaks both ends, as a reset does.</summary>
+/// <summary>One end of an in-memory connection. Aborting it breaks both ends, like a reset.</summary>
 public sealed class MemoryConnection : ConnectionContext
 {
     private readonly MemoryWire _wire;
@@ -29,7 +29,7 @@ public sealed class MemoryConnection : ConnectionContext
     /// <inheritdoc/>
     public override IDuplexPipe Transport { get; set; }
 
-    /// <summary>Two ends; each direction buffers <paramref name="bufferBytes"/> twice before its writer waits.</summary>
+    /// <summary>Creates both ends. Each direction buffers twice <paramref name="bufferBytes"/> before its writer waits.</summary>
     public static (MemoryConnection Dialled, MemoryConnection Accepted) Pair(string id, int bufferBytes = 32 * 1024)
     {
         PipeOptions options =
@@ -45,7 +45,7 @@ public sealed class MemoryConnection : ConnectionContext
     /// <inheritdoc/>
     public override void Abort(ConnectionAbortedException abortReason) => _wire.Cut();
 
-    /// <summary>Breaks both ends; once it completes, nothing that one writes reaches the other.</summary>
+    /// <summary>Breaks both ends. No write arrives after the task has completed.</summary>
     public Task ResetAsync() => _wire.CutAsync();
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Walrus.Testing;
 
-/// <summary>Connections in memory, by end point: who listens is called for each connection that somebody makes.</summary>
+/// <summary>An in-memory network. It calls an endpoint's listener for each new connection.</summary>
 public sealed class MemoryNetwork : IConnectionFactory
 {
     private readonly ConcurrentDictionary<EndPoint, ConnectionDelegate> _listeners = new();
@@ -15,16 +15,16 @@ public sealed class MemoryNetwork : IConnectionFactory
     /// <summary>Attempts to connect, failed ones included.</summary>
     public int Attempts => Volatile.Read(ref _attempts);
 
-    /// <summary>Told of each attempt, before it is made.</summary>
+    /// <summary>Called before each connection attempt.</summary>
     public Action<EndPoint>? OnAttempt { get; set; }
 
-    /// <summary>From here on connections to <paramref name="endPoint"/> are served; a second call takes the place over.</summary>
+    /// <summary>Serves new connections to <paramref name="endPoint"/>. Replaces an earlier listener.</summary>
     public void Listen(EndPoint endPoint, ConnectionDelegate serve) => _listeners[endPoint] = serve;
 
-    /// <summary>Nobody is there any more; connections that exist stay.</summary>
+    /// <summary>Removes the listener. Existing connections stay open.</summary>
     public void Unlisten(EndPoint endPoint) => _listeners.TryRemove(endPoint, out _);
 
-    /// <summary>Resets every connection there is; those that somebody makes anew meanwhile stay.</summary>
+    /// <summary>Resets all existing connections. Those that are created meanwhile stay open.</summary>
     public void CutAll()
     {
         for (int left = _made.Count; left > 0 && _made.TryDequeue(out MemoryConnection? connection); left--)

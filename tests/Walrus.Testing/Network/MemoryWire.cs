@@ -5,10 +5,10 @@ using Microsoft.AspNetCore.Connections;
 namespace Walrus.Testing;
 
 /// <summary>
-/// What lies between the two ends of a connection in memory: copies bytes both ways until it is cut, and alone touches the inner ends of
-/// the pipes, as a socket does.
+/// Copies bytes between the two ends of an in-memory connection, until it is reset. Like a socket, it is the only user of the pipes' inner
+/// ends.
 /// </summary>
-#pragma warning disable CA1001 // The source has no timer and nothing to give back, and both ends may cut at any time.
+#pragma warning disable CA1001 // The source has no timer or other resource, and both ends may reset at any time.
 internal sealed class MemoryWire
 #pragma warning restore CA1001
 {
@@ -18,17 +18,17 @@ internal sealed class MemoryWire
     /// <summary>Cancelled when the connection is reset, or when both directions have ended.</summary>
     public CancellationToken Closed => _cut.Token;
 
-    /// <summary>Begins to copy; each pipe's outer end belongs to an application.</summary>
+    /// <summary>Starts copying. The outer end of each pipe belongs to an application.</summary>
     public void Connect(Pipe fromFirst, Pipe toSecond, Pipe fromSecond, Pipe toFirst)
     {
         _copying = Task.WhenAll(CopyAsync(fromFirst.Reader, toSecond.Writer), CopyAsync(fromSecond.Reader, toFirst.Writer));
         _ = _copying.ContinueWith(_ => _cut.CancelAsync(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
     }
 
-    /// <summary>Resets the connection for both ends. From any thread.</summary>
+    /// <summary>Resets the connection for both ends. Thread-safe.</summary>
     public void Cut() => _ = _cut.CancelAsync();
 
-    /// <summary>As <see cref="Cut"/>; once it completes, nothing that is written reaches the other end.</summary>
+    /// <summary>Like <see cref="Cut"/>. No write arrives after the task has completed.</summary>
     public Task CutAsync()
     {
         Cut();

@@ -5,15 +5,13 @@ using System.Net;
 namespace Walrus.Testing;
 
 /// <summary>
-/// The network between the nodes of a cluster of processes on this machine: a proxy in front of each node's port for other nodes, which
-/// knows by its hello who has connected (docs/internals/formats/peer-frames.md, without TLS). A node listens on 127.0.0.1 and has to
-/// advertise <see cref="Host"/>; its proxy listens on the same port there.
+/// The network between the node processes of a local cluster. Each peer port has a proxy, which identifies the connecting node by its hello
+/// (docs/internals/formats/peer-frames.md, without TLS). A node listens on 127.0.0.1 and must advertise <see cref="Host"/>, where its proxy
+/// listens on the same port.
 /// </summary>
 public sealed class PeerRoads : IAsyncDisposable
 {
-    /// <summary>
-    /// Where the proxies listen: another address of the loopback interface, all of whose 127.0.0.0/8 Linux takes for its own.
-    /// </summary>
+    /// <summary>The proxies' address. On Linux, all of 127.0.0.0/8 is the loopback.</summary>
     public const string Host = "127.0.0.2";
 
     private const int FrameHeaderBytes = 28;
@@ -23,7 +21,7 @@ public sealed class PeerRoads : IAsyncDisposable
     private readonly ConcurrentDictionary<(long Dialler, long Called), ProxyRoad> _roads = new();
     private readonly ConcurrentDictionary<long, FaultyProxy> _proxies = new();
 
-    /// <summary>Begins to listen for a node.</summary>
+    /// <summary>Starts the proxy of a node.</summary>
     public void Add(long node, int port) => _proxies[node] = new FaultyProxy(
         new IPEndPoint(IPAddress.Parse(Host), port),
         new IPEndPoint(IPAddress.Loopback, port),
@@ -31,12 +29,12 @@ public sealed class PeerRoads : IAsyncDisposable
         hello => Road(BinaryPrimitives.ReadInt64LittleEndian(hello.Span[NodePosition..]), node));
 
     /// <summary>
-    /// Nothing that <paramref name="from"/> sends reaches <paramref name="to"/> any more, whoever of them has connected; the other
-    /// direction is as it was.
+    /// Holds all bytes that <paramref name="from"/> sends to <paramref name="to"/>, whichever of them has connected. The other direction is
+    /// unchanged.
     /// </summary>
     public void Cut(long from, long to) => Set(from, to, ProxyFault.Hold);
 
-    /// <summary>Whatever <paramref name="from"/> sends, and has sent meanwhile, reaches <paramref name="to"/>.</summary>
+    /// <summary>Delivers the held and the new bytes that <paramref name="from"/> sends to <paramref name="to"/>.</summary>
     public void Heal(long from, long to) => Set(from, to, ProxyFault.None);
 
     /// <summary>Delays each direction between the nodes that have been added.</summary>
@@ -48,7 +46,7 @@ public sealed class PeerRoads : IAsyncDisposable
         }
     }
 
-    /// <summary>Everything reaches everybody.</summary>
+    /// <summary>Ends all network partitions.</summary>
     public void Heal()
     {
         foreach (ProxyRoad road in _roads.Values)

@@ -3,12 +3,12 @@ namespace Walrus.Testing;
 /// <summary>What a <see cref="FaultyProxy"/> does with the bytes of one direction.</summary>
 public enum ProxyFault
 {
-    /// <summary>Passes them on.</summary>
+    /// <summary>Forwards them.</summary>
     None = 0,
 
-    /// <summary>Keeps them until the fault is lifted.</summary>
+    /// <summary>Holds them until the fault ends.</summary>
     Hold,
 
-    /// <summary>Throws them away.</summary>
+    /// <summary>Discards them.</summary>
     Drop,
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Testing;
 
-/// <summary>The two directions of connections through a <see cref="FaultyProxy"/>, and what happens to the bytes in each.</summary>
+/// <summary>The faults of both directions, for some connections through a <see cref="FaultyProxy"/>.</summary>
 public sealed class ProxyRoad
 {
     private readonly Lock _gate = new();
@@ -8,16 +8,16 @@ public sealed class ProxyRoad
     private ProxyFault _toTarget;
     private ProxyFault _fromTarget;
 
-    /// <summary>What happens to bytes on their way to the target, and back from it, from here on.</summary>
+    /// <summary>Sets the faults of both directions.</summary>
     public void Set(ProxyFault toTarget, ProxyFault fromTarget) => Change(ref _toTarget, toTarget, ref _fromTarget, fromTarget);
 
-    /// <summary>What happens to bytes on their way to the target. The other direction stays as it is.</summary>
+    /// <summary>Sets the fault of the direction to the target.</summary>
     public void SetToTarget(ProxyFault fault) => Change(ref _toTarget, fault, ref _toTarget, fault);
 
-    /// <summary>What happens to bytes on their way back. The other direction stays as it is.</summary>
+    /// <summary>Sets the fault of the direction from the target.</summary>
     public void SetFromTarget(ProxyFault fault) => Change(ref _fromTarget, fault, ref _fromTarget, fault);
 
-    /// <summary>Waits while bytes are held; false when they are dropped.</summary>
+    /// <summary>Waits while bytes are held. Returns false if they are dropped.</summary>
     internal async Task<bool> PassesAsync(bool toTarget, CancellationToken stop)
     {
         while (true)

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Walrus.Testing.Network;
 
-/// <summary>The wire protocol by hand: bytes as the test says, no knowledge shared with the code under test.</summary>
+/// <summary>A native protocol connection that sends the test's exact bytes, and shares no code with the product.</summary>
 public sealed class RawConnection : IDisposable
 {
     private readonly TcpClient _client = new() { NoDelay = true };
@@ -35,7 +35,7 @@ public sealed class RawConnection : IDisposable
 
     public async Task SendRawAsync(byte[] bytes) => await Stream.WriteAsync(bytes);
 
-    /// <summary>The body of the next answer; null when the node has closed the connection.</summary>
+    /// <summary>Returns the body of the next response, or null if the node has closed the connection.</summary>
     public async Task<byte[]?> ReceiveBytesAsync()
     {
         byte[] header = new byte[sizeof(uint)];
@@ -52,14 +52,14 @@ public sealed class RawConnection : IDisposable
     /// <inheritdoc cref="ReceiveBytesAsync"/>
     public async Task<string?> ReceiveAsync() => await ReceiveBytesAsync() is { } body ? Encoding.UTF8.GetString(body) : null;
 
-    /// <summary>Sends one request and waits for its answer.</summary>
+    /// <summary>Sends one request and waits for its response.</summary>
     public async Task<string?> AskAsync(string request)
     {
         await SendAsync(request);
         return await ReceiveAsync();
     }
 
-    /// <summary>Sends all at once, then reads as many answers.</summary>
+    /// <summary>Sends all requests at once, and reads their responses.</summary>
     public async Task<List<string?>> AskAllAsync(params string[] requests)
     {
         Task sending = SendAsync(requests);
@@ -73,7 +73,7 @@ public sealed class RawConnection : IDisposable
         return answers;
     }
 
-    /// <summary>True when the node closed the connection, in order or by reset.</summary>
+    /// <summary>True if the node has closed or reset the connection.</summary>
     public async Task<bool> IsClosedByNodeAsync()
     {
         try
@@ -86,7 +86,7 @@ public sealed class RawConnection : IDisposable
         }
     }
 
-    /// <summary>Reads whatever comes until the node closes the connection, in order or by reset.</summary>
+    /// <summary>Discards all input until the node closes or resets the connection.</summary>
     public async Task ReadToEndAsync()
     {
         try
@@ -95,7 +95,7 @@ public sealed class RawConnection : IDisposable
         }
         catch (IOException)
         {
-            // By reset.
+            // The node has reset the connection.
         }
     }
 

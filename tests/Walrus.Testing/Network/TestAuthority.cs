@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Walrus.Testing.Network;
 
-/// <summary>Where a certificate and its key are, as PEM.</summary>
+/// <summary>The paths of a certificate and its key, as PEM files.</summary>
 public sealed record TestCertificate(string Certificate, string Key);
 
 /// <summary>A certificate authority for one test, and PEM files of what it signs.</summary>
@@ -17,7 +17,7 @@ public sealed class TestAuthority : IDisposable
     private readonly X509Certificate2 _own;
     private int _serial;
 
-    /// <summary>One of its own, or one that <paramref name="above"/> signs.</summary>
+    /// <summary>Creates a root CA, or an intermediate one that <paramref name="above"/> signs.</summary>
     public TestAuthority(string name, TestAuthority? above = null)
     {
         CertificateRequest request = new($"CN={name}", _key, HashAlgorithmName.SHA256);
@@ -29,13 +29,13 @@ public sealed class TestAuthority : IDisposable
         File = Write("authority", Pem);
     }
 
-    /// <summary>Its own certificate.</summary>
+    /// <summary>The CA's certificate.</summary>
     public string Pem => _own.ExportCertificatePem() + "\n";
 
-    /// <summary>The same as a file.</summary>
+    /// <summary>The path of the CA's certificate.</summary>
     public string File { get; }
 
-    /// <summary>A certificate that is valid from yesterday to tomorrow, or was until <paramref name="until"/>.</summary>
+    /// <summary>Issues a certificate that is valid until tomorrow, or until <paramref name="until"/>.</summary>
     public TestCertificate Issue(string name, string host, DateTimeOffset? until = null, X509Extension? extension = null)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

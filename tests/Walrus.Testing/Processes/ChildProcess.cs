@@ -4,9 +4,7 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.Testing.Processes;
 
-/// <summary>
-/// A program of this build as a child process. Disposing it kills it (SIGKILL) if it still runs and waits until it is gone.
-/// </summary>
+/// <summary>A child process. Disposing it sends SIGKILL if it still runs, and waits for its exit.</summary>
 public sealed class ChildProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -20,13 +18,13 @@ public sealed class ChildProcess : IAsyncDisposable
         process.StandardInput.Close();
     }
 
-    /// <summary>Its process id.</summary>
+    /// <summary>The process ID.</summary>
     public int Id { get; }
 
-    /// <summary>What it prints on stdout.</summary>
+    /// <summary>Its standard output.</summary>
     public ProcessLines Output { get; }
 
-    /// <summary>What it prints on stderr.</summary>
+    /// <summary>Its standard error.</summary>
     public ProcessLines Errors { get; }
 
     /// <summary>Starts a program with <paramref name="home"/> as its home and working directory.</summary>
@@ -42,13 +40,13 @@ public sealed class ChildProcess : IAsyncDisposable
         return new ChildProcess(Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start."));
     }
 
-    /// <summary>SIGKILL; the process does nothing more when this returns, though it may take a moment to be gone.</summary>
+    /// <summary>Sends SIGKILL. The process runs no more code, but may take a moment to exit.</summary>
     public void Kill() => _process.Kill();
 
     /// <summary>Sends a signal that the process may handle.</summary>
     public void Send(Signal signal) => Signals.Send(Id, signal);
 
-    /// <summary>Waits until it has ended and everything that it printed is here; gives the exit code.</summary>
+    /// <summary>Waits for the exit and for all output, and returns the exit code.</summary>
     public async Task<int> WaitForExitAsync(TimeSpan? patience = null)
     {
         try
@@ -58,7 +56,7 @@ public sealed class ChildProcess : IAsyncDisposable
         catch (TimeoutException timeout)
         {
             _process.Kill();
-            throw new TimeoutException($"Process {Id} did not end. It printed:\n{Output.Text}\n{Errors.Text}", timeout);
+            throw new TimeoutException($"Process {Id} did not exit. It printed:\n{Output.Text}\n{Errors.Text}", timeout);
         }
 
         await Output.Ended;
@@ -66,7 +64,7 @@ public sealed class ChildProcess : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Waits as <see cref="WaitForExitAsync"/>, and gives what it printed too.</summary>
+    /// <summary>Like <see cref="WaitForExitAsync"/>, but also returns the output.</summary>
     public async Task<Finished> FinishAsync(TimeSpan? patience = null)
     {
         int code = await WaitForExitAsync(patience);

@@ -4,9 +4,8 @@ using System.Net.Sockets;
 namespace Walrus.Testing.Processes;
 
 /// <summary>
-/// Ports that a node may have for all of its lives. From below the range that the system gives to outgoing connections
-/// (ip_local_port_range, from 32768), which would take the port of a node that is down. Each process of tests has a block of its own, so
-/// that none takes what another one's node, down for the moment, will listen at again.
+/// Ports that a node can keep across restarts. They are below the ephemeral range (ip_local_port_range, from 32768), so no outgoing
+/// connection takes the port of a stopped node. Each test process has its own block, so no other test takes it either.
 /// </summary>
 public static class FreePorts
 {
@@ -16,7 +15,7 @@ public static class FreePorts
 
     private static readonly Lazy<PortBlock> Own = new(Take);
 
-    /// <summary>One that nobody listens at now, and that this process has not given out for hundreds of ports.</summary>
+    /// <summary>Returns a port that has no listener, and is not among the last few hundred that this process has returned.</summary>
     public static int Next()
     {
         while (true)
@@ -30,12 +29,12 @@ public static class FreePorts
             }
             catch (SocketException)
             {
-                // Somebody is there.
+                // The port is in use.
             }
         }
     }
 
-    /// <summary>The lock on a block's file goes with the process, however it ends; the empty files stay, for the next ones.</summary>
+    /// <summary>Locks a block's file. The lock ends with the process, and the empty file stays for later processes.</summary>
     private static PortBlock Take()
     {
         string folder = Path.Combine(Path.GetTempPath(), "walrus-ports");
@@ -50,10 +49,10 @@ public static class FreePorts
             }
             catch (IOException)
             {
-                // Another process has it.
+                // Another process has this block.
             }
         }
 
-        throw new InvalidOperationException($"All {Blocks} blocks of ports are taken ({folder}): too many processes of tests at once.");
+        throw new InvalidOperationException($"All {Blocks} blocks of ports are taken ({folder}): too many test processes are running.");
     }
 }

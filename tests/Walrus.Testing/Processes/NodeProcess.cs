@@ -22,25 +22,25 @@ public sealed class NodeProcess : IAsyncDisposable
         Http = IPEndPoint.Parse(said["http"]);
     }
 
-    /// <summary>Where clients connect.</summary>
+    /// <summary>The address for clients.</summary>
     public IPEndPoint Client { get; }
 
-    /// <summary>Where other nodes connect.</summary>
+    /// <summary>The address for other nodes.</summary>
     public IPEndPoint Raft { get; }
 
-    /// <summary>Where health and metrics are.</summary>
+    /// <summary>The address for health checks and metrics.</summary>
     public IPEndPoint Http { get; }
 
     /// <summary>The log lines so far.</summary>
     public string Log => _process.Errors.Text;
 
-    /// <summary>Its process id.</summary>
+    /// <summary>The process ID.</summary>
     public int Id => _process.Id;
 
     private ClientSecurity Security { get; init; } = ClientSecurity.None;
 
     /// <summary>Starts a node and waits until it is ready.</summary>
-    /// <exception cref="InvalidOperationException">It ended instead; the message holds its log.</exception>
+    /// <exception cref="InvalidOperationException">The node exited. The message has its log.</exception>
     public static async Task<NodeProcess> StartAsync(NodeSettings settings)
     {
         ChildProcess process = Launch(settings);
@@ -61,14 +61,14 @@ public sealed class NodeProcess : IAsyncDisposable
             "ip", ["netns", "exec", name, settings.Program ?? Program, .. settings.Arguments()], Home, settings.Environment())
         : ChildProcess.Start(settings.Program ?? Program, settings.Arguments(), Home, settings.Environment());
 
-    /// <summary>Runs <c>walrus</c> with arguments with which it is to end by itself.</summary>
+    /// <summary>Runs <c>walrus</c> with arguments that make it exit by itself.</summary>
     public static async Task<Finished> RunToEndAsync(params IEnumerable<string> arguments)
     {
         await using ChildProcess process = ChildProcess.Start(Program, arguments, Home);
         return await process.FinishAsync();
     }
 
-    /// <summary>A client of its own for the caller.</summary>
+    /// <summary>Creates a client, which the caller disposes.</summary>
     public WalrusClient Connect(int inFlightMax = 1_024) => new(new WalrusClientOptions
     {
         Host = Client.Address.ToString(),
@@ -78,23 +78,23 @@ public sealed class NodeProcess : IAsyncDisposable
         Security = Security,
     });
 
-    /// <summary>kill -9. Does not wait; see <see cref="WaitForExitAsync"/>.</summary>
+    /// <summary>Sends SIGKILL without waiting. See <see cref="WaitForExitAsync"/>.</summary>
     public void Kill() => _process.Kill();
 
     /// <summary>Sends a signal that it handles.</summary>
     public void Send(Signal signal) => _process.Send(signal);
 
-    /// <summary>The exit code, once it has ended.</summary>
+    /// <summary>Waits for the exit, and returns the exit code.</summary>
     public Task<int> WaitForExitAsync() => _process.WaitForExitAsync();
 
-    /// <summary>kill -9, and waits until it is gone.</summary>
+    /// <summary>Sends SIGKILL, and waits for the exit.</summary>
     public async Task KillAsync()
     {
         Kill();
         await WaitForExitAsync();
     }
 
-    /// <summary>Asks it to end, and gives the exit code.</summary>
+    /// <summary>Stops the node gracefully, and returns the exit code.</summary>
     public async Task<int> StopAsync(Signal signal = Signal.Terminate)
     {
         Send(signal);
@@ -121,12 +121,12 @@ public sealed class NodeProcess : IAsyncDisposable
         }
         catch (TimeoutException hung)
         {
-            throw new TimeoutException($"walrus did not get ready. Its log:\n{process.Errors.Text}", hung);
+            throw new TimeoutException($"walrus did not become ready. Its log:\n{process.Errors.Text}", hung);
         }
         catch (InvalidOperationException ended)
         {
             throw new InvalidOperationException(
-                $"walrus ended with {await process.WaitForExitAsync()} before it was ready. Its log:\n{process.Errors.Text}", ended);
+                $"walrus exited with {await process.WaitForExitAsync()} before it was ready. Its log:\n{process.Errors.Text}", ended);
         }
     }
 }

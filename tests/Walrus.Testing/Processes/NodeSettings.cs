@@ -3,34 +3,34 @@ using Walrus.Client;
 
 namespace Walrus.Testing.Processes;
 
-/// <summary>How a node is started. Free ports unless one is named.</summary>
+/// <summary>The settings of a node process. It uses free ports by default.</summary>
 public sealed record NodeSettings(string DataDirectory)
 {
-    /// <summary>The <c>walrus</c> of another build; null is this one's.</summary>
+    /// <summary>The <c>walrus</c> executable of another build, or null for this build's.</summary>
     public string? Program { get; init; }
 
-    /// <summary>The network namespace that it runs in; null is that of the tests.</summary>
+    /// <summary>The node's network namespace, or null for that of the tests.</summary>
     public string? Namespace { get; init; }
 
-    /// <summary>Where clients reach it.</summary>
+    /// <summary>The host for client connections.</summary>
     public string ClientHost { get; init; } = "127.0.0.1";
 
-    /// <summary>each, none, or an interval.</summary>
+    /// <summary><c>each</c>, <c>none</c>, or an interval.</summary>
     public string Fsync { get; init; } = "each";
 
-    /// <summary>0 takes a free one.</summary>
+    /// <summary>0 selects a free port.</summary>
     public int ClientPort { get; init; }
 
-    /// <summary>0 takes a free one.</summary>
+    /// <summary>0 selects a free port.</summary>
     public int RaftPort { get; init; }
 
-    /// <summary>0 takes a free one.</summary>
+    /// <summary>0 selects a free port.</summary>
     public int HttpPort { get; init; }
 
-    /// <summary>The node's number.</summary>
+    /// <summary>The node's ID.</summary>
     public int NodeId { get; init; } = 1;
 
-    /// <summary>The address for nodes of a member to ask; null for a node that founds or has been taken in before.</summary>
+    /// <summary>The peer address of a member to join through. Null for a founder, or for a node that has already joined.</summary>
     public string? Join { get; init; }
 
     /// <summary>Null leaves the default of 64 MiB.</summary>
@@ -39,7 +39,7 @@ public sealed record NodeSettings(string DataDirectory)
     /// <summary>Null leaves the default of 4.</summary>
     public int? JournalFiles { get; init; }
 
-    /// <summary>Entries after which a segment is sealed, looked at every 10 ms; null leaves the defaults.</summary>
+    /// <summary>The number of records after which a segment is sealed, checked every 10 ms. Null leaves the defaults.</summary>
     public int? SegmentEntries { get; init; }
 
     /// <summary>The password of the user <c>admin</c>, with which <see cref="NodeProcess.Connect"/> also logs in.</summary>
@@ -58,11 +58,13 @@ public sealed record NodeSettings(string DataDirectory)
     /// <summary>Further flags.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 
-    /// <summary>A ring of small files: some hundred entries fill one, so that files change and packs are written all the time.</summary>
+    /// <summary>
+    /// Settings with small journal files. A few hundred records fill one, so the node constantly switches files and writes packs.
+    /// </summary>
     public static NodeSettings SmallJournal(string dataDirectory) =>
         new(dataDirectory) { JournalFileBytes = 1024 * 1024, JournalFiles = 3 };
 
-    /// <summary>Further variables of its environment.</summary>
+    /// <summary>Further environment variables.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The command line.</summary>

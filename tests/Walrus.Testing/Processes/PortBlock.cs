@@ -1,13 +1,13 @@
 namespace Walrus.Testing.Processes;
 
 /// <summary>
-/// Ports that are this process's alone for as long as it holds the lock, given out one after the other, round and round. Thread-safe.
+/// A range of ports that this process owns while it holds the lock. It returns them in turn, and wraps around. Thread-safe.
 /// </summary>
 internal sealed class PortBlock(int first, int count, FileStream heldLock)
 {
     private int _given = -1;
 
-    /// <summary>The next one.</summary>
+    /// <summary>Returns the next port.</summary>
     public int Next()
     {
         GC.KeepAlive(heldLock);

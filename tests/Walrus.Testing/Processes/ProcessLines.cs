@@ -2,10 +2,10 @@ using Walrus.Testing.Assertions;
 
 namespace Walrus.Testing.Processes;
 
-/// <summary>The lines that a process prints on one stream, kept as they come so that it never blocks on a full pipe.</summary>
+/// <summary>The lines that a process writes to one stream. They are read at once, so the process never blocks on a full pipe.</summary>
 public sealed class ProcessLines
 {
-    /// <summary>A program that does not end with its errors does not fill the memory of the tests.</summary>
+    /// <summary>Bounds the memory for a process that keeps printing.</summary>
     public const int LinesMax = 20_000;
 
     private readonly Lock _gate = new();
@@ -15,7 +15,7 @@ public sealed class ProcessLines
 
     public ProcessLines(StreamReader reader) => Ended = ReadAsync(reader);
 
-    /// <summary>Completes when the stream has ended: the process is gone.</summary>
+    /// <summary>Completes when the stream ends, because the process has exited.</summary>
     public Task Ended { get; }
 
     /// <summary>All lines so far.</summary>
@@ -30,8 +30,8 @@ public sealed class ProcessLines
         }
     }
 
-    /// <summary>The first line, come already or not, that matches.</summary>
-    /// <exception cref="InvalidOperationException">The stream ended without one; the message holds what was printed.</exception>
+    /// <summary>Returns the first matching line, and waits for it if necessary.</summary>
+    /// <exception cref="InvalidOperationException">The stream ended without a match. The message has the output.</exception>
     public async Task<string> FindAsync(Predicate<string> match)
     {
         TaskCompletionSource<string> found = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -56,7 +56,7 @@ public sealed class ProcessLines
         }
         catch (TimeoutException timeout)
         {
-            throw new TimeoutException($"The process did not print what was waited for. It printed:\n{Text}", timeout);
+            throw new TimeoutException($"The process did not print the expected line. It printed:\n{Text}", timeout);
         }
     }
 
@@ -91,5 +91,5 @@ public sealed class ProcessLines
         }
     }
 
-    private InvalidOperationException NotFound() => new($"The process ended without printing what was waited for. It printed:\n{Text}");
+    private InvalidOperationException NotFound() => new($"The process exited without printing the expected line. It printed:\n{Text}");
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Testing.Processes;
 
-/// <summary>/proc/PID/status.</summary>
+/// <summary>Reads a process's memory use from /proc/PID/status.</summary>
 public static class ProcessMemory
 {
     /// <summary>Anonymous memory in RAM: heap and stacks, not the mapped journal, which is page cache. See proc_pid_status(5).</summary>

@@ -17,20 +17,20 @@ public enum Signal
     /// <summary>SIGKILL.</summary>
     Kill = 9,
 
-    /// <summary>SIGTERM: what supervisors send.</summary>
+    /// <summary>SIGTERM, which supervisors send.</summary>
     Terminate = 15,
 
-    /// <summary>SIGCONT: a stopped process goes on.</summary>
+    /// <summary>SIGCONT, which resumes a stopped process.</summary>
     Continue = 18,
 
-    /// <summary>SIGSTOP: it stands still where it is, and cannot know. Its connections stay.</summary>
+    /// <summary>SIGSTOP. The process cannot detect the pause, and its connections stay open.</summary>
     Stop = 19,
 }
 
 /// <summary>Signals for child processes.</summary>
 public static partial class Signals
 {
-    /// <summary>Sends it; returns when it is delivered to the kernel.</summary>
+    /// <summary>Sends a signal, and returns when the kernel has accepted it.</summary>
     public static void Send(int processId, Signal signal)
     {
         if (Kill(processId, (int)signal) != 0)

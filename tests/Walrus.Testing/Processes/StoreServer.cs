@@ -52,7 +52,7 @@ public sealed class StoreServer : IAsyncDisposable
 
     public string[] CliArguments(string prefix) => [LocationOf(prefix), "--endpoint", $"{Endpoint}", "--credentials", Credentials];
 
-    /// <summary>Starts the process, and waits until it takes writes. SeaweedFS keeps its data across restarts.</summary>
+    /// <summary>Starts the process, and waits until it accepts writes. SeaweedFS keeps its data across restarts.</summary>
     public async Task StartAsync()
     {
         Dictionary<string, string> environment = new(StringComparer.Ordinal)

@@ -4,8 +4,8 @@ using System.Diagnostics;
 namespace Walrus.Testing.Processes;
 
 /// <summary>
-/// A wall clock that a test sets, for processes that are started with its <see cref="Variables"/>; time that passes is not touched. A small
-/// library, which the loader takes before the system's, adds to the system's time what stands in a file. Linux, with a C compiler.
+/// A wall clock that a test sets for the processes that are started with its <see cref="Variables"/>. The monotonic clock is unaffected. A
+/// preloaded library adds an offset from a file to the system time. Needs Linux and a C compiler.
 /// </summary>
 public sealed class WallClock : IDisposable
 {
@@ -45,7 +45,7 @@ public sealed class WallClock : IDisposable
 
     private readonly TempDirectory _directory = new();
 
-    /// <summary>A clock that is right.</summary>
+    /// <summary>Creates a clock without an offset.</summary>
     public WallClock()
     {
         Ahead = TimeSpan.Zero;
@@ -55,22 +55,24 @@ public sealed class WallClock : IDisposable
         compiler.WaitForExit();
         if (compiler.ExitCode != 0)
         {
-            throw new InvalidOperationException($"cc ended with {compiler.ExitCode}.");
+            throw new InvalidOperationException($"cc exited with {compiler.ExitCode}.");
         }
     }
 
-    /// <summary>Null where it can be used; otherwise why not.</summary>
+    /// <summary>The reason why this machine cannot set a process's clock, or null.</summary>
     public static string? Missing =>
         OperatingSystem.IsLinux() && File.Exists("/usr/bin/cc") ? null : "needs Linux and a C compiler at /usr/bin/cc";
 
-    /// <summary>What its processes have to be started with.</summary>
+    /// <summary>The environment for a process that uses this clock.</summary>
     public IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["LD_PRELOAD"] = _directory.File("clock.so"),
         [FileVariable] = _directory.File("ahead"),
     };
 
-    /// <summary>How far it is ahead of the system's, in whole seconds; negative for behind. Its processes see a change at once.</summary>
+    /// <summary>
+    /// The offset from the system time, in whole seconds. A negative one puts the clock behind. Processes see a change at once.
+    /// </summary>
     public TimeSpan Ahead
     {
         get;

@@ -27,8 +27,8 @@ public static class BuiltProgram
     }
 
     /// <summary>
-    /// How to start a program with its three streams redirected, under the runtime that the tests run under. <paramref name="home"/> is its
-    /// home and working directory, so that it leaves nothing behind elsewhere; no variable of this process that Walrus reads reaches it.
+    /// Returns the settings to start a program on the tests' runtime, with its three streams redirected. <paramref name="home"/> is its
+    /// home and working directory, so it leaves no files elsewhere. It inherits no variable that Walrus reads.
     /// </summary>
     public static ProcessStartInfo StartInfo(string program, IEnumerable<string> arguments, string home)
     {
@@ -49,7 +49,7 @@ public static class BuiltProgram
 
         start.Environment["HOME"] = home;
 
-        // A process that is killed leaves the sockets and pipes of its diagnostics behind in the system's folder for temporary files.
+        // A killed process would leave its diagnostic sockets and pipes in the temporary folder.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         start.Environment["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
         return start;

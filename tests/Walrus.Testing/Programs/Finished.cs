@@ -1,4 +1,4 @@
 namespace Walrus.Testing.Programs;
 
-/// <summary>A program that ran to its end, and what it printed.</summary>
+/// <summary>The exit code and the output of a program.</summary>
 public sealed record Finished(int ExitCode, string Output, string Errors);

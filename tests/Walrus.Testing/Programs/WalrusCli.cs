@@ -9,17 +9,17 @@ public static class WalrusCli
     /// <summary>Runs one command with its input. A test project may replace it before its first test.</summary>
     public static Func<ReadOnlyMemory<byte>, string[], Task<(int Code, string Output, string Errors)>> Launcher { get; set; } = StartAsync;
 
-    /// <summary>What it prints; the test fails when it does not end with 0.</summary>
+    /// <summary>Returns the output. Fails the test unless the exit code is 0.</summary>
     public static Task<string> RunAsync(params IEnumerable<string> arguments) => RunAsync(default, arguments);
 
-    /// <summary>The same with <paramref name="input"/> to read.</summary>
+    /// <summary>Returns the output for <paramref name="input"/> on standard input. Fails the test unless the exit code is 0.</summary>
     public static async Task<string> RunAsync(ReadOnlyMemory<byte> input, IEnumerable<string> arguments)
     {
         (int code, string output, string errors) = await EndAsync(input, arguments);
         return code == 0 ? output : throw new InvalidOperationException($"walrus-cli exited with {code}: {errors}");
     }
 
-    /// <summary>What it says when it fails, without the program's name; the test fails when it ends with 0.</summary>
+    /// <summary>Returns the error message, without the program's name. Fails the test if the exit code is 0.</summary>
     public static async Task<string> FailAsync(params IEnumerable<string> arguments)
     {
         (int code, _, string errors) = await EndAsync(default, arguments);

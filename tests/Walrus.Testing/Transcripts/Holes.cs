@@ -3,27 +3,27 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Testing.Transcripts;
 
-/// <summary>The words of a transcript that may be others each time.</summary>
+/// <summary>The placeholders of a transcript, for values that vary between runs.</summary>
 internal sealed partial class Holes
 {
-    /// <summary>Any text, which is not kept.</summary>
+    /// <summary>Matches any text, and does not capture it.</summary>
     public const string Any = "{*}";
 
     private readonly Dictionary<string, string> _words = new(StringComparer.Ordinal);
 
-    /// <summary>True when the whole text is one hole.</summary>
+    /// <summary>True if the whole text is one placeholder.</summary>
     public static bool IsHole(string text) => Hole().Match(text) is { Success: true } hole && hole.Length == text.Length;
 
-    /// <summary>The text with the words that its holes stand for.</summary>
-    /// <exception cref="FormatException">Nothing has filled one of them yet.</exception>
+    /// <summary>Replaces the placeholders with their captured values.</summary>
+    /// <exception cref="FormatException">A placeholder has no value yet.</exception>
     public string Fill(string text) =>
         Hole().Replace(
             text,
             hole => _words.TryGetValue(hole.Value, out string? word)
                 ? word
-                : throw new FormatException($"Nothing has filled {hole.Value} of '{text}'."));
+                : throw new FormatException($"No response has set {hole.Value} of '{text}'."));
 
-    /// <summary>True when the answer is the expected one; the words of new holes are kept then.</summary>
+    /// <summary>Returns true if the response matches the expected text, and then captures the values of new placeholders.</summary>
     public bool Matches(string expected, string answer)
     {
         StringBuilder pattern = new("^");

@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.Testing.Transcripts;
 
-/// <summary>JSON for people: what fits stands on one line, and everything else has a line for each member.</summary>
+/// <summary>Formats JSON for reading. A value that fits stays on one line, and any other has a line for each member.</summary>
 internal static class JsonLines
 {
     private const int Width = 120;

@@ -6,15 +6,14 @@ using Walrus.Testing.Assertions;
 namespace Walrus.Testing.Transcripts;
 
 /// <summary>
-/// A conversation with a node as text that people read and review: <c>&gt; </c> begins a request, <c>&lt; </c> each line of its answer, and
-/// everything else is for the reader. Playing it gives the text with the answers of today, which differs from the one before where the
-/// product does.
-/// <para> <c>{name}</c> in an answer stands for a word that may be another each time; from there on it stands for that word, in requests
-/// too. <c>{*}</c> stands for any text, and in JSON <c>"{*}"</c> for any value. <c>?&gt; </c> begins a request that is repeated until its
-/// answer is the expected one, for what takes its time. JSON is written with line breaks. </para>
+/// Requests and responses of a node as reviewable text. <c>&gt; </c> begins a request, and <c>&lt; </c> each line of its response. All
+/// other lines are comments. Playing it returns the text with the current responses, so a diff shows how the product has changed.
+/// <para><c>{name}</c> in a response captures a token that varies between runs. It then stands for that token, also in requests. <c>{*}</c>
+/// matches any text, and <c>"{*}"</c> any JSON value. <c>?&gt; </c> begins a request that is repeated until it gets the expected response.
+/// JSON is written with line breaks.</para>
 /// </summary>
-/// <param name="ask">Sends a request and gives its answer.</param>
-/// <param name="isOfOlderBuild">The answers were given by an older build: what JSON objects have got since then is left out.</param>
+/// <param name="ask">Sends a request and returns its response.</param>
+/// <param name="isOfOlderBuild">Whether an older build wrote the responses. New JSON members are then ignored.</param>
 public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBuild = false)
 {
     private const string Request = "> ";
@@ -26,7 +25,7 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
     private readonly Holes _holes = new();
 
     /// <summary>
-    /// Has a file compared with what is said today, or, with <c>WALRUS_ACCEPT=1</c>, written anew, to be reviewed as a diff.
+    /// Compares a file with the current responses. With <c>WALRUS_ACCEPT=1</c>, rewrites it instead, for review as a diff.
     /// </summary>
     public static async Task CheckAsync(string path, Func<string, Task<string>> play)
     {
@@ -39,11 +38,11 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
         else if (Difference(before, now) is { } difference)
         {
             throw new InvalidOperationException(
-                $"{path}: {difference}\nIf that is meant, run the test with WALRUS_ACCEPT=1 and commit the diff.");
+                $"{path}: {difference}\nIf that is intended, run the test with WALRUS_ACCEPT=1 and commit the diff.");
         }
     }
 
-    /// <summary>The text with what is answered now.</summary>
+    /// <summary>Returns the text with the current responses.</summary>
     public async Task<string> PlayAsync(string text)
     {
         StringBuilder now = new();
@@ -77,7 +76,7 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
         return now.ToString();
     }
 
-    /// <summary>The first lines that differ, with the request that they belong to; null when none do.</summary>
+    /// <summary>Returns the first lines that differ, with their request, or null if none differ.</summary>
     private static string? Difference(string before, string now)
     {
         string[] expected = before.TrimEnd('\n').Split('\n');
@@ -89,7 +88,7 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
         }
 
         string request = said.Take(at + 1).LastOrDefault(line => !IsAnswer(line) && line.Contains(Request, StringComparison.Ordinal)) ?? "";
-        return $"line {at + 1}, after '{request}'\n  expected: {string.Join("\n            ", expected.Skip(at).Take(4))}\n  answered: "
+        return $"line {at + 1}, after '{request}'\n  expected: {string.Join("\n            ", expected.Skip(at).Take(4))}\n  received: "
             + $"{string.Join("\n            ", said.Skip(at).Take(4))}";
     }
 
@@ -121,7 +120,7 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
         }
         catch (JsonException)
         {
-            // A new request, or one that was answered otherwise.
+            // The request is new, or its previous response was not JSON.
         }
 
         StringBuilder text = new();
@@ -129,7 +128,7 @@ public sealed class Transcript(Func<string, Task<string?>> ask, bool isOfOlderBu
         return text.ToString();
     }
 
-    /// <summary>What is answered, with the holes that were expected in its place.</summary>
+    /// <summary>Returns the response with the expected placeholders in place of their values.</summary>
     private JsonNode? Merge(JsonNode? before, JsonNode? now)
     {
         switch (before, now)

@@ -5,10 +5,10 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Those who write, read, and take entries by shared cursors, each through any node that runs, until they are stopped.</summary>
+/// <summary>Native writers, readers and shared cursors. Each sends its requests to any running node, until it is stopped.</summary>
 internal sealed class ClusterClients(ClusterWorld world) : IWorkload
 {
-    /// <summary>Longer than a node may wait for an outcome.</summary>
+    /// <summary>Exceeds the longest time that a node waits for an outcome.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private static readonly CursorName Shared = new("shared");
 
@@ -32,14 +32,14 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
         }
     }
 
-    /// <summary>Waits until each has ended what it was at.</summary>
+    /// <summary>Waits until each client has finished its current request.</summary>
     public async Task StopAsync()
     {
         _isStopped = true;
         await Task.WhenAll(_clients);
     }
 
-    /// <summary>Writes through one node until an entry is acknowledged.</summary>
+    /// <summary>Writes through one node until a record is acknowledged.</summary>
     public async Task AppendUntilTakenAsync(int node, PartitionId partition, TimeSpan patience)
     {
         long began = world.Clock.GetTimestamp();
@@ -56,14 +56,14 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
             if (world.Clock.GetElapsedTime(began) > patience)
             {
                 throw new ClusterViolationException(
-                    "WriteProgress", $"{partition} takes nothing through node {node}: {end}. {world.Describe()}");
+                    "WriteProgress", $"{partition} accepted no write through node {node}: {end}. {world.Describe()}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(5), world.Clock);
         }
     }
 
-    /// <summary>Takes what the shared cursor has left, and has it judged.</summary>
+    /// <summary>Reads the shared cursor to the end of the log, and checks its deliveries.</summary>
     public async Task DrainAsync(PartitionId partition, PartitionText log, TimeSpan patience)
     {
         long began = world.Clock.GetTimestamp();
@@ -78,16 +78,16 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
             if (world.Clock.GetElapsedTime(began) > patience)
             {
                 throw new ClusterViolationException(
-                    "ReadProgress", $"the shared cursor of {partition} is not done: {read}. {world.Describe()}");
+                    "ReadProgress", $"the shared cursor of {partition} did not reach the end: {read}. {world.Describe()}");
             }
         }
 
-        // A start that somebody proposed to a node that did not answer may have been moved since the log was read.
+        // A trim whose request got no response may have moved the start offset since the log was read.
         long start = Math.Max(log.Start.Value, world.Oracle.Metadata.Newest.FindPartition(partition)!.Start.Value);
         world.Oracle.Cursors.Judge(partition, Shared, start, log.End.Value);
     }
 
-    /// <summary>Writes an entry through a node, and notes what came of it; null when nobody heard.</summary>
+    /// <summary>Writes a record through a node, and records the outcome. Returns null if there is no response.</summary>
     public async Task<RoutedAppend?> AppendAsync(SimNode node, PartitionId partition, string value)
     {
         world.Oracle.Entries.Sending(value);
@@ -96,7 +96,7 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
         {
             world.Note(
                 $"PUT {value} to {partition} through node {node.Number}: "
-                    + $"{(end is { } told ? $"{told.Outcome} {told.Offset} {told.Reason}" : "not heard")}");
+                    + $"{(end is { } told ? $"{told.Outcome} {told.Offset} {told.Reason}" : "no response")}");
         }
 
         if (end is { Outcome: RoutingOutcome.Acknowledged } done)
@@ -109,7 +109,7 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
                 Outcome: RoutingOutcome.TopicGone or RoutingOutcome.OutOfOrder or RoutingOutcome.Fenced or RoutingOutcome.UnknownProducer,
             })
         {
-            throw new ClusterViolationException("WriteProgress", $"PUT {value} to {partition} through node {node.Number} ends as {end}.");
+            throw new ClusterViolationException("WriteProgress", $"PUT {value} to {partition} through node {node.Number} returned {end}.");
         }
 
         return end;
@@ -138,19 +138,18 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
             {
                 RoutedAppend? end = await AppendAsync(node, partition, $"{writer}:{number}");
 
-                // What certainly had no effect is sent again under the same number: were it there, it would be there twice.
+                // A write that definitely failed is retried with the same number. If it was stored anyway, the oracle finds a duplicate.
                 number += end is { Outcome: RoutingOutcome.Unavailable } ? 0 : 1;
             }
         }
     }
 
     /// <summary>
-    /// As the command's handler: first the topic is looked up, which a node that has just been started may not have heard of (found by seed
-    /// 3444).
+    /// Looks up the topic first, as the command's handler does. A node that has just started may not know it yet (seed 3444).
     /// </summary>
     public static ValueTask<RoutedAppend> Put(SimNode node, PartitionId partition, string value) =>
         node.View.State.FindPartition(partition) is null
-            ? new ValueTask<RoutedAppend>(new RoutedAppend(RoutingOutcome.Unavailable, default, "the node has not heard of the topic yet"))
+            ? new ValueTask<RoutedAppend>(new RoutedAppend(RoutingOutcome.Unavailable, default, "the node does not know the topic yet"))
             : node.Data.Router.AppendAsync(partition, new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(value)));
 
     private async Task ReadAsync(PartitionId partition)
@@ -203,7 +202,7 @@ internal sealed class ClusterClients(ClusterWorld world) : IWorkload
         {
             world.Note(
                 $"GET of {partition} through node {node.Number}: "
-                    + $"{(answer is { } told ? $"{told.Status} {told.Entry?.Offset} {told.Reason}" : "not heard")}");
+                    + $"{(answer is { } told ? $"{told.Status} {told.Entry?.Offset} {told.Reason}" : "no response")}");
         }
 
         if (answer is { Status: CursorStatus.Done, Entry: { } entry })

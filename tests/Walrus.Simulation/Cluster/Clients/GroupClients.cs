@@ -5,8 +5,8 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Consumers of groups, two at each of two groups of a topic: some receive entries, and acknowledge them, give them back, keep them for
-/// longer, or die with them; the others take them for good.
+/// Consumers of two groups on each topic. Those of one group receive records, and then acknowledge, release or extend them, or crash. The
+/// other group takes records without acknowledgements.
 /// </summary>
 internal sealed class GroupClients(ClusterWorld world) : IWorkload
 {
@@ -19,9 +19,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
     private readonly List<Task> _clients = [];
     private bool _isStopped;
 
-    /// <summary>
-    /// Whether they are in a seed's world. By a number of its own, so that the others have the story that they have without groups.
-    /// </summary>
+    /// <summary>Whether a seed has these clients. The draw has its own random stream, so it does not alter the other seeds.</summary>
     public static bool AreIn(int seed) => new SimRandom((ulong)seed * 0xA0761D6478BD642F).Chance(WorldsPerMille);
 
     public void Start()
@@ -34,7 +32,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
         }
     }
 
-    /// <summary>Waits until each has ended what it was at.</summary>
+    /// <summary>Waits until each client has finished its current request.</summary>
     public async Task StopAsync()
     {
         _isStopped = true;
@@ -42,8 +40,8 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
     }
 
     /// <summary>
-    /// Consumes what is left of a partition, and has the groups judged: everything was delivered but for what was given up before, and
-    /// nothing is done with that was not.
+    /// Consumes the rest of a partition, and checks both groups. Every retained record must have been delivered, and only acknowledged
+    /// records may be complete.
     /// </summary>
     public async Task DrainAsync(PartitionId partition, long start, long end, TimeSpan patience)
     {
@@ -72,7 +70,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
             {
                 throw new ClusterViolationException(
                     "QueueProgress",
-                    $"the group '{group}' of {partition} does not come to the end, {end}. "
+                    $"the group '{group}' of {partition} did not reach the end offset {end}. "
                         + $"{world.Oracle.Groups.Describe(partition, start, end)} {world.Describe()}");
             }
         }
@@ -110,7 +108,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
             switch (random.Below(10))
             {
                 case 0:
-                    break; // It dies with them.
+                    break; // The consumer crashes while it holds the records.
                 case 1:
                     _ = await SettleAsync(
                         "RELEASE",
@@ -125,7 +123,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
                             partition.Topic, Receiving, Receipts(entries), TimeSpan.FromSeconds(1), CancellationToken.None));
                     goto default;
                 default:
-                    // Not always all of them, and not always the first ones.
+                    // Sometimes the first records stay unacknowledged.
                     await AcknowledgeAsync(partition, random.Chance(300) ? entries[random.Below(entries.Length)..] : entries);
                     break;
             }
@@ -161,7 +159,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
         return entries;
     }
 
-    /// <summary>An owner that was replaced, and does not know it, may hand out what was acknowledged since.</summary>
+    /// <summary>A deposed owner that does not know of its successor may redeliver records that have been acknowledged since.</summary>
     private bool IsFormerOwner(DeliveryStamp stamp) =>
         world.Oracle.Metadata.Newest.FindTopic(CursorTopic.Name)!.Partitions[0].Last.Number.Value > stamp.Segment.Value;
 
@@ -196,7 +194,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
         return answer;
     }
 
-    /// <summary>Everything before is done with, says the group; null when it does not say.</summary>
+    /// <summary>Returns the offset below which the group has completed all records, or null if the request fails.</summary>
     private async Task<Offset?> LookAsync(PartitionId partition)
     {
         if (world.Any() is not { } node
@@ -259,7 +257,7 @@ internal sealed class GroupClients(ClusterWorld world) : IWorkload
     {
         if (world.Trace is not null)
         {
-            world.Note($"{what} of {partition} through node {node.Number}: {fate?.ToString() ?? "not heard"} {more}");
+            world.Note($"{what} of {partition} through node {node.Number}: {fate?.ToString() ?? "no response"} {more}");
         }
     }
 

@@ -3,8 +3,8 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// A writer that waits for no answer before it sends the next entry: what is acknowledged of what it sent stands in its order, whatever was
-/// refused on the way.
+/// A writer that sends the next record without waiting for a response. Its acknowledged records must be stored in the order in which it
+/// sent them, even if others were rejected.
 /// </summary>
 internal sealed class PipeliningClient(ClusterWorld world, int writer, PartitionId partition)
 {
@@ -14,9 +14,7 @@ internal sealed class PipeliningClient(ClusterWorld world, int writer, Partition
 
     private int _number;
 
-    /// <summary>
-    /// Whether they are in a seed's world. By a number of its own, so that the others have the story that they have without them.
-    /// </summary>
+    /// <summary>Whether a seed has these clients. The draw has its own random stream, so it does not alter the other seeds.</summary>
     public static bool AreIn(int seed) => new SimRandom((ulong)seed * 0xE7037ED1A0B428DB).Chance(WorldsPerMille);
 
     public async Task RunAsync(Func<bool> isStopped)
@@ -34,7 +32,7 @@ internal sealed class PipeliningClient(ClusterWorld world, int writer, Partition
         }
     }
 
-    /// <summary>Each entry is sent once: one that was not taken would stand behind later ones if it were sent again.</summary>
+    /// <summary>Sends each record once, because a retry would be stored after later records.</summary>
     private async ValueTask<int> PutAllAsync(SimNode node, string[] values)
     {
         List<Task<RoutedAppend>> puts = [];

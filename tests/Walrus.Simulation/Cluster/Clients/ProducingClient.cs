@@ -5,8 +5,8 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// A producer: numbers its batches, and sends each again, through any node, until it is acknowledged. Each is in the log once, in its
-/// place.
+/// An idempotent producer. It numbers its batches, and retries each through any node until it is acknowledged. Each batch must be stored
+/// once, in order.
 /// </summary>
 internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionId partition)
 {
@@ -53,7 +53,7 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
                 {
                     world.Note(
                         $"PRODUCE {string.Join(',', values)} to {partition} through node {node.Number}: "
-                            + $"{(end is { } told ? $"{told.Outcome} {told.Offset} {told.Reason}" : "not heard")}");
+                            + $"{(end is { } told ? $"{told.Outcome} {told.Offset} {told.Reason}" : "no response")}");
                 }
 
                 switch (end?.Outcome)
@@ -69,16 +69,15 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
                     case null or RoutingOutcome.Unavailable or RoutingOutcome.Unknown:
                         break;
                     case RoutingOutcome.Failed when world.Plan.Disks.AreDisksStruck:
-                        break; // The leader's disk: whether it is there shows when it is sent again.
+                        break; // The leader's disk failed. The retry shows whether the batch was stored.
                     case RoutingOutcome.UnknownProducer when world.Oracle.Metadata.Newest.FindPartition(partition)!.First.Base
                         > _acknowledgedAt:
-                        // All that it wrote is in trimmed segments, and its state went with them (decision 0010): it goes on under a new
-                        // id.
+                        // The producer's state was trimmed with its last segment (decision 0010), so it continues with a new ID.
                         _id = null;
                         _sequenceOfId = _sequence;
                         return;
                     default:
-                        throw new ClusterViolationException("Deduplication", $"the batch {values[0]} of producer {stamp} ends as {end}.");
+                        throw new ClusterViolationException("Deduplication", $"the batch {values[0]} of producer {stamp} returned {end}.");
                 }
             }
 
@@ -86,16 +85,16 @@ internal sealed class ProducingClient(ClusterWorld world, int writer, PartitionI
         }
     }
 
-    /// <summary>As the command's handler: first the topic is looked up.</summary>
+    /// <summary>Looks up the topic first, as the command's handler does.</summary>
     private ValueTask<RoutedAppend> Produce(SimNode node, in SequencedEntries entries) => node.View.State.FindPartition(partition) is null
-        ? new ValueTask<RoutedAppend>(new RoutedAppend(RoutingOutcome.Unavailable, default, "the node has not heard of the topic yet"))
+        ? new ValueTask<RoutedAppend>(new RoutedAppend(RoutingOutcome.Unavailable, default, "the node does not know the topic yet"))
         : node.Data.Router.AppendAsync(partition, entries.Stamp, entries.Lengths.Span, new ReadOnlySequence<byte>(entries.Values));
 
     private async Task<ProducerId?> ReserveAsync(Func<bool> isStopped)
     {
         while (!isStopped())
         {
-            // A node that has not found its metadata group yet lets its clients wait.
+            // A node blocks its clients until it has found its metadata group.
             if (world.Any() is { Members: not null } node
                 && await node.AskAsync(
                     asked => asked.Proposer.ProposeAsync(new ReserveProducers(1), CancellationToken.None),

@@ -14,8 +14,8 @@ internal enum LastingFaultKind
 }
 
 /// <summary>
-/// A fault without an end of its own. It starts under load. It is suspended for the audit of all replicas, and then stays for the rest of
-/// the run, in which <see cref="LastingFaultCheck"/> demands progress.
+/// A fault that never heals. It starts under load, and is suspended for the audit of all replicas. It then stays for the rest of the run,
+/// in which <see cref="LastingFaultCheck"/> requires progress.
 /// </summary>
 internal sealed record LastingFault(LastingFaultKind Kind, int Dice, TimeSpan At)
 {

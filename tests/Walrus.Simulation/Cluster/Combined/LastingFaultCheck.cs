@@ -49,7 +49,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
         await (fault.Kind == LastingFaultKind.SlowDisk ? WaitForSuccessorWithSpaceAsync(sick) : Task.CompletedTask);
         await Task.Delay(RecoveryTime / 2, world.Clock);
 
-        // Until the fault is detected, a rollover can give the sick node a segment's only replica, or one of two.
+        // Until the fault is detected, a rollover can give the faulty node a segment's only replica, or one of two.
         partitions = [.. partitions.Where(partition => HasMajority(partition.Id, sick))];
         DemandNone([.. stalled.Where(partition => HasMajority(partition, sick))]);
         await DemandSettledAsync(sick);
@@ -66,7 +66,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
             if (found is [var first, ..])
             {
                 throw new ClusterViolationException(
-                    ProgressRule(fault.Kind), $"{first} took no write without node {sick}. {world.Describe()}");
+                    ProgressRule(fault.Kind), $"{first} accepted no write without node {sick}. {world.Describe()}");
             }
         }
     }

@@ -126,7 +126,7 @@ internal sealed class WeeksCheck(ClusterWorld world)
                 await node.AskAsync(TransferAsync, world.Clock, TimeSpan.FromSeconds(2));
             }
 
-            await world.UntilAsync(() => world.AreAllUp, "all nodes to take part", Timeout);
+            await world.UntilAsync(() => world.AreAllUp, "all nodes to be active", Timeout);
             await SkipAsync(days: 3);
         }
 

@@ -49,7 +49,7 @@ internal sealed class CompactionOracle(ClusterWorld world)
     public void Add(Scan scan) => _scans.Add(scan);
 
     /// <summary>
-    /// Checks that an ack quorum has the output. A node that is down, or whose disk may have failed since, is assumed to.
+    /// Checks that an ack quorum has the output. A node that is down, or whose disk may have failed since, counts as having it.
     /// </summary>
     public void CheckSwap(PartitionCompacted swap)
     {

@@ -24,7 +24,7 @@ internal sealed record CompactionPlan(int MaxKeys, int ChunkBytes, long BytesPer
 
     public static bool Includes(int seed) => seed is >= FirstSeed and < FirstSeed + SeedCount;
 
-    /// <summary>Keeps a plan's faults. Some seeds have one fault instead: a node that is cut off until tombstones have expired.</summary>
+    /// <summary>Keeps a plan's faults. Some seeds have one fault instead: a node that is isolated until tombstones have expired.</summary>
     public static ClusterPlan From(ClusterPlan plan)
     {
         SimRandom random = new((ulong)plan.Seed * 0xD6E8FEB86659FD93);

@@ -106,7 +106,7 @@ internal sealed class CompactionWorkload
         static ReadOnlyMemory<byte>? BytesOf(string? text) => text is null ? default(ReadOnlyMemory<byte>?) : Encoding.UTF8.GetBytes(text);
     }
 
-    /// <summary>The keys move on, so that many stay deleted.</summary>
+    /// <summary>The range of keys advances, so that many keys stay deleted.</summary>
     private KeyedRecord NextRecord() =>
         new(Random.Chance(20) ? null : $"k{(_records++ / 6) + Random.Below(6)}", Random.Chance(300) ? null : $"v{_records}");
 

@@ -6,12 +6,12 @@ using Walrus.Testing.Disks;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Turns a bit of a sealed copy, wherever the engine has it: journal or pack. The node knows of the seal, so there are later records, which
-/// say that the entries were durable: the very last thing that a disk has flushed cannot be told from what it never got whole, by nobody.
+/// Flips a bit of a sealed replica, in the journal or in a pack. The node knows of the seal, so later journal records prove that the data
+/// was durable. Corruption of the last flushed write would be indistinguishable from a torn write.
 /// </summary>
 internal sealed class BitFlip(Random dice)
 {
-    /// <summary>Where; null when there was nothing to strike.</summary>
+    /// <summary>Returns the position of the flipped bit, or null if the node has no sealed data.</summary>
     public string? TryStrike(SimNode node)
     {
         (SegmentId Id, SegmentMetadata Segment)[] sealedCopies =
@@ -30,7 +30,7 @@ internal sealed class BitFlip(Random dice)
         Offset from = struck.Base + dice.Next((int)(struck.SealedEnd!.Value - struck.Base));
         try
         {
-            // One batch: on the disk there is something between two.
+            // Reads only one batch, because batches are not contiguous on the disk.
             using BatchReadResult? read = node.Data.Segments.Read(id, from, struck.SealedEnd.Value, 1);
             return read is { Batches.Length: > 0 } && Find(node.Disk, "/data", read.Batches.Span) is { } found
                 ? Flip(node.Disk, found, read.Batches.Length, $"{id} at {from}")
@@ -38,7 +38,7 @@ internal sealed class BitFlip(Random dice)
         }
         catch (StorageException)
         {
-            return null; // It is damaged already, or the store has failed.
+            return null; // The replica is already corrupt, or the store has failed.
         }
     }
 

@@ -5,20 +5,19 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Whose disk has lost something, and whether another one may. A cluster survives the loss of one disk of a segment's copies, and of a
-/// minority of the metadata group's: so nobody else loses anything until that node has all of it back. This is the condition under which
-/// the promises hold; what happens beyond it proves nothing.
+/// Tracks which disk has lost data, and whether another may. A cluster survives the loss of one replica of a segment, and of a minority of
+/// the metadata group. No second node therefore loses data until the first is repaired. The guarantees do not hold beyond that.
 /// </summary>
 internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Machine> machines)
 {
     private readonly Dictionary<PartitionId, SegmentNumber> _openThen = [];
     private int _struck;
 
-    /// <summary>Whether the disk of <paramref name="node"/> may lose something now.</summary>
+    /// <summary>Whether the disk of <paramref name="node"/> may lose data now.</summary>
     public bool MayStrike(int node) =>
         (_struck == 0 || _struck == node || IsWhole(_struck)) && IsHeldByOthers(node) && !MayHaveOnlyCompleteReplica(node);
 
-    /// <summary>It has.</summary>
+    /// <summary>Records that the node's disk has lost data.</summary>
     public void Strike(int node)
     {
         _struck = node;
@@ -29,7 +28,7 @@ internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Ma
         }
     }
 
-    /// <summary>Whether the node has everything back that it is to hold, and votes.</summary>
+    /// <summary>Whether the node has all its replicas again, and is a voter.</summary>
     public bool IsWhole(int node)
     {
         Machine machine = machines[node];
@@ -44,7 +43,7 @@ internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Ma
             && world.Oracle.Metadata.Newest.Partitions().All(item => IsWhole(up, item.Id, item.Partition));
     }
 
-    /// <summary>Nothing that was open when something was lost is open any more, and of what is sealed all is there.</summary>
+    /// <summary>Whether the segment that was open at the loss is closed, and the node has all its sealed replicas.</summary>
     private bool IsWhole(SimNode node, PartitionId id, PartitionMetadata partition) =>
         (!_openThen.TryGetValue(id, out SegmentNumber then) || partition.Last.Number.Value > then.Value)
         && partition.Segments
@@ -52,8 +51,9 @@ internal sealed class Casualties(ClusterWorld world, IReadOnlyDictionary<int, Ma
             .All(segment => node.Data.Segments.Find(new SegmentId(id, segment.Number))?.End == segment.SealedEnd);
 
     /// <summary>
-    /// Where so many nodes did not answer that a segment was opened on one alone, that one's disk is all there is. So it may be with the
-    /// end of a segment of two replicas that was sealed at the first level, which has no spares, until repair has made a third copy.
+    /// Whether other nodes have the node's segments. A segment has only one replica if the other nodes were unresponsive when it opened.
+    /// The first format version has no spares, so the end of a sealed segment with two replicas may also be on one disk, until repair adds
+    /// a third.
     /// </summary>
     private bool IsHeldByOthers(int node) => world.Oracle.Metadata.Newest.Partitions().All(item =>
         item.Partition.Segments.All(segment => !segment.Replicas.Contains(new NodeId(node))

@@ -2,18 +2,17 @@ using Walrus.Testing.Faults;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Lets happen what befalls disks.</summary>
+/// <summary>Injects disk faults.</summary>
 internal sealed class DiskFaults(ClusterWorld world, IReadOnlyDictionary<int, Machine> machines, Casualties casualties)
 {
-    /// <summary>Calls to the disk before the one that fails, at most.</summary>
+    /// <summary>The maximum number of disk calls before the one that fails.</summary>
     private const int CallsMax = 60;
 
-    /// <summary>Bits that flip at a time, at most.</summary>
+    /// <summary>The maximum number of bits that one fault flips.</summary>
     private const int BitsMax = 3;
 
     /// <summary>
-    /// Begins a fault of the disk of <paramref name="node"/>, which runs; <paramref name="later"/> takes what is to be done when it is
-    /// over.
+    /// Starts a disk fault on the running <paramref name="node"/>. Passes the action that ends the fault to <paramref name="later"/>.
     /// </summary>
     public void Begin(Fault fault, int node, Action<Action> later)
     {
@@ -31,7 +30,7 @@ internal sealed class DiskFaults(ClusterWorld world, IReadOnlyDictionary<int, Ma
                 machine.FailOnce(InjectedFault.InputOutput, IoKind.Write, fault.Dice % CallsMax);
                 break;
             case FaultKind.BitFlips:
-                // Some have nothing that is sealed.
+                // Some nodes have no sealed replica.
                 _ = FlipBits(fault, node) || world.Up.Keys.Order().Any(other => FlipBits(fault, other));
                 break;
             case FaultKind.DiskLost when casualties.MayStrike(node):
@@ -41,7 +40,7 @@ internal sealed class DiskFaults(ClusterWorld world, IReadOnlyDictionary<int, Ma
                 later(() => _ = world.StartAsync(node));
                 break;
             default:
-                world.Note("that would be more than is promised to be survived");
+                world.Note("skipped the fault, because the cluster is not guaranteed to survive it");
                 break;
         }
     }

@@ -3,12 +3,11 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// What is planned for a seed's disks and for what they hold: faults, and what topics keep. Drawn from numbers of its own: a seed that gets
-/// nothing of it has the same story as before there was such a plan.
+/// A seed's disk faults and retention settings. They have their own random stream, so they do not alter the seeds without them.
 /// </summary>
 internal sealed record DiskPlan
 {
-    /// <summary>Makes the numbers of this plan others than those of the world.</summary>
+    /// <summary>Separates this plan's random stream from the world's.</summary>
     private const ulong Stream = 0xD15C_D15C_D15C_D15C;
 
     private const int NodesAtWorst = 5;
@@ -18,36 +17,34 @@ internal sealed record DiskPlan
         (FaultKind.DiskFills, 3), (FaultKind.FlushFails, 4), (FaultKind.WriteFails, 2), (FaultKind.BitFlips, 5), (FaultKind.DiskLost, 6),
     ];
 
-    /// <summary>All copies again and again: a world does not last long.</summary>
+    /// <summary>Scrubs all replicas frequently, because a run is short.</summary>
     public static ScrubOptions Scrubbing { get; } = new(1L << 30, TimeSpan.FromMilliseconds(400));
 
-    /// <summary>Nothing of it.</summary>
+    /// <summary>No disk faults and no retention.</summary>
     public static DiskPlan None { get; } = new();
 
-    /// <summary>Nodes of the world.</summary>
+    /// <summary>The number of nodes.</summary>
     public int NodeCount { get; init; }
 
-    /// <summary>What befalls disks, and what makes it worse, in no order.</summary>
+    /// <summary>The disk faults and the faults that accompany them, unordered.</summary>
     public IReadOnlyList<Fault> Faults { get; init; } = [];
 
-    /// <summary>Bytes of a journal file; small ones are packed while the world lasts.</summary>
+    /// <summary>The size of a journal file. Small files are packed during the run.</summary>
     public long JournalFileBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>What each topic of the clients keeps.</summary>
+    /// <summary>The retention of each client topic.</summary>
     public IReadOnlyList<RetentionBounds> Retention { get; init; } = [RetentionBounds.Keep, RetentionBounds.Keep];
 
-    /// <summary>How often it is looked whether something is to be given up.</summary>
+    /// <summary>The interval between retention checks.</summary>
     public TimeSpan RetentionInterval => IsAnythingTrimmed ? TimeSpan.FromMilliseconds(150) : Limits.ClusterRetentionInterval;
 
-    /// <summary>
-    /// Whether something may befall disks; then copies are scrubbed, and the members of the metadata group are cared for.
-    /// </summary>
+    /// <summary>Whether the plan has disk faults. Nodes then scrub their replicas, and repair the metadata group's membership.</summary>
     public bool AreDisksStruck => Faults.Count > 0;
 
-    /// <summary>Whether anything may ever be given up.</summary>
+    /// <summary>Whether any topic has a retention limit.</summary>
     public bool IsAnythingTrimmed => Retention.Any(bounds => bounds != RetentionBounds.Keep);
 
-    /// <summary>The plan of a seed whose world has so many nodes and lasts so long.</summary>
+    /// <summary>Draws the plan for a seed with this node count and duration.</summary>
     public static DiskPlan Of(int seed, int nodes, TimeSpan lasts)
     {
         SimRandom random = new(((ulong)seed * 0x9E3779B97F4A7C15) ^ Stream);
@@ -64,9 +61,9 @@ internal sealed record DiskPlan
     }
 
     /// <summary>
-    /// A follower loses its disk after it was the only one to acknowledge what the leader wrote, for the other was cut off; the leader
-    /// dies, and the two are there again before it is. Who then took the empty copy for all there was would give up what was acknowledged.
-    /// Five nodes, so that the metadata group goes on meanwhile.
+    /// One follower is isolated, so only the other acknowledges the leader's writes. That follower loses its disk, the leader dies, and
+    /// both followers return before it. A failover that trusts the empty replica would lose acknowledged records. With five nodes, the
+    /// metadata group keeps its majority.
     /// </summary>
     private static Fault[] WorstMoment(SimRandom random)
     {
@@ -97,7 +94,7 @@ internal sealed record DiskPlan
         int end = (int)lasts.TotalMilliseconds;
         return new Fault(
             0,
-            // Something must be sealed by then.
+            // A bit flip needs a sealed segment, so it comes late.
             TimeSpan.FromMilliseconds(kind == FaultKind.BitFlips ? random.Between(end / 2, end) : random.Below(end)),
             kind,
             random.Chance(500) ? new Aim(AimKind.PartitionLeader, random.Below(3)) : new Aim(AimKind.Node, random.Between(1, nodes)),

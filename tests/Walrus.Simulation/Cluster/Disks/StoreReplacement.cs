@@ -3,15 +3,15 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// How a node that has lost its disk is let in again under its id (decision 0011): any member proposes it, once the node's former life is
-/// known to be over.
+/// Readmits a node that has lost its disk under the same ID (decision 0011). Any member proposes that, once the node's previous incarnation
+/// is known to be dead.
 /// </summary>
 internal sealed class StoreReplacement(ClusterWorld world)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Completes when the cluster knows the machine's present store; at once when it does.</summary>
+    /// <summary>Completes when the cluster has registered the machine's current store.</summary>
     public async Task AdmitAsync(Machine machine, RegisterNode registration)
     {
         while (machine.StoreNumber is null)
@@ -19,7 +19,7 @@ internal sealed class StoreReplacement(ClusterWorld world)
             if (world.Any() is { HasEntered: true } member
                 && await member.AskAsync(asked => RegisterAsync(asked, registration), world.Clock, Patience) is { } number)
             {
-                world.Note($"node {machine.Number} is let in with its store number {number}");
+                world.Note($"node {machine.Number} is admitted with store number {number}");
                 machine.StoreNumber = number;
                 return;
             }
@@ -28,20 +28,20 @@ internal sealed class StoreReplacement(ClusterWorld world)
         }
     }
 
-    /// <summary>Its number; not heard when it is not known whether it is registered, which is asked again.</summary>
+    /// <summary>Returns the store's number. Throws <see cref="OperationCanceledException"/> if the caller has to retry.</summary>
     private static async ValueTask<long> RegisterAsync(SimNode member, RegisterNode registration)
     {
         if (member.View.IsLive(registration.Node))
         {
-            throw new OperationCanceledException("Its former life still answers.");
+            throw new OperationCanceledException("The node's previous incarnation still responds.");
         }
 
         ProposalOutcome outcome = await member.Proposer.ProposeAsync(registration, CancellationToken.None);
         return outcome switch
         {
             { IsSuccess: true } => member.View.State.FindNode(registration.Node)!.StoreNumber,
-            { Result: { } refused } => throw new ClusterViolationException("LostDisk", $"the cluster refuses {registration}: {refused}"),
-            _ => throw new OperationCanceledException("It is not known."),
+            { Result: { } refused } => throw new ClusterViolationException("LostDisk", $"the cluster rejected {registration}: {refused}"),
+            _ => throw new OperationCanceledException("The outcome of the registration is unknown."),
         };
     }
 }

@@ -3,8 +3,8 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Whoever looks after the processes, as the health endpoint asks for: ends one whose store has failed, after a while in which it still
-/// runs, and starts it again. A node that ends though its disk did nothing to it is a defect.
+/// A process supervisor. It kills a node whose store has failed, after a delay in which the node still runs, and restarts it. A node that
+/// fails without a disk fault is a bug.
 /// </summary>
 internal sealed class Supervisor(ClusterWorld world, IReadOnlyDictionary<int, Machine> machines)
 {
@@ -13,8 +13,8 @@ internal sealed class Supervisor(ClusterWorld world, IReadOnlyDictionary<int, Ma
 
     private readonly HashSet<SimNode> _noticed = [];
 
-    /// <summary>Looks at a node that runs.</summary>
-    /// <exception cref="ClusterViolationException">It has failed, and its disk has not.</exception>
+    /// <summary>Checks a running node.</summary>
+    /// <exception cref="ClusterViolationException">The node has failed without a disk fault.</exception>
     public void Look(SimNode node)
     {
         if (!HasFailed(node))
@@ -33,7 +33,7 @@ internal sealed class Supervisor(ClusterWorld world, IReadOnlyDictionary<int, Ma
         }
     }
 
-    /// <summary>Whether it cannot go on.</summary>
+    /// <summary>Whether the node or its engine has failed.</summary>
     public static bool HasFailed(SimNode node) => node.Failure is not null || node.Engine.State == EngineState.Failed;
 
     private async Task RestartAsync(SimNode node)
@@ -41,7 +41,7 @@ internal sealed class Supervisor(ClusterWorld world, IReadOnlyDictionary<int, Ma
         await Task.Delay(TimeSpan.FromMilliseconds(world.Loop.Random.Between(1, NoticeMsMax)), world.Clock);
         if (world.Up.GetValueOrDefault(node.Number) == node)
         {
-            world.Note($"node {node.Number} has failed, and is ended: {(node.Failure ?? node.Engine.Failure)?.Message}");
+            world.Note($"node {node.Number} has failed, and is killed: {(node.Failure ?? node.Engine.Failure)?.Message}");
             world.Crash(node.Number, 0, isPowerCut: false);
             await Task.Delay(TimeSpan.FromMilliseconds(world.Loop.Random.Between(1, StartMsMax)), world.Clock);
             await world.StartAsync(node.Number);

@@ -5,8 +5,8 @@ using Walrus.Kafka;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Members of KIP-848 join and leave while their coordinator fails over. No partition may have two owners, nobody may be fenced, and
-/// afterwards the partitions must be spread evenly.
+/// Members of a KIP-848 group join and leave while their coordinator fails over. No partition may have two owners, and no member may be
+/// fenced. Afterwards the partitions must be spread evenly.
 /// </summary>
 internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IWorkload
 {
@@ -28,7 +28,7 @@ internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IWorkload
         plan = TransactionPlan.From(plan);
         CreateTopic wide = TopicLike(plan.Topics[1]);
 
-        // Faults aim at the first three topics, two of which are the coordinators' then.
+        // Faults target the first three topics, two of which are then the coordinators' logs.
         return plan with { Workloads = Workloads.ConsumerGroups, Compaction = null, Topics = [.. plan.Topics.Skip(1), wide] };
     }
 
@@ -90,7 +90,7 @@ internal sealed class ConsumerGroupWorkload(ClusterWorld world) : IWorkload
         }
     }
 
-    /// <summary>Takes over a response's assignment, and prepares the next heartbeat.</summary>
+    /// <summary>Applies a response's assignment, and prepares the next heartbeat.</summary>
     private void Accept(int member, JsonObject heartbeat, JsonObject response)
     {
         if (response.Error() != KafkaError.None || response.Number("memberEpoch") < heartbeat.Number("memberEpoch"))

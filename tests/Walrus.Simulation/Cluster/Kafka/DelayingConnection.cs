@@ -17,7 +17,7 @@ internal sealed class DelayingConnection(ClusterWorld world, string name, int de
 
     private SimKafkaConnection? _connection;
 
-    /// <summary>The number of requests that a node may still relay, although the client has given up on them.</summary>
+    /// <summary>The number of requests that a node may still relay, although the client has abandoned them.</summary>
     public int Unanswered { get; private set; }
 
     /// <summary>Repeats a request until its response has no retriable error.</summary>

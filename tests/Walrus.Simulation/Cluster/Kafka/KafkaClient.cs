@@ -5,8 +5,8 @@ using Walrus.Kafka;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Routes requests as real clients do in the worst case: it looks up a leader or coordinator again only when an error demands it, and
-/// then asks the node that it is already connected to. Every exchange is shown to the oracle.
+/// Routes requests as real clients do in the worst case. It looks up a leader or coordinator again only after an error, and then queries
+/// the node that it is already connected to. The oracle checks every response.
 /// </summary>
 internal sealed class KafkaClient(ClusterWorld world, KafkaOracle oracle, string name)
 {

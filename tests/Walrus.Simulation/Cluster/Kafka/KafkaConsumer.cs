@@ -42,7 +42,7 @@ internal sealed class KafkaConsumer(ClusterWorld world, KafkaOracle oracle, stri
                     : ResumeAsync(client, topic));
             }
 
-            // The new coordinator would wait a whole session for a member whose leave was not stored before the cut.
+            // The new coordinator would wait a whole session for a member whose leave was not stored before the network partition.
             if (world.Plan.Kafka != KafkaScenario.CutOff && world.Loop.Random.Chance(LeavesPerMille))
             {
                 await member.LeaveAsync();

@@ -12,10 +12,10 @@ namespace Walrus.Simulation.Cluster;
 /// </summary>
 internal sealed class KafkaOracle(ClusterWorld world)
 {
-    /// <summary>How soon after a node is cut off all its clients must be served again.</summary>
+    /// <summary>How soon after a node is isolated all its clients must be served again.</summary>
     public static readonly TimeSpan FailoverMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>A response this soon after a cut may have been confirmed before it.</summary>
+    /// <summary>A response this soon after a network partition may have been confirmed before it.</summary>
     private static readonly TimeSpan InFlightMax = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, Commit> _commits = [];
@@ -53,7 +53,7 @@ internal sealed class KafkaOracle(ClusterWorld world)
         long since = world.Loop.Now + (cutAfter + InFlightMax).Ticks;
         await Task.Delay(cutAfter + FailoverMax, world.Clock);
         string? stalled = _tracked.Find(client => _servedAt.GetValueOrDefault(client) < since);
-        Demand(stalled is null, "ClientsReachMajority", $"{stalled} was not served within {FailoverMax.TotalSeconds} s of the cut.");
+        Demand(stalled is null, "ClientsReachMajority", $"{stalled} was not served within {FailoverMax.TotalSeconds} s of the isolation.");
     }
 
     /// <summary>Whether the group has committed everything that was acknowledged.</summary>

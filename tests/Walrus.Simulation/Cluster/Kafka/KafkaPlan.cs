@@ -10,7 +10,7 @@ internal enum KafkaScenario
     /// <summary>The seed's faults.</summary>
     Faults,
 
-    /// <summary>One node is cut off from its peers until the end, while clients still reach it.</summary>
+    /// <summary>One node is isolated from its peers until the end, while clients still reach it.</summary>
     CutOff,
 
     /// <summary>Nothing fails, but the group log rolls over and changes its leader repeatedly.</summary>
@@ -35,7 +35,7 @@ internal static class KafkaPlan
     /// <summary>The group of the member that dies.</summary>
     public static string AbandonedGroup { get; } = GroupIn(0, "abandoned");
 
-    /// <summary>A group with a coordinator of its own. No write reaches that once it is cut off, so no failed write stops it.</summary>
+    /// <summary>A group with its own coordinator. That receives no write once it is isolated, so no failed write stops it.</summary>
     public static string QuietGroup { get; } = GroupIn(1, "quiet");
 
     public static bool Includes(int seed) => seed is >= FirstSeed and < FirstSeed + SeedCount;

@@ -49,8 +49,8 @@ internal sealed class RewindingProducer(ClusterWorld world) : IWorkload
     }
 
     /// <summary>
-    /// Sometimes returns used sequence numbers. They never have the bounds of one of the last five batches, which Kafka too would take for
-    /// a retry.
+    /// Sometimes returns used sequence numbers. They never have the bounds of one of the last five batches, which Kafka also treats as a
+    /// retry.
     /// </summary>
     private (int First, int Count)? Rewind()
     {
@@ -94,8 +94,8 @@ internal sealed class RewindingProducer(ClusterWorld world) : IWorkload
     }
 
     /// <summary>
-    /// A leader that does not know of its failover still has an older batch among its last five. As on Kafka, it takes a batch with those
-    /// bounds for a retry.
+    /// A leader that does not know of its failover still has an older batch among its last five. As on Kafka, it treats a batch with the
+    /// same bounds as a retry.
     /// </summary>
     private bool MayBeRetryAtFormerLeader(PartitionId partition, (int First, int Count) batch)
     {

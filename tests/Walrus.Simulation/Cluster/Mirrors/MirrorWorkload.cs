@@ -150,7 +150,7 @@ internal sealed class MirrorWorkload(ClusterWorld world) : IWorkload
     {
         byte[] batch = RecordBatchWriter.Write([new BatchRecord(ReadOnlyMemory<byte>.Empty) { Key = BitConverter.GetBytes(_keys++) }]);
         Offset? offset = await _target.AppendAsync(new PartitionKey(SimSource.Topic, number), condition: null, batch);
-        Require(_mayBePromoted, "MirrorIsReadOnly", $"partition {number} took an ordinary record at {offset}.");
+        Require(_mayBePromoted, "MirrorIsReadOnly", $"partition {number} accepted an ordinary record at {offset}.");
         _ordinary.Add((number, offset!.Value));
     }
 

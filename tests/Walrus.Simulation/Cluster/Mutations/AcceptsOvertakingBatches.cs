@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A leader takes a batch that has overtaken its predecessor for the producer's first.</summary>
+/// <summary>A leader accepts a batch that has overtaken its predecessor as the producer's first.</summary>
 internal sealed class AcceptsOvertakingBatches() : KafkaMistake(OvertakingProducer.Rule)
 {
     public override IPartitionAppender Appender(IPartitionAppender right, NodeSetting node) => new Accepting(right);

@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A leader takes a Kafka batch for a duplicate if it is any part of a stored range, as it does for native producers.</summary>
+/// <summary>A leader treats a Kafka batch as a duplicate if it is any part of a stored range, as it does for native producers.</summary>
 internal sealed class AcknowledgesReusedSequences() : KafkaMistake("OneEntryPerOffset")
 {
     public override int FirstSeed => CombinedPlan.FirstSeed;

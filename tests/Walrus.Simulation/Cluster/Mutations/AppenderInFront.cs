@@ -3,7 +3,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Stands before the segments that a node leads, and passes everything on that a mistake does not change.</summary>
+/// <summary>Wraps a node's appender, and forwards every call that an injected bug does not override.</summary>
 internal class AppenderInFront(IPartitionAppender right) : IPartitionAppender
 {
     protected IPartitionAppender Right => right;

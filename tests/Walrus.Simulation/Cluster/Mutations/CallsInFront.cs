@@ -3,19 +3,19 @@ using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A node sends an append again when its answer was lost, as if it had never been sent.</summary>
+/// <summary>A node resends an append whose response was lost, as if the request had never been sent.</summary>
 internal sealed class SendsLostAppendsAgain : Mistake
 {
     public override INodeRpcClient Calls(INodeRpcClient right) => new CallsInFront(right);
 }
 
-/// <summary>And the same of calls to shared cursors.</summary>
+/// <summary>A node resends a shared cursor's request whose response was lost.</summary>
 internal sealed class SendsLostCursorCallsAgain : Mistake
 {
     public override INodeRpcClient CursorCalls(INodeRpcClient right) => new CallsInFront(right);
 }
 
-/// <summary>Says of what was sent, and never answered, that it was not taken.</summary>
+/// <summary>Reports a request whose response was lost as not accepted.</summary>
 internal sealed class CallsInFront(INodeRpcClient right) : INodeRpcClient
 {
     public async ValueTask<NodeResponse> AskAsync(

@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A mistake that only the seeds with a compacted topic can find.</summary>
+/// <summary>An injected bug that only the seeds with a compacted topic can detect.</summary>
 internal abstract class CompactionMistake : Mistake
 {
     public override int FirstSeed => CompactionPlan.FirstSeed;
@@ -35,7 +35,7 @@ internal sealed class RemovesTombstonesEarly : CompactionMistake
         new ProposerInFront(right, command => command is StartTombstoneRetention start ? start with { Now = default } : command);
 }
 
-/// <summary>A node that is cut off keeps serving its old replicas of a compacted topic.</summary>
+/// <summary>An isolated node keeps serving its old replicas of a compacted topic.</summary>
 internal sealed class ServesStaleCompactedReplicas : CompactionMistake
 {
     public override bool ReadsWithoutLease => true;

@@ -4,7 +4,7 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>GET answers before the cursor's move is acknowledged.</summary>
+/// <summary>GET responds before the cursor's new position is acknowledged.</summary>
 internal sealed class AnswersBeforeTheMove : Mistake
 {
     public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new Front(right);
@@ -25,7 +25,7 @@ internal sealed class AnswersBeforeTheMove : Mistake
     }
 }
 
-/// <summary>Every fourth move of a cursor is kept in memory only.</summary>
+/// <summary>Every fourth update of a cursor's position is not stored.</summary>
 internal sealed class KeepsMovesInMemory : Mistake
 {
     public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) => new Front(right);
@@ -39,7 +39,7 @@ internal sealed class KeepsMovesInMemory : Mistake
     }
 }
 
-/// <summary>A cursor goes past an entry now and then without handing it out.</summary>
+/// <summary>A cursor sometimes skips a record without delivering it.</summary>
 internal sealed class LeavesEntriesOut : Mistake
 {
     public override IPartitionReader CursorReader(IPartitionReader right, NodeSetting node) => new Front(right);
@@ -57,7 +57,7 @@ internal sealed class LeavesEntriesOut : Mistake
     }
 }
 
-/// <summary>A cursor's next owner does not read the last moves of the one before.</summary>
+/// <summary>A cursor's new owner does not load its predecessor's last positions.</summary>
 internal sealed class LoadsTooFewMoves : Mistake
 {
     public override IPartitionReader CursorReader(IPartitionReader right, NodeSetting node) => new Front(right);
@@ -71,7 +71,7 @@ internal sealed class LoadsTooFewMoves : Mistake
             return read is { Status: PartitionReadStatus.Entries, Entries.Count: > 1 } ? read with { Entries = Blank(read.Entries) } : read;
         }
 
-        /// <summary>The last entry again as the one before it, so that its move is not seen.</summary>
+        /// <summary>Replaces the last record's value with the previous one, which hides the last position.</summary>
         private static Entry[] Blank(IReadOnlyList<Entry> entries) =>
             [.. entries.Take(entries.Count - 1), entries[^1] with { Value = entries[^2].Value }];
     }

@@ -23,13 +23,13 @@ internal sealed class AcknowledgesAFailedFlush : Mistake
             }
             catch (FlushFailedException)
             {
-                // That is the mistake.
+                // The injected bug ignores the failure.
             }
         }
     }
 }
 
-/// <summary>Nobody makes another copy in place of a damaged one.</summary>
+/// <summary>No node replaces a corrupt replica.</summary>
 internal sealed class LeavesDamageAlone : Mistake
 {
     public override ISealedReplicas SealedCopies(ISealedReplicas right) => new Front(right);
@@ -41,7 +41,7 @@ internal sealed class LeavesDamageAlone : Mistake
     }
 }
 
-/// <summary>Where the scrubber meets damage it takes the copy to end there.</summary>
+/// <summary>The scrubber treats corruption as the end of the replica.</summary>
 internal sealed class TakesDamageForTheEnd : Mistake
 {
     public override ISealedReplicas SealedCopies(ISealedReplicas right) => new Front(right);

@@ -3,13 +3,13 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Says that entries are durable when they are only written.</summary>
+/// <summary>A node reports records as durable before it has flushed them.</summary>
 internal sealed class AcknowledgesBeforeItFlushes : Mistake
 {
     public override FsyncSchedule? EngineSchedule => FsyncSchedule.NoFsync;
 }
 
-/// <summary>Flushes directories and the first files of a store, and nothing else ever.</summary>
+/// <summary>A node flushes only directories and the first files of its store.</summary>
 internal sealed class ForgetsToFlush : Mistake
 {
     public override IFileSystem Files(IFileSystem right) => new Deaf(right);
@@ -30,7 +30,7 @@ internal sealed class ForgetsToFlush : Mistake
     }
 }
 
-/// <summary>A node that starts again says that it is still in its old life, and goes on leading what it led.</summary>
+/// <summary>A restarted node keeps its old incarnation, and continues to lead its segments.</summary>
 internal sealed class GoesOnInItsOldLife : Mistake
 {
     public override bool RestartsInOldLife => true;

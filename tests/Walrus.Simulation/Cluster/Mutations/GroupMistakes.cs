@@ -3,7 +3,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Changes what a group's owner writes about it; null is not written, and counts as acknowledged.</summary>
+/// <summary>Changes the state records that a group's owner writes. A null result is acknowledged without being written.</summary>
 internal sealed class GroupRecordsInFront(IPartitionAppender right, Func<CursorRecord, CursorRecord?> change) : AppenderInFront(right)
 {
     public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in ReadOnlySequence<byte> value)
@@ -16,14 +16,14 @@ internal sealed class GroupRecordsInFront(IPartitionAppender right, Func<CursorR
     }
 }
 
-/// <summary>What consumers acknowledge is kept in memory only.</summary>
+/// <summary>Consumer acknowledgements are not stored.</summary>
 internal sealed class KeepsAcknowledgementsInMemory : Mistake
 {
     public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) =>
         new GroupRecordsInFront(right, static record => record is QueueAcknowledged ? null : record);
 }
 
-/// <summary>An acknowledgement of an entry is written as one of everything before it, too.</summary>
+/// <summary>The stored acknowledgement of a record also covers all earlier records.</summary>
 internal sealed class AcknowledgesAllBefore : Mistake
 {
     public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) =>
@@ -33,7 +33,7 @@ internal sealed class AcknowledgesAllBefore : Mistake
                 : record);
 }
 
-/// <summary>A snapshot of the groups leaves out what is done with above a group's position.</summary>
+/// <summary>A snapshot omits the acknowledgements above a group's position.</summary>
 internal sealed class ForgetsWhatIsDoneAhead : Mistake
 {
     public override IPartitionAppender CursorAppender(IPartitionAppender right, NodeSetting node) =>
@@ -46,7 +46,7 @@ internal sealed class ForgetsWhatIsDoneAhead : Mistake
                 : record);
 }
 
-/// <summary>What a group's owner has read is given back while it is still handed out.</summary>
+/// <summary>A group's owner releases a read buffer while its records are still being delivered.</summary>
 internal sealed class LetsGoOfValuesTooEarly : Mistake
 {
     public override IPartitionReader CursorReader(IPartitionReader right, NodeSetting node) => new Front(right);

@@ -45,7 +45,7 @@ internal sealed class RestartsSessionsAtRollover() : KafkaMistake("DeadMemberExp
     public override INodeRpcClient SessionCalls => new PeerRpcClient();
 }
 
-/// <summary>A cut-off node names itself as the leader.</summary>
+/// <summary>An isolated node reports itself as the leader.</summary>
 internal sealed class NamesItselfLeader() : KafkaMistake("ClientsReachMajority")
 {
     public override void ChangeResponse(ApiKey api, JsonObject response, SimNode node)
@@ -57,7 +57,7 @@ internal sealed class NamesItselfLeader() : KafkaMistake("ClientsReachMajority")
     }
 }
 
-/// <summary>A cut-off node names itself as the coordinator.</summary>
+/// <summary>An isolated node reports itself as the coordinator.</summary>
 internal sealed class NamesItselfCoordinator() : KafkaMistake("ClientsReachMajority")
 {
     public override void ChangeResponse(ApiKey api, JsonObject response, SimNode node)
@@ -153,7 +153,7 @@ internal sealed class AssumesRevocation() : KafkaMistake("OneOwner")
 
     public override void ChangeRequest(ApiKey api, JsonObject request)
     {
-        // The coordinator does not take a heartbeat with a rebalance timeout as a release.
+        // The coordinator does not treat a heartbeat with a rebalance timeout as a release.
         if (request["owned"] is JsonArray { Count: > 0 })
         {
             request["owned"] = new JsonArray();

@@ -3,7 +3,7 @@ using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Each entry on its way to another node counts as a run of its own, so that a refusal holds up none of those behind it.</summary>
+/// <summary>Each forwarded record starts its own run, so a rejected record does not block the later ones.</summary>
 internal sealed class LetsEntriesOvertake : Mistake
 {
     public override INodeRpcClient Calls(INodeRpcClient right) => new Front(right);

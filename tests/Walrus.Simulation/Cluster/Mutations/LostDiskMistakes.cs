@@ -2,19 +2,19 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A node that has lost its disk says of segments that were open then how long they are on the new one.</summary>
+/// <summary>A replacement disk reports end offsets for the segments that were open when the old disk was lost.</summary>
 internal sealed class VouchesForAnEmptyDisk : Mistake
 {
     public override bool VouchesForNewStore => true;
 }
 
-/// <summary>A node that has lost its disk is the same member of the metadata group as before, with a vote.</summary>
+/// <summary>A node that has lost its disk keeps its member ID and its vote in the metadata group.</summary>
 internal sealed class KeepsItsVoteOnAnEmptyDisk : Mistake
 {
     public override bool KeepsMembership => true;
 }
 
-/// <summary>A copy that cannot vouch for its length answers with what it has.</summary>
+/// <summary>A replica that may have lost data reports its end offset as complete.</summary>
 internal sealed class VouchesForWhatIsLeft : Mistake
 {
     public override ISegmentReplicas SealedReplicas(ISegmentReplicas right, NodeSetting node) => new Front(right);

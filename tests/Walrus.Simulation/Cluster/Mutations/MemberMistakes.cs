@@ -2,13 +2,13 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A node that was removed does not notice, and goes on.</summary>
+/// <summary>A node ignores its removal, and keeps running.</summary>
 internal sealed class GoesOnWhenRemoved : Mistake
 {
     public override bool StaysWhenRemoved => true;
 }
 
-/// <summary>Who drains a node to remove it has it removed at once, with what it holds.</summary>
+/// <summary>A draining node is removed at once, while it still holds replicas.</summary>
 internal sealed class RemovesWhatIsInUse : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) =>
@@ -18,7 +18,7 @@ internal sealed class RemovesWhatIsInUse : Mistake
         };
 }
 
-/// <summary>A node says that it has copied a segment, and has not begun.</summary>
+/// <summary>A node reports that it has copied a segment, without copying it.</summary>
 internal sealed class CopiesInWordOnly : Mistake
 {
     public override ISegmentPeers Peers(ISegmentPeers right, NodeSetting node) => new Front(right);
@@ -30,7 +30,7 @@ internal sealed class CopiesInWordOnly : Mistake
     }
 }
 
-/// <summary>When a copy moves, one of those that were to stay is not named any more.</summary>
+/// <summary>A replica move also drops a replica that should stay.</summary>
 internal sealed class MovesOneCopyTooMany : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, static command =>

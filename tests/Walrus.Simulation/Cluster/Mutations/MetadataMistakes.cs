@@ -5,7 +5,7 @@ using Walrus.Consensus.Runtime;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A node forgets to apply a command now and then.</summary>
+/// <summary>A node sometimes skips a metadata command.</summary>
 internal sealed class ForgetsACommand : Mistake
 {
     public override IStateMachine Machine(IStateMachine right) => new Front(right);
@@ -25,7 +25,7 @@ internal sealed class ForgetsACommand : Mistake
     }
 }
 
-/// <summary>A node does not take on the snapshot with which it begins.</summary>
+/// <summary>A node does not restore metadata snapshots.</summary>
 internal sealed class IgnoresSnapshots : Mistake
 {
     public override IStateMachine Machine(IStateMachine right) => new Front(right);
@@ -38,12 +38,12 @@ internal sealed class IgnoresSnapshots : Mistake
 
         public void Restore(LogPosition position, ReadOnlyMemory<byte> snapshot)
         {
-            // That is the mistake.
+            // The injected bug ignores the snapshot.
         }
     }
 }
 
-/// <summary>Retention gives up a sealed segment that nothing said was too old.</summary>
+/// <summary>Retention deletes a sealed segment that has not expired.</summary>
 internal sealed class TrimsWhatIsKept : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) =>
@@ -55,7 +55,7 @@ internal sealed class TrimsWhatIsKept : Mistake
         };
 }
 
-/// <summary>A node deletes its copies of sealed segments of which it does not hear in time: what is not mentioned counts as gone.</summary>
+/// <summary>A node deletes its replica of a partition's first segment, although the metadata still has that segment.</summary>
 internal sealed class DeletesWhatIsNotMentioned : Mistake
 {
     public override ClusterMetadata Believed(ClusterMetadata right, NodeSetting node)

@@ -5,34 +5,32 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>
-/// A deliberate mistake: what stands in the place of a right part. This one makes none. Only the simulation can put one in.
-/// </summary>
+/// <summary>An injected bug, which replaces a correct component. This base class injects none. Only the simulator can inject one.</summary>
 internal class Mistake
 {
     public static readonly Mistake None = new();
 
     public string Name => GetType().Name;
 
-    /// <summary>When the engine really flushes, if not as configured.</summary>
+    /// <summary>The engine's actual flush schedule, or null for the configured one.</summary>
     public virtual FsyncSchedule? EngineSchedule => null;
 
-    /// <summary>Whether a restarted node goes on in its old life.</summary>
+    /// <summary>Whether a restarted node keeps its old incarnation.</summary>
     public virtual bool RestartsInOldLife => false;
 
-    /// <summary>Whether a node that was removed goes on.</summary>
+    /// <summary>Whether a removed node keeps running.</summary>
     public virtual bool StaysWhenRemoved => false;
 
-    /// <summary>Whether a store that took the place of a lost one says how long copies are that were open then.</summary>
+    /// <summary>Whether a replacement store reports end offsets for the segments that were open at the loss.</summary>
     public virtual bool VouchesForNewStore => false;
 
-    /// <summary>Whether a node with a new disk is the member of the metadata group that it was with the lost one.</summary>
+    /// <summary>Whether a node with a new disk keeps its member ID in the metadata group.</summary>
     public virtual bool KeepsMembership => false;
 
     /// <summary>Whether a node reads compacted topics without checking that its metadata is recent.</summary>
     public virtual bool ReadsWithoutLease => false;
 
-    /// <summary>Where the search for it begins.</summary>
+    /// <summary>The first seed of the search for this bug.</summary>
     public virtual int FirstSeed => 1;
 
     /// <summary>False if a seed lacks the faults that this bug needs, so that the search skips it.</summary>
@@ -46,10 +44,10 @@ internal class Mistake
 
     public virtual IStateMachine Machine(IStateMachine right) => right;
 
-    /// <summary>How appends reach other nodes.</summary>
+    /// <summary>Wraps the client that forwards appends to other nodes.</summary>
     public virtual INodeRpcClient Calls(INodeRpcClient right) => right;
 
-    /// <summary>How calls to shared cursors do.</summary>
+    /// <summary>Wraps the client that forwards the requests of shared cursors.</summary>
     public virtual INodeRpcClient CursorCalls(INodeRpcClient right) => right;
 
     public virtual INodeRpcClient QueueCalls(INodeRpcClient right) => right;

@@ -1,6 +1,6 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>All deliberate mistakes.</summary>
+/// <summary>All injected bugs.</summary>
 internal static class MistakeList
 {
     public static IReadOnlyList<Mistake> All { get; } =
@@ -97,7 +97,9 @@ internal static class MistakeList
         new PostponesBalancingForever(),
     ];
 
-    /// <summary>The seeds that found those that take more than ten: a search begins there, and then goes on from 1.</summary>
+    /// <summary>
+    /// A known detecting seed for each bug that needs more than ten. A search tries it first, and then starts at the bug's first seed.
+    /// </summary>
     private static readonly Dictionary<string, int> FoundBy = new(StringComparer.Ordinal)
     {
         [nameof(ForgetsWhichPartitionsRotate)] = 200_000_046,
@@ -120,7 +122,7 @@ internal static class MistakeList
         [nameof(SchedulesByItsOwnClock)] = CombinedPlan.FirstSeed + 300,
     };
 
-    /// <summary>The seeds to try, the best first.</summary>
+    /// <summary>The seeds to try, the most likely first.</summary>
     public static IEnumerable<int> Seeds(Mistake mistake, int seedsMax)
     {
         IEnumerable<int> seeds = Enumerable.InfiniteSequence(mistake.FirstSeed, 1)

@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Stands before the ways to others' copies, and passes everything on that a mistake does not change.</summary>
+/// <summary>Wraps the client for other nodes' replicas, and forwards every call that an injected bug does not override.</summary>
 internal class PeersInFront(ISegmentPeers right) : ISegmentPeers
 {
     public virtual ValueTask<SegmentChunk?> ReadAsync(NodeId node, ReadRequest request, CancellationToken cancellationToken) =>

@@ -3,7 +3,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A leader appends the batches of producers without a look at who sends them.</summary>
+/// <summary>A leader appends batches without checking their producer IDs and sequence numbers.</summary>
 internal sealed class AppendsRetriesAgain : Mistake
 {
     public override IPartitionAppender Appender(IPartitionAppender right, NodeSetting node) => new Front(right);
@@ -12,7 +12,7 @@ internal sealed class AppendsRetriesAgain : Mistake
     {
         public override ValueTask<AppendOutcome> AppendAsync(PartitionId partition, in SequencedEntries entries)
         {
-            // One by one in one go, so that they stand one behind another as a batch does.
+            // All appends start before any is awaited, so the records are contiguous, as in a batch.
             List<Task<AppendOutcome>> appends = [];
             int at = 0;
             foreach (int length in entries.Lengths.Span)

@@ -2,10 +2,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Proposes something else than it is asked to.</summary>
+/// <summary>Changes each command before it is proposed.</summary>
 internal sealed class ProposerInFront(IMetadataProposer right, Func<MetadataCommand, MetadataCommand> change) : IMetadataProposer
 {
-    /// <summary>Afterwards, when it has succeeded.</summary>
+    /// <summary>Returns a further command to propose after a successful one, or null.</summary>
     public Func<MetadataCommand, MetadataCommand?> Then { get; init; } = _ => null;
 
     public async ValueTask<ProposalOutcome> ProposeAsync(MetadataCommand command, CancellationToken cancellationToken)

@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A leader counts itself as all of its replicas, so that its own copy is an ack quorum.</summary>
+/// <summary>A leader counts itself as the only replica, so its own write is an ack quorum.</summary>
 internal sealed class AcknowledgesAlone : Mistake
 {
     public override ClusterMetadata Believed(ClusterMetadata right, NodeSetting node)

@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Stands before a node's reader, and passes everything on that a mistake does not change.</summary>
+/// <summary>Wraps a node's reader, and forwards every call that an injected bug does not override.</summary>
 internal class ReaderInFront(IPartitionReader right) : IPartitionReader
 {
     public virtual ValueTask<PartitionRead> ReadAsync(

@@ -3,7 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Stands before a node's copies, and passes everything on that a mistake does not change.</summary>
+/// <summary>Wraps a node's replicas, and forwards every call that an injected bug does not override.</summary>
 internal class ReplicasInFront(ISegmentReplicas right) : ISegmentReplicas
 {
     protected ISegmentReplicas Right => right;

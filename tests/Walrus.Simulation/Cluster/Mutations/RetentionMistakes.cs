@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Retention gives up a segment more than the topic's bounds ask for.</summary>
+/// <summary>Retention deletes one segment more than the topic's limits require.</summary>
 internal sealed class TrimsOneMoreThanItMust : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, command =>
@@ -22,7 +22,7 @@ internal sealed class TrimsOneMoreThanItMust : Mistake
         start with { Start = state.FindPartition(start.Partition)?.At(start.Start)?.SealedEnd ?? start.Start };
 }
 
-/// <summary>Where something was given up, a node deletes its copy of the next segment, too, which nobody agreed on.</summary>
+/// <summary>After a trim, a node also deletes its replica of the next segment.</summary>
 internal sealed class DeletesMoreThanWasAgreed : Mistake
 {
     public override ClusterMetadata Believed(ClusterMetadata right, NodeSetting node)
@@ -39,7 +39,7 @@ internal sealed class DeletesMoreThanWasAgreed : Mistake
     }
 }
 
-/// <summary>Who reads what is given up is told that there is no more.</summary>
+/// <summary>A read of trimmed records returns the end of the log.</summary>
 internal sealed class PassesTheGoneForTheEnd : Mistake
 {
     public override IPartitionReader Reader(IPartitionReader right, NodeSetting node) => new Front(right);

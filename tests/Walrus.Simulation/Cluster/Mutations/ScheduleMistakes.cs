@@ -47,7 +47,7 @@ internal sealed class RepeatsScheduledBatches() : ScheduleMistake(ScheduleOracle
     };
 }
 
-/// <summary>A leader relies on its own metadata, and does not ask its replicas.</summary>
+/// <summary>A leader relies on its own metadata, and does not confirm its leadership with its replicas.</summary>
 internal sealed class DeliversWithoutConfirmation() : ScheduleMistake(ScheduleOracle.FormerLeaderStops)
 {
     public override bool CanShowIn(ClusterPlan plan) => ScheduleWorkload.CutsOffLeader(plan);

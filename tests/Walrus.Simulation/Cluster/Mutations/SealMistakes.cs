@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A replica promises to refuse its old leader, and does not.</summary>
+/// <summary>A replica confirms that it has fenced its old leader, but still accepts that leader's writes.</summary>
 internal sealed class PromisesAndTakesOn : Mistake
 {
     public override ISegmentReplicas SealedReplicas(ISegmentReplicas right, NodeSetting node) => new Front(right);
@@ -16,7 +16,7 @@ internal sealed class PromisesAndTakesOn : Mistake
     }
 }
 
-/// <summary>A replica says that it is one entry shorter than it is.</summary>
+/// <summary>A replica reports an end offset that is one too low.</summary>
 internal sealed class CountsOneTooFew : Mistake
 {
     public override ISegmentReplicas SealedReplicas(ISegmentReplicas right, NodeSetting node) => new Front(right);
@@ -33,7 +33,7 @@ internal sealed class CountsOneTooFew : Mistake
     }
 }
 
-/// <summary>The coordinator does not wait for answers at all: each copy counts as empty unless it is quick.</summary>
+/// <summary>The coordinator sends no seal requests, and treats every other replica as empty.</summary>
 internal sealed class SealsWithoutAsking : Mistake
 {
     public override ISegmentPeers Peers(ISegmentPeers right, NodeSetting node) => new Front(right, node.World);
@@ -49,7 +49,7 @@ internal sealed class SealsWithoutAsking : Mistake
     }
 }
 
-/// <summary>The coordinator proposes an end that is one too small.</summary>
+/// <summary>The coordinator proposes an end offset that is one too low.</summary>
 internal sealed class SealsOneTooShort : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, command =>
@@ -61,7 +61,7 @@ internal sealed class SealsOneTooShort : Mistake
         node.World.Oracle.Metadata.Newest.FindPartition(seal.Partition)?.Find(seal.Segment);
 }
 
-/// <summary>A leader rolls over before it has drained: the last entry is not counted.</summary>
+/// <summary>A leader rolls over before it has drained, so the sealed segment omits the last record.</summary>
 internal sealed class RollsOverUndrained : Mistake
 {
     public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, command =>

@@ -3,9 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>
-/// Stands between a node's sealed copies and who checks and replaces them, and passes everything on that a mistake does not change.
-/// </summary>
+/// <summary>Wraps the sealed replicas for scrubbing and repair, and forwards every call that an injected bug does not override.</summary>
 internal class SealedCopiesInFront(ISealedReplicas right) : ISealedReplicas
 {
     public IReadOnlyList<SegmentId> Sealed => right.Sealed;

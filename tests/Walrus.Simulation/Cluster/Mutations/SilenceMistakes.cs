@@ -4,9 +4,8 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// The coordinator takes a replica that does not answer for an empty one, and then for one that was completed. Either alone shows nothing:
-/// who was silent refuses to be completed to less than it has, so that such an end is never agreed on; and a copy that was not completed is
-/// filled later, as long as no disk is lost.
+/// The coordinator treats an unresponsive replica as empty, and then as complete. Each bug alone is harmless. A replica rejects completion
+/// below its own end offset, and an incomplete replica is filled later unless a disk is lost.
 /// </summary>
 internal sealed class TakesSilenceForConsent : Mistake
 {
@@ -32,7 +31,7 @@ internal sealed class TakesSilenceForConsent : Mistake
     }
 }
 
-/// <summary>Readers are shown what a copy holds, committed or not.</summary>
+/// <summary>Readers see uncommitted records.</summary>
 internal sealed class ShowsWhatIsNotCommitted : Mistake
 {
     public override ISegmentReplicas SealedReplicas(ISegmentReplicas right, NodeSetting node) => new Front(right);

@@ -1,6 +1,6 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A mistake that only the seeds with tiered topics can find. <see cref="SimObjectStore"/> makes it.</summary>
+/// <summary>An injected bug that only the seeds with tiered topics can detect. <see cref="SimObjectStore"/> implements it.</summary>
 internal abstract class TierMistake : Mistake
 {
     public override int FirstSeed => TierPlan.FirstSeed;

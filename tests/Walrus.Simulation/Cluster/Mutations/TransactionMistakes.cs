@@ -32,7 +32,7 @@ internal sealed class SkipsWaitForMarkers() : TransactionMistake(Torn)
     };
 }
 
-/// <summary>A partition takes a repeated marker for that of the next transaction.</summary>
+/// <summary>A partition treats a repeated marker as that of the next transaction.</summary>
 internal sealed class IgnoresTransactionNumbers() : TransactionMistake(Torn)
 {
     public override MarkerWriter Markers(MarkerWriter right) => async (decided, cancellationToken) =>

@@ -2,8 +2,8 @@ using System.IO.Pipelines;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A connection from one node to another, both directions.</summary>
-#pragma warning disable CA1001 // The source has no timer and nothing to give back, and both ends may reset at any time.
+/// <summary>A bidirectional connection between two nodes.</summary>
+#pragma warning disable CA1001 // The source has no timer or other resource, and both ends may reset at any time.
 internal sealed class SimLink
 #pragma warning restore CA1001
 {
@@ -23,21 +23,21 @@ internal sealed class SimLink
         Accepted = new SimConnection(this, _out.Reader, _back);
     }
 
-    /// <summary>The caller's end.</summary>
+    /// <summary>The client's end.</summary>
     public SimConnection Dialled { get; }
 
-    /// <summary>The other end.</summary>
+    /// <summary>The server's end.</summary>
     public SimConnection Accepted { get; }
 
     public CancellationToken Closed => _closed.Token;
 
-    /// <summary>Whether one of its ends is at that node.</summary>
+    /// <summary>Whether one end is at this node.</summary>
     public bool Touches(int node) => _out.From == node || _out.To == node;
 
-    /// <summary>Whether it is between these two.</summary>
+    /// <summary>Whether the connection is between these two nodes.</summary>
     public bool IsBetween(int one, int other) => Touches(one) && Touches(other);
 
-    /// <summary>One end has said all it had to say. Whether the other one still hears it is up to the network.</summary>
+    /// <summary>Closes one end. The network decides whether the data in flight still arrives.</summary>
     public void Close()
     {
         if (_network.HearsLastWords)
@@ -50,7 +50,7 @@ internal sealed class SimLink
         }
     }
 
-    /// <summary>Both ends find it broken; what was under way is lost.</summary>
+    /// <summary>Breaks the connection for both ends, and discards the data in flight.</summary>
     public void Reset()
     {
         if (_network.Forget(this))
@@ -61,7 +61,7 @@ internal sealed class SimLink
         }
     }
 
-    /// <summary>Goes on after a way was blocked.</summary>
+    /// <summary>Resumes delivery after a direction was blocked.</summary>
     public void Resume()
     {
         _out.Resume();

@@ -5,8 +5,8 @@ using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A life's port for other nodes and its ways to theirs, over the simulated network.</summary>
-#pragma warning disable CA1001 // A life ends in the middle, as by a kill: nobody is left who could dispose anything.
+/// <summary>The peer listener and the peer connections of one incarnation, on the simulated network.</summary>
+#pragma warning disable CA1001 // An incarnation ends like a killed process, so nothing is disposed.
 internal sealed class SimLinks(SimNetwork network, int node, SimScheduler scheduler, SimClock clock, ILoggerFactory logs) : INodeLinks
 #pragma warning restore CA1001
 {
@@ -18,7 +18,7 @@ internal sealed class SimLinks(SimNetwork network, int node, SimScheduler schedu
 
     /// <inheritdoc/>
     public IAsyncDisposable Wait(NodeId node, PeerAddress advertised, IPeerRequestHandler service) =>
-        throw new InvalidOperationException("Clusters of the simulation are there before anybody joins them.");
+        throw new InvalidOperationException("A simulated cluster must exist before a node joins it.");
 
     /// <inheritdoc/>
     public PeerNetwork Open(PeerIdentity identity, PeerServices services, Random jitter)

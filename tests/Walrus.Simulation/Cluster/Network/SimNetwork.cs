@@ -6,8 +6,7 @@ using Walrus.Peers;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// The network between the nodes: connections whose directions may be slow or blocked, and that break. Blocked means silence: nobody hears
-/// that anything is wrong.
+/// The network between the nodes. Connections can break, and each direction can be slow or blocked. A blocked direction reports no error.
 /// </summary>
 internal sealed class SimNetwork(SimLoop loop, SimScheduler scheduler)
 {
@@ -23,26 +22,26 @@ internal sealed class SimNetwork(SimLoop loop, SimScheduler scheduler)
     public SimLoop Loop => loop;
 
     /// <summary>
-    /// Whether what was sent right before a connection was closed still arrives. A refused node has to hear why; worlds in which nobody is
-    /// refused lose it, which is harder.
+    /// Whether data that was sent just before a close still arrives. A rejected node must receive the reason. Runs that reject no node lose
+    /// that data, which is the harder case.
     /// </summary>
     public bool HearsLastWords { get; init; }
 
-    /// <summary>Whose work the carrying of bytes is.</summary>
+    /// <summary>The scheduler that delivers bytes.</summary>
     public SimScheduler Scheduler => scheduler;
 
-    /// <summary>Where a node is reached in any of its lives.</summary>
+    /// <summary>A node's address, which is the same in all its incarnations.</summary>
     public static PeerAddress Address(int node) => new("10.0.0." + node, 7000);
 
-    /// <summary>The way of one life of a node to the others.</summary>
+    /// <summary>Returns the connection factory for one incarnation of a node.</summary>
     public IConnectionFactory Of(int node, SimScheduler own) => new Factory(this, node, own);
 
     public void Listen(int node, SimScheduler own, ConnectionDelegate serve) => _listeners[Address(node).ToEndPoint()] = (node, own, serve);
 
-    /// <summary>Nobody listens there any more. Connections stay, as the others see it: they have to notice.</summary>
+    /// <summary>Closes a node's listener. Its connections stay open, so its peers have to detect the failure.</summary>
     public void Unlisten(int node) => _ = _listeners.Remove(Address(node).ToEndPoint());
 
-    /// <summary>Nothing goes from one to the other from here on; what is under way waits.</summary>
+    /// <summary>Blocks one direction. The data in flight is held until it is unblocked.</summary>
     public void Block(int from, int to) => _ = _blocked.Add((from, to));
 
     public void Unblock(int from, int to)
@@ -53,7 +52,7 @@ internal sealed class SimNetwork(SimLoop loop, SimScheduler scheduler)
         }
     }
 
-    /// <summary>Whatever was blocked or slow is as it should be.</summary>
+    /// <summary>Ends all blocks and delays.</summary>
     public void Heal()
     {
         _blocked.Clear();
@@ -63,13 +62,13 @@ internal sealed class SimNetwork(SimLoop loop, SimScheduler scheduler)
 
     public bool IsBlocked(int from, int to) => _blocked.Contains((from, to));
 
-    /// <summary>Everything from and to the node takes long.</summary>
+    /// <summary>Delays all traffic from and to the node, or ends that delay.</summary>
     public void Slow(int node, bool isSlow) => _ = isSlow ? _slow.Add(node) : _slow.Remove(node);
 
-    /// <summary>Connections of that node break, and can be made again.</summary>
+    /// <summary>Breaks the node's connections. New connections succeed.</summary>
     public void Reset(int node) => Reset(link => link.Touches(node));
 
-    /// <summary>Connections between the two break, and can be made again.</summary>
+    /// <summary>Breaks the connections between two nodes. New connections succeed.</summary>
     public void Reset(int one, int other) => Reset(link => link.IsBetween(one, other));
 
     internal TimeSpan Delay(int from, int to)

@@ -5,8 +5,7 @@ using Microsoft.AspNetCore.Connections;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// One direction of a connection: what is flushed into it comes out at the other end, in order, after a while; when the connection breaks,
-/// what is under way is lost.
+/// One direction of a connection. Flushed bytes arrive in order, after a delay. The bytes in flight are lost when the connection breaks.
 /// </summary>
 internal sealed class SimWire : PipeWriter
 {
@@ -37,7 +36,7 @@ internal sealed class SimWire : PipeWriter
 
     public int To { get; }
 
-    /// <summary>The end where it comes out.</summary>
+    /// <summary>The receiving end.</summary>
     public PipeReader Reader => _out.Reader;
 
     /// <inheritdoc/>
@@ -58,7 +57,7 @@ internal sealed class SimWire : PipeWriter
     /// <inheritdoc/>
     public override void CancelPendingFlush()
     {
-        // None ever waits.
+        // A flush never waits.
     }
 
     /// <inheritdoc/>
@@ -83,7 +82,7 @@ internal sealed class SimWire : PipeWriter
         }
     }
 
-    /// <summary>The connection is reset: the reader finds out at once, and the writer with the next flush.</summary>
+    /// <summary>Resets the connection. The reader fails at once, and the writer at its next flush.</summary>
     public void Break()
     {
         if (!_isBroken)
@@ -94,7 +93,7 @@ internal sealed class SimWire : PipeWriter
         }
     }
 
-    /// <summary>Goes on with what was held up while the way was blocked.</summary>
+    /// <summary>Resumes the delivery of the bytes that were held while the direction was blocked.</summary>
     public void Resume()
     {
         if (!_isDelivering && _underWay.Count > 0)
@@ -142,7 +141,7 @@ internal sealed class SimWire : PipeWriter
 
         if (hasNews)
         {
-            _ = _out.Writer.FlushAsync(CancellationToken.None).AsTask(); // Complete already: nothing pauses the writer.
+            _ = _out.Writer.FlushAsync(CancellationToken.None).AsTask(); // Completes synchronously, because the pipe has no backpressure.
         }
 
         Resume();

@@ -3,7 +3,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>A leader for whose followers too much waits now and then, so that it refuses an entry and takes the next one.</summary>
+/// <summary>A leader that sometimes rejects one record, as under backpressure from its followers, and accepts the next.</summary>
 internal sealed class BusyNowAndThen(IPartitionAppender right, Random chance) : AppenderInFront(right)
 {
     private const double Refusals = 0.03;

@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Changes what the rollover policy is told about a node's open segments.</summary>
+/// <summary>Changes the facts about a node's open segments that the rollover policy receives.</summary>
 internal sealed class ChangedLedSegments(ILedSegments led, Func<OpenSegmentFacts, OpenSegmentFacts> change) : ILedSegments
 {
     public IReadOnlyCollection<OpenSegmentFacts> Open => [.. led.Open.Select(change)];

@@ -3,7 +3,7 @@ using Walrus.Storage.Files.Backends;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Stands before a disk, and passes everything on that a subclass does not change; which is what a flush of a file does.</summary>
+/// <summary>Wraps a disk, and forwards every call except the flush of a file, which a subclass implements.</summary>
 internal abstract class FilesInFront(IFileSystem disk) : IFileSystem
 {
     public void CreateDirectory(string directory) => disk.CreateDirectory(directory);
@@ -28,7 +28,7 @@ internal abstract class FilesInFront(IFileSystem disk) : IFileSystem
 
     public IJournalFile OpenJournalFile(string path, long length) => new PositionedJournalFile(Open(path, FileOpening.Existing), length);
 
-    /// <summary>Flushes a file of the disk behind.</summary>
+    /// <summary>Flushes a file of the wrapped disk.</summary>
     protected abstract void Flush(IFile file);
 
     private sealed class FileInFront(FilesInFront owner, IFile file) : IFile

@@ -2,15 +2,13 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>
-/// A disk on which something can happen right before a flush of a file: the moment at which everything is written and nothing is safe.
-/// </summary>
+/// <summary>A disk that runs an action just before a file is flushed, when the data is written but not yet durable.</summary>
 internal sealed class FlushTap(IFileSystem disk) : FilesInFront(disk)
 {
     private int _left = -1;
     private Action? _then;
 
-    /// <summary>Before the flush after so many others, <paramref name="then"/>; a negative number calls it off.</summary>
+    /// <summary>Runs <paramref name="then"/> before the flush that follows this many others. A negative count cancels it.</summary>
     public void Before(int flushes, Action? then)
     {
         _left = flushes;

@@ -1,15 +1,13 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>
-/// An engine whose queue is full now and then, so that forwarded appends and those that have waited for a leader pause on their way.
-/// </summary>
+/// <summary>An engine whose queue is sometimes full. That delays forwarded appends, and appends that have waited for a leader.</summary>
 internal sealed class FullNowAndThen(TimeProvider time)
 {
     private const int Every = 5;
 
     private int _looks;
 
-    /// <summary>Mostly for a moment, sometimes for longer than a release waits.</summary>
+    /// <summary>Most delays are short. Some exceed the time that the router waits when it releases appends.</summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => ++_looks % Every != 0
         ? ValueTask.CompletedTask
         : new ValueTask(

@@ -2,10 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>
-/// What a node has to say to its cluster before it takes part in this life; and, where the cluster is new, what there is to begin with.
-/// Every step finds itself done when it was done before.
-/// </summary>
+/// <summary>Registers and activates an incarnation. In a new cluster, it also creates the topics. Every step is idempotent.</summary>
 internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
 {
     public static readonly ClusterId Home = new(new Guid("00112233-4455-6677-8899-aabbccddeeff"));
@@ -16,7 +13,7 @@ internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
         await ProposeAsync(Registration(node.Life, node.Engine.StoreId));
         if (setting.StoreNumber > 0)
         {
-            await node.Data.Segments.Settled; // Nothing new is given to a node that does not know yet for what it must not vouch.
+            await node.Data.Segments.Settled; // The node must first know which replicas may be incomplete.
         }
 
         await ProposeAsync(new ActivateNode(node.Life));
@@ -26,7 +23,7 @@ internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
         }
     }
 
-    /// <summary>All founders say the same.</summary>
+    /// <summary>All founders propose the same command.</summary>
     private static BootstrapCluster Founding(ClusterPlan plan) => new(
         Home, new ClusterConfiguration(TopicSettings.Default with { ReplicationFactor = plan.ReplicationFactor }))
     {
@@ -34,7 +31,7 @@ internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
         Seed = plan.Level > FormatLevel.First ? new Guid(plan.Seed, 0, 0, new byte[8]) : default,
     };
 
-    /// <summary>What a node says of itself.</summary>
+    /// <summary>The command with which a node registers.</summary>
     public static RegisterNode Registration(NodeIncarnation life, Guid store) => new()
     {
         Cluster = Home,
@@ -71,7 +68,7 @@ internal sealed class NodeEntrance(SimNode node, NodeSetting setting)
 
             if (outcome.Result is { } refused)
             {
-                throw new InvalidOperationException($"{command} of {node.Life} is refused: {refused}");
+                throw new InvalidOperationException($"{command} of {node.Life} was rejected: {refused}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(50), node.Clock);

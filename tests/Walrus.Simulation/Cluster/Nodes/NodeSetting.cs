@@ -5,26 +5,26 @@ using Walrus.Testing.Disks;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What a life of a node begins with.</summary>
+/// <summary>The inputs of one incarnation of a node.</summary>
 internal sealed record NodeSetting(ClusterWorld World, NodeIncarnation Life, SimFileSystem Disk, Mistake Mistake)
 {
     /// <summary>The disk as the node sees it.</summary>
     public required IFileSystem Files { get; init; }
 
-    /// <summary>For an empty disk.</summary>
+    /// <summary>The identity of the store, if the disk is empty.</summary>
     public required StoreIdentity Identity { get; init; }
 
-    /// <summary>Names the run of the machine's operating system: another one after a power cut.</summary>
+    /// <summary>The boot ID of the machine, which changes after a power failure.</summary>
     public required string BootId { get; init; }
 
-    /// <summary>The member by whose word the node is taken in, when it is not a founder; 0 for one that is.</summary>
+    /// <summary>The member through which the node joins, or 0 for a founder.</summary>
     public int Asks { get; init; }
 
     public long JournalFileBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>Which of the node's stores it is, from 0; any but the first took the place of a lost one.</summary>
+    /// <summary>The number of the node's store, from 0. Each later store replaces a lost one.</summary>
     public long StoreNumber { get; init; }
 
-    /// <summary>Another number of the seed's.</summary>
+    /// <summary>Draws a number from the seed's random stream.</summary>
     public int Draw() => World.Loop.Random.Below(int.MaxValue);
 }

@@ -14,9 +14,9 @@ using Walrus.Testing.Disks;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// One life of a node: everything that a real one is made of but its sockets and its console, put together as the real one is.
+/// One incarnation of a node. It has all production components except the sockets and the console, connected as in production.
 /// </summary>
-#pragma warning disable CA1001 // A life ends in the middle, as by a kill: nobody is left who could dispose anything.
+#pragma warning disable CA1001 // An incarnation ends like a killed process, so nothing is disposed.
 internal sealed class SimNode
 #pragma warning restore CA1001
 {
@@ -85,22 +85,22 @@ internal sealed class SimNode
 
     public NodeKafka Kafka { get; }
 
-    /// <summary>Whether it leads the metadata group, as it believes.</summary>
+    /// <summary>Whether the node considers itself the leader of the metadata group.</summary>
     public bool LeadsGroup => _group is { Status.IsLeader: true };
 
     /// <summary>The members of the metadata group as this node knows them.</summary>
     public MemberSet? Members => _group?.Status.Members;
 
-    /// <summary>True as soon as it takes part.</summary>
+    /// <summary>Whether the node has registered and is active.</summary>
     public bool HasEntered { get; private set; }
 
-    /// <summary>What ended the node though nobody ended it; null while all is well.</summary>
+    /// <summary>The exception that stopped the node, or null.</summary>
     public Exception? Failure { get; private set; }
 
-    /// <summary>Completes with the end of this life.</summary>
+    /// <summary>Completes when this incarnation ends.</summary>
     public TaskCompletionSource Gone { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Nothing of it runs while this is so.</summary>
+    /// <summary>A paused node runs no task.</summary>
     public bool IsPaused
     {
         get => _scheduler.IsPaused;
@@ -109,7 +109,7 @@ internal sealed class SimNode
 
     public bool IsDead => _scheduler.IsEnded;
 
-    /// <summary>Begins a life. It has entered the cluster some time later.</summary>
+    /// <summary>Starts an incarnation. Returns before the node has registered.</summary>
     public static async Task<SimNode> StartAsync(NodeSetting setting, SimScheduler scheduler, ILoggerFactory logs)
     {
         SimNode node = await Task.Factory.StartNew(
@@ -119,8 +119,7 @@ internal sealed class SimNode
     }
 
     /// <summary>
-    /// Has something done by the node, as a request of a client would: null when the node is gone before it has answered, or
-    /// <paramref name="patience"/> is over.
+    /// Runs a client's request on the node. Returns null if the node dies before it responds, or if <paramref name="patience"/> expires.
     /// </summary>
     public async Task<T?> AskAsync<T>(Func<SimNode, ValueTask<T>> question, SimClock clock, TimeSpan patience)
         where T : struct
@@ -152,7 +151,7 @@ internal sealed class SimNode
     public async ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken) =>
         (await _raft.ReadIndexAsync(cancellationToken)).End == RaftOutcome.Done;
 
-    /// <summary>The life ends here, wherever it is.</summary>
+    /// <summary>Ends the incarnation immediately, like a kill.</summary>
     public void End()
     {
         _scheduler.End();
@@ -279,7 +278,7 @@ internal sealed class SimNode
         try
         {
             await loop;
-            Fail(new InvalidOperationException("A loop of the node has ended."));
+            Fail(new InvalidOperationException("A background loop of the node has ended."));
         }
         catch (Exception defect)
         {

@@ -4,7 +4,7 @@ using Walrus.Testing.Faults;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Spoils values that are lent once they are given back: a reader of them is found out, also when nobody else uses their memory soon.
+/// Overwrites a read buffer when it is released. That exposes a use after release, even if the memory is not reused soon.
 /// </summary>
 internal sealed class SpoilingReader(IPartitionReader right) : ReaderInFront(right)
 {

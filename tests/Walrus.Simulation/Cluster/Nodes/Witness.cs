@@ -3,7 +3,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Shows each state of the metadata, as a node comes to it, to the oracle before the node acts on it.</summary>
+/// <summary>Passes each metadata state to the oracle before the node acts on it.</summary>
 internal sealed class Witness(MetadataFeed feed, MetadataOracle oracle, int node) : IMetadataListener
 {
     /// <inheritdoc/>

@@ -2,7 +2,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Everything that judges, outside of the cluster.</summary>
+/// <summary>All checks that observe the cluster from outside.</summary>
 internal sealed class ClusterOracle
 {
     private readonly Dictionary<SegmentId, Offset> _committed = [];
@@ -24,10 +24,10 @@ internal sealed class ClusterOracle
 
     public GroupOracle Groups { get; } = new();
 
-    /// <summary>Now and then: whoever is said to have got a copy has one.</summary>
+    /// <summary>A periodic check that each node that was added to a replica set has the replica.</summary>
     public void LookAtMoves(IReadOnlyDictionary<int, SimNode> up) => MoveOracle.Look(Metadata, up);
 
-    /// <summary>Now and then: nothing that a copy shows as committed lies beyond the segment's sealed end, now or later.</summary>
+    /// <summary>A periodic check that no replica's high watermark ever exceeds the segment's sealed end.</summary>
     public void LookAt(SimNode node, PartitionId partition)
     {
         if (Metadata.Newest.FindPartition(partition) is not { } known)
@@ -47,7 +47,7 @@ internal sealed class ClusterOracle
             {
                 throw new ClusterViolationException(
                     "SealedLengthCoversCommitted",
-                    $"{id} is sealed at {end}, and {_committed[id]} was committed; seen at node {node.Number}.");
+                    $"{id} is sealed at {end}, but {_committed[id]} was committed. Checked on node {node.Number}.");
             }
         }
     }

@@ -4,12 +4,12 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Looks at the copies themselves, past everything that could hide what is wrong with one.</summary>
+/// <summary>Reads the replicas directly, so that no failover of a read can hide a faulty one.</summary>
 internal sealed class CopyCheck(ClusterWorld world)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Whether every sealed segment has all its copies, and nobody has one of what is given up.</summary>
+    /// <summary>Whether every sealed segment has all its replicas, and no node has a replica of a trimmed segment.</summary>
     public bool AreWhole(PartitionId partition)
     {
         PartitionMetadata known = world.Oracle.Metadata.Newest.FindPartition(partition)!;
@@ -24,8 +24,8 @@ internal sealed class CopyCheck(ClusterWorld world)
                     world.Up.Values.All(node => node.Data.Segments.Find(new SegmentId(partition, new SegmentNumber(gone))) is null));
     }
 
-    /// <summary>Waits until no copy has anything that cannot be read: what was damaged is replaced by then.</summary>
-    /// <exception cref="ClusterViolationException">It takes too long.</exception>
+    /// <summary>Waits until every replica is readable, which means that the corrupt ones have been replaced.</summary>
+    /// <exception cref="ClusterViolationException">The timeout expired.</exception>
     public async Task UntilSoundAsync(TimeSpan patience)
     {
         long began = world.Clock.GetTimestamp();
@@ -40,8 +40,8 @@ internal sealed class CopyCheck(ClusterWorld world)
         }
     }
 
-    /// <summary>Each copy of a sealed segment holds the very entries that readers are given.</summary>
-    /// <exception cref="ClusterViolationException">One does not.</exception>
+    /// <summary>Checks that each replica of a sealed segment has exactly the records that readers receive.</summary>
+    /// <exception cref="ClusterViolationException">A replica differs.</exception>
     public void Compare(PartitionId partition, PartitionMetadata whole, PartitionText log)
     {
         foreach (SegmentMetadata segment in whole.Segments.Where(segment => segment.SealedEnd > segment.Base))
@@ -59,7 +59,7 @@ internal sealed class CopyCheck(ClusterWorld world)
     {
         if (!world.AreAllUp)
         {
-            return "a node does not take part";
+            return "a node is not active";
         }
 
         foreach ((PartitionId id, _, PartitionMetadata partition) in world.Oracle.Metadata.Newest.Partitions())
@@ -90,7 +90,7 @@ internal sealed class CopyCheck(ClusterWorld world)
                 using BatchReadResult? read = Copies(node).Read(id, at, segment.SealedEnd.Value, 1 << 20);
                 if (read is null)
                 {
-                    return $"{id} ends at {at} at node {node}";
+                    return $"{id} ends at {at} on node {node}";
                 }
 
                 at = read.Next;
@@ -100,7 +100,7 @@ internal sealed class CopyCheck(ClusterWorld world)
         }
         catch (StorageException damage)
         {
-            return $"{id} cannot be read at node {node}: {damage.Message}";
+            return $"{id} cannot be read on node {node}: {damage.Message}";
         }
     }
 
@@ -110,14 +110,14 @@ internal sealed class CopyCheck(ClusterWorld world)
         for (Offset at = Offset.Max(segment.Base, log.Start); at < end;)
         {
             using BatchReadResult? read = Copies(node).Read(id, at, end, 1 << 20);
-            string fault = "there is nothing";
+            string fault = "no records";
             if (read is null
                 || !RecordBatches.TryRead(read.Batches.Span, at, end, out IReadOnlyList<Entry> entries, out fault)
                 || entries.Count == 0)
             {
                 throw new ClusterViolationException(
                     "CopiesEqual",
-                    $"{id} from {segment.Base} to {end} cannot be read at {at} at node {node}, which has {Copies(node).Find(id)}: "
+                    $"{id} from {segment.Base} to {end} cannot be read at {at} on node {node}, which has {Copies(node).Find(id)}: "
                         + $"{read?.From} to {read?.Next}, {fault}");
             }
 
@@ -125,7 +125,7 @@ internal sealed class CopyCheck(ClusterWorld world)
             {
                 if (entry.Offset >= log.Start && Encoding.UTF8.GetString(entry.Value.Span) != log.At(entry.Offset.Value))
                 {
-                    throw new ClusterViolationException("CopiesEqual", $"{id} holds another entry at {entry.Offset} at node {node}.");
+                    throw new ClusterViolationException("CopiesEqual", $"{id} has a different record at {entry.Offset} on node {node}.");
                 }
             }
 

@@ -3,17 +3,17 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// What a shared cursor handed out: nothing twice, and nothing left out but what may have gone to somebody who did not hear the answer.
+/// Checks the deliveries of shared cursors. A cursor delivers no record twice, and skips only records whose response was lost.
 /// </summary>
 internal sealed class CursorOracle
 {
     private readonly Dictionary<(PartitionId, CursorName), Handed> _cursors = [];
 
-    /// <summary>Entries handed out so far.</summary>
+    /// <summary>The number of records delivered so far.</summary>
     public int Count { get; private set; }
 
     /// <summary>
-    /// A caller got an entry. Calls that ended before it began are in <paramref name="before"/>: the offset is beyond all of theirs.
+    /// Records a delivery. <paramref name="before"/> is the offset after all deliveries that had completed when the request began.
     /// </summary>
     public void HandedOut(PartitionId partition, CursorName cursor, Offset offset, Offset before)
     {
@@ -21,26 +21,26 @@ internal sealed class CursorOracle
         Handed handed = Of(partition, cursor);
         if (!handed.Offsets.Add(offset.Value))
         {
-            throw new ClusterViolationException("HandedOutOnce", $"{cursor} of {partition} handed out {offset} twice.");
+            throw new ClusterViolationException("HandedOutOnce", $"{cursor} of {partition} delivered {offset} twice.");
         }
 
         if (offset < before)
         {
             throw new ClusterViolationException(
                 "CursorNeverGoesBack",
-                $"{cursor} of {partition} handed out {offset} although a call that had ended before had got the one before {before}.");
+                $"{cursor} of {partition} delivered {offset} after an earlier request had moved it to {before}.");
         }
 
         handed.Next = Math.Max(handed.Next, offset.Value + 1);
     }
 
-    /// <summary>A call whose end nobody knows: an entry may have gone with it.</summary>
+    /// <summary>Records a request with an unknown outcome, which may have consumed a record.</summary>
     public void Unheard(PartitionId partition, CursorName cursor) => Of(partition, cursor).Unheard++;
 
-    /// <summary>After the last entry that was handed out.</summary>
+    /// <summary>The offset after the last delivered record.</summary>
     public Offset Next(PartitionId partition, CursorName cursor) => new(Of(partition, cursor).Next);
 
-    /// <summary>At the end, when the cursor has nothing more to hand out.</summary>
+    /// <summary>The final check, after the cursor has reached the end of the log.</summary>
     public void Judge(PartitionId partition, CursorName cursor, long start, long end)
     {
         Handed handed = Of(partition, cursor);
@@ -48,14 +48,14 @@ internal sealed class CursorOracle
         if (handed.Next > end)
         {
             throw new ClusterViolationException(
-                "CursorBounds", $"{cursor} of {partition} handed out entries up to {handed.Next}, and the end is {end}.");
+                "CursorBounds", $"{cursor} of {partition} delivered records up to {handed.Next}, but the log ends at {end}.");
         }
 
         if (missing > handed.Unheard)
         {
             throw new ClusterViolationException(
                 "NothingLeftOut",
-                $"{cursor} of {partition} left out {missing} of {end - start} entries, and {handed.Unheard} answers were not heard.");
+                $"{cursor} of {partition} skipped {missing} of {end - start} records, but only {handed.Unheard} responses were lost.");
         }
     }
 

@@ -3,7 +3,7 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What clients were told of entries, kept outside of the cluster, and what is judged by it.</summary>
+/// <summary>Tracks the records that clients sent, read and had acknowledged, and checks the logs against them.</summary>
 internal sealed class EntryOracle(SimLoop loop)
 {
     private readonly Dictionary<(PartitionId, long), string> _acknowledged = [];
@@ -11,12 +11,12 @@ internal sealed class EntryOracle(SimLoop loop)
     private readonly Dictionary<string, long> _sent = [];
     private readonly HashSet<string> _told = [];
 
-    /// <summary>Acknowledged entries so far.</summary>
+    /// <summary>The number of acknowledged records so far.</summary>
     public int Acknowledged => _acknowledged.Count;
 
     public void Sending(string value) => _ = _sent.TryAdd(value, loop.Now);
 
-    /// <summary>When the entry there was sent first, in ticks; null for one that nobody was told of.</summary>
+    /// <summary>Returns when the record at this offset was first sent, in ticks. Returns null if no client has seen it.</summary>
     public long? SentAt(PartitionId partition, long offset) =>
         _seen.TryGetValue((partition, offset), out string? value) ? _sent[value] : null;
 
@@ -33,24 +33,26 @@ internal sealed class EntryOracle(SimLoop loop)
         See(partition, offset, value, "its writer");
     }
 
-    /// <summary>A reader was given an entry: it is committed, and stays what it is.</summary>
+    /// <summary>Records a read. The record is committed, so it must never change.</summary>
     public void See(PartitionId partition, Offset offset, string value, string reader)
     {
         if (!_seen.TryAdd((partition, offset.Value), value) && _seen[(partition, offset.Value)] != value)
         {
             throw new ClusterViolationException(
                 "OneEntryPerOffset",
-                $"{partition} offset {offset} is {value} for {reader} and was {_seen[(partition, offset.Value)]} before.");
+                $"{partition} offset {offset} is {value} for {reader} but was {_seen[(partition, offset.Value)]} before.");
         }
 
         if (!_sent.ContainsKey(value))
         {
             throw new ClusterViolationException(
-                "Provenance", $"{partition} offset {offset} is {value} for {reader}, which nobody ever sent.");
+                "Provenance", $"{partition} offset {offset} is {value} for {reader}, but no client sent it.");
         }
     }
 
-    /// <summary>Holds the whole of a partition, as it was read at the end through a node, against all of it that is not given up.</summary>
+    /// <summary>
+    /// Checks that a partition's final content, as read through one node, has every retained record that a client has seen.
+    /// </summary>
     public void Judge(PartitionId partition, PartitionText log, string reader)
     {
         Compare(_acknowledged, "AcknowledgedSurvives", "acknowledged for");
@@ -65,16 +67,16 @@ internal sealed class EntryOracle(SimLoop loop)
                 {
                     throw new ClusterViolationException(
                         rule,
-                        $"{partition} offset {offset} was {how} {value}; for {reader} it "
-                            + $"{(log.At(offset) is { } other ? $"is {other}" : $"does not exist, the end is {log.End}")}.");
+                        $"{partition} offset {offset} was {how} {value}. For {reader}, it "
+                            + $"{(log.At(offset) is { } other ? $"is {other}" : $"does not exist, and the log ends at {log.End}")}.");
                 }
             }
         }
     }
 
     /// <summary>
-    /// Everything is there once; and what a writer was told to be there stands in the order in which it was told. What it was not told may
-    /// come late: it may have waited on another node when its own died.
+    /// Checks that each record is stored once, and that a writer's acknowledged records are in order. An unacknowledged record may be late,
+    /// because it may have waited on another node when the writer's node died.
     /// </summary>
     private void CheckOrder(PartitionId partition, IReadOnlyList<string> log, string reader)
     {
@@ -84,7 +86,7 @@ internal sealed class EntryOracle(SimLoop loop)
         {
             if (!_sent.ContainsKey(value))
             {
-                throw new ClusterViolationException("Provenance", $"{partition} holds {value} for {reader}, which nobody ever sent.");
+                throw new ClusterViolationException("Provenance", $"{partition} holds {value} for {reader}, but no client sent it.");
             }
 
             if (!there.Add(value))
@@ -98,7 +100,7 @@ internal sealed class EntryOracle(SimLoop loop)
             {
                 throw new ClusterViolationException(
                     "SequentialWriteOrder",
-                    $"{partition} at {reader}: {value} is behind a later one of its writer, and was acknowledged before that was sent.");
+                    $"{partition} at {reader}: {value} follows a later record of its writer, but was acknowledged before that was sent.");
             }
 
             last[words[0]] = _told.Contains(value) ? number : last.GetValueOrDefault(words[0], -1);

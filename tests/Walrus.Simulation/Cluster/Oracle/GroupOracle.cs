@@ -3,8 +3,8 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// What a group delivered to those who acknowledge: everything in the end that was not given up; nothing again that was acknowledged before
-/// somebody asked; and nothing counts as done with that nobody acknowledged.
+/// Checks a group whose consumers acknowledge records. It eventually delivers every retained record. It redelivers no record to a request
+/// that began after the acknowledgement, and completes no record that was not acknowledged.
 /// </summary>
 internal sealed class GroupOracle
 {
@@ -13,15 +13,15 @@ internal sealed class GroupOracle
     private readonly Dictionary<(PartitionId, long), long> _acknowledged = [];
     private long _order;
 
-    /// <summary>Somebody asks for entries: what was acknowledged until now is not for him.</summary>
+    /// <summary>Returns the logical time of a new request. That request must not receive records that were acknowledged earlier.</summary>
     public long Ask() => ++_order;
 
-    /// <summary>A consumer was given an entry.</summary>
-    /// <param name="partition">Whose.</param>
-    /// <param name="receipt">Which.</param>
-    /// <param name="asked">When it asked.</param>
+    /// <summary>Records a delivery to a consumer.</summary>
+    /// <param name="partition">The record's partition.</param>
+    /// <param name="receipt">The delivery's receipt.</param>
+    /// <param name="asked">The logical time of the request.</param>
     /// <param name="isByFormerOwner">
-    /// Whether the owner had been replaced when the answer was heard: that one may not know what was acknowledged since.
+    /// Whether the owner was deposed when the response arrived. It may not know of later acknowledgements.
     /// </param>
     public void Deliver(PartitionId partition, DeliveryReceipt receipt, long asked, bool isByFormerOwner)
     {
@@ -29,15 +29,15 @@ internal sealed class GroupOracle
         if (!isByFormerOwner && _acknowledged.TryGetValue((partition, receipt.Offset.Value), out long when) && when < asked)
         {
             throw new ClusterViolationException(
-                "AcknowledgedIsDone", $"{receipt} of {partition} was delivered to somebody who asked after it had been acknowledged.");
+                "AcknowledgedIsDone", $"{receipt} of {partition} was delivered to a request that began after its acknowledgement.");
         }
     }
 
-    /// <summary>A consumer is about to say that it is done with these: from here on the group may take them for that.</summary>
+    /// <summary>Records that a consumer is about to acknowledge these records. The group may complete them from then on.</summary>
     public void Settling(PartitionId partition, IEnumerable<DeliveryReceipt> receipts) =>
         _settled.UnionWith(receipts.Select(receipt => (partition, receipt.Offset.Value)));
 
-    /// <summary>A consumer heard that these are done with.</summary>
+    /// <summary>Records that the group has confirmed these acknowledgements.</summary>
     public void Acknowledge(PartitionId partition, IEnumerable<DeliveryReceipt> receipts)
     {
         _order++;
@@ -47,9 +47,7 @@ internal sealed class GroupOracle
         }
     }
 
-    /// <summary>
-    /// The group says that everything before is done with: then somebody has said so of each of them, from where the partition begins.
-    /// </summary>
+    /// <summary>Checks the group's position. A consumer must have acknowledged each retained record below it.</summary>
     public void SeePosition(PartitionId partition, Offset start, Offset position)
     {
         for (long at = start.Value; at < position.Value; at++)
@@ -58,28 +56,28 @@ internal sealed class GroupOracle
             {
                 throw new ClusterViolationException(
                     "ProgressNeverAhead",
-                    $"a group of {partition} is done with everything before {position}, and nobody ever acknowledged {at}.");
+                    $"a group of {partition} has the position {position}, but no consumer acknowledged offset {at}.");
             }
         }
     }
 
-    /// <summary>At the end, when the group has nothing more to give.</summary>
+    /// <summary>The final check, after the group has reached the end of the log.</summary>
     public void Judge(PartitionId partition, long start, long end)
     {
         if (Missing(partition, start, end) is [var first, ..])
         {
-            throw new ClusterViolationException("DeliveredInTheEnd", $"a group of {partition} never delivered {first}; the end is {end}.");
+            throw new ClusterViolationException("DeliveredInTheEnd", $"a group of {partition} never delivered offset {first} of {end}.");
         }
 
         if (_delivered.Any(item => item.Item1 == partition && item.Item2 >= end))
         {
-            throw new ClusterViolationException("CursorBounds", $"a group of {partition} delivered what is not there; the end is {end}.");
+            throw new ClusterViolationException("CursorBounds", $"a group of {partition} delivered an offset past the log end {end}.");
         }
     }
 
-    /// <summary>For people.</summary>
+    /// <summary>Lists the unfinished offsets, for a failure message.</summary>
     public string Describe(PartitionId partition, long start, long end) =>
-        $"Never delivered: {string.Join(' ', Missing(partition, start, end))}; never acknowledged for certain: "
+        $"Never delivered: {string.Join(' ', Missing(partition, start, end))}. No confirmed acknowledgement: "
         + string.Join(' ', Between(start, end).Where(at => !_acknowledged.ContainsKey((partition, at))));
 
     private long[] Missing(PartitionId partition, long start, long end) =>

@@ -4,15 +4,15 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Watches the metadata as every node comes to know it: the same everywhere, with its invariants, one leader per segment and epoch, sealed
-/// ends for ever.
+/// Checks each metadata state that a node applies. It must be the same on all nodes, and satisfy the invariants. A segment has one leader
+/// per epoch, and its sealed end never changes.
 /// </summary>
 internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, ClusterTrace? trace)
 {
     private readonly Dictionary<SegmentId, (Offset End, long Version)> _sealed = [];
     private readonly Dictionary<(SegmentId Segment, SegmentEpoch Epoch), NodeIncarnation> _leaders = [];
 
-    /// <summary>Hears what has happened when the first node learns it, before that one acts on it.</summary>
+    /// <summary>Called for each event when the first node applies it, before that node acts on it.</summary>
     public Action<MetadataEvent>? Learned { get; set; }
 
     /// <summary>Called when the first node applies a completed compaction pass.</summary>
@@ -21,25 +21,25 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
     /// <summary>Called when the first node applies a version of the metadata.</summary>
     public Action<ClusterMetadata>? Changed { get; set; }
 
-    /// <summary>Changes of who holds a segment that nobody has looked at yet.</summary>
+    /// <summary>The changes of replica sets that have not been checked yet.</summary>
     public Queue<ReplicasChanged> Moves { get; } = new();
 
-    /// <summary>The newest that any node knows.</summary>
+    /// <summary>The newest metadata that any node has applied.</summary>
     public ClusterMetadata Newest { get; private set; } = ClusterMetadata.Empty;
 
-    /// <summary>The end of a sealed segment as it was first known, also when the metadata has forgotten it.</summary>
+    /// <summary>The first known end of a sealed segment, even if the metadata no longer has that segment.</summary>
     public Offset? SealedEnd(SegmentId segment) => _sealed.TryGetValue(segment, out (Offset End, long Version) known) ? known.End : null;
 
     /// <summary>
-    /// A reader was told that <paramref name="offset"/> is given up, and that the partition begins at <paramref name="start"/>.
+    /// Checks a response that <paramref name="offset"/> is trimmed, and that the partition starts at <paramref name="start"/>.
     /// </summary>
-    /// <exception cref="ClusterViolationException">Nobody agreed on that.</exception>
+    /// <exception cref="ClusterViolationException">The metadata has no such trim.</exception>
     public void CheckGone(PartitionId partition, Offset offset, Offset start, string reader)
     {
         if (Newest.FindPartition(partition) is { } known && (offset >= known.Start || start > known.Start || start <= offset))
         {
             throw new ClusterViolationException(
-                "KeptForEver", $"{partition} has no {offset} for {reader}, and begins at {start}; it begins at {known.Start}.");
+                "KeptForEver", $"{partition} rejected offset {offset} for {reader} with the start {start}, but starts at {known.Start}.");
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
         {
             foreach (MetadataEvent item in events)
             {
-                trace?.Note($"node {node}", $"learns {item}");
+                trace?.Note($"node {node}", $"applies {item}");
             }
 
             if (state.Version > Newest.Version)
@@ -109,7 +109,7 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
         {
             throw new ClusterViolationException(
                 "SingleWriter",
-                $"{id} has leaders {leader} and {segment.Leader} in epoch {segment.Epoch}, by node {node} at {state.Version}.");
+                $"{id} has leaders {leader} and {segment.Leader} in epoch {segment.Epoch}, on node {node} at {state.Version}.");
         }
 
         _leaders[(id, segment.Epoch)] = segment.Leader;
@@ -118,7 +118,7 @@ internal sealed class MetadataOracle(SimLoop loop, RetentionOracle retention, Cl
             if (_sealed.TryGetValue(id, out (Offset End, long Version) known) && known.End != end)
             {
                 throw new ClusterViolationException(
-                    "SealedCountsStable", $"{id} was sealed at {known.End} and is at {end}, by node {node} at {state.Version}.");
+                    "SealedCountsStable", $"{id} was sealed at {known.End} but now ends at {end}, on node {node} at {state.Version}.");
             }
 
             _sealed[id] = (end, state.Version.Value);

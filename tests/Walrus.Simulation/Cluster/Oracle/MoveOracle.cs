@@ -3,12 +3,12 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Watches copies move: a node that the metadata names anew has the whole segment already, for those that had it may be gone the next
-/// moment. One whose copy was damaged since is excused: it knows, and has it replaced.
+/// Checks replica moves. A node that is added to a replica set must already have the whole segment, because the old replicas may be deleted
+/// at once. A replica that has since been marked as corrupt is exempt, because its node replaces it.
 /// </summary>
 internal static class MoveOracle
 {
-    /// <summary>Looks at those who are to have it since the last look, where they can be looked at.</summary>
+    /// <summary>Checks the running nodes that were added to a replica set since the last check.</summary>
     public static void Look(MetadataOracle metadata, IReadOnlyDictionary<int, SimNode> up)
     {
         while (metadata.Moves.TryDequeue(out ReplicasChanged? move))
@@ -23,7 +23,7 @@ internal static class MoveOracle
                 {
                     throw new ClusterViolationException(
                         "NamedNodesHaveCopies",
-                        $"{id} ends at {end} and is said to be at node {named}, which has {node.Data.Segments.Find(id)}.");
+                        $"{id} ends at {end} and is assigned to node {named}, which has only {node.Data.Segments.Find(id)}.");
                 }
             }
         }

@@ -1,13 +1,13 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>All that a partition holds, as it was read through one node.</summary>
-/// <param name="Start">The offset of the first; what was below is given up.</param>
-/// <param name="Values">The entries.</param>
+/// <summary>The content of a partition, as read through one node.</summary>
+/// <param name="Start">The log start offset.</param>
+/// <param name="Values">The records' values.</param>
 internal sealed record PartitionText(Offset Start, List<string> Values)
 {
-    /// <summary>After the last entry.</summary>
+    /// <summary>The offset after the last record.</summary>
     public Offset End => Start + Values.Count;
 
-    /// <summary>The entry there; null when there is none.</summary>
+    /// <summary>Returns the value at an offset, or null if the log does not have it.</summary>
     public string? At(long offset) => offset >= Start.Value && offset < End.Value ? Values[(int)(offset - Start.Value)] : null;
 }

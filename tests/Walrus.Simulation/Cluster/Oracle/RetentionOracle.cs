@@ -3,12 +3,11 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Watches what is given up: only of topics that are to give something up, and no more than their bounds ask for, also when clocks are
-/// wrong.
+/// Checks each trim. Only topics with retention are trimmed, and no further than their limits require, even with wrong clocks.
 /// </summary>
 internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracle entries)
 {
-    /// <summary>More clocks than these are never wrong at a time, and fewer than most of a segment's make no entry old.</summary>
+    /// <summary>The most clocks that are wrong at once. A minority of a segment's replicas cannot expire a record.</summary>
     private readonly int _clocksWrong = plan.WrongClocks;
 
     private readonly Dictionary<PartitionId, Offset> _starts = [];
@@ -19,12 +18,12 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
     /// <summary>Replaces a topic's planned retention.</summary>
     public void Override(TopicName topic, RetentionBounds bounds) => _overrides[topic] = bounds;
 
-    /// <summary>Somebody asks for the partition to begin there.</summary>
+    /// <summary>Records a request to move the partition's start offset.</summary>
     public void MayBegin(PartitionId partition, Offset start) =>
         _starts[partition] = Offset.Max(start, _starts.GetValueOrDefault(partition));
 
-    /// <summary>Compares a state of the metadata with the one before.</summary>
-    /// <exception cref="ClusterViolationException">Something is gone that was to be kept.</exception>
+    /// <summary>Compares a metadata state with the previous one.</summary>
+    /// <exception cref="ClusterViolationException">A segment was deleted that had to be retained.</exception>
     public void Look(ClusterMetadata before, ClusterMetadata after)
     {
         if (ReferenceEquals(before.Topics, after.Topics))
@@ -52,7 +51,7 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
         if (was.Segments.LastOrDefault(
             segment => segment.Number.Value < left.First.Number.Value && segment.SealedLength > 0) is not { } gone)
         {
-            return; // Nothing was in them.
+            return; // The deleted segments were empty.
         }
 
         if (gone.SealedEnd <= _starts.GetValueOrDefault(id))
@@ -70,7 +69,7 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
         {
             throw new ClusterViolationException(
                 "RetentionKeepsWhatItMust",
-                $"{id} gives up all below {left.Start}, and is to keep {bounds}: the remaining segments have {kept} bytes.");
+                $"{id} was trimmed to {left.Start}, but must retain {bounds}. The remaining segments have {kept} bytes.");
         }
     }
 }

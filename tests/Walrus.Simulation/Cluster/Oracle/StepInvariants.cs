@@ -4,12 +4,13 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// What holds between a state and a later one, whatever happened in between. Also compiled into the tests of the metadata and the explorer.
+/// The invariants between a metadata state and any later one. The tests of the metadata and the explorer also compile this file.
 /// </summary>
 internal static class StepInvariants
 {
     /// <summary>
-    /// What is broken from <paramref name="before"/> to <paramref name="after"/>, as <see cref="MetadataInvariants.Check"/> says it.
+    /// Returns the violations from <paramref name="before"/> to <paramref name="after"/>, in the format of
+    /// <see cref="MetadataInvariants.Check"/>.
     /// </summary>
     public static ImmutableArray<string> Check(ClusterMetadata before, ClusterMetadata after)
     {
@@ -18,7 +19,7 @@ internal static class StepInvariants
             || after.NextProducer < before.NextProducer || after.NextSerial < before.NextSerial
             || after.Level < before.Level || (before.Cluster != ClusterId.None && after.Cluster != before.Cluster))
         {
-            found.Add("DomainConsistency: the cluster's counters went back, or it became another");
+            found.Add("DomainConsistency: a counter of the cluster decreased, or its ID changed");
         }
 
         foreach ((NodeId id, NodeMetadata old) in before.Nodes)
@@ -52,7 +53,7 @@ internal static class StepInvariants
     {
         if (topic.Find(id.Number) is not { } partition)
         {
-            found.Add($"DomainConsistency: {id} is gone though its topic is there");
+            found.Add($"DomainConsistency: {id} is missing, although its topic exists");
             return;
         }
 
@@ -66,7 +67,7 @@ internal static class StepInvariants
             partition.First.Number.Value < old.First.Number.Value && old.First.Base <= old.RebuiltAt && partition.First.IsRemote;
         if (partition.Start < old.Start && !isAttached)
         {
-            found.Add($"StartNeverBack: {id} began at {old.Start} and begins at {partition.Start}");
+            found.Add($"StartNeverBack: {id} started at {old.Start} and now starts at {partition.Start}");
         }
 
         // A seal in a compacted topic also adds a slot.
@@ -75,7 +76,7 @@ internal static class StepInvariants
             || partition.First.Number.Value > old.Last.Number.Value + added
             || partition.Last.Number.Value < old.Last.Number.Value || partition.Last.Epoch < old.Last.Epoch)
         {
-            found.Add($"EpochsNeverDecrease: the chain of {id} went back");
+            found.Add($"EpochsNeverDecrease: the segments of {id} regressed");
         }
 
         foreach (SegmentMetadata segment in old.Segments)
@@ -92,8 +93,8 @@ internal static class StepInvariants
     }
 
     /// <summary>
-    /// A segment that never held anything has gone on with a later life of its only node, once or more often: what came of it since is
-    /// another's.
+    /// Whether a later incarnation of an empty segment's only node has continued that segment, once or more. Its state then belongs to the
+    /// new incarnation.
     /// </summary>
     private static bool HasContinued(SegmentMetadata old, SegmentMetadata now) =>
         !old.IsSealed && now.LeaderEpoch > old.LeaderEpoch && now.Epoch > old.Epoch && now.Leader.Node == old.Leader.Node
@@ -137,12 +138,12 @@ internal static class StepInvariants
 
         if (now.LeaderEpoch != old.LeaderEpoch || (old.Serial != SegmentSerial.None && now.Serial != old.Serial))
         {
-            found.Add($"DomainConsistency: {id} segment {old.Number} has another leader epoch or serial");
+            found.Add($"DomainConsistency: {id} segment {old.Number} changed its leader epoch or serial");
         }
 
         if (old.IsSequenced && !now.IsSequenced)
         {
-            found.Add($"DomainConsistency: {id} segment {old.Number} lost its mark");
+            found.Add($"DomainConsistency: {id} segment {old.Number} is no longer marked as sequenced");
         }
 
         if (now.Epoch < old.Epoch || (old.IsSealed && now.Epoch != old.Epoch))

@@ -83,7 +83,7 @@ internal sealed class LingeringConsumer(ClusterWorld world, TopicId topic)
         return received.Status is CursorStatus.Done or CursorStatus.Empty;
     }
 
-    /// <summary>As in the client, a batch is repeated until the broker responds.</summary>
+    /// <summary>As in the client, a batch is retried until the broker responds.</summary>
     private async Task<bool> AcceptAsync()
     {
         QueueRpcResponse response = await CallAsync(_receive with { Verb = QueueVerb.Acknowledge, Receipts = [.. _batch] });

@@ -72,7 +72,7 @@ internal sealed class ScheduleWorkload(ClusterWorld world) : IWorkload
     public static bool CutsOffLeader(ClusterPlan plan) =>
         plan is { Features: { Schedules: true, Weeks: false, Zones: null }, LastingFault: null, NodeCount: >= 3, ReplicationFactor: >= 3 };
 
-    /// <summary>Records fall due while their leader is cut off and replaced. The planned faults are too short for that.</summary>
+    /// <summary>Records fall due while their leader is isolated and replaced. The planned faults are too short for that.</summary>
     public async Task CutOffLeaderAsync()
     {
         SchedulingProducer producer = new(world, "cut-off");
@@ -83,7 +83,7 @@ internal sealed class ScheduleWorkload(ClusterWorld world) : IWorkload
         }
 
         int leader = (int)Find(Later).Partitions[0].Last.Leader.Node.Value;
-        world.Note($"node {leader}, which leads {Later}, is cut off");
+        world.Note($"node {leader}, which leads {Later}, is isolated");
         foreach (int other in world.Plan.Everybody.Where(node => node != leader))
         {
             world.Network.Block(leader, other);

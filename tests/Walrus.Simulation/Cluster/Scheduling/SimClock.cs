@@ -1,8 +1,7 @@
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// An actor's clocks: the one that passes, which is the simulation's, and the one on its wall, which somebody sets. Its timers are the
-/// actor's work.
+/// An actor's clocks: the simulation's monotonic clock, and a wall clock that faults can change. Its timers run on the actor's scheduler.
 /// </summary>
 internal sealed class SimClock(SimLoop loop, SimScheduler owner) : TimeProvider
 {
@@ -17,14 +16,14 @@ internal sealed class SimClock(SimLoop loop, SimScheduler owner) : TimeProvider
     /// <inheritdoc/>
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    /// <summary>From here on the clock on the wall is ahead of the others, or behind.</summary>
+    /// <summary>Offsets the wall clock from the correct time. A negative offset puts it behind.</summary>
     public void Set(TimeSpan ahead)
     {
         _ahead = ahead;
         _stands = null;
     }
 
-    /// <summary>From here on it stands still.</summary>
+    /// <summary>Stops the wall clock.</summary>
     public void Stop() => _stands = GetUtcNow();
 
     /// <inheritdoc/>

@@ -3,14 +3,13 @@ using System.Runtime.ExceptionServices;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// The whole simulation's one thread and its clock: runs one piece of work after another, by seed whose and which, and when there is none
-/// lets time jump to the next timer. It is itself a work item of the thread pool, which must have a single thread
-/// (<see cref="SinglePoolThread"/>): so what the framework sends to the pool on its way (a cancelled wait, a pipe, a source that completes)
-/// runs in between, always in the same order, before the next piece of work is chosen.
+/// The simulation's only thread and its clock. The seed selects the next task. If no task is runnable, time advances to the next timer. The
+/// loop is a work item of the thread pool, which must have one thread (<see cref="SinglePoolThread"/>). Work that .NET posts to the pool,
+/// such as a cancellation or a pipe's callback, therefore runs between two steps, always in the same order.
 /// </summary>
 internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
 {
-    /// <summary>Each piece of work takes a little time, so that nobody can be busy without end at one moment.</summary>
+    /// <summary>Each step advances the clock, so that a busy loop cannot stop time.</summary>
     private const long StepTicks = 2 * TimeSpan.TicksPerMicrosecond;
 
     private readonly PriorityQueue<SimTimer, (long Due, long Order)> _timers = new();
@@ -28,19 +27,19 @@ internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
         _stepsMax = stepsMax;
     }
 
-    /// <summary>What chooses; a step's choices are the seed's and nobody else's.</summary>
+    /// <summary>The source of all scheduling choices, which depend only on the seed.</summary>
     public SimRandom Random { get; }
 
-    /// <summary>Ticks since the beginning.</summary>
+    /// <summary>Ticks since the start of the run.</summary>
     public long Now { get; private set; }
 
-    /// <summary>Pieces of work done so far.</summary>
+    /// <summary>The number of steps so far.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>Of every choice that was made and when: two runs with the same were the same.</summary>
+    /// <summary>A hash of the time and the scheduler of every step. Two runs with the same hash had the same schedule.</summary>
     public ulong Hash => _hash;
 
-    /// <summary>Runs on the pool's thread until <paramref name="isOver"/>, on the caller's time.</summary>
+    /// <summary>Runs on the pool's thread until <paramref name="isOver"/> returns true. Blocks the caller meanwhile.</summary>
     public void Run(Func<bool> isOver)
     {
         _isOver = isOver;
@@ -55,10 +54,10 @@ internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
     /// <summary>Advances all clocks at once. Each timer that was due meanwhile fires once.</summary>
     public void Skip(TimeSpan time) => Now += time.Ticks;
 
-    /// <summary>Ends the run with a failure; nothing is done any more.</summary>
+    /// <summary>Fails the run. No further step runs.</summary>
     public void Fail(Exception fault) => _fault ??= fault;
 
-    /// <summary>Does <paramref name="action"/> for <paramref name="owner"/> after a time; never when the owner is gone by then.</summary>
+    /// <summary>Runs <paramref name="action"/> on <paramref name="owner"/> after a delay, unless that scheduler has ended.</summary>
     public void After(TimeSpan delay, SimScheduler owner, Action action) =>
         new SimTimer(this, owner, static todo => ((Action)todo!)(), action).Change(delay, Timeout.InfiniteTimeSpan);
 
@@ -71,7 +70,7 @@ internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
             {
                 if (ThreadPool.PendingWorkItemCount > 0)
                 {
-                    _ = ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false); // Behind what the last step sent there.
+                    _ = ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false); // Runs after the work that the last step posted.
                     return;
                 }
 
@@ -102,7 +101,7 @@ internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
     {
         if (++Steps > _stepsMax)
         {
-            throw new SimulationStuckException($"{_stepsMax} steps were not enough; the time is {TimeSpan.FromTicks(Now)}.");
+            throw new SimulationStuckException($"The run exceeded {_stepsMax} steps at {TimeSpan.FromTicks(Now)}.");
         }
 
         Now += StepTicks;
@@ -111,7 +110,7 @@ internal sealed class SimLoop : IThreadPoolWorkItem, IDisposable
         {
             if (!_timers.TryPeek(out _, out (long Due, long Order) next))
             {
-                throw new SimulationStuckException("Nobody has anything to do, and nobody waits for a time.");
+                throw new SimulationStuckException("Deadlock: no task is runnable, and no timer is pending.");
             }
 
             Now = Math.Max(Now, next.Due);

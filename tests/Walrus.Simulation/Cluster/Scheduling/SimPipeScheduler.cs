@@ -2,7 +2,7 @@ using System.IO.Pipelines;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Resumes who waits at a pipe as the work of an actor.</summary>
+/// <summary>Runs a pipe's continuations on an actor's scheduler.</summary>
 internal sealed class SimPipeScheduler(SimScheduler owner) : PipeScheduler
 {
     /// <inheritdoc/>

@@ -1,12 +1,12 @@
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Where one actor of the simulation runs: a life of a node, the clients, the world. Awaits resume on it, so that everything that an actor
-/// does can be told, held up and ended.
+/// The scheduler of one actor: a node's incarnation, the network, or the clients. Awaits resume on it, so all of an actor's work can be
+/// paused or ended.
 /// </summary>
 internal sealed class SimScheduler(SimLoop loop, int number) : TaskScheduler
 {
-    /// <summary>One in so many times another than the first piece of work is taken, of the next few.</summary>
+    /// <summary>How often one of the next few tasks runs instead of the first.</summary>
     private const int SwapPerMille = 250;
     private const int SwapAmong = 4;
 
@@ -14,13 +14,13 @@ internal sealed class SimScheduler(SimLoop loop, int number) : TaskScheduler
     private bool _isReady;
     private bool _isPaused;
 
-    /// <summary>Which one it is.</summary>
+    /// <summary>Identifies the scheduler in the run's hash.</summary>
     public int Number => number;
 
     /// <summary>True after <see cref="End"/>.</summary>
     public bool IsEnded { get; private set; }
 
-    /// <summary>While it is paused nothing of it runs; what comes for it waits.</summary>
+    /// <summary>A paused scheduler runs no task, and queues new ones.</summary>
     public bool IsPaused
     {
         get => _isPaused;
@@ -34,7 +34,7 @@ internal sealed class SimScheduler(SimLoop loop, int number) : TaskScheduler
     /// <inheritdoc/>
     public override int MaximumConcurrencyLevel => 1;
 
-    /// <summary>Nothing of it ever runs again, in the middle of whatever it was at, as after a kill.</summary>
+    /// <summary>Discards all queued and future tasks, like a kill.</summary>
     public void End()
     {
         IsEnded = true;
@@ -42,14 +42,14 @@ internal sealed class SimScheduler(SimLoop loop, int number) : TaskScheduler
         Update();
     }
 
-    /// <summary>Starts work of this actor.</summary>
+    /// <summary>Starts an asynchronous operation on this scheduler.</summary>
     public Task Run(Func<Task> work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, this).Unwrap();
 
-    /// <summary>Queues something that this actor does in one piece.</summary>
+    /// <summary>Queues an action that runs in one step.</summary>
     public void Post(Action work) => _ = Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach, this);
 
-    /// <summary>The same without a closure.</summary>
+    /// <summary>Queues an action that runs in one step, without a closure.</summary>
     public void Post(Action<object?> work, object? state) =>
         _ = Task.Factory.StartNew(work, state, CancellationToken.None, TaskCreationOptions.DenyChildAttach, this);
 

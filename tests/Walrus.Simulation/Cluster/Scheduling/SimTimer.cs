@@ -1,8 +1,8 @@
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// A timer of an actor: when it is due, its callback becomes work of the actor. One that is due again before the callback ran counts once,
-/// as with the system's.
+/// A timer whose callback runs on an actor's scheduler. As with a system timer, it fires only once if it is due again before its callback
+/// has run.
 /// </summary>
 internal sealed class SimTimer(SimLoop loop, SimScheduler owner, TimerCallback callback, object? state) : ITimer
 {
@@ -49,7 +49,7 @@ internal sealed class SimTimer(SimLoop loop, SimScheduler owner, TimerCallback c
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Whether this is the place in the order of time where it was put last.</summary>
+    /// <summary>Whether this queue entry belongs to the timer's latest schedule.</summary>
     internal bool IsArmedAs((long Due, long Order) at) => Due == at.Due && Order == at.Order && _isArmed && !owner.IsEnded;
 
     internal void Fire()

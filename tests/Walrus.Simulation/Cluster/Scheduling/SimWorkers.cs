@@ -3,8 +3,8 @@ using Walrus.Storage.Workers;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// An engine's workers as work of the node's: a round is one piece of work, some time after the worker was woken. Who waits for the
-/// journal's writer, which is the first that an engine makes, does its round himself: the other workers do when they call it.
+/// Runs an engine's workers on the node's scheduler. A round is one step, some time after the worker was woken. A caller that waits for the
+/// journal writer, which is the engine's first worker, runs that round itself. The other workers always do so.
 /// </summary>
 internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan> diskDelay) : EngineWorkers
 {
@@ -48,7 +48,7 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan
             bool isForOthersRound = all._atWork is not null && all._workers[0] == this;
             if (_isStarted && (isAwaited || isForOthersRound) && !_isRunning)
             {
-                Run(); // Whoever calls is going to wait for it, and there is no other thread.
+                Run(); // The caller will wait for this round, and there is no other thread.
                 if (all._atWork is { IsMaintenance: true } waiting)
                 {
                     // With a full journal, the commit also needs the archiver, which has its own thread in production.
@@ -93,7 +93,7 @@ internal sealed class SimWorkers(SimLoop loop, SimScheduler owner, Func<TimeSpan
 
         public override void Dispose()
         {
-            // It has nothing to give back.
+            // A worker has no resources.
         }
 
         private void Schedule()

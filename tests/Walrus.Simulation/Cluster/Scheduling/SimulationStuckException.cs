@@ -1,4 +1,4 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>The simulation does not come to its end: everybody waits for ever, or is busy for ever.</summary>
+/// <summary>The simulation does not finish, because of a deadlock or a livelock.</summary>
 internal sealed class SimulationStuckException(string message) : Exception(message);

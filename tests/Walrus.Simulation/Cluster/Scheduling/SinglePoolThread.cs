@@ -1,12 +1,9 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>
-/// The runtime's setting without which nothing here is the same twice: a thread pool of one thread. The program's runtimeconfig.json has
-/// it.
-/// </summary>
+/// <summary>Determinism requires a thread pool with one thread. The program's runtimeconfig.json sets that.</summary>
 internal static class SinglePoolThread
 {
-    /// <summary>Whether this process has it.</summary>
+    /// <summary>Whether this process has only one pool thread.</summary>
     public static bool IsSet
     {
         get
@@ -16,13 +13,13 @@ internal static class SinglePoolThread
         }
     }
 
-    /// <exception cref="InvalidOperationException">It is not set.</exception>
+    /// <exception cref="InvalidOperationException">The pool can have more than one thread.</exception>
     public static void Demand()
     {
         if (!IsSet)
         {
             throw new InvalidOperationException(
-                "The simulation of the cluster runs in a process of its own only, with one thread in the pool.");
+                "The cluster simulator needs its own process, with one thread pool thread.");
         }
     }
 }

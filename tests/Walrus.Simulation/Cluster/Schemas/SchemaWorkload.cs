@@ -87,7 +87,7 @@ internal sealed class SchemaWorkload(ClusterWorld world) : IWorkload
         }
     }
 
-    /// <summary>Makes one request at any node. Returns null after an error or a timeout.</summary>
+    /// <summary>Sends one request to any node. Returns null after an error or a timeout.</summary>
     private async Task<T?> AskAsync<T>(Func<SchemaService, ValueTask<Result<T>>> request)
         where T : class
     {

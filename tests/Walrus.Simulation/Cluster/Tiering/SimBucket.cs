@@ -31,7 +31,7 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
 
     public bool Fails() => _beganAt is not null && Random.Chance(plan.FaultsPerMille);
 
-    /// <summary>Runs a request after a delay, even if its node has died or given up. It can fail before or after its effect.</summary>
+    /// <summary>Runs a request after a delay, even if its node has died or cancelled it. It can fail before or after its effect.</summary>
     public Task<T> RequestAsync<T>(Func<T> effect, CancellationToken cancellationToken)
     {
         TaskCompletionSource<T> response = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -3,7 +3,7 @@ using Walrus.ObjectStorage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>One node's client of the <see cref="SimBucket"/>. Segment objects can be corrupted on their way in and out.</summary>
+/// <summary>One node's client of the <see cref="SimBucket"/>. Segment objects can be corrupted during uploads and downloads.</summary>
 internal sealed class SimObjectStore(SimBucket bucket, TierMistake? mistake) : IObjectStore
 {
     private readonly Dictionary<string, byte[]> _sent = new(StringComparer.Ordinal);

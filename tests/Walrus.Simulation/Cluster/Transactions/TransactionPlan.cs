@@ -39,7 +39,7 @@ internal static class TransactionPlan
             Level = FormatLevel.Newest,
             Compaction = compacts ? compacted.Compaction : null,
 
-            // Faults aim at the first three topics.
+            // Faults target the first three topics.
             Topics =
             [
                 (compacts ? compacted : plan).Topics[0] with { Name = new TopicName(Topics[0]) },

@@ -22,7 +22,7 @@ internal sealed class TransactionWorkload(ClusterWorld world) : IWorkload
         _clients.Add(world.WatchAsync(new BackupCutCheck(world, Ids).RunAsync(() => _isStopped)));
     }
 
-    /// <summary>After the faults have ended: every transaction must end without its producer, and then the output is judged.</summary>
+    /// <summary>After the faults have ended, every transaction must end without its producer. The output is then checked.</summary>
     public async Task StopAsync()
     {
         _isStopped = true;

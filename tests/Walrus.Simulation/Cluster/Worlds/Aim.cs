@@ -1,8 +1,8 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Whom a fault befalls: a node by its number, or whoever leads something at that moment.</summary>
-/// <param name="Kind">How it is found.</param>
-/// <param name="Number">The node, or the topic whose partition is led.</param>
+/// <summary>The target of a fault: a given node, or the node that has a role at that moment.</summary>
+/// <param name="Kind">How the node is selected.</param>
+/// <param name="Number">The number of the node, or of the topic.</param>
 internal readonly record struct Aim(AimKind Kind, int Number)
 {
     public override string ToString() => Kind switch

@@ -5,8 +5,8 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// After everything was healed: every partition takes entries through every node, has all its copies, and is the same for everybody; then
-/// it is judged.
+/// The final audit of the healed cluster. Every partition must accept writes through every node, have all its replicas, and return the same
+/// records on all nodes.
 /// </summary>
 internal sealed class ClusterEnding(
     ClusterWorld world, ClusterClients clients, GroupClients? groups, CompactionWorkload? compaction, ZoneCheck? zones)
@@ -19,7 +19,7 @@ internal sealed class ClusterEnding(
     {
         MemberEnding? members = world.Plan.HasMemberChanges ? new MemberEnding(world) : null;
         await (members?.DemandAsync() ?? Task.CompletedTask);
-        await world.UntilAsync(() => world.AreAllUp, "all nodes to take part", StepTimeout);
+        await world.UntilAsync(() => world.AreAllUp, "all nodes to be active", StepTimeout);
         await (compaction?.StopAsync() ?? Task.CompletedTask);
         if (world.Plan.Disks.IsAnythingTrimmed)
         {
@@ -40,7 +40,7 @@ internal sealed class ClusterEnding(
         await (world.Bucket?.WaitForIdleAndStopAsync(StepTimeout) ?? Task.CompletedTask);
         await (zones?.DemandSpreadAsync() ?? Task.CompletedTask);
         await (members?.DemandCopiesAsync() ?? Task.CompletedTask);
-        await world.UntilAsync(() => world.AreAllUp && world.Partitions.All(_copies.AreWhole), "all copies to be whole", StepTimeout);
+        await world.UntilAsync(() => world.AreAllUp && world.Partitions.All(_copies.AreWhole), "all replicas to be complete", StepTimeout);
         await world.UntilAsync(
             () => world.Up.Values.All(static node => node.Data.Segments.FindLagging(node.View) is []), "followers in sync", StepTimeout);
         if (world.Plan.Disks.AreDisksStruck)
@@ -48,7 +48,7 @@ internal sealed class ClusterEnding(
             await _copies.UntilSoundAsync(StepTimeout);
         }
 
-        ClusterMetadata whole = world.Oracle.Metadata.Newest; // What is sealed from here on may lack copies for a moment.
+        ClusterMetadata whole = world.Oracle.Metadata.Newest; // Segments that are sealed later may briefly lack replicas.
         foreach (PartitionId partition in world.Partitions)
         {
             await JudgeAsync(partition, whole.FindPartition(partition)!);
@@ -67,15 +67,15 @@ internal sealed class ClusterEnding(
             {
                 throw new ClusterViolationException(
                     "SameForAll",
-                    $"{partition} has {log.Values.Count} entries at node {node.Number} and others, {first.Values.Count}, elsewhere.");
+                    $"{partition} differs: node {node.Number} has {log.Values.Count} records, and another has {first.Values.Count}.");
             }
         }
 
         if (world.Plan.Disks.AreDisksStruck)
         {
-            // A store whose packer met a flipped bit is read until its node is ended, so the node may have come back empty since the copies
-            // were whole.
-            await world.UntilAsync(() => world.AreAllUp && _copies.AreWhole(partition), "all copies to be whole again", StepTimeout);
+            // A store whose packer has found a flipped bit serves reads until its node is killed. That node may have restarted with an
+            // empty disk since the last check.
+            await world.UntilAsync(() => world.AreAllUp && _copies.AreWhole(partition), "all replicas to be repaired", StepTimeout);
         }
 
         _copies.Compare(partition, whole, first!);
@@ -101,7 +101,7 @@ internal sealed class ClusterEnding(
                 if (read.Status is PartitionReadStatus.OutOfRange or PartitionReadStatus.Gone)
                 {
                     throw new ClusterViolationException(
-                        "KeptForEver", $"{partition} has no {log.End} at node {node.Number}: {read.Status}, it starts at {read.Start}.");
+                        "KeptForEver", $"{partition} lacks offset {log.End} on node {node.Number}: {read.Status}, start {read.Start}.");
                 }
 
                 log.Values.AddRange((read.Entries ?? []).Select(entry => Encoding.UTF8.GetString(entry.Value.Span)));
@@ -123,13 +123,13 @@ internal sealed class ClusterEnding(
         }
     }
 
-    /// <summary>Whoever reads what is given up is told so, and where the partition begins.</summary>
+    /// <summary>A read below the log start must fail, and report the start offset.</summary>
     private async Task DemandGoneAsync(SimNode node, PartitionId partition, Offset start)
     {
-        // A start that a node moved late, because it had been paused, is news to the others for a moment.
+        // A node that was paused may move the start offset late, so the other nodes may not know it yet.
         await world.UntilAsync(
             () => node.View.State.FindPartition(partition) is { } known && known.Start >= start,
-            $"node {node.Number} to hear where {partition} begins",
+            $"node {node.Number} to apply the start offset of {partition}",
             StepTimeout);
         PartitionRead? answer = await node.AskAsync(
             asked => asked.Reader.ReadAsync(partition, start + -1, 1 << 20, CancellationToken.None), world.Clock, StepTimeout);
@@ -137,8 +137,8 @@ internal sealed class ClusterEnding(
         {
             throw new ClusterViolationException(
                 "GoneIsSaid",
-                $"{partition} begins at {start}; who reads before it at node {node.Number} is told {answer?.Status}, "
-                    + $"and {answer?.Start} for the start.");
+                $"{partition} starts at {start}, but a read below that on node {node.Number} returned {answer?.Status}, "
+                    + $"with the start offset {answer?.Start}.");
         }
     }
 }

@@ -3,9 +3,7 @@ using Walrus.Storage;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>
-/// What a seed's world is like and what will happen in it: all of it a list made before the run, so that a failing one can be made shorter.
-/// </summary>
+/// <summary>A seed's cluster, workloads and faults. They are planned before the run, so that a failing plan can be shrunk.</summary>
 internal sealed record ClusterPlan
 {
     private const int AlonePerMille = 250;
@@ -36,34 +34,34 @@ internal sealed record ClusterPlan
 
     public required int NodeCount { get; init; }
 
-    /// <summary>The level that the cluster begins at.</summary>
+    /// <summary>The cluster's initial format version.</summary>
     public required FormatLevel Level { get; init; }
 
     /// <summary>Topics that clients use; each has one partition.</summary>
     public required IReadOnlyList<CreateTopic> Topics { get; init; }
 
-    /// <summary>After how many entries a segment is rolled over.</summary>
+    /// <summary>The number of records after which a segment rolls over.</summary>
     public required int SegmentEntries { get; init; }
 
-    /// <summary>How often it is looked whether one is due.</summary>
+    /// <summary>The interval between rollover checks.</summary>
     public required TimeSpan MonitorInterval { get; init; }
 
-    /// <summary>How long clients and faults go on.</summary>
+    /// <summary>The duration of the load and the faults.</summary>
     public required TimeSpan Lasts { get; init; }
 
-    /// <summary>All that befalls it, in order of time.</summary>
+    /// <summary>All faults, ordered by time.</summary>
     public required IReadOnlyList<Fault> Faults { get; init; }
 
-    /// <summary>Whether consumer groups share entries out, too.</summary>
+    /// <summary>Whether native consumer groups also run.</summary>
     public required bool HasGroups { get; init; }
 
-    /// <summary>Whether there are writers that do not wait for answers.</summary>
+    /// <summary>Whether some writers pipeline their requests.</summary>
     public required bool HasPipelining { get; init; }
 
-    /// <summary>The nodes that there are at first.</summary>
+    /// <summary>The initial nodes.</summary>
     public IReadOnlyList<int> Founders => [.. Enumerable.Range(1, NodeCount)];
 
-    /// <summary>And all that ever come.</summary>
+    /// <summary>The initial nodes, and those that join later.</summary>
     public IEnumerable<int> Everybody =>
         Founders.Concat(Faults.Where(fault => fault.Kind == FaultKind.Join).Select(fault => fault.Aim.Number));
 
@@ -72,10 +70,10 @@ internal sealed record ClusterPlan
     /// <summary>The most clocks that can be wrong at once.</summary>
     public int WrongClocks => Faults.Count(fault => fault.Kind is FaultKind.ClockAhead or FaultKind.ClockBehind or FaultKind.ClockStops);
 
-    /// <summary>Whether nodes come or go.</summary>
+    /// <summary>Whether nodes join or are removed.</summary>
     public required bool HasMemberChanges { get; init; }
 
-    /// <summary>What there is to disks in it, and what topics keep.</summary>
+    /// <summary>The disk faults and the retention settings.</summary>
     public required DiskPlan Disks { get; init; }
 
     /// <summary>What happens to the clients of classic Kafka groups.</summary>
@@ -120,7 +118,7 @@ internal sealed record ClusterPlan
         bool hasCoordinators = TransactionPlan.Includes(seed) || ConsumerGroupWorkload.Includes(seed) || SchemaWorkload.Includes(seed);
         bool isKafka = KafkaPlan.Includes(seed) || hasCoordinators;
         DiskPlan disks = isKafka ? DiskPlan.None with { NodeCount = nodes } : DiskPlan.Of(seed, nodes, lasts);
-        // Lost disks let nodes in again in a way of their own.
+        // A node with a lost disk rejoins through StoreReplacement, which needs a fixed membership.
         List<Fault> changes = isKafka || disks.AreDisksStruck ? [] : MemberPlan.Draw(seed, nodes, lasts);
         List<Fault> witnesses = hasCoordinators ? [] : WitnessPlan.Draw(seed, lasts);
         bool isAnyAlone = !isKafka
@@ -159,11 +157,11 @@ internal sealed record ClusterPlan
             : CompactionPlan.Includes(seed) ? CompactionPlan.From(plan) : plan;
     }
 
-    /// <param name="name">Its name.</param>
-    /// <param name="topic">Its number.</param>
-    /// <param name="nodes">How many nodes there are.</param>
-    /// <param name="retention">What it keeps.</param>
-    /// <param name="isAlone">Whether there is one copy only: what its node led goes on there when it has started again.</param>
+    /// <param name="name">The topic's name.</param>
+    /// <param name="topic">The topic's index.</param>
+    /// <param name="nodes">The number of nodes.</param>
+    /// <param name="retention">The topic's retention.</param>
+    /// <param name="isAlone">Whether the topic has one replica. Its segment then continues on that node after a restart.</param>
     private static CreateTopic Topic(string name, int topic, int nodes, RetentionBounds retention, bool isAlone) => new()
     {
         Name = new TopicName(name),

@@ -2,19 +2,19 @@ using System.Globalization;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What came of one seed.</summary>
-/// <param name="Seed">Which.</param>
-/// <param name="Failure">What went wrong; null when nothing did.</param>
-/// <param name="Steps">Pieces of work.</param>
-/// <param name="Acknowledged">Entries that were acknowledged.</param>
-/// <param name="HandedOut">Entries that cursors handed out.</param>
-/// <param name="Hash">Of all choices.</param>
+/// <summary>The result of one seed.</summary>
+/// <param name="Seed">The seed.</param>
+/// <param name="Failure">The failure, or null if the seed passed.</param>
+/// <param name="Steps">Scheduler steps.</param>
+/// <param name="Acknowledged">Records that were acknowledged.</param>
+/// <param name="HandedOut">Records that cursors delivered.</param>
+/// <param name="Hash">The hash of the schedule.</param>
 internal sealed record ClusterResult(int Seed, Exception? Failure, long Steps, int Acknowledged, int HandedOut, ulong Hash)
 {
     public IReadOnlyList<string> SkippedChecks { get; init; } = [];
 }
 
-/// <summary>Runs worlds, in a process with one pool thread.</summary>
+/// <summary>Runs seeds, in a process with one pool thread.</summary>
 internal static class ClusterRunner
 {
     public static ClusterResult Run(int seed, Mistake mistake) => Run(ClusterPlan.Of(seed), mistake);
@@ -26,7 +26,7 @@ internal static class ClusterRunner
         return Run(world);
     }
 
-    /// <summary>Runs a seed and tells what happened.</summary>
+    /// <summary>Runs a seed and returns its trace.</summary>
     public static string Explain(ClusterPlan plan, Mistake mistake)
     {
         SinglePoolThread.Demand();
@@ -39,12 +39,14 @@ internal static class ClusterRunner
             {plan.Features} {plan.LastingFault} {plan.Features?.Zones}
             {string.Join('\n', plan.Faults)}
             {string.Join('\n', world.Trace!.Lines)}
-            {result.Steps} steps, {result.Acknowledged} acknowledged, {result.HandedOut} handed out, {result.Hash:x16}
-            {result.Failure?.ToString() ?? "nothing wrong"}
+            {result.Steps} steps, {result.Acknowledged} acknowledged, {result.HandedOut} delivered, {result.Hash:x16}
+            {result.Failure?.ToString() ?? "passed"}
             """);
     }
 
-    /// <summary>A plan with as few of the faults as it takes to fail in the same way: leaves out halves, then single ones.</summary>
+    /// <summary>
+    /// Shrinks a plan to the faults that it needs to violate the same property. Removes halves first, and then single faults.
+    /// </summary>
     public static ClusterPlan Shorten(ClusterPlan plan, Mistake mistake)
     {
         string? rule = RuleOf(Run(plan, mistake));

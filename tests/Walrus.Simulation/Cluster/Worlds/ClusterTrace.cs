@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Writes down what happens, one line each; only runs that are told have one.</summary>
+/// <summary>Records one line for each event. Only a traced run has one.</summary>
 internal sealed class ClusterTrace(SimLoop loop)
 {
     public const int LinesMax = 5_000;

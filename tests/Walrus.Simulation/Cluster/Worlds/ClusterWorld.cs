@@ -7,8 +7,7 @@ using PartitionId = Walrus.Cluster.PartitionId;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// A cluster, its clients, what befalls them, and who judges: first safety under faults, then everything is healed, and progress is
-/// demanded.
+/// A cluster with its clients, faults and oracles. A run checks safety under faults, then heals everything and checks liveness.
 /// </summary>
 internal sealed class ClusterWorld : IDisposable
 {
@@ -47,7 +46,7 @@ internal sealed class ClusterWorld : IDisposable
         Oracle.Metadata.Changed += Schedules.NoteLeader;
     }
 
-    /// <summary>Null in a world without tiered topics.</summary>
+    /// <summary>Null in a run without tiered topics.</summary>
     public SimBucket? Bucket { get; }
 
     public ShiftingDiskUsage DiskUsage { get; }
@@ -71,7 +70,7 @@ internal sealed class ClusterWorld : IDisposable
 
     public ClusterTrace? Trace { get; }
 
-    /// <summary>The nodes that are to be there, up or not.</summary>
+    /// <summary>The cluster's members, running or not.</summary>
     public List<int> Nodes { get; }
 
     /// <summary>The order in which the lasting fault picks nodes. It stays the same when others join or leave.</summary>
@@ -82,13 +81,13 @@ internal sealed class ClusterWorld : IDisposable
     /// <summary>The partitions that clients use.</summary>
     public IReadOnlyList<PartitionId> Partitions { get; private set; } = [];
 
-    /// <summary>Nodes that run, also those that are cut off or paused.</summary>
+    /// <summary>The running nodes, including isolated and paused ones.</summary>
     public IReadOnlyDictionary<int, SimNode> Up => _up;
 
-    /// <summary>Whether every node takes part, and none of them has to be ended.</summary>
+    /// <summary>Whether every node is active, and none has failed.</summary>
     public bool AreAllUp => _up.Count == Nodes.Count && _up.Values.All(node => node.HasEntered && !Supervisor.HasFailed(node));
 
-    /// <summary>Runs it to its end. Throws what went wrong.</summary>
+    /// <summary>Runs the simulation to its end. Throws the first failure.</summary>
     public void Run()
     {
         _scheduler.Post(() => _ = LiveAsync());
@@ -100,14 +99,14 @@ internal sealed class ClusterWorld : IDisposable
 
     public void Note(string what) => Trace?.Note("world", what);
 
-    /// <summary>One of those that run and serve clients, by chance; null when there is none.</summary>
+    /// <summary>Returns a random node that runs and serves clients, or null if there is none.</summary>
     public SimNode? Any()
     {
         SimNode[] serving = [.. _up.Values.Where(node => node.Membership.IsIn)];
         return serving.Length == 0 ? null : serving[Loop.Random.Below(serving.Length)];
     }
 
-    /// <summary>The node that a fault is for, at this moment; 0 when there is none.</summary>
+    /// <summary>Returns the node that a fault targets now, or 0 if there is none.</summary>
     public int Resolve(Aim aim) => aim.Kind switch
     {
         AimKind.GroupLeader => _up.Values.FirstOrDefault(node => node.LeadsGroup)?.Number ?? 0,
@@ -127,8 +126,7 @@ internal sealed class ClusterWorld : IDisposable
     }
 
     /// <summary>
-    /// Starts a node that does not run. Where its disk is what keeps it from running, it is tried again, on an empty one if need be; done
-    /// when it runs.
+    /// Starts a stopped node, and completes when it runs. Retries after a disk fault, with an empty disk if the store is corrupt.
     /// </summary>
     public async Task StartAsync(int number)
     {
@@ -143,7 +141,7 @@ internal sealed class ClusterWorld : IDisposable
             }
             catch (StorageException refusal) when (machine.HasTrouble)
             {
-                Note($"node {number} does not start: {refusal.Message}");
+                Note($"node {number} failed to start: {refusal.Message}");
                 machine.Disk = machine.Disk.Kill();
                 if (refusal is StoreCorruptException && machine.IsDamaged)
                 {
@@ -183,7 +181,7 @@ internal sealed class ClusterWorld : IDisposable
             BootId = $"boot-{number}-{machine.PowerCuts}",
             Asks = Members.Asks(number),
         };
-        Note($"node {number} starts life {machine.Life}");
+        Note($"node {number} starts incarnation {machine.Life}");
         _up.Add(
             number,
             await SimNode.StartAsync(
@@ -194,7 +192,7 @@ internal sealed class ClusterWorld : IDisposable
                     : new TraceLoggers(Trace, $"node {number}")));
     }
 
-    /// <summary>Ends a life; the power goes with it, or only the process.</summary>
+    /// <summary>Ends an incarnation with a power failure or a kill.</summary>
     public void Crash(int number, int dice, bool isPowerCut)
     {
         if (!_up.Remove(number, out SimNode? node))
@@ -216,17 +214,17 @@ internal sealed class ClusterWorld : IDisposable
             Network.Reset(number);
         }
 
-        Note($"node {number} {(isPowerCut ? "loses its power" : "is killed")}");
+        Note($"node {number} {(isPowerCut ? "loses power" : "is killed")}");
     }
 
-    /// <summary>The power goes with the next but so many flush of its disk, before anything of it is durable.</summary>
+    /// <summary>Causes a power failure at the flush that follows this many others, before that flush makes anything durable.</summary>
     public void CrashAtFlush(int number, int flushes, int dice) =>
         _machines[number].BeforeFlush(flushes, () => Crash(number, dice, isPowerCut: true));
 
-    /// <summary>Whoever does not run starts, and everything is as it should be.</summary>
+    /// <summary>Ends all faults, and starts every stopped node.</summary>
     public async Task HealAsync()
     {
-        Note("everything is healed");
+        Note("all faults end");
         Network.Heal();
         Bucket?.StopFaults();
         foreach (int number in Nodes.Union(_up.Keys).ToArray())
@@ -240,7 +238,7 @@ internal sealed class ClusterWorld : IDisposable
             }
             else if (Plan.Disks.AreDisksStruck)
             {
-                _ = StartAsync(number); // Others may have to let it in, and to be started first.
+                _ = StartAsync(number); // Its admission may need other nodes, which must start first.
             }
             else
             {
@@ -249,7 +247,7 @@ internal sealed class ClusterWorld : IDisposable
         }
     }
 
-    /// <summary>Waits until it is so.</summary>
+    /// <summary>Waits until the condition holds. Fails the run when the timeout expires.</summary>
     public async Task UntilAsync(Func<bool> condition, string what, TimeSpan patience)
     {
         long began = Clock.GetTimestamp();
@@ -257,14 +255,14 @@ internal sealed class ClusterWorld : IDisposable
         {
             if (Clock.GetElapsedTime(began) > patience)
             {
-                throw new ClusterViolationException("Progress", $"waited {patience.TotalSeconds:F0} s in vain for {what}. {Describe()}");
+                throw new ClusterViolationException("Progress", $"waited over {patience.TotalSeconds:F0} s for {what}. {Describe()}");
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(20), Clock);
         }
     }
 
-    /// <summary>How things stand, for people.</summary>
+    /// <summary>Describes each partition's last segment, for a failure message.</summary>
     public string Describe() => string.Join(' ', Oracle.Metadata.Newest.Partitions().Select(item =>
         $"{item.Id}: {item.Partition.Segments.Count} segments, last {item.Partition.Last.Number} {item.Partition.Last.Status} from "
             + $"{item.Partition.Last.Base}, leader {item.Partition.Last.Leader};"));
@@ -319,7 +317,7 @@ internal sealed class ClusterWorld : IDisposable
 
         await UntilAsync(
             () => Plan.Topics.All(topic => _up.Values.All(node => node.HasEntered && node.View.State.FindTopic(topic.Name) is not null)),
-            "the cluster to begin",
+            "the cluster to start",
             TimeSpan.FromSeconds(30));
         Partitions =
         [

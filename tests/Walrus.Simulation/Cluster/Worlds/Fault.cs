@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Something that is going to happen, planned before the run.</summary>
-/// <param name="Number">Its place in the plan, from 1, by which it can be named when others are left out.</param>
-/// <param name="At">When, from the start of the clients on.</param>
-/// <param name="Kind">What.</param>
-/// <param name="Aim">To whom.</param>
-/// <param name="Other">The second node, where there are two.</param>
-/// <param name="Lasts">Until it is over: the node starts again, the way is open again.</param>
-/// <param name="Dice">What is left to chance in it.</param>
+/// <summary>A fault that is planned before the run.</summary>
+/// <param name="Number">Its position in the plan, from 1. It stays the same when the plan is shrunk.</param>
+/// <param name="At">Its start, measured from the start of the clients.</param>
+/// <param name="Kind">The kind of fault.</param>
+/// <param name="Aim">The target.</param>
+/// <param name="Other">The second node of a fault between two nodes.</param>
+/// <param name="Lasts">The time until the node restarts or the network heals.</param>
+/// <param name="Dice">A random number for the fault's details.</param>
 internal sealed record Fault(int Number, TimeSpan At, FaultKind Kind, Aim Aim, Aim Other, TimeSpan Lasts, int Dice)
 {
     public override string ToString() => string.Create(

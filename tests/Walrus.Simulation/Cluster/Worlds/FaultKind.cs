@@ -1,79 +1,79 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What may befall nodes and the network.</summary>
+/// <summary>The faults and operator actions that a plan can contain.</summary>
 internal enum FaultKind
 {
-    /// <summary>A node that was never there, with an empty disk, asks a member to be taken in.</summary>
+    /// <summary>A new node with an empty disk joins through a member.</summary>
     Join,
 
-    /// <summary>Somebody removes the node for good: it is drained first, and goes when nothing is left on it.</summary>
+    /// <summary>An operator removes the node permanently. It is drained first, and exits when it has no replicas.</summary>
     Remove,
 
     /// <summary>
-    /// The leader of a partition dies when only one other has its last entries, and that one is silent as soon as sealing begins.
+    /// A partition's leader dies when only one follower has its last records. That follower is unreachable when sealing starts.
     /// </summary>
     LastWitness,
 
-    /// <summary>The leader of a partition is heard by none of its followers, goes on taking entries and readers, and dies.</summary>
+    /// <summary>A partition's leader is isolated from its followers, keeps accepting writes and reads, and then dies.</summary>
     LoneLeader,
 
-    /// <summary>The cluster may hold more from now on.</summary>
+    /// <summary>The cluster upgrades to the newest format version.</summary>
     LevelRises,
 
-    /// <summary>A partition is to begin later, anywhere up to what readers see.</summary>
+    /// <summary>A partition's start offset advances, at most to the high watermark.</summary>
     StartAdvances,
 
-    /// <summary>The process is killed; what it wrote is there, and the others find their connections broken.</summary>
+    /// <summary>The process is killed. Its writes survive, and its connections break.</summary>
     Kill,
 
-    /// <summary>The power goes: what was not flushed is gone in part, and nobody is told.</summary>
+    /// <summary>A power failure loses any part of the unflushed data. The node's peers get no error.</summary>
     PowerCut,
 
-    /// <summary>The power goes in the middle of a flush.</summary>
+    /// <summary>A power failure during a flush.</summary>
     PowerCutAtFlush,
 
-    /// <summary>The power of all nodes goes at one moment.</summary>
+    /// <summary>A power failure of all nodes at once.</summary>
     PowerCutAll,
 
-    /// <summary>Nothing of the node runs for a while, and it does not know.</summary>
+    /// <summary>The process is paused, and cannot detect that.</summary>
     Pause,
 
-    /// <summary>Nobody hears the node and it hears nobody; no connection breaks.</summary>
+    /// <summary>The node is isolated in both directions. No connection breaks.</summary>
     Isolate,
 
-    /// <summary>The node is not heard by another one, which it hears.</summary>
+    /// <summary>A one-way network partition: another node receives nothing from this one.</summary>
     OneWay,
 
-    /// <summary>Two nodes do not reach each other; their connections break.</summary>
+    /// <summary>A network partition between two nodes. Their connections break.</summary>
     CutPair,
 
     /// <summary>All connections of the node break once.</summary>
     BreakLinks,
 
-    /// <summary>Everything from and to the node takes long.</summary>
+    /// <summary>All traffic from and to the node is slow.</summary>
     SlowLinks,
 
-    /// <summary>The node's clock on the wall is an hour, eight days or a year ahead.</summary>
+    /// <summary>The node's wall clock is an hour, eight days or a year ahead.</summary>
     ClockAhead,
 
-    /// <summary>It is as much behind.</summary>
+    /// <summary>The node's wall clock is an hour, eight days or a year behind.</summary>
     ClockBehind,
 
-    /// <summary>It stands.</summary>
+    /// <summary>The node's wall clock stops.</summary>
     ClockStops,
 
-    /// <summary>The node's disk has no room for new files, for a while.</summary>
+    /// <summary>The node's disk temporarily has no space for new files.</summary>
     DiskFills,
 
-    /// <summary>A flush of the node's disk fails: what it was to write is lost, and stays readable until the power goes.</summary>
+    /// <summary>A flush fails. Its data is not durable, but stays readable until a power failure.</summary>
     FlushFails,
 
-    /// <summary>A write fails in the middle.</summary>
+    /// <summary>A write fails after it has written a part of its data.</summary>
     WriteFails,
 
-    /// <summary>A bit flips in the node's copy of a sealed segment.</summary>
+    /// <summary>A bit flips in the node's replica of a sealed segment.</summary>
     BitFlips,
 
-    /// <summary>The node goes down and loses its disk; it comes back under its id with an empty one.</summary>
+    /// <summary>The node stops and loses its disk. It rejoins under the same ID with an empty disk.</summary>
     DiskLost,
 }

@@ -1,6 +1,6 @@
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>Lets the planned faults happen, and be over, at their times.</summary>
+/// <summary>Starts and ends the planned faults.</summary>
 internal sealed class FaultPerformer(ClusterWorld world, DiskFaults disks, SimScheduler scheduler)
 {
     private readonly WitnessPerformer _witnesses = new(world, scheduler);
@@ -23,7 +23,7 @@ internal sealed class FaultPerformer(ClusterWorld world, DiskFaults disks, SimSc
         }
     }
 
-    /// <summary>Nothing happens any more; whoever calls heals what has not ended.</summary>
+    /// <summary>Starts and ends no further fault. The caller heals the active ones.</summary>
     public void Stop() => _isStopped = true;
 
     private void Begin(Fault fault)
@@ -151,7 +151,7 @@ internal sealed class FaultPerformer(ClusterWorld world, DiskFaults disks, SimSc
     {
         if (!_isStopped)
         {
-            world.Note($"#{fault.Number} is over");
+            world.Note($"#{fault.Number} ends");
             then();
         }
     });

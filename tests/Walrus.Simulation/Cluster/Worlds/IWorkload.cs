@@ -5,6 +5,6 @@ internal interface IWorkload
 {
     void Start();
 
-    /// <summary>Makes the final checks, after the faults have ended.</summary>
+    /// <summary>Runs the final checks, after the faults have ended.</summary>
     Task StopAsync();
 }

@@ -1,8 +1,8 @@
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// At which level a seed's cluster begins, when it rises, and when partitions are to begin later, inside a segment. Drawn from numbers of
-/// its own, as <see cref="MemberPlan"/>.
+/// A seed's initial format version, its upgrade, and its trims within a segment. Like <see cref="MemberPlan"/>, it has its own random
+/// stream.
 /// </summary>
 internal static class LevelPlan
 {
@@ -10,11 +10,11 @@ internal static class LevelPlan
     private const int RisesPerMille = 850;
     private const int StartsPerMille = 300;
 
-    /// <summary>The level that a cluster begins at.</summary>
+    /// <summary>The cluster's initial format version.</summary>
     public static FormatLevel Of(int seed) =>
         new SimRandom(Numbers(seed)).Chance(OldWorldsPerMille) ? FormatLevel.First : FormatLevel.Newest;
 
-    /// <summary>What is changed on the way.</summary>
+    /// <summary>Draws the upgrade and the trims.</summary>
     public static List<Fault> Draw(int seed, TimeSpan lasts)
     {
         SimRandom random = new(Numbers(seed));

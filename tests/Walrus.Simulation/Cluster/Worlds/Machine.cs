@@ -4,9 +4,9 @@ using Walrus.Testing.Faults;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What stays when a node's life ends: its disk, and what people know of it.</summary>
-/// <param name="number">The node's id.</param>
-/// <param name="canFail">Whether its disk is one that fails; calls to such a one are counted.</param>
+/// <summary>The state that outlives a node's incarnation: its disk, and the facts about that disk.</summary>
+/// <param name="number">The node's ID.</param>
+/// <param name="canFail">Whether the disk can fail. Calls to such a disk are counted.</param>
 internal sealed class Machine(int number, bool canFail)
 {
     private static readonly FaultPlan Full = new(
@@ -30,25 +30,25 @@ internal sealed class Machine(int number, bool canFail)
 
     public int PowerCuts { get; set; }
 
-    /// <summary>How many disks it had before this one.</summary>
+    /// <summary>The number of disks that the machine has lost.</summary>
     public int DisksLost { get; private set; }
 
-    /// <summary>Which of the node's stores the cluster counts this one as; null until it has let it in.</summary>
+    /// <summary>The number that the cluster has registered for this store, or null until it is admitted.</summary>
     public long? StoreNumber { get; set; } = 0;
 
-    /// <summary>True while somebody starts it.</summary>
+    /// <summary>True while the node is starting.</summary>
     public bool IsStarting { get; set; }
 
-    /// <summary>Whether a bit of what it holds was turned; a new disk ends that.</summary>
+    /// <summary>Whether a bit on the disk has flipped. A new disk resets it.</summary>
     public bool IsDamaged { get; set; }
 
-    /// <summary>Whether there is no room for new files: what lies in the journal's is written all the same.</summary>
+    /// <summary>Whether the disk has no space for new files. Writes to existing journal files still succeed.</summary>
     public bool IsFull { get; private set; }
 
-    /// <summary>Whether its disk has done something since this life began, or is doing it, that a node may end of.</summary>
+    /// <summary>Whether this incarnation has had a disk fault that may stop the node.</summary>
     public bool HasTrouble => IsDamaged || IsFull || _hasFailed || _faults is { Failed.Count: > 0 };
 
-    /// <summary>The disk for another life.</summary>
+    /// <summary>Returns the disk for a new incarnation.</summary>
     public IFileSystem Mount()
     {
         _faults = canFail ? new FaultFileSystem(Disk) : null;
@@ -63,7 +63,7 @@ internal sealed class Machine(int number, bool canFail)
 
     public void BeforeFlush(int flushes, Action? then) => _tap?.Before(flushes, then);
 
-    /// <summary>One call to the disk fails, after so many others.</summary>
+    /// <summary>Fails one call to the disk, after this many others.</summary>
     public void FailOnce(InjectedFault fault, IoKind kind, int calls) =>
         Fail(new FaultPlan(fault, (_faults?.CallCount ?? 0) + 1 + calls, Persistent: false, call => call.Kind == kind));
 
@@ -73,14 +73,14 @@ internal sealed class Machine(int number, bool canFail)
         Fail(Full);
     }
 
-    /// <summary>There is room again, and nothing fails any more.</summary>
+    /// <summary>Frees the disk's space, and ends its faults.</summary>
     public void Heal()
     {
         IsFull = false;
         _faults?.Heal();
     }
 
-    /// <summary>Everything is gone: an empty disk takes the place.</summary>
+    /// <summary>Replaces the disk with an empty one.</summary>
     public void ReplaceDisk()
     {
         Disk = new SimFileSystem();
@@ -89,7 +89,7 @@ internal sealed class Machine(int number, bool canFail)
         IsDamaged = false;
     }
 
-    /// <summary>Another plan forgets what the one before has struck.</summary>
+    /// <summary>A new plan clears the list of failed calls, so this first records whether there were any.</summary>
     private void Fail(FaultPlan plan)
     {
         _hasFailed |= _faults is { Failed.Count: > 0 };

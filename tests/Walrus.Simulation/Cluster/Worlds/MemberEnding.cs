@@ -5,8 +5,8 @@ using Walrus.Consensus.Runtime;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// After nodes have come and gone, and everything was healed: whoever was to go is gone and needed for nothing, whoever came takes part,
-/// and nothing has fewer copies than it should.
+/// The final checks of a run with membership changes. Removed nodes are gone and hold no replicas, new nodes are active, and every segment
+/// has all its replicas.
 /// </summary>
 internal sealed class MemberEnding(ClusterWorld world)
 {
@@ -15,15 +15,15 @@ internal sealed class MemberEnding(ClusterWorld world)
     public async Task DemandAsync()
     {
         await world.UntilAsync(() => world.Members.IsDone, "nodes to be removed", Patience);
-        await world.UntilAsync(() => world.Up.Values.All(node => node.HasEntered), "all nodes to take part", Patience);
+        await world.UntilAsync(() => world.Up.Values.All(node => node.HasEntered), "all nodes to be active", Patience);
         await world.UntilAsync(IsGroupAsItShouldBe, "the metadata group to have the right members", Patience);
     }
 
-    /// <summary>Every sealed segment is on as many nodes as it should be, and on none that is gone.</summary>
+    /// <summary>Every sealed segment must have a full replica set, without removed nodes.</summary>
     public async Task DemandCopiesAsync() =>
         await world.UntilAsync(
             () => world.Partitions.All(partition => world.Oracle.Metadata.Newest.FindPartition(partition)!.Segments.All(HasItsCopies)),
-            "sealed segments to have all their copies",
+            "sealed segments to have all their replicas",
             Patience);
 
     private bool HasItsCopies(SegmentMetadata segment) => !segment.IsSealed || segment.SealedEnd == segment.Base || segment.IsRemote

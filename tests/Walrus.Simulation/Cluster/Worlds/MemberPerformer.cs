@@ -6,8 +6,7 @@ using Walrus.Protocol;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Who operates the cluster: starts new nodes, removes others by the same command as people, as often as it takes, and sees to it that a
-/// removed one ends.
+/// A simulated operator. It starts new nodes, retries the production removal command until it succeeds, and stops removed nodes.
 /// </summary>
 internal sealed class MemberPerformer(ClusterWorld world)
 {
@@ -16,7 +15,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
     private readonly HashSet<int> _leaving = [];
     private readonly Dictionary<int, int> _asked = [];
 
-    /// <summary>True when nobody is on the way out any more.</summary>
+    /// <summary>True when no removal is in progress.</summary>
     public bool IsDone => _leaving.Count == 0 && world.Up.Keys.All(world.Nodes.Contains);
 
     public void Begin(Fault fault)
@@ -34,7 +33,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
         }
     }
 
-    /// <summary>The member that a new node is told to ask; 0 for a founder.</summary>
+    /// <summary>Returns the member through which a new node joins, or 0 for a founder.</summary>
     public int Asks(int number)
     {
         if (world.Plan.Founders.Contains(number))
@@ -47,7 +46,9 @@ internal sealed class MemberPerformer(ClusterWorld world)
         return _asked[number];
     }
 
-    /// <summary>Takes note of a node that has ended by itself: true when it was right to, because it was removed.</summary>
+    /// <summary>
+    /// Stops a node that has exited because it was removed, and returns true. Fails the run if a member considers itself removed.
+    /// </summary>
     public bool HasLeft(SimNode node)
     {
         if (node.Membership.Dismissed is null && node.Failure is null)
@@ -62,7 +63,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
         }
         else if (node.Membership.Dismissed is { } reason)
         {
-            throw new ClusterViolationException("Dismissed", $"node {node.Life} takes itself for removed: {reason.Message}");
+            throw new ClusterViolationException("Dismissed", $"node {node.Life} wrongly considers itself removed: {reason.Message}");
         }
 
         return isRemoved;
@@ -82,7 +83,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
             if (NodeUse.Count(world.Oracle.Metadata.Newest, new NodeId(number)) is > 0 and var left)
             {
                 throw new ClusterViolationException(
-                    "RemovedIsNotNeeded", $"node {number} was removed, and {left} segments are said to be on it.");
+                    "RemovedIsNotNeeded", $"node {number} was removed, but is still in the replica sets of {left} segments.");
             }
 
             _ = world.Nodes.Remove(number);
@@ -95,7 +96,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
         }
     }
 
-    /// <summary>Who was told to ask a node that is gone is started again and told to ask another one.</summary>
+    /// <summary>Restarts the nodes that are joining through a removed node, so that they use another member.</summary>
     private async Task RestartThoseWhoAskAsync(int gone)
     {
         foreach (SimNode node in world.Up.Values.Where(node => !node.HasEntered && _asked.GetValueOrDefault(node.Number) == gone).ToArray())
@@ -105,7 +106,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
         }
     }
 
-    /// <summary>Through any node, true when the answer is that it is gone.</summary>
+    /// <summary>Sends the removal to any node. Returns true if that node confirms it.</summary>
     private async Task<bool> AskAsync(Request request)
     {
         if (world.Any() is not { } node)

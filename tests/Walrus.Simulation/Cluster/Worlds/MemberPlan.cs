@@ -1,7 +1,7 @@
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Which nodes come and go in a seed. Drawn from numbers of its own, so that a seed without any has the story that it has without all this.
+/// The nodes that join and leave in a seed. They have their own random stream, so they do not alter the seeds without them.
 /// </summary>
 internal static class MemberPlan
 {
@@ -36,7 +36,7 @@ internal static class MemberPlan
             changes.Add(Change(at, FaultKind.Remove, leaving));
             if (random.Chance(400))
             {
-                // The worst company that a removal can have: some do not reach each other, and one dies.
+                // The worst case for a removal is a concurrent network partition and a kill.
                 changes.Add(Change(at + random.Below(300), FaultKind.CutPair, Anybody()) with { Other = Anybody() });
                 changes.Add(Change(at + random.Below(600), FaultKind.Kill, Anybody()));
             }

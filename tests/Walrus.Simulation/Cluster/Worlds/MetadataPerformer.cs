@@ -3,7 +3,7 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// What an operator changes while the cluster is at work. Nobody tries again when no answer comes: it may have been done.
+/// An operator's changes to the running cluster. A request without a response is not retried, because it may have succeeded.
 /// </summary>
 internal sealed class MetadataPerformer(ClusterWorld world)
 {
@@ -12,7 +12,7 @@ internal sealed class MetadataPerformer(ClusterWorld world)
     private readonly List<Task> _proposals = [];
 
     /// <summary>
-    /// Completes when no proposal is under way. A node repeats one until the metadata has a leader, which may be well after the network has
+    /// Completes when no proposal is in flight. A node retries one until the metadata has a leader, which may be well after the network has
     /// healed.
     /// </summary>
     public Task Ended => Task.WhenAll(_proposals);
@@ -32,7 +32,7 @@ internal sealed class MetadataPerformer(ClusterWorld world)
             return;
         }
 
-        // Up to what readers see, now and then all of it.
+        // Trims at most to the high watermark, and sometimes exactly to it.
         long most = Math.Max(0, copy.Committed - known.Start);
         Offset start = known.Start + (change.Dice % 4 == 0 ? most : change.Dice % (most + 1));
         world.Oracle.Retention.MayBegin(partition, start);

@@ -2,17 +2,15 @@ using Walrus.Cluster;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>
-/// Ends retention, as an operator does who wants to keep what is left, so that there is one beginning of each partition to be judged.
-/// </summary>
+/// <summary>Turns retention off, as an operator would, so that the audit sees a stable start offset in each partition.</summary>
 internal sealed class RetentionEnd(ClusterWorld world)
 {
-    /// <summary>Longer than a decision that was made before is under way in a healed network.</summary>
+    /// <summary>Exceeds the time that an earlier trim can be in flight in a healed network.</summary>
     private static readonly TimeSpan UnderWayMax = TimeSpan.FromMilliseconds(300);
 
     /// <summary>
-    /// Whatever clocks have said and still say, the sealed segments of topics with an age go, unless too many of their replicas doubt their
-    /// clocks, which they do for an hour.
+    /// Even with wrong clocks, age retention must delete the sealed segments. The exception is a segment with too many replicas that
+    /// distrust their clocks, which they do for an hour.
     /// </summary>
     public Task DemandOldOnesGoneAsync(TimeSpan patience)
     {
@@ -24,7 +22,7 @@ internal sealed class RetentionEnd(ClusterWorld world)
         ];
         return world.UntilAsync(
             () => aging.All(item => world.Oracle.Metadata.Newest.FindPartition(item.Id)!.Start >= item.End),
-            "old entries to be given up",
+            "old records to expire",
             patience);
     }
 
@@ -43,7 +41,7 @@ internal sealed class RetentionEnd(ClusterWorld world)
         {
             if (world.Clock.GetElapsedTime(began) > patience)
             {
-                throw new ClusterViolationException("Progress", $"topics cannot be configured. {world.Describe()}");
+                throw new ClusterViolationException("Progress", $"retention could not be turned off. {world.Describe()}");
             }
 
             if (world.Any() is { } node && node.View.State.Topics.Values.FirstOrDefault(IsTrimmed) is { } topic)

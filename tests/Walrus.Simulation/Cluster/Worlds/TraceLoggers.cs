@@ -2,13 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>What a node logs, as lines of the story.</summary>
+/// <summary>Writes a node's log messages to the trace.</summary>
 internal sealed class TraceLoggers(ClusterTrace trace, string who) : ILoggerFactory
 {
     /// <inheritdoc/>
     public void AddProvider(ILoggerProvider provider)
     {
-        // There is one place where lines go.
+        // The trace is the only output.
     }
 
     /// <inheritdoc/>
@@ -17,7 +17,7 @@ internal sealed class TraceLoggers(ClusterTrace trace, string who) : ILoggerFact
     /// <inheritdoc/>
     public void Dispose()
     {
-        // Nothing to give back.
+        // The factory has no resources.
     }
 
     private sealed class Teller(ClusterTrace trace, string who) : ILogger

@@ -6,16 +6,17 @@ using Walrus.Storage;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Leaders that die with something that few have. With a last witness, one follower does not hear the leader for a while, the other one has
-/// all that is acknowledged meanwhile, and is silent for a moment as soon as somebody begins to seal: who does not wait for it loses that.
-/// Alone, the leader is heard by nobody, and takes entries that are never committed: who shows them has shown what is not there.
+/// Kills a leader whose last records are on few replicas. In <see cref="FaultKind.LastWitness"/>, one follower is isolated from the leader,
+/// so only the other has the acknowledged records. That one is briefly unreachable when sealing starts, and a coordinator that does not
+/// wait for it loses them. In <see cref="FaultKind.LoneLeader"/>, the leader is isolated from all followers. It accepts records that are
+/// never committed, which no reader may see.
 /// </summary>
 internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler scheduler)
 {
     private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(150);
     private static readonly TimeSpan Absence = TimeSpan.FromSeconds(2);
 
-    /// <summary>Writers of their own: entries that are under way at once have no order.</summary>
+    /// <summary>Each write has its own writer number, because concurrent writes have no order.</summary>
     private const int WritersFrom = 2_000;
 
     private readonly ClusterClients _clients = new(world);
@@ -34,7 +35,7 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
             .Take(isAlone ? int.MaxValue : 1)
             .Select(node => (int)node.Value),
         ];
-        world.Note($"{fault}: node {leader.Number}, not heard by {string.Join(", ", deaf)}");
+        world.Note($"{fault}: node {leader.Number}, isolated from {string.Join(", ", deaf)}");
         Block(isBlocked: true, leader.Number, deaf);
         _ = UseAsync(leader, partition, isAlone);
         world.Loop.After(fault.Lasts, scheduler, () =>
@@ -52,7 +53,7 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
         });
     }
 
-    /// <summary>Writes at the leader as long as it lives, and reads its end.</summary>
+    /// <summary>Writes to the leader until it dies, and optionally reads the end of its log.</summary>
     private async Task UseAsync(SimNode leader, PartitionId partition, bool isRead)
     {
         while (!leader.IsDead)
@@ -81,7 +82,7 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
                     partition,
                     entry.Offset,
                     Encoding.UTF8.GetString(entry.Value.Span),
-                    $"a reader at node {leader.Number}, which nobody hears");
+                    $"a reader at the isolated node {leader.Number}");
             }
         }
     }
@@ -98,7 +99,7 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
         }
     }
 
-    /// <summary>Called in the middle of a node's work: nobody has asked a replica yet.</summary>
+    /// <summary>Called while a node applies the event, before any replica has received a seal request.</summary>
     private void Learned(MetadataEvent what)
     {
         if (what is not SealBegan began || began.Partition != _watched)
@@ -118,7 +119,7 @@ internal sealed class WitnessPerformer(ClusterWorld world, SimScheduler schedule
             return;
         }
 
-        world.Note($"node {witness.Number} is silent, which has {witness.Data.Segments.Find(id)} of {id}");
+        world.Note($"node {witness.Number} becomes unreachable, and has {witness.Data.Segments.Find(id)} of {id}");
         int[] others = [.. world.Plan.Everybody.Where(node => node != witness.Number)];
         world.Network.Reset(witness.Number);
         Block(isBlocked: true, witness.Number, others);

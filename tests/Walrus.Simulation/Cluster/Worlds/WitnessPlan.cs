@@ -1,7 +1,8 @@
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// In which seeds a leader dies at the worst moment for whoever seals after it. Drawn from numbers of its own, as <see cref="MemberPlan"/>.
+/// Selects the seeds in which a leader dies at the worst moment for the failover. Like <see cref="MemberPlan"/>, it has its own random
+/// stream.
 /// </summary>
 internal static class WitnessPlan
 {

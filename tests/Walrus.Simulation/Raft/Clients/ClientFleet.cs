@@ -3,8 +3,8 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Clients that put, compare-and-set and read, each one thing at a time, and write down when they asked and what they were told. A client
-/// that waits too long gives up: what became of its operation stays unknown.
+/// Clients that send puts, compare-and-sets and reads, one at a time, and record each request and response. The outcome of an operation
+/// that times out stays unknown.
 /// </summary>
 internal sealed class ClientFleet(
     WorldPlan plan, IReadOnlyList<NodeHost> hosts, Func<NodeHost, bool> isPaused, SimSchedule schedule, SimRandom random, SimTrace? trace)
@@ -33,10 +33,10 @@ internal sealed class ClientFleet(
         }
     }
 
-    /// <summary>No more operations; those under way may still end.</summary>
+    /// <summary>Starts no further operation. Those in flight may still complete.</summary>
     public void Stop() => _isStopped = true;
 
-    /// <summary>A client's turn: it asks something, waits on, or gives up.</summary>
+    /// <summary>Runs one step of a client. It keeps waiting, or sends its next request after a response or a timeout.</summary>
     public void Act(int client)
     {
         if (_isStopped)
@@ -56,8 +56,7 @@ internal sealed class ClientFleet(
     }
 
     /// <summary>
-    /// A node applied an entry: whoever proposed it there has its answer, and whoever proposed another one at its place knows that it is
-    /// lost.
+    /// Completes the operation that was proposed at this index on this node. If the applied entry has another term, that operation is lost.
     /// </summary>
     public void Applied(NodeHost host, LogEntry entry, int result)
     {
@@ -76,7 +75,7 @@ internal sealed class ClientFleet(
         }
     }
 
-    /// <summary>A read came to an end.</summary>
+    /// <summary>Completes a read.</summary>
     public void Answered(NodeHost host, ReadResult read)
     {
         if (_reads.Remove((host.Id, read.Request), out Operation? operation))
@@ -94,7 +93,7 @@ internal sealed class ClientFleet(
         }
     }
 
-    /// <summary>A node crashed: nobody will ever hear what became of what was asked there.</summary>
+    /// <summary>Leaves the outcome of a crashed node's pending operations unknown.</summary>
     public void Lost(NodeHost host)
     {
         foreach ((NodeId Node, LogIndex Index) key in _proposed.Keys.Where(key => key.Node == host.Id).ToArray())
@@ -108,7 +107,7 @@ internal sealed class ClientFleet(
         }
     }
 
-    /// <summary>True once an operation that was asked after the faults is answered.</summary>
+    /// <summary>Returns true once an operation that was sent after the faults has completed.</summary>
     public bool HasProbed(NodeHost leader)
     {
         (NodeId, Term) asked = (leader.Id, leader.Core.Term);
@@ -129,7 +128,7 @@ internal sealed class ClientFleet(
         return _probe?.IsAnswered == true;
     }
 
-    /// <summary>Every key's history has an order that explains it. Returns how many were too complex to say.</summary>
+    /// <summary>Checks that each key's history is linearizable. Returns the number of histories that were too complex to check.</summary>
     public int CheckHistories()
     {
         int unclear = 0;
@@ -164,7 +163,7 @@ internal sealed class ClientFleet(
             _current[client] = operation;
             _askedAt[client] = schedule.Now;
             _server[client] = host.Id;
-            trace?.Note($"node {host.Id} takes {operation}");
+            trace?.Note($"node {host.Id} accepts {operation}");
         }
         else if (host.Core.Leader != host.Id)
         {

@@ -9,7 +9,7 @@ internal enum KvKind : byte
     CompareAndSet = 2,
 }
 
-/// <summary>One operation on the key/value machine. Values are numbers; 0 is "nothing there".</summary>
+/// <summary>One operation on the key-value state machine. Values are numbers, and 0 means that the key is absent.</summary>
 internal readonly record struct KvCommand(KvKind Kind, int Key, int Value, int Expected)
 {
     private const int Bytes = sizeof(byte) + (3 * sizeof(int));
@@ -30,7 +30,9 @@ internal readonly record struct KvCommand(KvKind Kind, int Key, int Value, int E
         BinaryPrimitives.ReadInt32LittleEndian(bytes[5..]),
         BinaryPrimitives.ReadInt32LittleEndian(bytes[9..]));
 
-    /// <summary>The value behind this operation, and what it answers: a get the value, a put nothing, a compare-and-set 1 or 0.</summary>
+    /// <summary>
+    /// Returns the value after this operation, and its result: the value for a get, 0 for a put, and 1 or 0 for a compare-and-set.
+    /// </summary>
     public (int After, int Result) On(int before) => Kind switch
     {
         KvKind.Put => (Value, 0),

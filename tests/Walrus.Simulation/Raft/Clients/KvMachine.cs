@@ -3,10 +3,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>
-/// The replicated machine of the simulation: a few keys, and a digest over everything that was ever applied, so that no two histories look
-/// alike.
-/// </summary>
+/// <summary>The replicated state machine. It has a few keys, and a digest of all applied entries that distinguishes histories.</summary>
 internal sealed class KvMachine
 {
     /// <summary>Keys that clients use.</summary>
@@ -44,7 +41,7 @@ internal sealed class KvMachine
         return bytes;
     }
 
-    /// <summary>Applies the next entry and returns what a command answers.</summary>
+    /// <summary>Applies the next entry and returns the command's result.</summary>
     public int Apply(LogEntry entry)
     {
         if (entry.Index != Applied.Next)

@@ -5,21 +5,21 @@ internal enum HistoryVerdict
     Linearizable = 0,
     NotLinearizable = 1,
 
-    /// <summary>The search was given up; says nothing.</summary>
+    /// <summary>The search exceeded its limits, so the result is unknown.</summary>
     TooComplex = 2,
 }
 
 /// <summary>
-/// Looks for one order of a key's operations that respects real time and explains every answer: the search of Wing and Gong (1993) with
-/// Lowe's memory of states that were already tried (2017). An operation without an answer may take effect at any time after it was asked,
-/// or never.
+/// Searches for an order of a key's operations that respects real time and explains every response. This is the algorithm of Wing and Gong
+/// (1993), with Lowe's cache of visited states (2017). An operation without a response may take effect at any time after its invocation, or
+/// never.
 /// </summary>
 internal sealed class LinearizabilityCheck
 {
-    /// <summary>Operations of one key that a search takes: the bits of its sets.</summary>
+    /// <summary>The most operations of one key, because a set of them is a <see cref="UInt128"/>.</summary>
     public const int OperationsMax = 128;
 
-    /// <summary>States that a search tries before it gives up.</summary>
+    /// <summary>The most states that a search visits.</summary>
     public const int StatesMax = 200_000;
 
     private readonly List<Operation> _operations;
@@ -73,7 +73,7 @@ internal sealed class LinearizabilityCheck
         return HistoryVerdict.NotLinearizable;
     }
 
-    /// <summary>An operation can be next when no other that is still to come had been answered before it was asked.</summary>
+    /// <summary>An operation can be next unless another remaining one had returned before its invocation.</summary>
     private void PushNext(Stack<(UInt128 Done, int Value)> open, UInt128 done, int value)
     {
         long firstReturn = long.MaxValue;

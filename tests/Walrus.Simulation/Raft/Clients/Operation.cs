@@ -1,21 +1,21 @@
 namespace Walrus.Simulation.Raft;
 
-/// <summary>One client operation with the times between which it must seem to have happened.</summary>
+/// <summary>A client's operation, and the interval in which it must appear to take effect.</summary>
 internal sealed class Operation(int client, KvCommand command, long invoked)
 {
     public int Client => client;
 
     public KvCommand Command => command;
 
-    /// <summary>When it was asked.</summary>
+    /// <summary>The time of the request.</summary>
     public long Invoked => invoked;
 
-    /// <summary>When it was answered; never, while the outcome is unknown.</summary>
+    /// <summary>The time of the response, or <see cref="long.MaxValue"/> while the outcome is unknown.</summary>
     public long Returned { get; private set; } = long.MaxValue;
 
     public int Result { get; private set; }
 
-    /// <summary>True when it certainly had no effect.</summary>
+    /// <summary>True if the operation definitely had no effect.</summary>
     public bool IsVoid { get; private set; }
 
     public bool IsAnswered => Returned != long.MaxValue;

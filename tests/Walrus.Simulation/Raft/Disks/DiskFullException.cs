@@ -1,6 +1,4 @@
 namespace Walrus.Simulation.Raft;
 
-/// <summary>
-/// The disk has no room for a write; what was written before it, and perhaps a beginning of it, is there and not flushed.
-/// </summary>
-internal sealed class DiskFullException(string what) : IOException($"no room for {what}");
+/// <summary>The disk has no space for a write. Earlier writes, and possibly a prefix of this one, are written but not flushed.</summary>
+internal sealed class DiskFullException(string what) : IOException($"no space for {what}");

@@ -2,7 +2,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>What a disk holds of one node: log, hard state, snapshot, and the pieces of a snapshot that is being received.</summary>
+/// <summary>The content of one node's disk: its log, hard state and snapshot.</summary>
 internal sealed class DiskState
 {
     private readonly List<LogEntry> _entries = [];
@@ -20,7 +20,7 @@ internal sealed class DiskState
 
     public LogPosition LastPosition => _entries.Count > 0 ? _entries[^1].Position : Base;
 
-    /// <summary>The newest membership that the log holds, or null when it holds none behind the snapshot.</summary>
+    /// <summary>The newest membership in the log, or that of the snapshot. Null if neither has one.</summary>
     public MemberSet? Members => _memberships.Count > 0 ? _memberships[^1].Members : Snapshot?.Members;
 
     public DiskState Copy()
@@ -33,7 +33,7 @@ internal sealed class DiskState
 
     public LogEntry At(LogIndex index) => _entries[(int)(index - Base.Index) - 1];
 
-    /// <summary>True when the log or the snapshot covers that very entry.</summary>
+    /// <summary>Whether the log has this entry, or the snapshot covers it.</summary>
     public bool Holds(LogPosition position) =>
         position.Index <= Base.Index
             ? Snapshot is not null
@@ -41,7 +41,7 @@ internal sealed class DiskState
 
     public void SetHardState(HardState hardState) => HardState = hardState;
 
-    /// <summary>Writes the first <paramref name="count"/> entries; what lies behind the first one's index is replaced.</summary>
+    /// <summary>Writes the first <paramref name="count"/> entries, and replaces the log from the first one's index on.</summary>
     public void Append(IReadOnlyList<LogEntry> entries, int count)
     {
         if (count == 0)
@@ -66,7 +66,7 @@ internal sealed class DiskState
         }
     }
 
-    /// <summary>Drops the entries from <paramref name="first"/> on, which is behind <see cref="Base"/>.</summary>
+    /// <summary>Deletes the entries from <paramref name="first"/> on, which must be after <see cref="Base"/>.</summary>
     public void Truncate(LogIndex first)
     {
         int kept = (int)(first - Base.Index) - 1;
@@ -77,14 +77,14 @@ internal sealed class DiskState
         }
     }
 
-    /// <summary>A snapshot of the node's own machine, beside the log.</summary>
+    /// <summary>Stores a snapshot of the node's own state machine, and keeps the log.</summary>
     public void SetSnapshot(Snapshot snapshot, byte[] bytes)
     {
         Snapshot = snapshot;
         SnapshotBytes = bytes;
     }
 
-    /// <summary>A snapshot from the leader, in place of the log.</summary>
+    /// <summary>Replaces the log with a snapshot from the leader.</summary>
     public void Install(Snapshot snapshot, byte[] bytes)
     {
         SetSnapshot(snapshot, bytes);

@@ -2,10 +2,10 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>One write; done wholly or not at all, but for entries, of which a beginning may be done.</summary>
+/// <summary>One write. It is atomic, except that a write of entries may store only a prefix.</summary>
 internal abstract record DiskWrite
 {
-    /// <summary>The room it takes on a disk that is filling up.</summary>
+    /// <summary>The space that it needs on a disk that is filling up.</summary>
     public virtual int Size => 1;
 
     public abstract void ApplyTo(DiskState state);

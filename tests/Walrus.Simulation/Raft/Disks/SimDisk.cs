@@ -4,8 +4,8 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// A disk that keeps what was flushed, and of the rest, when its node crashes, only a beginning: whole writes, and of one write of entries
-/// perhaps some. It can fill up: then a write of entries may be done in part, and <see cref="DiskFullException"/> says so.
+/// A disk that keeps flushed data. In a crash, only a prefix of the unflushed writes survives, and the last of them may have only some of
+/// its entries. On a full disk, a write throws <see cref="DiskFullException"/>, possibly after storing some entries.
 /// </summary>
 internal sealed class SimDisk : ILogReader
 {
@@ -16,7 +16,7 @@ internal sealed class SimDisk : ILogReader
     private Snapshot? _staged;
     private int _room = int.MaxValue;
 
-    /// <summary>Forgets every vote that it is given: one of the mistakes that the simulator must find.</summary>
+    /// <summary>An injected bug: the disk does not store votes.</summary>
     public bool DropsVotes { get; init; }
 
     public LogPosition Base => _written.Base;
@@ -27,21 +27,21 @@ internal sealed class SimDisk : ILogReader
 
     public byte[] SnapshotBytes => _written.SnapshotBytes;
 
-    /// <summary>What the node would find if it started now, having lost nothing.</summary>
+    /// <summary>The state including unflushed writes.</summary>
     public DiskState Written => _written;
 
-    /// <summary>What it finds whatever happens.</summary>
+    /// <summary>The state that survives any crash.</summary>
     public DiskState Durable => _durable;
 
-    /// <summary>True when not a single write has room.</summary>
+    /// <summary>True if no write fits.</summary>
     public bool IsFull => _room == 0;
 
     /// <summary>True when it is full or about to be.</summary>
     public bool IsFilling => _room != int.MaxValue;
 
     /// <summary>
-    /// Another disk, which holds what can still be read of what was durable on this one: nothing, or the log up to some entry, and perhaps
-    /// the term and the vote. This one stays as it was: it is what the node's promises were made on.
+    /// Returns a corrupt copy of this disk. It has no log or a prefix of the durable log, and possibly the term and the vote. This disk
+    /// stays unchanged, because the oracles compare the node's earlier votes and acknowledgements with it.
     /// </summary>
     public SimDisk Damaged(SimRandom random)
     {
@@ -59,17 +59,17 @@ internal sealed class SimDisk : ILogReader
         return left;
     }
 
-    /// <summary>The disk fills up: room is left for some entries, or as many other writes.</summary>
+    /// <summary>Limits the free space to this many entries or other writes.</summary>
     public void FillUp(int room) => _room = room;
 
-    /// <summary>There is room again, for as much as anybody will write.</summary>
+    /// <summary>Removes the limit on the free space.</summary>
     public void MakeRoom() => _room = int.MaxValue;
 
     public void Read(LogIndex from, LogIndex through, long bytesMax, List<LogEntry> into)
     {
         if (through > Last)
         {
-            throw new SafetyViolationException("Durable log", $"entries {from}..{through} are read as durable, the log ends at {Last}");
+            throw new SafetyViolationException("Durable log", $"entries {from}..{through} are read as durable, but the log ends at {Last}");
         }
 
         for (LogIndex index = from; index <= through; index = index.Next)
@@ -98,9 +98,10 @@ internal sealed class SimDisk : ILogReader
     }
 
     /// <summary>
-    /// Writes what <paramref name="ready"/> says; durable after the next <see cref="Flush"/>. Hard state and entries go in either order.
+    /// Writes the hard state and the entries of <paramref name="ready"/>, in either order. They are durable after the next
+    /// <see cref="Flush"/>.
     /// </summary>
-    /// <exception cref="DiskFullException">A beginning of it is written at most.</exception>
+    /// <exception cref="DiskFullException">The disk is full. At most a prefix is written.</exception>
     public void Write(Ready ready, bool hardStateFirst)
     {
         LogEntry[] entries = [.. ready.Entries];
@@ -125,14 +126,14 @@ internal sealed class SimDisk : ILogReader
         }
     }
 
-    /// <summary>The received bytes of <paramref name="snapshot"/>; null when they are not what its checksum says.</summary>
+    /// <summary>Returns the received bytes of <paramref name="snapshot"/>, or null if they do not match its checksum.</summary>
     public byte[]? Received(Snapshot snapshot) =>
         _staged == snapshot && _staging.Length == snapshot.Bytes && Crc32C.Compute(_staging) == snapshot.Checksum ? _staging : null;
 
-    /// <summary>The received bytes, whatever they are.</summary>
+    /// <summary>Returns the received bytes without verifying the checksum.</summary>
     public byte[]? ReceivedUnchecked(Snapshot snapshot) => _staged == snapshot && _staging.Length == snapshot.Bytes ? _staging : null;
 
-    /// <summary>Damages what was received, as a disk may.</summary>
+    /// <summary>Flips a bit of the received snapshot.</summary>
     public void DamageReceived(SimRandom random)
     {
         if (_staging.Length > 0)
@@ -142,7 +143,7 @@ internal sealed class SimDisk : ILogReader
         }
     }
 
-    /// <summary>Puts a received snapshot in place of the log, durably.</summary>
+    /// <summary>Durably replaces the log with a received snapshot.</summary>
     public void Install(Snapshot snapshot, byte[] bytes)
     {
         Add(new DiskWrite.Installed(snapshot, bytes));
@@ -150,7 +151,9 @@ internal sealed class SimDisk : ILogReader
         ForgetReceived();
     }
 
-    /// <summary>Keeps a snapshot of the node's own machine; a crash loses it and what depends on it together.</summary>
+    /// <summary>
+    /// Stores a snapshot of the node's own state machine. A crash that loses it also loses the compaction that depends on it.
+    /// </summary>
     public void Keep(Snapshot snapshot, byte[] bytes) => Add(new DiskWrite.Taken(snapshot, bytes));
 
     public void Compact(LogIndex through) => Add(new DiskWrite.Compacted(through));
@@ -165,7 +168,7 @@ internal sealed class SimDisk : ILogReader
         _unflushed.Clear();
     }
 
-    /// <summary>A flush fails: the pages are marked clean, but never get to the disk.</summary>
+    /// <summary>Simulates a failed flush: the pages are marked clean, but never reach the disk.</summary>
     public void Lose()
     {
         if (_unflushed.Count > 0)
@@ -174,7 +177,7 @@ internal sealed class SimDisk : ILogReader
         }
     }
 
-    /// <summary>The power goes: a random beginning of what was not flushed survives.</summary>
+    /// <summary>Simulates a power failure. A random prefix of the unflushed writes survives.</summary>
     public void Crash(SimRandom random)
     {
         int survive = random.Below(_unflushed.Count + 1);
@@ -215,7 +218,7 @@ internal sealed class SimDisk : ILogReader
         }
 
         _room = 0;
-        throw new DiskFullException($"{write}, {room} of {write.Size} landed");
+        throw new DiskFullException($"{write}, {room} of {write.Size} written");
     }
 
     private void Take(int size) => _room = IsFilling ? _room - size : _room;
@@ -230,12 +233,12 @@ internal sealed class SimDisk : ILogReader
 
         if (_staged != write.Snapshot || write.Position != _staging.Length)
         {
-            throw new SafetyViolationException("Snapshot pieces", $"a piece at {write.Position} follows {_staging.Length} bytes");
+            throw new SafetyViolationException("Snapshot pieces", $"a chunk at {write.Position} follows {_staging.Length} bytes");
         }
 
         if (IsFull)
         {
-            throw new DiskFullException($"a piece of {write.Snapshot} at {write.Position}");
+            throw new DiskFullException($"a chunk of {write.Snapshot} at {write.Position}");
         }
 
         Take(1);

@@ -2,13 +2,13 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>A deliberate mistake, in the rules of the core or in the owner around it.</summary>
-/// <param name="Name">What is done wrong.</param>
-/// <param name="Rules">The core's rules with the mistake.</param>
-/// <param name="Faults">The owner's mistake.</param>
+/// <summary>An injected bug in the core's rules or in its host.</summary>
+/// <param name="Name">The bug's name.</param>
+/// <param name="Rules">The core's rules, which may have the bug.</param>
+/// <param name="Faults">The bug of the host, if any.</param>
 internal sealed record Mutation(string Name, SafetyRules Rules, HostFaults Faults)
 {
-    /// <summary>No mistake.</summary>
+    /// <summary>No injected bug.</summary>
     public static Mutation None { get; } = new("none", SafetyRules.Standard, HostFaults.None);
 
     public override string ToString() => Name;

@@ -2,7 +2,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Every deliberate mistake that the simulator must find.</summary>
+/// <summary>The injected bugs that the simulator must detect.</summary>
 internal static class MutationList
 {
     public static IReadOnlyList<Mutation> All { get; } =

@@ -3,7 +3,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>The rules of the core, each with one deliberate mistake. What each does wrong is its name.</summary>
+/// <summary>Variants of the core's rules. Each has the one bug that its name describes.</summary>
 internal static class WrongRules
 {
     internal sealed class CountsLearners : SafetyRules

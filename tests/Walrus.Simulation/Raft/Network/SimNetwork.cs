@@ -3,16 +3,16 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Links that lose, delay, duplicate and reorder, and that can be cut in one or both directions. Everything ends when it is healed.
+/// A network that loses, delays, duplicates and reorders messages, and has one-way or two-way partitions, until it is healed.
 /// </summary>
 internal sealed class SimNetwork(WorldPlan plan, int nodesMax, SimSchedule schedule, SimRandom random)
 {
     private readonly bool[,] _isCut = new bool[nodesMax + 1, nodesMax + 1];
 
-    /// <summary>True once faults are over: those of the links, and of everything else in this world.</summary>
+    /// <summary>True once all faults have ended, including those of nodes and disks.</summary>
     public bool IsHealed { get; private set; }
 
-    /// <summary>Sends; the message may arrive never, once or twice.</summary>
+    /// <summary>Sends a message, which may be lost or duplicated.</summary>
     public void Send(Message message)
     {
         if (!IsHealed && random.Chance(plan.LossPerMille))
@@ -28,11 +28,11 @@ internal sealed class SimNetwork(WorldPlan plan, int nodesMax, SimSchedule sched
         }
     }
 
-    /// <summary>True while nothing gets from the one to the other.</summary>
+    /// <summary>Whether a network partition blocks this direction.</summary>
     public bool IsCut(NodeId from, NodeId to) => _isCut[from.Value, to.Value];
 
     /// <summary>
-    /// Cuts random nodes off from the rest; with <paramref name="oneWay"/> only what they send, or only what they receive.
+    /// Isolates random nodes from the rest. <paramref name="oneWay"/> blocks only what they send, or only what they receive.
     /// </summary>
     public void Partition(bool oneWay)
     {
@@ -48,7 +48,7 @@ internal sealed class SimNetwork(WorldPlan plan, int nodesMax, SimSchedule sched
         }
     }
 
-    /// <summary>Cuts two nodes off from the rest, but not from each other.</summary>
+    /// <summary>Isolates two nodes from the rest, but not from each other.</summary>
     public void Isolate(NodeId one, NodeId other)
     {
         for (int from = 1; from <= nodesMax; from++)
@@ -60,10 +60,10 @@ internal sealed class SimNetwork(WorldPlan plan, int nodesMax, SimSchedule sched
         }
     }
 
-    /// <summary>Ends the cuts, but not the losses.</summary>
+    /// <summary>Ends the network partitions. Messages can still be lost.</summary>
     public void Join() => Array.Clear(_isCut);
 
-    /// <summary>Ends everything.</summary>
+    /// <summary>Ends all network faults.</summary>
     public void Heal()
     {
         Join();

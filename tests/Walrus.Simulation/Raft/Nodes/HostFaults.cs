@@ -1,35 +1,35 @@
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Mistakes of an owner that performs a Ready wrongly; the simulator must find each.</summary>
+/// <summary>Injected bugs in how a host performs a Ready. The simulator must detect each.</summary>
 [Flags]
 internal enum HostFaults
 {
     None = 0,
 
-    /// <summary>Sends promises before they are durable.</summary>
+    /// <summary>Sends votes and acknowledgements before they are durable.</summary>
     SendsBeforeFlush = 1,
 
     /// <summary>Does not write the vote.</summary>
     DropsVotes = 2,
 
-    /// <summary>Goes on after a failed flush as if it had not happened.</summary>
+    /// <summary>Ignores a failed flush.</summary>
     IgnoresFailedFlush = 4,
 
-    /// <summary>Installs a snapshot without looking at its checksum.</summary>
+    /// <summary>Installs a snapshot without verifying its checksum.</summary>
     InstallsUnchecked = 8,
 
-    /// <summary>Tells the core that a Ready was performed before its flush ended.</summary>
+    /// <summary>Reports a Ready as performed before its flush has completed.</summary>
     AdvancesBeforeFlush = 16,
 
-    /// <summary>Records in a snapshot the membership in force instead of the one at its position.</summary>
+    /// <summary>Stores the newest membership in a snapshot, instead of the one at its position.</summary>
     RecordsNewestMembership = 32,
 
-    /// <summary>Goes on after a write for which the disk had no room as if it had been done.</summary>
+    /// <summary>Ignores a write that failed on a full disk.</summary>
     IgnoresFullDisk = 64,
 
-    /// <summary>Starts with an empty disk under the id that it had, and votes.</summary>
+    /// <summary>Starts with an empty disk under its old ID, and votes.</summary>
     KeepsItsIdOnAnEmptyDisk = 128,
 
-    /// <summary>Votes although it found its log damaged.</summary>
+    /// <summary>Votes although its log is corrupt.</summary>
     VotesWithADamagedLog = 256,
 }

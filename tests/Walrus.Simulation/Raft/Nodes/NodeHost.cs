@@ -2,7 +2,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>What the simulated runtime is made of and how it behaves.</summary>
+/// <summary>The components and settings of a simulated host.</summary>
 internal sealed record HostSettings(
     RaftOptions Options,
     MemberSet InitialMembers,
@@ -12,8 +12,8 @@ internal sealed record HostSettings(
     SafetyOracle Oracle);
 
 /// <summary>
-/// One node: the real core, a simulated disk and the key/value machine. Performs a Ready in separate steps, so that a crash can come
-/// between any two.
+/// One node: the production core, a simulated disk and the key-value state machine. It performs a Ready in separate steps, so that it can
+/// crash between any two.
 /// </summary>
 internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
 {
@@ -29,12 +29,12 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
     public SimDisk Disk => _otherDisk ?? _firstDisk;
 
     /// <summary>
-    /// What the node's promises were made on; what another disk holds, into which this one was damaged or for which it was replaced, counts
-    /// for nothing.
+    /// The durable state of the node's original disk. Only that disk backs its votes and acknowledgements, and a corrupt or replaced one
+    /// does not.
     /// </summary>
     public DiskState Promised => _firstDisk.Durable;
 
-    /// <summary>True when the disk is not the one that the node's promises were made on.</summary>
+    /// <summary>True if the original disk has been corrupted or replaced.</summary>
     public bool IsOnAnotherDisk => _otherDisk is not null;
 
     public bool IsUp => _core is not null;
@@ -44,17 +44,17 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
 
     public KvMachine Machine { get; private set; } = new();
 
-    /// <summary>Counts starts: what was meant for an earlier life is dropped.</summary>
+    /// <summary>The number of starts. Events for an earlier incarnation are dropped.</summary>
     public int Incarnation { get; private set; }
 
     public bool HasReady => _ready is not null;
 
-    /// <summary>What is being performed.</summary>
+    /// <summary>The Ready in progress.</summary>
     public Ready? Ready => _ready;
 
     public bool MustFlush => _ready!.MustFlush;
 
-    /// <summary>The snapshot to be installed, from the Ready that handed it over until <see cref="Install"/>.</summary>
+    /// <summary>The snapshot that a Ready has delivered, until <see cref="Install"/> installs it.</summary>
     public Snapshot? Installing { get; private set; }
 
     public void Start()
@@ -67,14 +67,14 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         settings.Oracle.Started(this);
     }
 
-    /// <summary>A node that is down finds <paramref name="disk"/> when it starts; <paramref name="mayVote"/> would be a mistake.</summary>
+    /// <summary>Replaces the disk of a stopped node. Only injected bugs set <paramref name="mayVote"/>.</summary>
     public void ChangeDisk(SimDisk disk, bool mayVote)
     {
         _otherDisk = disk;
         _mayVote = mayVote;
     }
 
-    /// <summary>Loses everything that is not flushed. <paramref name="random"/> decides what of the rest survives.</summary>
+    /// <summary>Stops the node. <paramref name="random"/> decides which unflushed writes survive.</summary>
     public void Crash(SimRandom random)
     {
         _core = null;
@@ -84,7 +84,7 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         Disk.Crash(random);
     }
 
-    /// <summary>False when there is nothing to do.</summary>
+    /// <summary>Takes the next Ready. Returns false if there is none.</summary>
     public bool Take()
     {
         bool has = Core.TryTakeReady(out _ready);
@@ -101,7 +101,7 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         }
     }
 
-    /// <exception cref="DiskFullException">Not all of it is written, so nothing of it may be sent: the owner stops.</exception>
+    /// <exception cref="DiskFullException">The write is incomplete. The host must stop without sending.</exception>
     public void Write(bool hardStateFirst)
     {
         settings.Oracle.Writing(this, _ready!.Entries);
@@ -111,7 +111,7 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         }
         catch (DiskFullException) when (settings.Faults.HasFlag(HostFaults.IgnoresFullDisk))
         {
-            // The mistake: nobody is told.
+            // The injected bug ignores the failure.
         }
 
         if (settings.Faults.HasFlag(HostFaults.AdvancesBeforeFlush)
@@ -124,7 +124,9 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         }
     }
 
-    /// <summary>Sends what must wait for the flush; only the first <paramref name="count"/> when a crash comes in between.</summary>
+    /// <summary>
+    /// Sends the messages that had to wait for the flush. <paramref name="count"/> limits them, to simulate a crash in between.
+    /// </summary>
     public void SendLate(int count, Action<Message> send)
     {
         if (!settings.Faults.HasFlag(HostFaults.SendsBeforeFlush))
@@ -133,8 +135,8 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         }
     }
 
-    /// <summary>Hands a snapshot to <see cref="Install"/>, applies, answers reads, and ends the Ready.</summary>
-    /// <exception cref="DiskFullException">There was no room for a snapshot of the machine: the owner stops.</exception>
+    /// <summary>Passes a snapshot to <see cref="Install"/>, applies entries, completes reads, and ends the Ready.</summary>
+    /// <exception cref="DiskFullException">A new snapshot did not fit. The host must stop.</exception>
     public void Finish(Action<LogEntry, int> applied, Action<ReadResult> answered)
     {
         Ready ready = _ready!;
@@ -154,8 +156,8 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         TakeSnapshot();
     }
 
-    /// <summary>Installs the received snapshot, if its bytes are right.</summary>
-    /// <exception cref="DiskFullException">There was no room for it: the owner stops.</exception>
+    /// <summary>Installs the received snapshot, if its checksum matches.</summary>
+    /// <exception cref="DiskFullException">The snapshot did not fit. The host must stop.</exception>
     public void Install(Action<ReadResult> answered)
     {
         Snapshot snapshot = Installing!;
@@ -173,7 +175,7 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         AnswerReads(answered);
     }
 
-    /// <summary>A flush failed, and what it was to make durable never will be. True when this owner goes on nevertheless.</summary>
+    /// <summary>Handles a failed flush. Returns true if an injected bug lets the host continue, although the data is not durable.</summary>
     public bool FlushFailed()
     {
         if (!settings.Faults.HasFlag(HostFaults.IgnoresFailedFlush))
@@ -185,7 +187,7 @@ internal sealed class NodeHost(HostSettings settings, ElectionJitter jitter)
         return true;
     }
 
-    /// <summary>Gives <paramref name="message"/> to the core.</summary>
+    /// <summary>Passes <paramref name="message"/> to the core.</summary>
     public StepOutcome Step(Message message)
     {
         StepOutcome outcome = Core.Step(message);

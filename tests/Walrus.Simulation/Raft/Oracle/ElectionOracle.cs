@@ -2,7 +2,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Election Safety: one leader per term; and beneath it, one vote per node and term, whatever crashes lie between.</summary>
+/// <summary>Checks Election Safety: each term has at most one leader. A node casts one vote per term, even across crashes.</summary>
 internal sealed class ElectionOracle
 {
     private readonly Dictionary<Term, NodeId> _leaders = [];
@@ -10,7 +10,7 @@ internal sealed class ElectionOracle
     private readonly Dictionary<NodeId, (Term Term, LogPosition Last)> _leading = [];
     private readonly Dictionary<NodeId, Term> _terms = [];
 
-    /// <summary>A restarted node leads nothing, and is in the term that it made durable, or a later one.</summary>
+    /// <summary>A restarted node is not a leader, and has at least its durable term.</summary>
     public void Started(NodeHost host)
     {
         _leading.Remove(host.Id);
@@ -23,13 +23,12 @@ internal sealed class ElectionOracle
         RaftNode core = host.Core;
         if (_terms.TryGetValue(core.Id, out Term before) && core.Term < before)
         {
-            throw new SafetyViolationException("Terms", $"node {core.Id} went back from {before} to {core.Term}");
+            throw new SafetyViolationException("Terms", $"node {core.Id} decreased its term from {before} to {core.Term}");
         }
 
         _terms[core.Id] = core.Term;
 
-        // A lone voter leads at once, and nobody hears of it before its vote for itself is durable; when that fails, there was no such
-        // leader.
+        // A single voter leads at once, but sends nothing until its own vote is durable. If that flush fails, it never was a leader.
         bool isLeader = core.Role == Role.Leader && host.Disk.Durable.HardState.Term >= core.Term;
         if (!isLeader)
         {
@@ -52,7 +51,7 @@ internal sealed class ElectionOracle
         return isNew;
     }
 
-    /// <summary>Looks at the votes.</summary>
+    /// <summary>Checks that a node votes for one candidate per term.</summary>
     public void Sending(Message message)
     {
         (NodeId Voter, NodeId Candidate)? vote = message switch

@@ -2,7 +2,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Log Matching, Leader Completeness, State Machine Safety, and the durability that they rest on.</summary>
+/// <summary>Checks Log Matching, Leader Completeness, State Machine Safety, and the durability that they depend on.</summary>
 internal sealed class LogOracle
 {
     private readonly Dictionary<LogPosition, (LogEntry Entry, Term Previous)> _entries = [];
@@ -33,8 +33,8 @@ internal sealed class LogOracle
     public void Started(NodeHost host) => _known.Remove(host.Id);
 
     /// <summary>
-    /// Log Matching: one entry per index and term, and one entry before it. Entries are known from when they are first sent: what a lone
-    /// voter wrote and lost in a crash, nobody has seen.
+    /// Log Matching: an index and a term identify one entry and its predecessor. An entry counts from when it is first sent, because no
+    /// other node has seen what a single voter wrote and lost in a crash.
     /// </summary>
     public void Sending(AppendRequest request)
     {
@@ -47,14 +47,14 @@ internal sealed class LogOracle
             }
             else if (!ReferenceEquals(known.Entry, entry) || known.Previous != before.Term)
             {
-                throw new SafetyViolationException("Log Matching", $"node {request.From} sends another {entry}");
+                throw new SafetyViolationException("Log Matching", $"node {request.From} sends a conflicting {entry}");
             }
 
             before = entry.Position;
         }
     }
 
-    /// <summary>Log Matching, for what a node writes.</summary>
+    /// <summary>Checks Log Matching for the entries that a node writes.</summary>
     public void Writing(NodeHost host, IReadOnlyList<LogEntry> entries)
     {
         foreach (LogEntry entry in entries)
@@ -63,7 +63,7 @@ internal sealed class LogOracle
             if (_entries.TryGetValue(entry.Position, out (LogEntry Entry, Term Previous) known)
                 && (!ReferenceEquals(known.Entry, entry) || known.Previous != previous))
             {
-                throw new SafetyViolationException("Log Matching", $"node {host.Id} writes another {entry}");
+                throw new SafetyViolationException("Log Matching", $"node {host.Id} writes a conflicting {entry}");
             }
         }
     }
@@ -88,9 +88,8 @@ internal sealed class LogOracle
     }
 
     /// <summary>
-    /// What a node knows to be committed is what everybody else knows, is durable on a majority, ends with an entry of the term in which it
-    /// was committed, and is never less than before. What a node acknowledged and lost afterwards counts as it would if the node had
-    /// crashed for good.
+    /// Checks a node's commit index. It never decreases, and the committed entries match those of all other nodes. A new commit is durable
+    /// on a majority, and ends with an entry of the current term. A node that has lost its disk counts as permanently crashed.
     /// </summary>
     public void Observe(NodeHost host, List<NodeHost> all)
     {
@@ -98,7 +97,7 @@ internal sealed class LogOracle
         LogIndex before = _known.GetValueOrDefault(core.Id);
         if (core.Committed < before)
         {
-            throw new SafetyViolationException("Commit", $"node {core.Id} went back from {before} to {core.Committed}");
+            throw new SafetyViolationException("Commit", $"node {core.Id} decreased its commit index from {before} to {core.Committed}");
         }
 
         LogIndex known = Committed;
@@ -114,7 +113,7 @@ internal sealed class LogOracle
             else if (_committed[(int)index.Value - 1].Position != position)
             {
                 throw new SafetyViolationException(
-                    "State Machine Safety", $"node {core.Id} commits {position} where {_committed[(int)index.Value - 1].Position} was");
+                    "State Machine Safety", $"node {core.Id} commits {position} instead of {_committed[(int)index.Value - 1].Position}");
             }
         }
 
@@ -127,7 +126,7 @@ internal sealed class LogOracle
         _known[core.Id] = core.Committed;
     }
 
-    /// <summary>State Machine Safety: only what is committed, and the same everywhere.</summary>
+    /// <summary>State Machine Safety: a node applies only committed entries, and all nodes reach the same state.</summary>
     public void Applied(NodeHost host, LogEntry entry)
     {
         if (entry.Index > host.Core.Committed || _committed[(int)entry.Index.Value - 1].Position != entry.Position)
@@ -142,18 +141,18 @@ internal sealed class LogOracle
         }
         else if (_digests[(int)entry.Index.Value - 1] != host.Machine.Digest)
         {
-            throw new SafetyViolationException("State Machine Safety", $"the machine of node {host.Id} differs at {entry.Index}");
+            throw new SafetyViolationException("State Machine Safety", $"the state of node {host.Id} differs at {entry.Index}");
         }
     }
 
-    /// <summary>A snapshot says what the log up to its position said: machine and membership.</summary>
+    /// <summary>A snapshot must have the state and the membership of the log at its position.</summary>
     public void CheckSnapshot(NodeHost host, Snapshot snapshot)
     {
         LogIndex index = snapshot.Position.Index;
         bool isCommitted = index <= Committed && _committed[(int)index.Value - 1].Position == snapshot.Position;
         if (!isCommitted || _digests[(int)index.Value - 1] != host.Machine.Digest)
         {
-            throw new SafetyViolationException("Snapshots", $"{snapshot} of node {host.Id} is not what was applied");
+            throw new SafetyViolationException("Snapshots", $"{snapshot} of node {host.Id} differs from the applied state");
         }
 
         if (!snapshot.Members.Equals(_committed[(int)index.Value - 1].Members))

@@ -3,8 +3,8 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Memberships change by one voter at a time, each only when the one before is committed and its leader has committed in its term (thesis
-/// 4.1 and its erratum); and the one in force is the newest in the log.
+/// Checks that the membership changes by one voter at a time. The previous change must be committed, and the leader must have committed in
+/// its term (thesis 4.1 and its erratum). The newest membership in the log applies.
 /// </summary>
 internal sealed class MembershipOracle(LogOracle log)
 {
@@ -44,12 +44,12 @@ internal sealed class MembershipOracle(LogOracle log)
         }
     }
 
-    /// <summary>Asked when log and disk agree.</summary>
+    /// <summary>Call only when the core's log and the disk are equal.</summary>
     public static void CheckInForce(NodeHost host)
     {
         if (host.Disk.Written.Members is { } members && !members.Equals(host.Core.Members))
         {
-            throw new SafetyViolationException("Membership", $"node {host.Id} goes by {host.Core.Members}, its log says {members}");
+            throw new SafetyViolationException("Membership", $"node {host.Id} uses {host.Core.Members}, but its log has {members}");
         }
     }
 }

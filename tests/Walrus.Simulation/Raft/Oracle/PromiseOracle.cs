@@ -3,9 +3,8 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// An id names one life of one disk (decision 0005, point 6): all that a node promises, it promises on the disk with which it started
-/// first, and one that lost its disk never votes or stands again. What a learner or a node without a vote receives and says it has received
-/// is no promise.
+/// A member ID belongs to one disk (decision 0005, point 6). A node votes and acknowledges only with its original disk, and takes no part
+/// in elections after losing it. A learner or a node without a vote may still receive entries.
 /// </summary>
 internal sealed class PromiseOracle
 {
@@ -14,7 +13,7 @@ internal sealed class PromiseOracle
 
     public void Started(NodeHost host) => _disks.TryAdd(host.Id, host.Disk);
 
-    /// <summary>What <paramref name="node"/> promised is lost.</summary>
+    /// <summary>Records that <paramref name="node"/> has lost its durable state.</summary>
     public void Lost(NodeId node) => _lost.Add(node);
 
     public void Sending(NodeHost host, Message message)
@@ -23,14 +22,14 @@ internal sealed class PromiseOracle
         if (isVote && _lost.Contains(host.Id))
         {
             throw new SafetyViolationException(
-                "Lost promises", $"node {host.Id}, which lost what it promised, takes part in elections: {SimTrace.Text(message)}");
+                "Lost promises", $"node {host.Id}, which lost its durable state, takes part in elections: {SimTrace.Text(message)}");
         }
 
         bool isPromise = isVote || message is AppendReply { IsRejected: false } or HeartbeatReply { Round: > 0 };
         if (isPromise && _disks[host.Id] != host.Disk)
         {
             throw new SafetyViolationException(
-                "Lost promises", $"node {host.Id} promises on another disk than before: {SimTrace.Text(message)}");
+                "Lost promises", $"node {host.Id} votes or acknowledges with a different disk: {SimTrace.Text(message)}");
         }
     }
 }

@@ -3,9 +3,8 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Sees everything that happens in one cluster and throws as soon as something must not have happened. The properties are those of figure 3
-/// of the Raft paper, and what they rest on: durable votes, durable majorities, memberships one step apart, snapshots that say what the log
-/// said.
+/// Observes every event in a cluster, and throws at the first violation. It checks the properties in figure 3 of the Raft paper, and what
+/// they depend on: durable votes, durable majorities, single membership changes, and snapshots that match the log.
 /// </summary>
 internal sealed class SafetyOracle
 {
@@ -23,12 +22,12 @@ internal sealed class SafetyOracle
     /// <summary>The newest committed membership; null before the first.</summary>
     public MemberSet? CommittedMembers => _log.CommittedMembers;
 
-    /// <summary>What <paramref name="node"/> promised is lost.</summary>
+    /// <summary>Records that <paramref name="node"/> has lost its durable state.</summary>
     public void Lost(NodeId node) => _promises.Lost(node);
 
     public void Add(NodeHost host) => _hosts.Add(host);
 
-    /// <summary>A node has started with what was on its disk.</summary>
+    /// <summary>A node has started from its disk.</summary>
     public void Started(NodeHost host)
     {
         _log.Started(host);
@@ -59,7 +58,7 @@ internal sealed class SafetyOracle
         }
     }
 
-    /// <summary>A node has taken an input.</summary>
+    /// <summary>A node has processed an input.</summary>
     public void Observe(NodeHost host)
     {
         RaftNode core = host.Core;
@@ -78,15 +77,15 @@ internal sealed class SafetyOracle
     /// <summary>A node has applied an entry.</summary>
     public void Applied(NodeHost host, LogEntry entry) => _log.Applied(host, entry);
 
-    /// <summary>A node has taken a snapshot of its machine.</summary>
+    /// <summary>A node has taken a snapshot of its state machine.</summary>
     public void Taken(NodeHost host, Snapshot snapshot) => _log.CheckSnapshot(host, snapshot);
 
     /// <summary>A node has installed a leader's snapshot.</summary>
     public void Installed(NodeHost host, Snapshot snapshot) => _log.CheckSnapshot(host, snapshot);
 
     /// <summary>
-    /// What a follower acknowledges is durable there, and is what its leader has. (Of an earlier term nothing can be said: it may be
-    /// truncated.)
+    /// Acknowledged entries must be durable on the follower, and match the leader's. An acknowledgement of an earlier term is not checked,
+    /// because its entries may be truncated.
     /// </summary>
     private void CheckAcknowledgement(NodeHost host, AppendReply reply)
     {
@@ -100,7 +99,7 @@ internal sealed class SafetyOracle
         {
             throw new SafetyViolationException(
                 "Acknowledgements",
-                $"node {host.Id} acknowledges {reply.Index} of {disk.Last}, {(isDurable ? "which its leader has not" : "not durable")}");
+                $"node {host.Id} acknowledges {reply.Index} of {disk.Last}, {(isDurable ? "which its leader lacks" : "not durable")}");
         }
     }
 }

@@ -1,8 +1,8 @@
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Something happened that must never happen.</summary>
-/// <param name="property">The property that does not hold, named as in figure 3 of the Raft paper where it is one of those.</param>
-/// <param name="details">Who, where, what.</param>
+/// <summary>The cluster violated a safety property.</summary>
+/// <param name="property">The property's name, as in figure 3 of the Raft paper if it is listed there.</param>
+/// <param name="details">The nodes and entries involved.</param>
 internal sealed class SafetyViolationException(string property, string details) : Exception($"{property}: {details}")
 {
     public string Property { get; } = property;

@@ -2,7 +2,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Fills disks up and takes them away, now and then, in the seeds whose <see cref="DiskPlan"/> says so.</summary>
+/// <summary>Fills and destroys disks at random times, as the seed's <see cref="DiskPlan"/> specifies.</summary>
 internal sealed class DiskNemesis(
     DriverParts parts, Machines machines, Operator theOperator, DiskPlan plan, SimRandom random, HostFaults faults)
 {
@@ -41,7 +41,7 @@ internal sealed class DiskNemesis(
         Start();
     }
 
-    /// <summary>A full disk gets room again, sometimes only a little.</summary>
+    /// <summary>Frees space on a full disk, sometimes only a little.</summary>
     public void MakeRoom(NodeDriver driver)
     {
         if (_isStopped || driver.IsGone)
@@ -57,8 +57,8 @@ internal sealed class DiskNemesis(
     }
 
     /// <summary>
-    /// The worst moment: another still believes it leads an earlier term, and who voted for the new leader forgets it and is left alone
-    /// with the old one.
+    /// The worst case for a lost disk. A deposed leader still considers itself the leader. A node that voted for the new leader loses that
+    /// vote, and can reach only the deposed leader.
     /// </summary>
     public void SeeNewLeader(NodeDriver leader)
     {
@@ -78,7 +78,7 @@ internal sealed class DiskNemesis(
                 && hard.Vote == core.Id);
         if (old is not null && voter is not null)
         {
-            parts.Trace?.Note($"nodes {old.Host.Id} and {voter.Host.Id} are left alone");
+            parts.Trace?.Note($"nodes {old.Host.Id} and {voter.Host.Id} are isolated together");
             parts.Network.Isolate(old.Host.Id, voter.Host.Id);
             Lose(voter, downMaxMs: 20);
         }

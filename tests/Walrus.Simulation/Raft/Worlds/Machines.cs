@@ -2,10 +2,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>
-/// Every node of a world, by id from 1 on without gaps: those that were there from the beginning, and those that took the places of lost
-/// ones.
-/// </summary>
+/// <summary>All nodes of a run, with consecutive IDs from 1: the initial nodes, and the replacements for lost ones.</summary>
 internal sealed class Machines
 {
     private readonly WorldPlan _plan;
@@ -35,14 +32,14 @@ internal sealed class Machines
 
     public IReadOnlyList<NodeDriver> Drivers => _drivers;
 
-    /// <summary>Gives each node its place in the world.</summary>
+    /// <summary>Creates a driver for each node.</summary>
     public void Settle(DriverParts parts)
     {
         _parts = parts;
         _drivers.AddRange(_hosts.Select(host => new NodeDriver(host, parts)));
     }
 
-    /// <summary>A new node with an id that was never used and an empty disk, which waits to be added.</summary>
+    /// <summary>Creates a node with an unused ID and an empty disk, which waits to be added.</summary>
     public NodeDriver Add()
     {
         MakeHost(MemberSet.Empty);
@@ -50,14 +47,14 @@ internal sealed class Machines
         return _drivers[^1];
     }
 
-    /// <summary>One of those who believe they lead.</summary>
+    /// <summary>Returns a random node that considers itself the leader, or null.</summary>
     public NodeDriver? Leader(SimRandom random)
     {
         NodeDriver[] leaders = [.. _drivers.Where(driver => driver.Host.IsUp && !driver.IsPaused && driver.Host.Core.Role == Role.Leader)];
         return leaders.Length > 0 ? random.Pick(leaders) : null;
     }
 
-    /// <summary>Mostly a leader, else any node.</summary>
+    /// <summary>Usually returns a leader, and otherwise any node.</summary>
     public NodeDriver LeaderOrAny(SimRandom random)
     {
         NodeDriver any = random.Pick(_drivers);

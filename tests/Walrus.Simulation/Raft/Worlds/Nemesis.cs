@@ -2,13 +2,13 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>Does something nasty every now and then.</summary>
+/// <summary>Injects faults at random times.</summary>
 internal sealed class Nemesis(DriverParts parts, Machines machines)
 {
     private static readonly MembershipChangeKind[] Changes = Enum.GetValues<MembershipChangeKind>();
     private bool _isStopped;
 
-    /// <summary>Any change of any of <paramref name="nodes"/>, sensible or not.</summary>
+    /// <summary>Draws any change for any of <paramref name="nodes"/> nodes, valid or not.</summary>
     public static MembershipChange DrawChange(int nodes, SimRandom random) =>
         new(random.Pick(Changes), new NodeId(random.Between(1, nodes)));
 
@@ -32,11 +32,11 @@ internal sealed class Nemesis(DriverParts parts, Machines machines)
                 machines.LeaderOrAny(parts.Random).Crash("by the nemesis");
                 break;
             case 3 or 4:
-                parts.Trace?.Note("the network is divided");
+                parts.Trace?.Note("the network is partitioned");
                 parts.Network.Partition(oneWay: parts.Random.Chance(300));
                 break;
             case 5 or 6:
-                parts.Trace?.Note("the network is one");
+                parts.Trace?.Note("the network partition ends");
                 parts.Network.Join();
                 break;
             case 7:
@@ -73,7 +73,7 @@ internal sealed class Nemesis(DriverParts parts, Machines machines)
         {
             NodeId to = new(parts.Random.Between(1, machines.Drivers.Count));
             TransferOutcome outcome = leader.Host.Core.TransferLeadership(to);
-            parts.Trace?.Note($"node {leader.Host.Id} is asked to hand over to {to}: {outcome}");
+            parts.Trace?.Note($"node {leader.Host.Id} gets a request to transfer leadership to {to}: {outcome}");
             leader.Pump();
         }
     }
@@ -87,7 +87,7 @@ internal sealed class Nemesis(DriverParts parts, Machines machines)
 
         MembershipChange change = DrawChange(machines.Drivers.Count, parts.Random);
         string outcome = parts.Survivors.Propose(leader.Host.Core, change);
-        parts.Trace?.Note($"node {leader.Host.Id} is asked to {change.Kind} {change.Node}: {outcome} {leader.Host.Core.Members}");
+        parts.Trace?.Note($"node {leader.Host.Id} gets a request to {change.Kind} {change.Node}: {outcome} {leader.Host.Core.Members}");
         leader.Pump();
     }
 }

@@ -2,7 +2,7 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>What every driver of one world shares.</summary>
+/// <summary>The components that all drivers of a run share.</summary>
 internal sealed record DriverParts(
     WorldPlan Plan,
     SimSchedule Schedule,
@@ -13,9 +13,7 @@ internal sealed record DriverParts(
     Survivors Survivors,
     SimTrace? Trace);
 
-/// <summary>
-/// Lets one node live in the world: ticks, messages, flushes that take time or fail, crashes between any two steps, pauses.
-/// </summary>
+/// <summary>Runs one node: its ticks, messages, slow or failing flushes, pauses, and crashes between any two steps.</summary>
 internal sealed class NodeDriver(NodeHost host, DriverParts parts)
 {
     /// <summary>The longest time between a crash and the next start.</summary>
@@ -28,7 +26,7 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
 
     public NodeHost Host => host;
 
-    /// <summary>True for a node that is gone for good: its id names nobody any more.</summary>
+    /// <summary>True if the node is permanently stopped. Its ID is never used again.</summary>
     public bool IsGone { get; private set; }
 
     /// <summary>True while the disk is full or about to be.</summary>
@@ -47,7 +45,7 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
         Pump();
     }
 
-    /// <summary>The power goes; the node starts again a while later.</summary>
+    /// <summary>Simulates a power failure. The node restarts later.</summary>
     public void Crash(string why)
     {
         if (host.IsUp)
@@ -58,62 +56,62 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
         }
     }
 
-    /// <summary>The node never starts again.</summary>
+    /// <summary>Stops the node permanently.</summary>
     public void Leave(string why)
     {
-        Note($"is gone: {why}");
+        Note($"stops permanently: {why}");
         IsGone = true;
         Stop();
     }
 
-    /// <summary>What was durable turns out to be damaged when the node starts again.</summary>
+    /// <summary>Stops the node and corrupts its durable state. The node restarts later.</summary>
     public void DamageDisk(SimRandom random, bool mayVote, int downMaxMs)
     {
         Stop();
         SimDisk left = host.Disk.Damaged(random);
         HardState hard = left.Written.HardState;
         Note(
-            $"finds its log of {host.Disk.Base.Index}..{host.Disk.Last} damaged: {left.Base.Index}..{left.Last} is left, "
-                + $"{(hard == default ? "neither term nor vote" : "term and vote too")}");
+            $"finds its log of {host.Disk.Base.Index}..{host.Disk.Last} corrupt: {left.Base.Index}..{left.Last} is left, "
+                + $"{(hard == default ? "without term and vote" : "with term and vote")}");
         host.ChangeDisk(left, mayVote);
         StartLater(downMaxMs);
     }
 
-    /// <summary>The disk is replaced by an empty one, and nobody cares.</summary>
+    /// <summary>An injected bug: the node restarts with an empty disk under its old ID.</summary>
     public void EmptyDisk(bool mayVote)
     {
         Stop();
-        Note("keeps its id on an empty disk");
+        Note("keeps its ID on an empty disk");
         host.ChangeDisk(new SimDisk(), mayVote);
         StartLater();
     }
 
-    /// <summary>A node that is down starts in a while.</summary>
+    /// <summary>Schedules the start of a stopped node.</summary>
     public void StartLater(int downMaxMs = DownMaxMs) =>
         parts.Schedule.After(parts.Random.Between(5, downMaxMs), new SimEvent(SimEventKind.Restart, Target, host.Incarnation));
 
-    /// <summary>The disk has room for so much and no more.</summary>
+    /// <summary>Limits the disk's free space.</summary>
     public void FillDisk(int room)
     {
-        Note($"has a disk that fills up: room for {room} more");
+        Note($"has disk space for only {room} more writes");
         host.Disk.FillUp(room);
     }
 
-    /// <summary>The disk has room again.</summary>
+    /// <summary>Removes the limit on the disk's free space.</summary>
     public void MakeRoom()
     {
-        Note("has room on its disk again");
+        Note("has free disk space again");
         host.Disk.MakeRoom();
     }
 
-    /// <summary>The process stands still; what reaches it waits.</summary>
+    /// <summary>Pauses the process. Its events wait until it resumes.</summary>
     public void Pause(int forMs)
     {
         Note($"pauses for {forMs} ms");
         _pausedUntil = parts.Schedule.Now + forMs;
     }
 
-    /// <summary>No more faults, and a node that is down starts soon.</summary>
+    /// <summary>Ends the node's faults, and starts it if it is stopped.</summary>
     public void Heal()
     {
         _pausedUntil = 0;
@@ -149,7 +147,7 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
         }
     }
 
-    /// <summary>Takes and performs what the core wants done, until it waits for a flush or wants nothing.</summary>
+    /// <summary>Performs Readys until one waits for a flush, or the core has none.</summary>
     public void Pump()
     {
         try
@@ -163,8 +161,7 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
     }
 
     /// <summary>
-    /// What the owner does on a full disk: nothing of what could not be written is sent, and it stops with that cause. Later it starts
-    /// again from what the disk holds, if there is room.
+    /// On a full disk, the host stops without sending what it could not write. It restarts from the disk once that has space.
     /// </summary>
     private void StopFull(DiskFullException full)
     {
@@ -231,7 +228,7 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
         ProvokeNewLeader();
     }
 
-    /// <summary>Now and then a new leader is asked to change the membership at once, before it has committed anything.</summary>
+    /// <summary>Sometimes proposes a membership change to a new leader, before that leader has committed anything.</summary>
     private void ProvokeNewLeader()
     {
         bool isLeader = host.IsUp && host.Core.Role == Role.Leader;
@@ -245,7 +242,7 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
         if (isNew && !parts.Network.IsHealed && parts.Plan.ChangesMembership && parts.Random.Chance(300))
         {
             MembershipChange change = Nemesis.DrawChange(parts.Plan.Nodes, parts.Random);
-            Note($"is asked at once to {change.Kind} {change.Node}: {parts.Survivors.Propose(host.Core, change)}");
+            Note($"immediately gets a request to {change.Kind} {change.Node}: {parts.Survivors.Propose(host.Core, change)}");
             Pump();
         }
     }
@@ -297,7 +294,7 @@ internal sealed class NodeDriver(NodeHost host, DriverParts parts)
             parts.Trace?.Note(SimTrace.Text(message));
         }
 
-        // A leader goes by what the node once acknowledged, until it is told that it is lost.
+        // A leader relies on a node's earlier acknowledgements until it learns that the node has lost them.
         bool isOfForgotten = outcome == StepOutcome.Contradiction && host.IsOnAnotherDisk;
         if (outcome is StepOutcome.Malformed or StepOutcome.Contradiction && !isOfForgotten)
         {

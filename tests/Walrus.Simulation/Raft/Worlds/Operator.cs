@@ -3,18 +3,18 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Whoever looks after the cluster: puts a new node, under an id that was never used, in the place of each that lost what it promised
-/// (decision 0005, point 6). Looks every now and then at what a leader says is committed, does the next step, and the same step again when
-/// it came to nothing: leaders change in between, and some only believe they lead.
+/// A simulated operator. It replaces each node that has lost its durable state with a node that has an unused ID (decision 0005, point 6).
+/// It polls a leader's committed membership, and proposes the next step. It repeats a step that had no effect, because leaders change, and
+/// some are deposed.
 /// </summary>
 internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan plan)
 {
-    /// <summary>Entries that a learner may lack when it is made a voter here.</summary>
+    /// <summary>The most entries that a learner may lack when it is promoted.</summary>
     private const int LagMax = 5;
 
     private readonly List<Replacement> _replacements = [];
 
-    /// <summary>Has <paramref name="lost"/> replaced.</summary>
+    /// <summary>Starts the replacement of <paramref name="lost"/>.</summary>
     public void Replace(NodeDriver lost)
     {
         _replacements.Add(new Replacement(lost));
@@ -24,7 +24,7 @@ internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan pl
         }
     }
 
-    /// <summary>Looks what there is to do.</summary>
+    /// <summary>Performs the next pending step, if there is one.</summary>
     public void Act()
     {
         LookLater();
@@ -42,7 +42,7 @@ internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan pl
         }
     }
 
-    /// <summary>True when <paramref name="leader"/> knows each new node as a voter and no lost one at all.</summary>
+    /// <summary>True if <paramref name="leader"/> has each new node as a voter, and no lost node as a member.</summary>
     public bool IsDone(RaftNode leader) => _replacements.All(replacement =>
         !leader.Members.Contains(replacement.Lost.Host.Id)
         && replacement.New is { } node && (IsLost(node) || leader.Members.IsVoter(node.Host.Id)));
@@ -52,8 +52,8 @@ internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan pl
     private void LookLater() => parts.Schedule.After(parts.Random.Between(10, 80), new SimEvent(SimEventKind.Operator));
 
     /// <summary>
-    /// The next step of one replacement; true when there is none. A node that runs on a damaged disk makes room for the new one first: it
-    /// is the same machine.
+    /// Performs the next step of one replacement. Returns true if there is none. A node with a corrupt disk is removed first, because its
+    /// replacement runs on the same machine.
     /// </summary>
     private bool TakesNoStep(NodeDriver leader, Replacement replacement)
     {
@@ -83,12 +83,12 @@ internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan pl
     {
         if (!replacement.Lost.IsGone)
         {
-            replacement.Lost.Leave("removed and switched off, its damaged disk is emptied");
+            replacement.Lost.Leave("it was removed, and its corrupt disk is wiped");
         }
 
         NodeDriver node = machines.Add();
         replacement.New = node;
-        parts.Trace?.Note($"the operator puts node {node.Host.Id}, with an empty disk, in the place of node {replacement.Lost.Host.Id}");
+        parts.Trace?.Note($"the operator replaces node {replacement.Lost.Host.Id} with the empty node {node.Host.Id}");
         node.StartLater();
         return false;
     }
@@ -109,7 +109,7 @@ internal sealed class Operator(DriverParts parts, Machines machines, DiskPlan pl
     private bool Ask(NodeDriver leader, MembershipChangeKind kind, NodeId node)
     {
         string outcome = parts.Survivors.Propose(leader.Host.Core, new MembershipChange(kind, node));
-        parts.Trace?.Note($"the operator asks node {leader.Host.Id} to {kind} {node}: {outcome} {leader.Host.Core.Members}");
+        parts.Trace?.Note($"the operator requests node {leader.Host.Id} to {kind} {node}: {outcome} {leader.Host.Core.Members}");
         leader.Pump();
         return false;
     }

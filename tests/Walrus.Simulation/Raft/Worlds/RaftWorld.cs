@@ -3,15 +3,15 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// One cluster in one seed's world: a schedule of events, a network, disks and clocks that all follow the seed, and nothing that does not.
-/// First faults, in which everything must stay safe; then everything is healed, and the cluster must get on with its work.
+/// One seed's cluster. The seed determines its events, network, disks and clocks. A run checks safety under faults, then heals everything
+/// and checks liveness.
 /// </summary>
 internal sealed class RaftWorld
 {
     private const int HealMs = 8_000;
 
     /// <summary>
-    /// A new node catches up from nothing, in some worlds one entry and one flush after the other, and the next one only after it.
+    /// A new node catches up from an empty log, in some seeds with one entry per flush. The next replacement starts only afterwards.
     /// </summary>
     private const int HealMsPerLoss = 15_000;
 
@@ -53,20 +53,20 @@ internal sealed class RaftWorld
 
     public WorldPlan Plan { get; }
 
-    /// <summary>Events that happened.</summary>
+    /// <summary>The number of events so far.</summary>
     public int Events { get; private set; }
 
     /// <summary>Entries that were committed.</summary>
     public long Commits => _machines.Hosts.Max(host => host.Machine.Applied.Value);
 
-    /// <summary>Keys whose history was too complex to be judged.</summary>
+    /// <summary>The number of keys whose history was too complex to check.</summary>
     public int UnclearHistories { get; private set; }
 
-    /// <summary>What was noted of a traced run.</summary>
+    /// <summary>The lines of a traced run.</summary>
     public IEnumerable<string> Trace => _trace?.Lines ?? [];
 
-    /// <summary>Runs to the end; returns when all was as it must be.</summary>
-    /// <exception cref="SafetyViolationException">It was not.</exception>
+    /// <summary>Runs the simulation to its end.</summary>
+    /// <exception cref="SafetyViolationException">The cluster violated a property.</exception>
     public void Run()
     {
         foreach (NodeDriver driver in _machines.Drivers)
@@ -100,7 +100,7 @@ internal sealed class RaftWorld
         if (!hasProgressed)
         {
             throw new SafetyViolationException(
-                "Progress", $"nothing wrong any more for {healMs} ms, but: {string.Join("; ", _machines.Hosts.Select(Describe))}");
+                "Progress", $"no recovery {healMs} ms after the faults: {string.Join("; ", _machines.Hosts.Select(Describe))}");
         }
 
         UnclearHistories = _clients.CheckHistories();
@@ -152,7 +152,7 @@ internal sealed class RaftWorld
 
     private void Heal()
     {
-        _trace?.Note("everything is healed");
+        _trace?.Note("all faults end");
         _network.Heal();
         _nemesis.Stop();
         _diskNemesis.Stop();
@@ -164,8 +164,8 @@ internal sealed class RaftWorld
     }
 
     /// <summary>
-    /// True when a leader committed something proposed after the faults, every member has applied all that is committed, and who lost its
-    /// disk has been replaced by a new voter.
+    /// True if a leader has committed an entry that was proposed after the faults, every member has applied all committed entries, and a
+    /// new voter has replaced each node that lost its disk.
     /// </summary>
     private bool HasProgressed()
     {

@@ -1,15 +1,15 @@
 namespace Walrus.Simulation.Raft;
 
-/// <summary>What became of one seed.</summary>
+/// <summary>The result of one seed.</summary>
 /// <param name="Seed">The seed.</param>
-/// <param name="Failure">What went wrong; null when nothing did.</param>
-/// <param name="Events">Events that happened.</param>
+/// <param name="Failure">The failure, or null if the seed passed.</param>
+/// <param name="Events">The number of events.</param>
 /// <param name="Commits">Entries that were committed.</param>
-/// <param name="UnclearHistories">Keys whose history was too complex to be judged.</param>
+/// <param name="UnclearHistories">The number of keys whose history was too complex to check.</param>
 internal sealed record SeedResult(int Seed, Exception? Failure, int Events, long Commits, int UnclearHistories);
 
 /// <summary>
-/// Runs seeds. Every exception is a finding: a violated property, a broken invariant of the core, or a mistake of the simulator.
+/// Runs seeds. Every exception is a failure: a violated property, a broken invariant of the core, or a bug in the simulator.
 /// </summary>
 internal static class SeedRunner
 {
@@ -29,11 +29,11 @@ internal static class SeedRunner
         return new SeedResult(seed, failure, world.Events, world.Commits, world.UnclearHistories);
     }
 
-    /// <summary>Runs a seed again and returns its story.</summary>
+    /// <summary>Replays a seed and returns its trace.</summary>
     public static string Explain(int seed, Mutation mutation)
     {
         RaftWorld world = new(seed, mutation, isTraced: true);
-        string end = "nothing wrong";
+        string end = "passed";
         try
         {
             world.Run();

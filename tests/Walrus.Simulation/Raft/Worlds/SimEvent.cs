@@ -17,7 +17,5 @@ internal enum SimEventKind
     NewLeader = 10,
 }
 
-/// <summary>
-/// Something that will happen. <paramref name="Incarnation"/>: the life of the node that it is meant for; another life drops it.
-/// </summary>
+/// <summary>A scheduled event. A node drops it unless it is in the given <paramref name="Incarnation"/>.</summary>
 internal readonly record struct SimEvent(SimEventKind Kind, int Target = 0, int Incarnation = 0, Message? Message = null);

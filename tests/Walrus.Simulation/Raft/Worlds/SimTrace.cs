@@ -2,14 +2,12 @@ using Walrus.Consensus;
 
 namespace Walrus.Simulation.Raft;
 
-/// <summary>
-/// Writes down what happens, one line each. Only runs that failed are run again with a trace, so its cost does not matter.
-/// </summary>
+/// <summary>Records one line for each event. Only failed runs are replayed with a trace, so its cost does not matter.</summary>
 internal sealed class SimTrace(SimSchedule schedule)
 {
     private readonly Queue<string> _lines = new();
 
-    /// <summary>Lines kept: the last ones tell what went wrong.</summary>
+    /// <summary>The trace keeps only the last lines, which lead up to the failure.</summary>
     public const int LinesMax = 2_000;
 
     public IEnumerable<string> Lines => _lines;
@@ -24,19 +22,19 @@ internal sealed class SimTrace(SimSchedule schedule)
         _lines.Enqueue($"{schedule.Now,6} {line}");
     }
 
-    /// <summary>A message in few words.</summary>
+    /// <summary>Formats a message briefly.</summary>
     public static string Text(Message message) => $"{message.From}->{message.To} t{message.Term} " + message switch
     {
         VoteRequest vote => $"{(vote.IsPreVote ? "pre-vote?" : "vote?")} last {vote.Last}{(vote.IsTransfer ? " transfer" : "")}",
-        VoteReply vote => $"{(vote.IsPreVote ? "pre-vote" : "vote")} {(vote.IsGranted ? "granted" : "refused")}",
-        AppendRequest append => $"append behind {append.Previous}: {Entries(append.Entries)}, committed {append.Committed}",
+        VoteReply vote => $"{(vote.IsPreVote ? "pre-vote" : "vote")} {(vote.IsGranted ? "granted" : "rejected")}",
+        AppendRequest append => $"append after {append.Previous}: {Entries(append.Entries)}, committed {append.Committed}",
         AppendReply { IsRejected: true } reply => $"rejected {reply.Index}, hint {reply.Hint}",
         AppendReply reply => $"accepted {reply.Index}",
         Heartbeat heartbeat => $"heartbeat, committed {heartbeat.Committed}, round {heartbeat.Round}",
-        HeartbeatReply reply => $"heartbeat answered, round {reply.Round}",
-        SnapshotChunk chunk => $"{chunk.Snapshot} piece {chunk.Position}+{chunk.Data.Length}",
+        HeartbeatReply reply => $"heartbeat response, round {reply.Round}",
+        SnapshotChunk chunk => $"{chunk.Snapshot} chunk {chunk.Position}+{chunk.Data.Length}",
         SnapshotReply reply => $"snapshot {reply.Snapshot} next {reply.Next}",
-        _ => "stand for election now",
+        _ => "start an election now",
     };
 
     private static string Entries(IReadOnlyList<LogEntry> entries) => entries.Count switch

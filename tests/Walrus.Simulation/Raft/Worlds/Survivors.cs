@@ -3,24 +3,23 @@ using Walrus.Consensus;
 namespace Walrus.Simulation.Raft;
 
 /// <summary>
-/// Which nodes still remember what they promised, and whether they are enough. Safety needs no bound: who lost its disk never speaks again,
-/// as if it had crashed for good, and Raft stays safe whoever crashes. Getting on needs one: whatever membership may be in force, most of
-/// its voters must still have their disks. Such a majority shares a node with every majority that ever elected or committed under that
-/// membership, so the newest vote and the last committed entry are remembered by one of them, and they can elect who holds that entry and
-/// remove who is lost. With fewer, what is committed may be gone, and no algorithm gets it back.
+/// Tracks which nodes still have their durable state, and limits the losses. Safety needs no limit, because a node that has lost its disk
+/// is like one that has crashed permanently. Liveness needs a majority of every possibly active membership to keep its disks. That majority
+/// intersects every majority that has elected or committed under that membership. It therefore has the newest vote and the last committed
+/// entry, and can elect a leader and remove the lost nodes. With fewer nodes, committed entries may be unrecoverable.
 /// </summary>
 internal sealed class Survivors(SafetyOracle oracle, MemberSet founders)
 {
     private readonly List<(LogIndex Index, MemberSet Members)> _proposed = [];
     private readonly HashSet<NodeId> _lost = [];
 
-    /// <summary>True when the others are enough without <paramref name="node"/>.</summary>
+    /// <summary>True if enough voters remain without <paramref name="node"/>.</summary>
     public bool CanSpare(NodeId node) => MayBeInForce().All(members => AreEnough(members, without: node));
 
-    /// <summary>True when nobody remembers what <paramref name="node"/> promised.</summary>
+    /// <summary>True if <paramref name="node"/> has lost its durable state.</summary>
     public bool HasLost(NodeId node) => _lost.Contains(node);
 
-    /// <summary>What <paramref name="node"/> promised is lost.</summary>
+    /// <summary>Records that <paramref name="node"/> has lost its durable state.</summary>
     public void Lose(NodeId node)
     {
         _lost.Add(node);
@@ -28,8 +27,8 @@ internal sealed class Survivors(SafetyOracle oracle, MemberSet founders)
     }
 
     /// <summary>
-    /// Proposes a change to a leader, unless nobody in his senses would: it would give a part to a lost node, or leave too few who
-    /// remember. Returns what came of it, for the story.
+    /// Proposes a change to a leader, unless it would add or promote a lost node, or leave no majority with durable state. Returns the
+    /// outcome, for the trace.
     /// </summary>
     public string Propose(RaftNode leader, MembershipChange change)
     {
@@ -37,7 +36,7 @@ internal sealed class Survivors(SafetyOracle oracle, MemberSet founders)
             _lost.Contains(change.Node) && change.Kind is (MembershipChangeKind.AddLearner or MembershipChangeKind.Promote);
         if (givesPartToLost || (change.ApplyTo(leader.Members) is { } after && !AreEnough(after, without: NodeId.None)))
         {
-            return "not proposed, for what is lost";
+            return "not proposed, because of lost disks";
         }
 
         ProposalResult result = leader.ProposeMembership(change);
@@ -50,8 +49,7 @@ internal sealed class Survivors(SafetyOracle oracle, MemberSet founders)
     }
 
     /// <summary>
-    /// The newest committed membership, and all that were proposed behind what is committed, wherever they are now: on disks, in memory or
-    /// on their way.
+    /// The newest committed membership, and all that were proposed after the commit index. They may be on disks, in memory or in flight.
     /// </summary>
     private IEnumerable<MemberSet> MayBeInForce() =>
         _proposed.Where(item => item.Index > oracle.Committed).Select(item => item.Members).Append(oracle.CommittedMembers ?? founders);

@@ -1,29 +1,25 @@
 namespace Walrus.Simulation.Raft;
 
-/// <summary>
-/// What one seed does to its cluster: drawn from the seed, so that calm and wild runs, small and large clusters all come up.
-/// </summary>
-/// <param name="Nodes">Nodes that exist, 3 to 7.</param>
-/// <param name="Voters">Of them, the founding voters; the others wait to be added.</param>
-/// <param name="FaultMs">How long faults go on, in simulated milliseconds.</param>
-/// <param name="DelayMaxMs">The longest delay of a message; shorter ones overtake.</param>
+/// <summary>One seed's cluster and faults. Seeds vary in the size of the cluster and the rate of faults.</summary>
+/// <param name="Nodes">The number of nodes, 3 to 7.</param>
+/// <param name="Voters">The number of initial voters. The other nodes wait to be added.</param>
+/// <param name="FaultMs">The duration of the faults, in simulated milliseconds.</param>
+/// <param name="DelayMaxMs">The longest delay of a message. Different delays reorder messages.</param>
 /// <param name="LossPerMille">Messages lost.</param>
 /// <param name="DuplicatePerMille">Messages that arrive twice.</param>
 /// <param name="FlushMaxMs">The longest flush.</param>
-/// <param name="FlushFailsPerMille">Flushes that fail, which ends the node's life.</param>
-/// <param name="CrashPerMille">Crashes at a node's every step: between writing, flushing, sending and applying.</param>
-/// <param name="NemesisMs">
-/// The mean time between two acts of the nemesis: crashes, partitions, pauses, membership changes, transfers.
-/// </param>
+/// <param name="FlushFailsPerMille">Flushes that fail, which stops the node.</param>
+/// <param name="CrashPerMille">The chance of a crash between any two steps: writing, flushing, sending and applying.</param>
+/// <param name="NemesisMs">The mean time between two faults: crashes, partitions, pauses, membership changes and transfers.</param>
 /// <param name="SnapshotEvery">Entries between two snapshots; 0 for none.</param>
-/// <param name="ChangesMembership">Whether the membership changes under fire.</param>
-/// <param name="DamagePerMille">Received snapshots whose bytes are damaged.</param>
+/// <param name="ChangesMembership">Whether the membership changes during the faults.</param>
+/// <param name="DamagePerMille">Received snapshots that are corrupt.</param>
 /// <param name="Clients">Clients, each with one operation at a time.</param>
 /// <param name="ThinkMaxMs">The longest time between two operations of a client.</param>
 /// <param name="TickMinMs">A tick of the node with the fastest clock.</param>
 /// <param name="TickMaxMs">A tick of the node with the slowest clock.</param>
-/// <param name="AppendBytes">Bytes of entries in one message: at the least, one entry each.</param>
-/// <param name="AppendsInFlight">Append messages on their way to one follower.</param>
+/// <param name="AppendBytes">The bytes of entries in one message, which has at least one entry.</param>
+/// <param name="AppendsInFlight">The append messages in flight to one follower.</param>
 /// <param name="SnapshotChunkBytes">Bytes of a snapshot in one message.</param>
 internal sealed record WorldPlan(
     int Nodes,

@@ -13,11 +13,11 @@ using Walrus.Peers;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Nodes come and go: everything that the real one does about it, put together as there. A node remembers in its store who it is and where
-/// the others are, is taken in by the word of a member, follows the metadata with its links, keeps the metadata group's members when it
-/// leads, and notices that it was removed. Only the founding is the simulation's own: several found at once.
+/// Runs the production code for joining and leaving. A node stores its identity and its peers' addresses, joins through a member, and
+/// connects to the peers in the metadata. It maintains the metadata group's membership while it leads, and detects its own removal. Only
+/// bootstrap is simplified: several nodes create the cluster at once.
 /// </summary>
-#pragma warning disable CA1001 // A life ends in the middle, as by a kill: nobody is left who could dispose anything.
+#pragma warning disable CA1001 // An incarnation ends like a killed process, so nothing is disposed.
 internal sealed class ChangingMembership : NodeMembership
 #pragma warning restore CA1001
 {
@@ -82,7 +82,7 @@ internal sealed class ChangingMembership : NodeMembership
             _node.View,
             _node.Proposer,
             () => NodeRecordUpdater.Peers(_node.View.State, _group!.Status.Members, NodeId.None),
-            static _ => ValueTask.FromResult(true), // Access is always open here, so stale metadata admits no stranger.
+            static _ => ValueTask.FromResult(true), // Access is always open here, so stale metadata admits no unauthorized node.
             _node.Clock,
             _node.Logs));
 
@@ -144,7 +144,7 @@ internal sealed class ChangingMembership : NodeMembership
         ],
     };
 
-    /// <summary>Ends by itself when there is a leader, which is no defect.</summary>
+    /// <summary>The search ends when there is a leader. The loop must not end with it, because that would count as a failure.</summary>
     private async Task SearchAsync(CancellationToken stop)
     {
         await _search!.RunAsync(stop);

@@ -8,8 +8,7 @@ using Walrus.Peers;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// The nodes are those that there were at first, where they were, for ever, each with one disk or another: cheap, and enough for most
-/// worlds.
+/// The nodes and their addresses never change, although a disk may be replaced. This is cheap, and sufficient for most runs.
 /// </summary>
 internal sealed class FixedMembership(SimNode node, NodeSetting setting) : NodeMembership
 {

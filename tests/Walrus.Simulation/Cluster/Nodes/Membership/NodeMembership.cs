@@ -5,48 +5,48 @@ using Walrus.Peers;
 
 namespace Walrus.Simulation.Cluster;
 
-/// <summary>How a life of a node belongs to its cluster: who it is, how it is taken in, whom it knows, and when it has to go.</summary>
+/// <summary>The membership of one incarnation: its identity, its admission, its peers and its removal.</summary>
 internal abstract class NodeMembership
 {
-    /// <summary>The node in this life.</summary>
+    /// <summary>The node's current incarnation.</summary>
     public abstract NodeIncarnation Life { get; }
 
-    /// <summary>What it is called in the metadata group, with its present store.</summary>
+    /// <summary>The node's member ID in the metadata group, which depends on its current store.</summary>
     public virtual NodeId Member => RaftMember.Of(Life.Node, 0);
 
     /// <summary>What an empty Raft store means for this start.</summary>
     public abstract RaftStart RaftStart { get; }
 
-    /// <summary>With whom it founds the metadata group; means something with <see cref="RaftStart.Found"/>.</summary>
+    /// <summary>The initial members of the metadata group. Applies only with <see cref="RaftStart.Found"/>.</summary>
     public abstract MemberSet Founders { get; }
 
-    /// <summary>Why the node has no business in the cluster any more; null while it has.</summary>
+    /// <summary>The reason for the node's removal, or null while it is a member.</summary>
     public virtual Exception? Dismissed => null;
 
-    /// <summary>Whether the node was taken in, so that clients are served.</summary>
+    /// <summary>Whether the node has been admitted, and serves clients.</summary>
     public virtual bool IsIn => true;
 
-    /// <summary>Finds out who the node is, before there is anything else.</summary>
+    /// <summary>Resolves the node's identity, before anything else starts.</summary>
     public virtual Task AdmitAsync() => Task.CompletedTask;
 
-    /// <summary>What others ask of it about members.</summary>
+    /// <summary>Registers the handlers of membership requests.</summary>
     public virtual void RegisterWith(PeerServices services)
     {
-        // Where nobody comes or goes, nobody asks.
+        // A fixed membership has no such requests.
     }
 
-    /// <summary>From here on others are reached by <paramref name="network"/>, which has not started.</summary>
+    /// <summary>Connects the node to its peers through <paramref name="network"/>, which has not started yet.</summary>
     public abstract void Join(PeerNetwork network, RaftHost group);
 
-    /// <summary>Follows the metadata, before anything else does.</summary>
+    /// <summary>Applies new metadata, before any other component does.</summary>
     public virtual void Reconcile(ClusterMetadata state)
     {
-        // Where nobody comes or goes, there is nothing to follow.
+        // A fixed membership does not depend on the metadata.
     }
 
-    /// <summary>Loops that go on as long as the node lives.</summary>
+    /// <summary>The loops that run for the whole incarnation.</summary>
     public virtual IEnumerable<Task> Run(CancellationToken stop) => [];
 
-    /// <summary>Says what the cluster has to know before the node takes part.</summary>
+    /// <summary>Registers and activates the node.</summary>
     public abstract Task EnterAsync();
 }
