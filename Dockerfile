@@ -12,6 +12,8 @@ COPY src ./src
 COPY eng ./eng
 # The last part of the version. The build context has no history to count.
 ARG COMMIT_COUNT=0
+# The timestamp of the SBOMs, in Unix seconds.
+ARG SOURCE_DATE_EPOCH
 # Publish both programs to one directory, as eng/standalone does. It can be read-only, because the data is in a volume.
 RUN if [ "$(uname -m)" = x86_64 ]; then target=linux-x64 aot=true; else target=linux-arm64 aot=false; fi \
  && dotnet publish src/Walrus.Node -c Release -o /app -p:StandaloneFor=$target -p:StandaloneAot=$aot -p:CommitCount=$COMMIT_COUNT \

@@ -65,6 +65,7 @@ jobs:
           version=${GITHUB_REF_NAME#v}
           image=ghcr.io/${GITHUB_REPOSITORY,,}:$version-${{ matrix.architecture }}
           docker build --tag "$image" --build-arg "COMMIT_COUNT=${version##*.}" \
+            --build-arg "SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)" \
             --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
             --label "org.opencontainers.image.version=$version" --label "org.opencontainers.image.revision=$GITHUB_SHA" .
           [ "$(docker run --rm --entrypoint walrus "$image" --version)" = "walrus $version" ]

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Text;
@@ -29,6 +30,9 @@ public sealed class WriteLicenses : Microsoft.Build.Utilities.Task
 
     [Required]
     public string Folder { get; set; }
+
+    /// <summary>The SBOM's timestamp in Unix seconds, or empty to omit it.</summary>
+    public string Timestamp { get; set; }
 
     /// <summary>The files and runtime packs that the product takes from packages.</summary>
     public ITaskItem[] Assets { get; set; } = [];
@@ -73,11 +77,12 @@ public sealed class WriteLicenses : Microsoft.Build.Utilities.Task
         XElement Field(string name) => metadata.Element(metadata.Name.Namespace + name);
         string[] nativeFiles = [.. assets.Where(asset => asset.GetMetadata("AssetType") == "native").Select(asset => asset.ItemSpec)];
         string licenseType = Field("license")?.Attribute("type")?.Value;
+        bool bundlesCode = nativeFiles.Length > 0 || Bundled.Any(item => item.GetMetadata("In") == id);
         string license = Reviewed.FirstOrDefault(package => package.ItemSpec == key)?.GetMetadata("License")
-            ?? (licenseType == "expression" && nativeFiles.Length == 0 ? Field("license").Value : null);
+            ?? (licenseType == "expression" && !bundlesCode ? Field("license").Value : null);
         if (license is null)
         {
-            Log.LogError($"{key} declares no SPDX licence, or has native code. Review it, and list it in eng/licenses/components.props.");
+            Log.LogError($"{key} declares no SPDX licence, or bundles code. Review it, and list it in eng/licenses/components.props.");
             return [];
         }
 
@@ -101,12 +106,12 @@ public sealed class WriteLicenses : Microsoft.Build.Utilities.Task
     private IEnumerable<Component> FindBundled(string package, string[] nativeFiles) =>
         from item in Bundled
         where item.GetMetadata("In") == package
-        from version in FindVersions(item.GetMetadata("Pattern"), nativeFiles)
+        from version in FindVersions(item, nativeFiles)
         select new Component
         {
             Name = item.ItemSpec,
             Version = version,
-            Purl = version == "" ? null : $"pkg:generic/{item.ItemSpec}@{version}",
+            Purl = version == "" || item.ItemSpec.Contains(" ") ? null : $"pkg:generic/{item.ItemSpec}@{version}",
             Description = package == "" ? null : $"Part of {package}",
             License = item.GetMetadata("License"),
             Copyright = item.GetMetadata("Copyright"),
@@ -114,10 +119,20 @@ public sealed class WriteLicenses : Microsoft.Build.Utilities.Task
         };
 
     /// <summary>An empty version is unknown. The builds for different platforms can contain different versions.</summary>
-    private static IEnumerable<string> FindVersions(string pattern, string[] files) => pattern == ""
-        ? [""]
-        : files.Select(file => Regex.Match(File.ReadAllText(file, Encoding.GetEncoding("latin1")), pattern))
-            .Where(match => match.Success).Select(match => match.Groups[1].Value).Distinct();
+    private static IEnumerable<string> FindVersions(ITaskItem component, string[] files)
+    {
+        string pattern = component.GetMetadata("Pattern");
+        string listed = component.GetMetadata("Version");
+        if (pattern == "")
+        {
+            return [listed];
+        }
+
+        return files.Select(file => Regex.Match(File.ReadAllText(file, Encoding.GetEncoding("latin1")), pattern))
+            .Where(match => match.Success)
+            .Select(match => match.Groups[1].Success ? match.Groups[1].Value : listed)
+            .Distinct();
+    }
 
     private string ReadLicense(string component, string license)
     {
@@ -156,13 +171,25 @@ public sealed class WriteLicenses : Microsoft.Build.Utilities.Task
           "bomFormat": "CycloneDX",
           "specVersion": "1.5",
           "version": 1,
-          "metadata": { "component": {{ToJson(new Component { Name = Product, Version = Version, License = "MIT" }, Kind)}} },
+          "metadata": { {{FormatMetadata()}} },
           "components": [
             {{string.Join(",\n    ", components.Select(component => ToJson(component, "library")))}}
           ]
         }
 
         """;
+
+    private string FormatMetadata()
+    {
+        string product = $"\"component\": {ToJson(new Component { Name = Product, Version = Version, License = "MIT" }, Kind)}";
+        if (string.IsNullOrEmpty(Timestamp))
+        {
+            return product;
+        }
+
+        DateTimeOffset time = DateTimeOffset.FromUnixTimeSeconds(long.Parse(Timestamp, CultureInfo.InvariantCulture));
+        return $"\"timestamp\": \"{time.UtcDateTime:s}Z\", {product}";
+    }
 
     private static string ToJson(Component component, string type)
     {

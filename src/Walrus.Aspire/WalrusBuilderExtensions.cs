@@ -10,7 +10,7 @@ public static partial class WalrusBuilderExtensions
 {
     /// <summary>
     /// Adds a broker that runs as a local process. <c>WaitFor</c> waits for <c>/readyz</c>, <c>WithReference</c> passes the connection
-    /// string, and <c>WithArgs</c> adds broker flags.
+    /// string, and <c>WithArgs</c> adds broker flags. A published application has a connection string of this name instead of the broker.
     /// </summary>
     /// <param name="builder">The app host.</param>
     /// <param name="name">The name of the resource and its connection string.</param>
@@ -23,6 +23,13 @@ public static partial class WalrusBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(name);
+        if (builder.ExecutionContext.IsPublishMode)
+        {
+            // ExcludeFromManifest would leave the services with references to a resource that the deployment does not have.
+            IResourceWithConnectionString cluster = builder.AddConnectionString(name).Resource;
+            return builder.CreateResourceBuilder(new WalrusResource(name, builder.AppHostDirectory) { PublishedAs = cluster });
+        }
+
         // Walrus.Aspire.targets copies the broker here.
         string program = Path.Combine(AppContext.BaseDirectory, "walrus-broker", "walrus.dll");
         string data = Path.GetFullPath(dataDirectory ?? Path.Combine("obj", "walrus", name), builder.AppHostDirectory);

@@ -11,12 +11,15 @@ public sealed class WalrusResource(string name, string workingDirectory)
     internal const string ClientEndpointName = "client";
     internal const string HttpEndpointName = "http";
 
+    /// <summary>The connection string that replaces the broker while the app host is being published, or null while it runs.</summary>
+    internal IResourceWithConnectionString? PublishedAs { get; init; }
+
     /// <summary>The endpoint for Kafka and native clients.</summary>
     public EndpointReference ClientEndpoint => field ??= new EndpointReference(this, ClientEndpointName);
 
     /// <summary>The address as <c>host:port</c>, for the <c>BootstrapServers</c> setting of Kafka clients.</summary>
     public ReferenceExpression BootstrapServers =>
-        ReferenceExpression.Create(
+        PublishedAs?.ConnectionStringExpression ?? ReferenceExpression.Create(
             $"{ClientEndpoint.Property(EndpointProperty.IPV4Host)}:{ClientEndpoint.Property(EndpointProperty.Port)}");
 
     /// <summary>The connection string <c>host:port</c>, which Kafka clients and <c>Walrus.Client</c> both accept.</summary>
@@ -27,11 +30,19 @@ public sealed class WalrusResource(string name, string workingDirectory)
         ReferenceExpression.Create($"{new EndpointReference(this, HttpEndpointName).Property(EndpointProperty.Url)}");
 
     /// <inheritdoc/>
-    public IEnumerable<KeyValuePair<string, ReferenceExpression>> GetConnectionProperties() =>
-    [
-        new("Host", ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.IPV4Host)}")),
-        new("Port", ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.Port)}")),
-        new(nameof(BootstrapServers), BootstrapServers),
-        new(nameof(SchemaRegistryUrl), SchemaRegistryUrl),
-    ];
+    public IEnumerable<KeyValuePair<string, ReferenceExpression>> GetConnectionProperties()
+    {
+        if (PublishedAs is not null)
+        {
+            return [new(nameof(BootstrapServers), BootstrapServers)];
+        }
+
+        return
+        [
+            new("Host", ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.IPV4Host)}")),
+            new("Port", ReferenceExpression.Create($"{ClientEndpoint.Property(EndpointProperty.Port)}")),
+            new(nameof(BootstrapServers), BootstrapServers),
+            new(nameof(SchemaRegistryUrl), SchemaRegistryUrl),
+        ];
+    }
 }

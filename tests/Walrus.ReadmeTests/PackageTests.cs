@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Reflection;
+using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Walrus.Testing.Programs;
 
@@ -108,8 +109,7 @@ public sealed class PackageTests : IDisposable
 
         Finished run = await RunAsync(
         [
-            $"dotnet new nugetconfig && dotnet nuget add source \"{packages}\" --name walrus && dotnet nuget add source --name public "
-                + $"--configfile nuget.config https://api.nuget.org/v3/index.json",
+            AddAspireSources(packages),
             $"dotnet add worker package Confluent.Kafka --version {VersionOf("Confluent.Kafka")} --no-restore",
             "dotnet build worker --verbosity quiet && cd host",
             "dotnet run -- 1 delete && dotnet run --no-build -- 2 compact && dotnet run --no-build -- 2 shred",
@@ -124,6 +124,31 @@ public sealed class PackageTests : IDisposable
             ],
             run.Output);
         run.Output.ShouldContain("WithTopic(\"prices\") failed");
+    }
+
+    [Fact]
+    [Trait("Run", "long")]
+    public async Task AspirePackage_InAPublishedManifest_IsAConnectionStringInsteadOfTheBroker()
+    {
+        string packages = Path.Combine(_sandbox.Folder, "out", "packages");
+        (await _sandbox.RunAsync(RepositoryFile.PathOf("eng/pack"), packages, "--no-build")).ExitCode.ShouldBe(0);
+        await WriteProjectAsync("worker", "Microsoft.NET.Sdk", "Walrus.Client", "return;");
+        await WriteProjectAsync("host", $"Aspire.AppHost.Sdk/{VersionOf("Aspire.Hosting")}", "Walrus.Aspire", $"""
+            var builder = DistributedApplication.CreateBuilder(args);
+            {string.Join('\n', MarkedText.Block(RepositoryFile.Read("src/Walrus.Aspire/README.md"), "app host"))}
+            builder.Build().Run();
+            """);
+        string manifest = Path.Combine(_sandbox.Folder, "manifest.json");
+
+        Finished run = await RunAsync(
+            [AddAspireSources(packages), $"dotnet run --project host -- --publisher manifest --output-path '{manifest}'"]);
+
+        run.ExitCode.ShouldBe(0, run.Output + run.Errors);
+        JsonObject resources = JsonNode.Parse(await File.ReadAllTextAsync(manifest))!["resources"]!.AsObject();
+        resources.Select(resource => $"{resource.Key} {resource.Value!["type"]}").ShouldBe(["log parameter.v0", "worker project.v0"]);
+        resources["worker"]!["env"]!.AsObject().Select(variable => $"{variable.Key}={variable.Value}")
+            .Where(variable => variable.Contains("{log.", StringComparison.Ordinal))
+            .ShouldBe(["ConnectionStrings__log={log.connectionString}", "LOG_BOOTSTRAPSERVERS={log.connectionString}"]);
     }
 
     /// <summary>
@@ -170,6 +195,10 @@ public sealed class PackageTests : IDisposable
 
         run.ShouldBe(new Finished(0, "OK\nOK\ntwo herrings\n", ""));
     }
+
+    private static string AddAspireSources(string packages) =>
+        $"dotnet new nugetconfig && dotnet nuget add source \"{packages}\" --name walrus && dotnet nuget add source --name public "
+        + "--configfile nuget.config https://api.nuget.org/v3/index.json";
 
     private static string VersionOf(string package) =>
         XDocument.Parse(RepositoryFile.Read("Directory.Packages.props")).Descendants("PackageVersion")
