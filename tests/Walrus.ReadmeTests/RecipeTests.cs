@@ -17,7 +17,7 @@ public sealed class RecipeTests : IDisposable
     [InlineData("compaction", "Compaction")]
     [InlineData("testing", "Grants")]
     [InlineData("outbox", "Database")]
-    [InlineData("../src/Walrus.Client/README", "Events")]
+    [InlineData("dotnet-client", "Events")]
     [InlineData("../src/Walrus.Durable/README", "Outbox")]
     public async Task Program_OfAPage_PrintsWhatThePageShows(string page, string recipe)
     {

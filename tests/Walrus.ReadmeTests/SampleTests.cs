@@ -17,16 +17,17 @@ public sealed class SampleTests : IDisposable
     [InlineData("docs/scheduling.md", "tests/Walrus.Broker.Tests/Schedules/ReminderTests.cs")]
     [InlineData("docs/engine.md", "samples/EmbeddedLog/Program.cs")]
     [InlineData("docs/getting-started.md", "samples/Service/Program.cs")]
-    [InlineData("src/Walrus.Client/README.md", "samples/Client/Program.cs")]
+    [InlineData("docs/dotnet-client.md", "samples/Client/Program.cs")]
     [InlineData("docs/getting-started.md", "samples/Kafka/Program.cs")]
     [InlineData("README.md", "samples/InProcess/Program.cs")]
     [InlineData("src/Walrus.Broker/PACKAGE.md", "samples/InProcess/Program.cs")]
     [InlineData("docs/engine.md", "samples/Consumer/Program.cs")]
     [InlineData("src/Walrus.Storage/README.md", "samples/EmbeddedLog/Program.cs")]
     [InlineData("README.md", "samples/Worker/Program.cs")]
+    [InlineData("docs/dotnet-client.md", "samples/Service/Program.cs")]
     [InlineData("src/Walrus.Client/README.md", "samples/Service/Program.cs")]
-    [InlineData("src/Walrus.Client/README.md", "samples/Recipes/AvroRecordSerializer.cs")]
-    [InlineData("src/Walrus.Client/README.md", "tests/Walrus.Client.Tests/InvoicingTests.cs")]
+    [InlineData("docs/dotnet-client.md", "samples/Recipes/AvroRecordSerializer.cs")]
+    [InlineData("docs/dotnet-client.md", "tests/Walrus.Client.Tests/InvoicingTests.cs")]
     public void Document_ShowsTheSample_WordForWord(string document, string sample) =>
         MarkedText.Block(RepositoryFile.Read(document), $"sample: {sample}").ShouldBe(MarkedText.Region(RepositoryFile.Read(sample)));
 

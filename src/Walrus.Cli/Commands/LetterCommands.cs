@@ -43,7 +43,7 @@ internal static class LetterCommands
         };
         var value = new Option<string?>("--value") { Description = "A new value for one --letter (default: unchanged)", HelpName = "TEXT" };
         var file = new Option<string?>("--value-file") { Description = "A file with that value (default: unchanged)", HelpName = "FILE" };
-        var retry = new Command("retry", "Republish a queue's open dead letters to the topic. Other groups' hosted consumers skip them")
+        var retry = new Command("retry", "Republish a queue's open dead letters to the topic. Other groups' .NET workers skip them")
         {
             topic, group, value, file, dryRun, from,
         };

@@ -50,14 +50,14 @@ public sealed class DocumentedLimitTests
     }
 
     [Fact]
-    public void Operations_LimitsPerConnection_AreThoseOfTheWindow()
+    public void LimitsPage_NativeConnection_HasTheLimitsOfTheWindow()
     {
-        string section = Section("## Limits per connection");
+        string page = Repository.Read("docs/limits.md");
+        string requests = Text(Limits.RequestsInFlightMax);
+        int reads = Limits.CursorReadsInFlightMax;
 
-        section.ShouldContain($"{Text(Limits.RequestsInFlightMax)} requests and {Mebibytes(Limits.RequestBytesInFlightMax)} in flight");
-        section.ShouldContain($"{Limits.CursorReadsInFlightMax} GETs");
-        section.ShouldContain($"limited to {Mebibytes(Limits.ReplyBytesInFlightMax)}");
-        section.ShouldContain($"at most {Limits.CursorReadsInFlightMax} records");
+        page.ShouldContain($"| {requests} and {Mebibytes(Limits.RequestBytesInFlightMax)}, including {reads} reads");
+        page.ShouldContain($"| {Mebibytes(Limits.ReplyBytesInFlightMax)}, and the responses to those {reads} reads");
     }
 
     [Fact]
