@@ -10,6 +10,13 @@ namespace Walrus.EndToEnd.Tests.Soak;
 internal sealed class NodeSampler(TestCluster cluster, SoakLog log)
 {
     private const double Mebibyte = 1 << 20;
+    private const string Memory = "Anonymous memory, MiB";
+    private const string Threads = "Threads";
+    private const string Descriptors = "File descriptors, without pipes";
+
+    /// <summary>The plots that must not keep growing, with the rise that is noise.</summary>
+    public static readonly IReadOnlyDictionary<string, double> Allowances =
+        new Dictionary<string, double>(StringComparer.Ordinal) { [Memory] = 24, [Threads] = 2, [Descriptors] = 8 };
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
@@ -19,7 +26,7 @@ internal sealed class NodeSampler(TestCluster cluster, SoakLog log)
         ("Free space within that heap, MiB", "dotnet_gc_last_collection_heap_fragmentation_size_bytes", "", Mebibyte),
         ("Large objects within that heap, MiB", "dotnet_gc_last_collection_heap_size_bytes", "\"loh\"", Mebibyte),
         ("Tier cache, MiB", "walrus_tier_cache_bytes", "", Mebibyte),
-        ("Anonymous memory, MiB", "walrus_node_memory_anonymous_bytes", "", Mebibyte),
+        (Memory, "walrus_node_memory_anonymous_bytes", "", Mebibyte),
         ("Metadata of topics and segments, KiB", "walrus_state_used_bytes", "kind=\"topics\"", 1_024),
     ];
 
@@ -57,10 +64,10 @@ internal sealed class NodeSampler(TestCluster cluster, SoakLog log)
                 }
             }
 
-            log.Plot("Threads", name, Directory.GetFileSystemEntries($"/proc/{process.Id}/task").Length);
+            log.Plot(Threads, name, Directory.GetFileSystemEntries($"/proc/{process.Id}/task").Length);
 
             // A restarted node inherits the pipes of this process's Kafka clients.
-            log.Plot("File descriptors, without pipes", name, new DirectoryInfo($"/proc/{process.Id}/fd").GetFileSystemInfos()
+            log.Plot(Descriptors, name, new DirectoryInfo($"/proc/{process.Id}/fd").GetFileSystemInfos()
                 .Count(static descriptor => descriptor.LinkTarget?.StartsWith("pipe:", StringComparison.Ordinal) != true));
 
             // Packs have holes, so their lengths overstate the space that they use.

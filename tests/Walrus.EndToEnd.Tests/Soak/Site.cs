@@ -39,6 +39,14 @@ internal sealed class Site(TestCluster cluster)
         SaslPassword = Password,
     };
 
+    /// <summary>The user has no grants of its own, and its tokens expire many times during a run.</summary>
+    public ClientSecurity GroupMember => _bootstrap[0].Security with
+    {
+        User = null,
+        Password = null,
+        Token = static _ => ValueTask.FromResult(Signer.Sign("member", [Group], TimeSpan.FromMinutes(2))),
+    };
+
     public string JavaProperties => $"""
         security.protocol=SASL_SSL
         ssl.truststore.type=PEM
@@ -63,17 +71,7 @@ internal sealed class Site(TestCluster cluster)
     public WalrusClient Connect() =>
         new(new WalrusClientOptions { Address = Servers, Security = _bootstrap[0].Security with { User = User } });
 
-    /// <summary>The user has no grants of its own, and its tokens expire many times during a run.</summary>
-    public WalrusConnection ConnectAsGroupMember() => new(new WalrusOptions
-    {
-        ConnectionString = Servers,
-        Security = _bootstrap[0].Security with
-        {
-            User = null,
-            Password = null,
-            Token = static _ => ValueTask.FromResult(Signer.Sign("member", [Group], TimeSpan.FromMinutes(2))),
-        },
-    });
+    public WalrusConnection ConnectAsGroupMember() => new(new WalrusOptions { ConnectionString = Servers, Security = GroupMember });
 
     public IProducer<int, TValue> CreateProducer<TValue>() =>
         new ProducerBuilder<int, TValue>(new ProducerConfig(Kafka) { EnableIdempotence = true })

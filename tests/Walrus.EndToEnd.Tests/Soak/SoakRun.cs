@@ -15,7 +15,13 @@ internal sealed class SoakRun(SoakCluster cluster, Site site, SoakLog log)
         [new CountingWorkload(site, log), new GroupWorkload(site, log, GroupProtocol.Classic, expires: false)];
 
     private readonly ISoakWorkload[] _others =
-        [new SchemaWorkload(site, log), new QueueWorkload(site, log), new OrderedQueueWorkload(site), new ScheduleWorkload(site, log)];
+    [
+        new SchemaWorkload(site, log),
+        new QueueWorkload(site, log),
+        new OrderedQueueWorkload(site),
+        new ScheduleWorkload(site, log),
+        new AccountWorkload(site, log),
+    ];
 
     private readonly GroupWorkload _expiring = new(site, log, GroupProtocol.Consumer, expires: true);
     private readonly List<string> _failedAudits = [];
@@ -37,11 +43,27 @@ internal sealed class SoakRun(SoakCluster cluster, Site site, SoakLog log)
         await File.WriteAllLinesAsync(Path.Combine(standby.Folder, "source"), login.Select(static one => $"{one.Key}={one.Value}"));
         string[] source = [site.Servers, "app-*", "tiered", "--source-config", "source"];
         await LoadAsync(duration, random, () => mirrored.StartCli(["mirror", "run", .. source]));
+        TimeSpan loaded = log.Now;
         await AuditAsync("cluster", site, Checkpoint(Workloads));
         await mirrored.RunCliAsync(["mirror", "promote", .. source, "--wait", "2m"]);
         await AuditAsync("mirror", mirrored, Checkpoint(_mirrored));
         await AuditBackupAsync();
         _mirrorExits.ShouldBe(0, "The mirror exited: see its logs.");
+        CheckGrowth(loaded);
+    }
+
+    private void CheckGrowth(TimeSpan loaded)
+    {
+        if (loaded < GrowthCheck.DurationMin)
+        {
+            log.Note($"Growth is not checked in a run of under {GrowthCheck.DurationMin.TotalMinutes} minutes");
+            return;
+        }
+
+        Sample[] samples = [.. log.Samples.Where(static sample => sample.Series == "node 1")];
+        Trend[] trends = [.. NodeSampler.Allowances.Select(plot => GrowthCheck.TrendOf(samples, plot.Key, plot.Value, loaded))];
+        Array.ForEach(trends, trend => log.Note($"Node 1: {trend}"));
+        trends.Where(static trend => trend.KeepsGrowing).ShouldBeEmpty();
     }
 
     private static Dictionary<ISoakWorkload, Func<Site, Task>> Checkpoint(ISoakWorkload[] workloads) =>
