@@ -84,6 +84,7 @@ public sealed class LevelOneBuildTests(LevelOneBuild older) : MixedBuildsTests(o
             await cluster.RegisterAsync(client, Topic, KafkaTraffic.Partitions);
         }
 
+        cluster.Configure(1, settings => settings with { Join = cluster[2].Raft.ToString() }); // The status warns of a node without it.
         await using ConfluentTraffic traffic = new(string.Join(',', cluster.Running.Select(cluster.ClientAddress)), Topic, Password);
         foreach (int node in cluster.Running)
         {
