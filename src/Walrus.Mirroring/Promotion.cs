@@ -144,16 +144,6 @@ internal sealed class Promotion(MirrorContext context)
         _ => null,
     };
 
-    /// <summary>Sums each group's offsets in the given topics, which is enough to notice a consumer that advances.</summary>
-    private static IEnumerable<KeyValuePair<string, long>> PositionsOf(IEnumerable<SourceGroup> groups, HashSet<string> topics) =>
-        groups.Select(group => KeyValuePair.Create(
-                group.Title,
-                group.Offsets.Where(offset => topics.Contains(offset.Key.Topic))
-                    .Sum(offset => offset.Value + (group.Details.GetValueOrDefault(offset.Key)?.Done ?? []).Chunk(2).Sum(Length))))
-            .Where(static position => position.Value > 0);
-
-    private static long Length(long[] range) => range[1] - range[0];
-
     private async Task<List<string>> FindObstaclesAsync(MirrorProgress progress, CancellationToken cancellationToken)
     {
         TopicProgress[] topics = [.. progress.Topics.Where(static topic => !topic.Topic.IsPromoted)];
@@ -162,7 +152,7 @@ internal sealed class Promotion(MirrorContext context)
         IReadOnlyList<SourceGroup> groups = _readers.Groups;
         Dictionary<string, long> positions = new(
             topics.Select(static one => KeyValuePair.Create($"topic {one.Topic.Name}", one.Partitions.Sum(part => part.Source?.End ?? 0)))
-                .Concat(PositionsOf(groups, names)),
+                .Concat(GroupProgress.Measure(groups, names)),
             StringComparer.Ordinal);
         if (positions.Except(_positions).FirstOrDefault().Key is { } changed)
         {
@@ -172,7 +162,7 @@ internal sealed class Promotion(MirrorContext context)
         }
 
         _positions = positions;
-        foreach ((string group, _) in PositionsOf(groups.Where(static group => group.Reads is null), names))
+        foreach (string group in GroupProgress.Measure(groups.Where(static group => group.Reads is null), names).Keys)
         {
             context.Warn($"{group} may still have members: stop them");
         }
@@ -240,13 +230,17 @@ internal sealed class Promotion(MirrorContext context)
 
     private async Task<string[]> FindChangesAsync(IReadOnlyList<string> promoted, CancellationToken cancellationToken)
     {
-        Survey survey = await new TopicSurveyor(context).CompareAsync(cancellationToken);
         SourceReaders readers = await context.Source.ListGroupsAsync(promoting: FrozenSet<string>.Empty, cancellationToken);
+        Survey survey = await new TopicSurveyor(context).CompareAsync(cancellationToken);
+        HashSet<string> names = [.. promoted];
+        IEnumerable<SourceTopic> sources = survey.Topics.Where(topic => names.Contains(topic.Name))
+            .Select(static topic => topic.Source)
+            .OfType<SourceTopic>();
         return
         [
             .. survey.Topics.SelectMany(static topic => new TopicProgress(topic, []).Problems),
-            .. PositionsOf(readers.Groups, [.. promoted]).Except(_positions)
-                .Select(static moved => $"{moved.Key} moved on the source during the promotion: set its offsets with `groups reset`"),
+            .. GroupProgress.FindMoved(_readers.Groups, readers.Groups, sources)
+                .Select(static group => $"{group} moved on the source during the promotion: set its offsets with `groups reset`"),
         ];
     }
 }
