@@ -55,7 +55,8 @@ internal sealed class MetadataUpdater(IClusterView view, IMetadataProposer propo
         }
         catch (OperationCanceledException)
         {
-            return BrokerError.OutcomeUnknown("the cluster has no leader at the moment");
+            return BrokerError.OutcomeUnknown(
+                view.HasMajority ? "the metadata change did not commit in time" : "the cluster has no leader at the moment");
         }
     }
 }
