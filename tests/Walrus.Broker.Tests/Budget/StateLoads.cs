@@ -73,12 +73,15 @@ internal sealed class StateLoads(BudgetNode node) : IDisposable
         return CallAsync(kafka, ApiKey.CreateTopics, 5, $"'timeout':60000,'topics':[{topics}]");
     }
 
-    /// <summary>Kafka's API commits each user separately, which takes minutes.</summary>
+    /// <summary>
+    /// Kafka's API commits each user separately, which takes minutes. A request has as many users as that of a restore, because the check
+    /// of each password counts against the request's timeout.
+    /// </summary>
     private async Task CreateUsersAsync(KafkaLine _)
     {
         string key = Convert.ToBase64String(new byte[64]);
         string credential = $"{{'mechanism':'SCRAM-SHA-512','iterations':4096,'salt':'{key}','stored_key':'{key}','server_key':'{key}'}}";
-        string users = Repeat(500, _ => $"{{'name':'{NewName()}','credentials':[{credential}]}}");
+        string users = Repeat(100, _ => $"{{'name':'{NewName()}','credentials':[{credential}]}}");
         using RawConnection native = await RawConnection.ConnectAsync(node.Process.Client);
         (await native.AskAsync($"ACCESS {{'users':[{users}]}}".Replace('\'', '"'))).ShouldNotBeNull().ShouldMatch("^OK|10,?000");
     }
