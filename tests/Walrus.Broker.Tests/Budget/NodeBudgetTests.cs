@@ -59,8 +59,8 @@ public sealed class NodeBudgetTests(ITestOutputHelper output) : IAsyncLifetime, 
         {
             await fillAsync();
         }
-        catch (Exception interrupted)
-            when (interrupted is IOException or OperationCanceledException or HttpRequestException { InnerException: IOException })
+        catch (Exception interrupted) when (interrupted
+            is IOException or OperationCanceledException or TimeoutException or HttpRequestException { InnerException: IOException })
         {
             await loads;
             await fillAsync();

@@ -83,7 +83,13 @@ internal sealed class StateLoads(BudgetNode node) : IDisposable
         string credential = $"{{'mechanism':'SCRAM-SHA-512','iterations':4096,'salt':'{key}','stored_key':'{key}','server_key':'{key}'}}";
         string users = Repeat(100, _ => $"{{'name':'{NewName()}','credentials':[{credential}]}}");
         using RawConnection native = await RawConnection.ConnectAsync(node.Process.Client);
-        (await native.AskAsync($"ACCESS {{'users':[{users}]}}".Replace('\'', '"'))).ShouldNotBeNull().ShouldMatch("^OK|10,?000");
+        string response = (await native.AskAsync($"ACCESS {{'users':[{users}]}}".Replace('\'', '"'))).ShouldNotBeNull();
+        if (response.StartsWith("ERR outcome unknown", StringComparison.Ordinal))
+        {
+            throw new TimeoutException(response);
+        }
+
+        response.ShouldMatch("^OK|10,?000");
     }
 
     private Task CreateGrantsAsync(KafkaLine kafka)
