@@ -102,19 +102,25 @@ public sealed class ImageTests
         await engine.ExecAsync(Node, "walrus-cli topics create orders && walrus-cli put orders herring");
 
         await engine.StopAsync(Node);
-        await RunAsync(1);
+        await StartAsync(1);
 
         (await WaitForStatusAsync(Node, exitCode: 4, "second cluster")).ShouldMention("empty directory", "--join");
+        await Wait.UntilAsync(async () => (await engine.CheckHealthAsync(Node)).ExitCode == 1);
         (await WaitForStatusAsync("node2", exitCode: 4, "--join node2:6000")).ShouldNotContain("restart it");
         await engine.StopAsync(Node);
         await RunAsync(1, "--join", "node2:6000");
         await WaitForStatusAsync("node2", exitCode: 0, "");
         (await engine.ExecAsync(Node, "walrus-cli consume orders")).ShouldBe("herring");
 
-        async Task RunAsync(int id, params string[] flags)
+        async Task StartAsync(int id, params string[] flags)
         {
             await engine.CreateAsync($"node{id}");
             engine.Start($"node{id}", ["--node-id", $"{id}", "--raft-advertise-host", $"node{id}", .. flags]);
+        }
+
+        async Task RunAsync(int id, params string[] flags)
+        {
+            await StartAsync(id, flags);
             await engine.WaitUntilHealthyAsync($"node{id}");
         }
 
