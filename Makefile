@@ -1,4 +1,4 @@
-# One entry for everything. Needs the .NET 10 SDK, make, bash and git, and nothing else.
+# One entry for everything. Needs the .NET 11 SDK, make, bash and git, and nothing else.
 # Works from any directory: make -C /path/to/walrus build.
 
 SHELL := /bin/bash
@@ -73,7 +73,7 @@ NATIVE = $(if $(filter headline,$(ARGS)),$(if $(filter --walrus,$(ARGS)),,$(OUT)
 bench: ## Runs the benchmarks (Release); ARGS go to them
 	@$(if $(NATIVE),$(COMPILER) publish '$(ROOT)/src/Walrus.Node' -c $(CONFIGURATION) -o '$(NATIVE)' $(QUIET) -p:StandaloneFor=linux-x64 -p:StandaloneAot=true)
 	@$(COMPILE) '$(ROOT)/bench/Walrus.Benchmarks'
-	@'$(ROOT)/eng/precompile' '$(ROOT)/src/Walrus.Node/bin/$(CONFIGURATION)/net10.0' '$(ROOT)/src/Walrus.Cli/bin/$(CONFIGURATION)/net10.0'
+	@'$(ROOT)/eng/precompile' '$(ROOT)/src/Walrus.Node/bin/$(CONFIGURATION)/net11.0' '$(ROOT)/src/Walrus.Cli/bin/$(CONFIGURATION)/net11.0'
 	@cd '$(ROOT)' && $(DOTNET) run --project bench/Walrus.Benchmarks -c $(CONFIGURATION) --no-build -- $(ARGS) $(if $(NATIVE),--walrus '$(NATIVE)/walrus')
 
 bench-cluster: ## Runs walrus-cli bench ARGS against three temporary nodes

@@ -47,7 +47,7 @@ jobs:
           init-shell: none
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/setup-java@v4
         with:
           distribution: temurin

@@ -49,10 +49,10 @@ internal static class Events
     internal sealed class Billing : IRecordHandler<Placed>, IRecordHandler<Paid>
     {
         public Task HandleAsync(QueueRecord<Placed> record, CancellationToken cancellationToken) =>
-            Console.Out.WriteLineAsync($"invoice for {record.Value.Item}");
+            Console.Out.WriteLineAsync($"invoice for {record.Value.Item}", cancellationToken);
 
         public Task HandleAsync(QueueRecord<Paid> record, CancellationToken cancellationToken) =>
-            Console.Out.WriteLineAsync($"receipt for {record.Value.Amount}");
+            Console.Out.WriteLineAsync($"receipt for {record.Value.Amount}", cancellationToken);
     }
     // </readme>
 }

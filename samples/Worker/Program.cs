@@ -14,7 +14,7 @@ internal sealed record Order(string Item, int Count);
 internal sealed class Billing : IRecordHandler<Order>
 {
     public Task HandleAsync(QueueRecord<Order> record, CancellationToken cancellationToken) =>   // Throw to retry.
-        Console.Out.WriteLineAsync($"{record.Key} pays for {record.Value.Count} {record.Value.Item}");
+        Console.Out.WriteLineAsync($"{record.Key} pays for {record.Value.Count} {record.Value.Item}", cancellationToken);
 }
 
 [JsonSerializable(typeof(Order))]

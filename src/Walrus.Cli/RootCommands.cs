@@ -23,7 +23,7 @@ internal static class RootCommands
         var result = root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null, EnablePosixBundling = false });
         if (result.Errors.Count > 0)
         {
-            await context.Console.Error.WriteLineAsync($"walrus-cli: {UsageMessage(result)}");
+            await context.Console.Error.WriteLineAsync($"walrus-cli: {UsageMessage(result)}", CancellationToken.None);
             return (int)ExitCode.Usage;
         }
 

@@ -170,7 +170,7 @@ internal abstract class Speaker
             return
             [
                 .. lines.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                .Select(static line => Parse(JsonDocument.Parse(line).RootElement)),
+                .Select(static line => Parse(JsonElement.Parse(line))),
             ];
         }
 

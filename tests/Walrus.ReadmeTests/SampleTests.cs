@@ -177,7 +177,7 @@ public sealed class SampleTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(_sandbox.Folder, "worker.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <PublishAot>true</PublishAot>

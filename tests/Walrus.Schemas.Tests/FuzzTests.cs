@@ -35,8 +35,9 @@ public sealed class FuzzTests(ITestOutputHelper output)
         Schema reader = Parse(SchemaType.Json, $"{{'patternProperties':{{{JsonSerializer.Serialize(pattern)}:false}}}}");
         Schema writer = Parse(SchemaType.Json, $"{{'properties':{{'{name}':{{}}}},'additionalProperties':false}}");
 
-        reader.FindProblemsReading(writer, new SchemaBudget()).Any()
-            .ShouldBe(Regex.IsMatch(name, pattern, RegexOptions.None, Regex.InfiniteMatchTimeout), $"{pattern} in '{name}'");
+        bool hasProblems = reader.FindProblemsReading(writer, new SchemaBudget()).Count > 0;
+
+        hasProblems.ShouldBe(Regex.IsMatch(name, pattern, RegexOptions.None, Regex.InfiniteMatchTimeout), $"{pattern} in '{name}'");
     });
 
     [Fact]

@@ -106,7 +106,7 @@ internal sealed class RaftNodeProgram(RaftHost host) : IDisposable
                 await Task.Delay(Retry, cancellation);
             }
 
-            await Console.Out.WriteLineAsync("applied");
+            await Console.Out.WriteLineAsync("applied", CancellationToken.None);
         }
         catch (OperationCanceledException)
         {

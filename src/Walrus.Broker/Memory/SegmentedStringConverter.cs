@@ -17,7 +17,7 @@ internal sealed class SegmentedStringConverter : JsonConverter<string>
     {
         JsonSerializerOptions options = new(type.Options) { Converters = { new SegmentedStringConverter() } };
         options.MakeReadOnly();
-        return (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
+        return options.GetTypeInfo<T>();
     }
 
     public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString();

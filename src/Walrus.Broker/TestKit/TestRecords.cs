@@ -49,7 +49,7 @@ internal sealed class TestRecords(BrokerServices services)
         }
 
         // The schemas of these records may have been registered through another node.
-        Result<SchemaTable> schemas = read.Entries.Any() ? await services.Schemas.ReadAsync() : services.Schemas.Local;
+        Result<SchemaTable> schemas = read.Entries.Count > 0 ? await services.Schemas.ReadAsync() : services.Schemas.Local;
         if (schemas.Error is { } error)
         {
             return error;

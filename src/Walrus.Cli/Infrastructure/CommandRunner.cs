@@ -41,7 +41,7 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
         }
         catch (CliException unclear)
         {
-            await context.Console.Error.WriteLineAsync($"walrus-cli: {unclear.Message}");
+            await context.Console.Error.WriteLineAsync($"walrus-cli: {unclear.Message}", CancellationToken.None);
             return (int)unclear.ExitCode;
         }
 

@@ -67,7 +67,7 @@ public sealed class BenchCommandTests
             directory.File("plot.svg"));
 
         result.Code.ShouldBe(0, result.Error);
-        JsonElement report = JsonDocument.Parse(result.Out).RootElement;
+        JsonElement report = JsonElement.Parse(result.Out);
         JsonElement load = report.GetProperty("loads")[0];
         load.GetProperty("entries").GetInt64().ShouldBeGreaterThan(0);
         load.GetProperty("failures").GetInt64().ShouldBe(0);
@@ -107,7 +107,7 @@ public sealed class BenchCommandTests
         await using FakeBroker broker = Broker(out _);
         CliResult result = await RunByCountAsync(broker, IsGet, "consume --connections 2 --entries 500 --json", "--duration", "60s");
         result.Code.ShouldBe(0, result.Error);
-        JsonElement report = JsonDocument.Parse(result.Out).RootElement;
+        JsonElement report = JsonElement.Parse(result.Out);
         report.GetProperty("ended_early").GetString().ShouldMention("--entries");
         report.GetProperty("loads")[0].GetProperty("entries").GetInt64().ShouldBeInRange(1, 500);
         broker.Entries("load-1").Length.ShouldBe(500);
@@ -119,7 +119,7 @@ public sealed class BenchCommandTests
         await using FakeBroker broker = Broker(out _);
         CliResult result = await RunAsync(broker, "end-to-end --connections 1 --rate 100 --json");
         result.Code.ShouldBe(0, result.Error);
-        JsonElement[] loads = [.. JsonDocument.Parse(result.Out).RootElement.GetProperty("loads").EnumerateArray()];
+        JsonElement[] loads = [.. JsonElement.Parse(result.Out).GetProperty("loads").EnumerateArray()];
         loads.Select(load => load.GetProperty("name").GetString()).ShouldBe(["produce", "end-to-end"]);
         loads[1].GetProperty("operations").GetInt64().ShouldBe(loads[0].GetProperty("operations").GetInt64(), "each entry came");
     }
@@ -132,7 +132,7 @@ public sealed class BenchCommandTests
         bool hasPut = false;
         CliResult result = await RunByCountAsync(broker, FindsOneAfterAPut, "mixed --connections 2 --json");
         result.Code.ShouldBe(0, result.Error);
-        JsonDocument.Parse(result.Out).RootElement.GetProperty("loads").EnumerateArray()
+        JsonElement.Parse(result.Out).GetProperty("loads").EnumerateArray()
             .ShouldAllBe(load => load.GetProperty("entries").GetInt64() > 0);
 
         // Both have their turns in the measured time: neither can let all of it pass while the other stands still.

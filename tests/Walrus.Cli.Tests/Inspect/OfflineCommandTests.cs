@@ -140,7 +140,7 @@ public sealed class OfflineCommandTests : IDisposable
         var whole = await CliHarness.RunOnceAsync("export", "logs", "--data-dir", Root, "--output", "json");
         whole.Code.ShouldBe(0, whole.Error);
         whole.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement.GetProperty("offset").GetInt64())
+            .Select(line => JsonElement.Parse(line).GetProperty("offset").GetInt64())
             .ShouldBe(Enumerable.Range(0, 20).Select(at => (long)at));
 
         Harm();
@@ -240,7 +240,7 @@ public sealed class OfflineCommandTests : IDisposable
         var result = await CliHarness.RunOnceAsync("export", "logs", "--data-dir", To, "--output", "json");
 
         result.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement.GetProperty("offset").GetInt64()).ShouldBe([0, 1, 3, 4]);
+            .Select(line => JsonElement.Parse(line).GetProperty("offset").GetInt64()).ShouldBe([0, 1, 3, 4]);
         (result.Code, result.Error).ShouldBe((1, "missing: 2 to 3 (exclusive) of partition 0\n"));
     }
 

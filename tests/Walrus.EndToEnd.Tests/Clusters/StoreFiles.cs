@@ -17,7 +17,7 @@ internal sealed class StoreFiles
         await using ChildProcess process = ChildProcess.Start(
             BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"), ["inspect", directory, "--verify", "--json"], Path.GetTempPath());
         Finished finished = await process.FinishAsync();
-        return new StoreFiles(JsonDocument.Parse(finished.Output).RootElement);
+        return new StoreFiles(JsonElement.Parse(finished.Output));
     }
 
     /// <summary>Entries of the topic that can be read, from its start on; 0 for one that is not there.</summary>

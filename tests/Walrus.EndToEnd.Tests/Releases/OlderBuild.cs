@@ -54,6 +54,7 @@ public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLife
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
                 <TargetFramework>net10.0</TargetFramework>
+                <RollForward>Major</RollForward>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <RestoreAdditionalProjectSources>../feed</RestoreAdditionalProjectSources>
@@ -87,6 +88,7 @@ public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLife
         if (!Directory.Exists(tree))
         {
             await RunAsync("git", "-C", RepositoryFile.PathOf("."), "worktree", "add", "--detach", tree, CommitOf(version));
+            await RunAsync(RepositoryFile.PathOf("eng/adapt-release"), tree);
         }
 
         return Path.Combine(tree, project);

@@ -51,7 +51,7 @@ public sealed class LifecycleTests
         using RawConnection after = await node.ConnectAsync();
         List<string?> answers =
             await after.AskAllAsync("STATE logs", "SEEK logs g end", "TAKE logs g", "SEEK logs h 100 0", "GROUP logs h");
-        JsonElement partition = JsonDocument.Parse(answers[0]!).RootElement.GetProperty("partitions")[0];
+        JsonElement partition = JsonElement.Parse(answers[0]!).GetProperty("partitions")[0];
         (partition.TryGetProperty("end_offset", out JsonElement end) ? end.GetInt64() : 100).ShouldBe(100);
         if (answers[1] == "OK")
         {

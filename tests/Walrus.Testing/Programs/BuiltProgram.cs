@@ -21,7 +21,7 @@ public static class BuiltProgram
             return Path.Combine(folder, file);
         }
 
-        // .../tests/X/bin/Release/net10.0/ of the tests is .../src/Y/bin/Release/net10.0/ of the program.
+        // .../tests/X/bin/Release/net11.0/ of the tests is .../src/Y/bin/Release/net11.0/ of the program.
         string[] folders = AppContext.BaseDirectory.TrimEnd(Path.DirectorySeparatorChar).Split(Path.DirectorySeparatorChar);
         return Path.Combine([RepositoryFile.PathOf(project), .. folders[^3..], file]);
     }

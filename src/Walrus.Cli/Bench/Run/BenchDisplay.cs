@@ -29,11 +29,11 @@ internal sealed class BenchDisplay(CliConsole console, BenchWindow window, Bench
                 if (isTerminal)
                 {
                     var room = Math.Max(0, console.Facts.Width - 1);
-                    await console.Error.WriteAsync(EraseLine + (line.Length > room ? line[..room] : line));
+                    await console.Error.WriteAsync(EraseLine + (line.Length > room ? line[..room] : line), CancellationToken.None);
                 }
                 else
                 {
-                    await console.Error.WriteLineAsync(line);
+                    await console.Error.WriteLineAsync(line, CancellationToken.None);
                 }
             }
         }
@@ -41,7 +41,7 @@ internal sealed class BenchDisplay(CliConsole console, BenchWindow window, Bench
         {
             if (isTerminal)
             {
-                await console.Error.WriteAsync(EraseLine);
+                await console.Error.WriteAsync(EraseLine, CancellationToken.None);
             }
         }
     }

@@ -20,7 +20,7 @@ internal static class DriverPrograms
     public static string? NodeMissing =>
         File.Exists(Runtime("node")) && Directory.Exists(Path.Combine(InstalledClients.NodeModules, "@platformatic/kafka"))
             ? null
-            : InstalledClients.Missing("Node.js 24 with its Kafka clients");
+            : InstalledClients.Missing("Node.js 26 with its Kafka clients");
 
     public static string? PythonMissing =>
         File.Exists(Runtime("python")) ? null : InstalledClients.Missing("Python with its Kafka clients");
