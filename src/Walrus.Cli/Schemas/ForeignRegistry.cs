@@ -87,7 +87,7 @@ internal sealed class ForeignRegistry : IDisposable
         catch (Exception failure) when (
             failure is HttpRequestException or TaskCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            throw Failed(failure.Message);
+            throw Failed(failure is HttpRequestException ? failure.GetBaseException().Message : failure.Message);
         }
     }
 

@@ -189,7 +189,8 @@ internal sealed class ConnectAttempt : IWatchedConnection, IDisposable
         }
         catch (AuthenticationException untrusted)
         {
-            throw new LoginFailedException(wire.Address, $"the broker's certificate is not trusted ({untrusted.Message})", untrusted);
+            string cause = untrusted.GetBaseException().Message;
+            throw new LoginFailedException(wire.Address, $"the broker's certificate is not trusted ({cause})", untrusted);
         }
 
         if (security.Token is { } token)

@@ -50,7 +50,7 @@ internal sealed class SourceConnection(string host, int port, SourceLogin login,
                 Dispose();
                 if (!mayRetry || failure is not IOException)
                 {
-                    var reason = failure is OperationCanceledException ? "the request timed out" : failure.Message;
+                    var reason = failure is OperationCanceledException ? "the request timed out" : failure.GetBaseException().Message;
                     throw new IOException($"{host}:{port}: {reason}", failure);
                 }
             }

@@ -120,7 +120,7 @@ internal sealed class SourceLogin(IReadOnlyDictionary<string, string> properties
         catch (Exception failure)
             when (failure is HttpRequestException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            throw new AuthenticationException($"the token endpoint returned no token: {failure.Message}", failure);
+            throw new AuthenticationException($"the token endpoint returned no token: {failure.GetBaseException().Message}", failure);
         }
     }
 }

@@ -64,7 +64,7 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
         }
         catch (AuthenticationException problem)
         {
-            return await RejectAsync(Verdict.Reject(HandshakeError.Tls, problem.InnerException?.Message ?? problem.Message), either.Token);
+            return await RejectAsync(Verdict.Reject(HandshakeError.Tls, problem.GetBaseException().Message), either.Token);
         }
     }
 

@@ -51,14 +51,14 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         }
         catch (AuthenticationException problem)
         {
-            return (null, new Verdict(HandshakeError.Tls, problem.InnerException?.Message ?? problem.Message));
+            return (null, new Verdict(HandshakeError.Tls, problem.GetBaseException().Message));
         }
         catch (IOException broken)
         {
             return (null,
                 new Verdict(
                     context.Options.Tls is not null && !transport.IsEncrypted ? HandshakeError.Tls : HandshakeError.Unreachable,
-                    broken.Message));
+                    broken.GetBaseException().Message));
         }
         finally
         {

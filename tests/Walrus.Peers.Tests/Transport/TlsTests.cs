@@ -75,6 +75,23 @@ public sealed class TlsTests : IDisposable
         a.Network.Find(b.Id)!.IsConnected(PeerLane.Urgent).ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData(true, "PartialChain")]
+    [InlineData(false, "unknown ca")]
+    public async Task Connect_WithAnUntrustedCertificate_ReportsTheCause(bool isServerUntrusted, string cause)
+    {
+        using PeerTls clientTls = (isServerUntrusted ? _ours : _others).For(1, trusts: _ours);
+        using PeerTls serverTls = (isServerUntrusted ? _others : _ours).For(2, trusts: _ours);
+        await using TestNode client = TestNode.OnSockets(TestNode.Options(1) with { Tls = clientTls });
+        await using TestNode server = TestNode.OnSockets(TestNode.Options(2) with { Tls = serverTls });
+        client.Network.Start();
+        server.Network.Start();
+
+        client.Network.SetPeer(server.Id, server.Address);
+
+        (await client.Recorder.RefusedAsync()).Text.ShouldContain(cause);
+    }
+
     [Fact]
     public async Task Dial_ACertificateForAnotherNode_IsRefused()
     {
