@@ -72,9 +72,10 @@ public sealed class SchemaCommandTests
     {
         await using Workbench bench = await Workbench.StartAsync(Orders);
         bench.Write("customer.json", "{'type':'object','properties':{'name':{'type':'string'}}}");
+        // Confluent's validator converts doubles to decimals, which .NET does exactly. It finds no multiple of 0.01 in 19.90.
         bench.Write("order.json", """
-            {'type':'object','properties':{'customer':{'$ref':'customer.json'},'total':{'type':'number','multipleOf':0.01},
-              'time':{'type':'string','format':'date-time'},'note':{'oneOf':[{'type':'string'},{'type':'integer'}]}}}
+            {'type':'object','properties':{'customer':{'$ref':'customer.json'},'total':{'type':'number','maximum':0},
+              'time':{'type':'string','format':'date-time'},'note':{'oneOf':[{'type':'string'},{'type':'integer','multipleOf':7}]}}}
             """);
         using CachedSchemaRegistryClient registry = new(new SchemaRegistryConfig { Url = bench.Cluster.SchemaRegistryUrl });
 
