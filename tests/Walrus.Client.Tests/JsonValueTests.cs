@@ -49,6 +49,25 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     }
 
     [Fact]
+    public async Task Union_AloneOrNested_IsStoredAsItsCase()
+    {
+        (await WriteAsync<Reply>("none")).ShouldBe("\"none\"");
+        (await RoundTripAsync<Reply>(new Animal { Name = "walrus" })).Value.ShouldBeOfType<Animal>().Name.ShouldBe("walrus");
+        (await RoundTripAsync(new Envelope<Reply>("none"))).Body.Value.ShouldBe("none");
+    }
+
+    [Fact]
+    public async Task Union_WithACaseThatLosesData_Throws() =>
+        await ShouldLoseAsync<Reply>(new Hider { Name = "hidden" }, nameof(Hider));
+
+    [Fact]
+    public async Task ClosedType_WithInferredNames_IsStoredWithItsName()
+    {
+        (await WriteAsync(new Opened(3))).ShouldBe("""{"$type":"Opened","gate":3}""");
+        (await RoundTripAsync<GateEvent>(new Opened(3))).ShouldBe(new Opened(3));
+    }
+
+    [Fact]
     public async Task Interface_ImplementedExplicitly_IsStoredWholeOrThrows()
     {
         (await WriteAsync<IHas>(new Explicit(3))).ShouldBe("""{"v":3}""");
@@ -173,6 +192,13 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
 
     private sealed record Envelope<T>(T Body);
 
+    private union Reply(string, Animal);
+
+    [JsonPolymorphic(InferClosedTypePolymorphism = true)]
+    private closed record GateEvent;
+
+    private sealed record Opened(int Gate) : GateEvent;
+
     private sealed record Described(int Z) : IDescribed;
 
     private sealed class Explicit(int value) : IHas
@@ -292,6 +318,8 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     [JsonSerializable(typeof(Envelope<Animal>))]
     [JsonSerializable(typeof(Envelope<BigInteger?>))]
     [JsonSerializable(typeof(Envelope<List<int>>))]
+    [JsonSerializable(typeof(Envelope<Reply>))]
+    [JsonSerializable(typeof(GateEvent))]
     [JsonSerializable(typeof(Hider))]
     [JsonSerializable(typeof(Proxy))]
     [JsonSerializable(typeof(Page))]

@@ -19,7 +19,10 @@ internal sealed class JsonLossCheck(JsonTypeInfo declared)
 
     public static void AddTo(JsonTypeInfo contract)
     {
-        if (contract.Kind == JsonTypeInfoKind.None || contract.Type.IsArray || Nullable.GetUnderlyingType(contract.Type) is not null)
+        // A union is written as its case, whose own contract has the check.
+        if (contract.Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Union
+            || contract.Type.IsArray
+            || Nullable.GetUnderlyingType(contract.Type) is not null)
         {
             return;
         }
