@@ -41,7 +41,7 @@ public sealed record ClientSecurity
     /// <param name="authorities">The PEM file with the trusted CA certificates, or null for the system trust store.</param>
     /// <param name="certificate">The PEM file with the client certificate, followed by any intermediates. Null for none.</param>
     /// <param name="key">The PEM file with the unencrypted private key, or null if the key is in the certificate file.</param>
-    /// <exception cref="CryptographicException">A file is not valid PEM.</exception>
+    /// <exception cref="CryptographicException">A file is not valid PEM, or the key is not the certificate's.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public ClientSecurity WithFiles(string? authorities, string? certificate = null, string? key = null)
     {
@@ -58,7 +58,7 @@ public sealed record ClientSecurity
             return security;
         }
 
-        X509Certificate2 own = X509Certificate2.CreateFromPemFile(certificate, key);
+        X509Certificate2 own = LoadWithKey(certificate, key);
         if (OperatingSystem.IsWindows())
         {
             // Schannel rejects the ephemeral key of a PEM import. A PKCS #12 import stores the key until the certificate is disposed.
@@ -94,5 +94,18 @@ public sealed record ClientSecurity
         }
 
         return options;
+    }
+
+    private static X509Certificate2 LoadWithKey(string certificate, string? key)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPemFile(certificate, key);
+        }
+        catch (ArgumentException mismatch) when (mismatch.ParamName == "privateKey")
+        {
+            throw new CryptographicException(
+                $"The key in {key ?? certificate} does not match the certificate in {certificate}. Use that certificate's key.", mismatch);
+        }
     }
 }

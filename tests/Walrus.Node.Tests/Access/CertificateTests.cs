@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.Links;
@@ -42,6 +43,17 @@ public sealed class CertificateTests : IDisposable
         await using NodeFixture node = await StartAsync(bad);
         await using WalrusClient client = Connect(node);
         (await Should.ThrowAsync<WalrusException>(client.ConnectAsync())).Message.ShouldContain(cause);
+    }
+
+    [Fact]
+    public void WithFiles_KeyOfAnotherCertificate_ThrowsWithBothFiles()
+    {
+        string certificate = _root.Issue("shop", Here).Certificate;
+        string key = _root.Issue("billing", Here).Key;
+
+        string message = Should.Throw<CryptographicException>(() => ClientSecurity.None.WithFiles(_root.File, certificate, key)).Message;
+
+        message.ShouldContain($"{key} does not match the certificate in {certificate}");
     }
 
     [Fact]
