@@ -58,7 +58,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             return (null,
                 new Verdict(
                     context.Options.Tls is not null && !transport.IsEncrypted ? HandshakeError.Tls : HandshakeError.Unreachable,
-                    broken.GetBaseException().Message));
+                    CauseOf(broken)));
         }
         finally
         {
@@ -68,6 +68,15 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
                 await ConnectionEnding.CloseAsync(socket, isOrderly: verdict.IsOurs, context.Time);
             }
         }
+    }
+
+    /// <summary>With TLS 1.3, a server rejects a certificate after the client's handshake. The next read or write then fails.</summary>
+    private static string CauseOf(IOException broken)
+    {
+        Exception cause = broken.GetBaseException();
+        return cause is SocketException or IOException
+            ? cause.Message
+            : $"TLS failed ({cause.Message.TrimEnd('.')}); check that the other node trusts this node's certificate";
     }
 
     private async Task<Verdict> ShakeHandsAsync(IDuplexPipe pipes, NodeId expected, PeerLane lane, CancellationToken cancellationToken)

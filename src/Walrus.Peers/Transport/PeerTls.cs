@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Net.Security;
@@ -81,8 +82,7 @@ public sealed class PeerTls : IDisposable
         };
         if (expected.IsNone)
         {
-            options.RemoteCertificateValidationCallback =
-                static (_, _, _, errors) => (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
+            options.RemoteCertificateValidationCallback = ValidateWithAnyName;
         }
 
         try
@@ -120,6 +120,7 @@ public sealed class PeerTls : IDisposable
     /// </summary>
     /// <exception cref="AuthenticationException">The client does not trust this node's certificate.</exception>
     /// <exception cref="IOException">The client disconnected.</exception>
+    [SuppressMessage("Security", "CA5359", Justification = "The transport omits an untrusted certificate, so it grants nothing.")]
     public async ValueTask<SecuredTransport> AcceptClientAsync(
         ConnectionContext connection, Action<string> untrusted, CancellationToken cancellationToken)
     {
@@ -132,8 +133,7 @@ public sealed class PeerTls : IDisposable
             isTrusted = errors == SslPolicyErrors.None;
             if (!isTrusted && certificate is not null)
             {
-                string reasons = string.Join(", ", chain?.ChainStatus.Select(static status => status.Status) ?? []);
-                untrusted($"'{certificate.Subject}' issued by '{certificate.Issuer}' ({reasons})");
+                untrusted(Describe(certificate, chain));
             }
 
             return true;
@@ -154,6 +154,25 @@ public sealed class PeerTls : IDisposable
             CertificateChainPolicy = _now.ChainPolicy(),
         };
         return SecuredTransport.AuthenticateAsync(connection, stream => stream.AuthenticateAsServerAsync(options, cancellationToken));
+    }
+
+    /// <summary>Throws instead of returning false, because <see cref="SslStream"/> would then report no reason.</summary>
+    private static bool ValidateWithAnyName(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    {
+        bool isTrusted = (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
+        if (!isTrusted)
+        {
+            throw new AuthenticationException(
+                $"this node does not trust the certificate {Describe(certificate, chain)}; give all nodes valid certificates from one CA");
+        }
+
+        return isTrusted;
+    }
+
+    private static string Describe(X509Certificate? certificate, X509Chain? chain)
+    {
+        string reasons = string.Join(", ", chain?.ChainStatus.Select(static status => status.Status) ?? []);
+        return $"'{certificate?.Subject}' issued by '{certificate?.Issuer}' ({reasons})";
     }
 
     private static async ValueTask<bool> IsPlainAsync(ConnectionContext connection, CancellationToken cancellationToken)

@@ -77,7 +77,7 @@ public sealed class TlsTests : IDisposable
 
     [Theory]
     [InlineData(true, "PartialChain")]
-    [InlineData(false, "unknown ca")]
+    [InlineData(false, "trusts this node's certificate")]
     public async Task Connect_WithAnUntrustedCertificate_ReportsTheCause(bool isServerUntrusted, string cause)
     {
         using PeerTls clientTls = (isServerUntrusted ? _ours : _others).For(1, trusts: _ours);
@@ -90,6 +90,25 @@ public sealed class TlsTests : IDisposable
         client.Network.SetPeer(server.Id, server.Address);
 
         (await client.Recorder.RefusedAsync()).Text.ShouldContain(cause);
+    }
+
+    [Fact]
+    public async Task Join_ThroughANodeOfAnotherAuthority_ReportsItsCertificate()
+    {
+        using PeerTls joiningTls = _ours.For(1);
+        using PeerTls memberTls = _others.For(2, trusts: _ours);
+        await using TestNode member = TestNode.OnSockets(TestNode.Options(2) with { Tls = memberTls });
+        member.Network.Start();
+        PeerIdentity joining = new(ClusterId.None, NodeId.None, default, new PeerAddress("127.0.0.1", 1));
+        PeerOptions options = TestNode.Options(1) with { Identity = joining, Tls = joiningTls };
+        BootstrapClient client = new(options, new SocketConnectionFactory(), TimeProvider.System);
+        string failure = "";
+
+        await client.AskAsync(
+            member.Address, Bulk, Kind, new byte[] { 7 }, Long, (error, text) => failure = $"{error}: {text}", CancellationToken.None);
+
+        failure.ShouldStartWith("Tls: this node does not trust the certificate");
+        failure.ShouldContain("another authority");
     }
 
     [Fact]
