@@ -58,7 +58,7 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
             return (null,
                 new Verdict(
                     context.Options.Tls is not null && !transport.IsEncrypted ? HandshakeError.Tls : HandshakeError.Unreachable,
-                    CauseOf(broken)));
+                    CauseOf(broken, transport.IsEncrypted)));
         }
         finally
         {
@@ -71,12 +71,12 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
     }
 
     /// <summary>With TLS 1.3, a server rejects a certificate after the client's handshake. The next read or write then fails.</summary>
-    private static string CauseOf(IOException broken)
+    private static string CauseOf(IOException broken, bool isEncrypted)
     {
-        Exception cause = broken.GetBaseException();
-        return cause is SocketException or IOException
-            ? cause.Message
-            : $"TLS failed ({cause.Message.TrimEnd('.')}); check that the other node trusts this node's certificate";
+        string cause = broken.GetBaseException().Message;
+        return isEncrypted
+            ? $"the TLS connection ended ({cause.TrimEnd('.')}); if this repeats, check that the other node trusts this node's certificate"
+            : cause;
     }
 
     private async Task<Verdict> ShakeHandsAsync(IDuplexPipe pipes, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
