@@ -97,7 +97,7 @@ public sealed class PackageTests : IDisposable
 
     /// <summary>
     /// An app host and a worker as the package's readme shows them. The second run finds the data of the first, and changes a topic. The
-    /// broker rejects a topic of the third. Aspire's SDK and orchestrator come from nuget.org.
+    /// broker rejects a topic of the third. Aspire's packages come from nuget.org.
     /// </summary>
     [Fact]
     [Trait("Run", "long")]
@@ -109,7 +109,7 @@ public sealed class PackageTests : IDisposable
 
         Finished run = await RunAsync(
         [
-            AddAspireSources(packages),
+            .. SetUpAspire(packages),
             $"dotnet add worker package Confluent.Kafka --version {VersionOf("Confluent.Kafka")} --no-restore",
             "dotnet build worker --verbosity quiet && cd host",
             "dotnet run -- 1 delete && dotnet run --no-build -- 2 compact && dotnet run --no-build -- 2 shred",
@@ -133,7 +133,7 @@ public sealed class PackageTests : IDisposable
         string packages = Path.Combine(_sandbox.Folder, "out", "packages");
         (await _sandbox.RunAsync(RepositoryFile.PathOf("eng/pack"), packages, "--no-build")).ExitCode.ShouldBe(0);
         await WriteProjectAsync("worker", "Microsoft.NET.Sdk", "Walrus.Client", "return;");
-        await WriteProjectAsync("host", $"Aspire.AppHost.Sdk/{VersionOf("Aspire.Hosting")}", "Walrus.Aspire", $"""
+        await WriteProjectAsync("host", "Microsoft.NET.Sdk", "Walrus.Aspire", $"""
             var builder = DistributedApplication.CreateBuilder(args);
             {string.Join('\n', MarkedText.Block(RepositoryFile.Read("src/Walrus.Aspire/README.md"), "app host"))}
             builder.Build().Run();
@@ -141,7 +141,7 @@ public sealed class PackageTests : IDisposable
         string manifest = Path.Combine(_sandbox.Folder, "manifest.json");
 
         Finished run = await RunAsync(
-            [AddAspireSources(packages), $"dotnet run --project host -- --publisher manifest --output-path '{manifest}'"]);
+            [.. SetUpAspire(packages), $"dotnet run --project host -- --publisher manifest --output-path '{manifest}'"]);
 
         run.ExitCode.ShouldBe(0, run.Output + run.Errors);
         JsonObject resources = JsonNode.Parse(await File.ReadAllTextAsync(manifest))!["resources"]!.AsObject();
@@ -196,9 +196,15 @@ public sealed class PackageTests : IDisposable
         run.ShouldBe(new Finished(0, "OK\nOK\ntwo herrings\n", ""));
     }
 
-    private static string AddAspireSources(string packages) =>
-        $"dotnet new nugetconfig && dotnet nuget add source \"{packages}\" --name walrus && dotnet nuget add source --name public "
-        + "--configfile nuget.config https://api.nuget.org/v3/index.json";
+    /// <summary>The orchestrator comes with Aspire's CLI. The app host runs by itself, so that the CLI sends no telemetry.</summary>
+    private static string[] SetUpAspire(string packages) =>
+    [
+        $"dotnet new nugetconfig && dotnet nuget add source \"{packages}\" --name walrus",
+        "dotnet nuget add source --name public --configfile nuget.config https://api.nuget.org/v3/index.json",
+        $"dotnet tool install Aspire.Cli --version {VersionOf("Aspire.Hosting")} --tool-path tools",
+        "export PATH=\"$PWD/tools:$PATH\" ASPIRE_CLI_TELEMETRY_OPTOUT=true ASPIRE_SUPPRESS_CLI_RUN_HOOK=true",
+        $"dotnet add host package Aspire.Hosting.AppHost --version {VersionOf("Aspire.Hosting")} --no-restore",
+    ];
 
     private static string VersionOf(string package) =>
         XDocument.Parse(RepositoryFile.Read("Directory.Packages.props")).Descendants("PackageVersion")
@@ -227,7 +233,7 @@ public sealed class PackageTests : IDisposable
             string described = $"{string.Join(", ", topics)} {prices[0].Entries["cleanup.policy"].Value}";
             File.AppendAllText("../said", $"offsets {first.Offset} {second?.Offset}; {described}; {isSame} {subjects}\n");
             """);
-        await WriteProjectAsync("host", $"Aspire.AppHost.Sdk/{VersionOf("Aspire.Hosting")}", "Walrus.Aspire", $$"""
+        await WriteProjectAsync("host", "Microsoft.NET.Sdk", "Walrus.Aspire", $$"""
             var builder = DistributedApplication.CreateBuilder(new DistributedApplicationOptions { DisableDashboard = true });
             {{string.Join('\n', MarkedText.Block(readme, "app host"))}}
             log.WithTopic("prices", int.Parse(args[0]), new Dictionary<string, string> { ["cleanup.policy"] = args[1] });
