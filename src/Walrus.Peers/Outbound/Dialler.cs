@@ -53,12 +53,16 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
         {
             return (null, new Verdict(HandshakeError.Tls, problem.GetBaseException().Message));
         }
+        catch (IOException) when (transport.IsEncrypted)
+        {
+            // With TLS 1.3, a server rejects a certificate after the client's handshake. The exception then varies between attempts.
+            const string Cause = "the TLS connection ended; if this repeats, check that the other node trusts this node's certificate";
+            return (null, new Verdict(HandshakeError.Unreachable, Cause));
+        }
         catch (IOException broken)
         {
-            return (null,
-                new Verdict(
-                    context.Options.Tls is not null && !transport.IsEncrypted ? HandshakeError.Tls : HandshakeError.Unreachable,
-                    CauseOf(broken, transport.IsEncrypted)));
+            HandshakeError error = context.Options.Tls is null ? HandshakeError.Unreachable : HandshakeError.Tls;
+            return (null, new Verdict(error, broken.GetBaseException().Message));
         }
         finally
         {
@@ -68,15 +72,6 @@ internal sealed class Dialler(IConnectionFactory connections, PeerContext contex
                 await ConnectionEnding.CloseAsync(socket, isOrderly: verdict.IsOurs, context.Time);
             }
         }
-    }
-
-    /// <summary>With TLS 1.3, a server rejects a certificate after the client's handshake. The next read or write then fails.</summary>
-    private static string CauseOf(IOException broken, bool isEncrypted)
-    {
-        string cause = broken.GetBaseException().Message;
-        return isEncrypted
-            ? $"the TLS connection ended ({cause.TrimEnd('.')}); if this repeats, check that the other node trusts this node's certificate"
-            : cause;
     }
 
     private async Task<Verdict> ShakeHandsAsync(IDuplexPipe pipes, NodeId expected, PeerLane lane, CancellationToken cancellationToken)
