@@ -102,10 +102,12 @@ public sealed record ClientSecurity
         {
             return X509Certificate2.CreateFromPemFile(certificate, key);
         }
-        catch (ArgumentException mismatch) when (mismatch.ParamName == "privateKey")
+        catch (Exception invalid) when (invalid is CryptographicException or ArgumentException { ParamName: "privateKey" })
         {
             throw new CryptographicException(
-                $"The key in {key ?? certificate} does not match the certificate in {certificate}. Use that certificate's key.", mismatch);
+                $"The key in {key ?? certificate} does not match the certificate in {certificate}, or one of them is not valid PEM. "
+                    + "Use that certificate's unencrypted key.",
+                invalid);
         }
     }
 }
