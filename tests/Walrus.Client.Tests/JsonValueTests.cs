@@ -61,6 +61,32 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
         await ShouldLoseAsync<Reply>(new Hider { Name = "hidden" }, nameof(Hider));
 
     [Fact]
+    public async Task Union_WhoseCasesLookAlike_Throws()
+    {
+        await ShouldLoseAsync<Payment>(new Charge(12), "case Charge");
+        await ShouldLoseAsync(new Envelope<Payment>(new Refund("broken")), "case Refund");
+        await ShouldLoseAsync<Payment>(new Charge(13), nameof(JsonUnionTypeStructuralClassifier));
+
+        (await RoundTripAsync<Payment>("cash")).Value.ShouldBe("cash");
+    }
+
+    [Fact]
+    public async Task Union_WithAClassifier_IsReadBack()
+    {
+        (await RoundTripAsync<ClassifiedPayment>(new Charge(12))).Value.ShouldBe(new Charge(12));
+        (await RoundTripAsync<ClassifiedPayment>(new Refund("broken"))).Value.ShouldBe(new Refund("broken"));
+    }
+
+    [Fact]
+    public async Task Union_ThatContainsItself_ReportsTheCycle()
+    {
+        Link link = new();
+        link.Next = link;
+
+        await Should.ThrowAsync<JsonException>(() => WriteAsync(link.Next));
+    }
+
+    [Fact]
     public async Task ClosedType_WithInferredNames_IsStoredWithItsName()
     {
         (await WriteAsync(new Opened(3))).ShouldBe("""{"$type":"Opened","gate":3}""");
@@ -194,6 +220,22 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
 
     private union Reply(string, Animal);
 
+    private union Payment(string, Charge, Refund);
+
+    [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))]
+    private union ClassifiedPayment(Charge, Refund);
+
+    private sealed record Charge(int Amount);
+
+    private sealed record Refund(string Reason);
+
+    private union Chain(string, Link);
+
+    private sealed class Link
+    {
+        public Chain Next { get; set; }
+    }
+
     [JsonPolymorphic(InferClosedTypePolymorphism = true)]
     private closed record GateEvent;
 
@@ -319,6 +361,8 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     [JsonSerializable(typeof(Envelope<BigInteger?>))]
     [JsonSerializable(typeof(Envelope<List<int>>))]
     [JsonSerializable(typeof(Envelope<Reply>))]
+    [JsonSerializable(typeof(ClassifiedPayment))]
+    [JsonSerializable(typeof(Chain))]
     [JsonSerializable(typeof(GateEvent))]
     [JsonSerializable(typeof(Hider))]
     [JsonSerializable(typeof(Proxy))]

@@ -74,7 +74,10 @@ internal sealed class JsonContracts
     {
         JsonSerializerOptions options = new(json)
         {
-            TypeInfoResolver = resolver.WithAddedModifier(JsonSetters.AddTo).WithAddedModifier(JsonLossCheck.AddTo),
+            TypeInfoResolver = resolver
+                .WithAddedModifier(JsonSetters.AddTo)
+                .WithAddedModifier(JsonLossCheck.AddTo)
+                .WithAddedModifier(JsonUnionCheck.AddTo),
             IncludeFields = includesFields,
             AllowOutOfOrderMetadataProperties = true, // Other producers need not write $type first.
         };

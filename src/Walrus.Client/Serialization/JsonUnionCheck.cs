@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Walrus.Client;
+
+/// <summary>
+/// Makes serialization throw for a union whose case no reader could determine. System.Text.Json writes only the case's value, and finds
+/// an ambiguity only when it reads. So the first value of each case is read back. Thread-safe.
+/// </summary>
+internal sealed class JsonUnionCheck(JsonTypeInfo union, Func<object, (Type?, object?)> deconstruct)
+{
+    // A nested check would start at depth 0, so a value that contains itself would overflow the stack.
+    private readonly AsyncLocal<bool> _isReadingBack = new();
+    private readonly ConcurrentDictionary<Type, bool> _readableCases = [];
+
+    public static void AddTo(JsonTypeInfo contract)
+    {
+        if (contract is { Kind: JsonTypeInfoKind.Union, UnionDeconstructor: { } deconstruct })
+        {
+            contract.UnionDeconstructor = new JsonUnionCheck(contract, deconstruct).Deconstruct;
+        }
+    }
+
+    private static bool CanRead(byte[] json, JsonTypeInfo contract)
+    {
+        try
+        {
+            _ = JsonSerializer.Deserialize(json, contract);
+            return true;
+        }
+        catch (Exception unreadable) when (unreadable is JsonException or NotSupportedException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
+    private (Type?, object?) Deconstruct(object value)
+    {
+        (Type? caseType, object? caseValue) = deconstruct(value);
+        if (caseType is null || caseValue is null || _readableCases.ContainsKey(caseType) || _isReadingBack.Value)
+        {
+            return (caseType, caseValue);
+        }
+
+        _isReadingBack.Value = true;
+        try
+        {
+            RequireReadable(caseType, caseValue);
+        }
+        finally
+        {
+            _isReadingBack.Value = false;
+        }
+
+        return (caseType, caseValue);
+    }
+
+    private void RequireReadable(Type caseType, object caseValue)
+    {
+        JsonTypeInfo caseContract = union.Options.GetTypeInfo(caseType);
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(caseValue, caseContract);
+        if (CanRead(json, union))
+        {
+            _readableCases[caseType] = true;
+            return;
+        }
+
+        // A case that is unreadable on its own is not the union's problem. A reader can have another type for it.
+        if (CanRead(json, caseContract))
+        {
+            throw new InvalidOperationException(
+                $"A reader of the union {union.Type.Name} could not distinguish its case {caseType.Name} from the others. "
+                    + "Add [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))] or your own classifier to "
+                    + $"{union.Type.Name}, or use a base type with [JsonDerivedType] instead.");
+        }
+    }
+}
