@@ -16,6 +16,8 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
     /// <summary>The most that JSON escaping can enlarge the input: a one-byte control character becomes six bytes.</summary>
     private const int JsonExpansionMax = 6;
 
+    private long _recordsRead;
+
     public async Task<ImportSummary> RunAsync(CancellationToken cancellationToken)
     {
         await using var source = await ImportSource.OpenAsync(request.Path, session.Context.Console, cancellationToken);
@@ -37,6 +39,13 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
         finally
         {
             display.Close();
+        }
+
+        if (_recordsRead < conversion.Skip)
+        {
+            throw new CliException(
+                ExitCode.Usage,
+                $"--skip {conversion.Skip} is past the end of the input, which has {_recordsRead} records: check the number and the file");
         }
 
         return new ImportSummary(
@@ -81,8 +90,7 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
             { KeyField: { } path } => lines.Where(static line => !line.IsBlank).Select(line => JsonRecords.ReadKeyed(line, path)),
             _ => lines.Select(static line => new InputRecord(line, new BatchRecord(line.Bytes))),
         };
-        var seen = 0L;
-        return records.Where(_ => ++seen > conversion.Skip)
+        return records.Where(_ => ++_recordsRead > conversion.Skip)
             .Select(record => conversion.Repartitions ? record with { Partition = null } : record);
     }
 }

@@ -157,6 +157,20 @@ public sealed class ConversionTests(ConversionTests.Server server) : IClassFixtu
     }
 
     [Fact]
+    public async Task Skip_PastTheEnd_FailsAndNamesTheRecordCount()
+    {
+        byte[] twoRows = "id\n1\n2\n"u8.ToArray();
+
+        var pastTheEnd = await ImportAsync(twoRows, "--format=csv", "--skip=3");
+        var atTheEnd = await ImportAsync(twoRows, "--format=csv", "--skip=2");
+
+        pastTheEnd.Code.ShouldBe(2);
+        pastTheEnd.Error.ShouldMention("--skip 3", "2 records");
+        atTheEnd.Code.ShouldBe(0);
+        (await ConsumeAsync()).ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task Skip_AfterAStoppedImport_SendsOnlyTheRest()
     {
         (await ImportAsync(Encoding.UTF8.GetBytes("id,name\n1,\"Müller, \"\"Jo\"\"\"\n2\n"), "--format=csv", "--key-field=id"))
