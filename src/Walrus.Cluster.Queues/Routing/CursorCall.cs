@@ -4,7 +4,8 @@ namespace Walrus.Cluster;
 internal sealed class CursorCall(CoordinatorRoute route, CursorRpcRequest request, CancellationToken cancellation)
     : CoordinatorCall<CursorRpcRequest, CursorRpcResponse>(route, request, cancellation)
 {
-    protected override string Doubt => "the cursor may have moved";
+    protected override string Doubt =>
+        Question.Verb == CursorVerb.Position ? "the request changes nothing, so repeat it" : "the cursor may have moved";
 
     protected override Task<CursorRpcResponse> SubmitLocalAsync(TimeSpan timeout, CancellationToken cancellationToken) =>
         WaitAsync(Route.Host.Take(new QueuedCursorRequest(Question, cancellationToken)), timeout, Doubt);
