@@ -20,6 +20,9 @@ internal static partial class WindowsService
     /// <param name="run">Gets a callback that writes an error to the event log, and the stop request. Returns the exit code.</param>
     public static async Task<int> RunAsync(Func<Action<string>, CancellationToken, Task<int>> run)
     {
+        // Under Wine, .NET 11.0.0 crashes when it collects a method that reflection has emitted for this host. Windows may do the same.
+        AppContext.SetSwitch("Switch.System.Reflection.ForceInterpretedInvoke", isEnabled: true);
+
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "walrus" });
         builder.Services.AddWindowsService(static service => service.ServiceName = "walrus");
         builder.Services.Configure<HostOptions>(static options => options.ShutdownTimeout = StopTimeout);
