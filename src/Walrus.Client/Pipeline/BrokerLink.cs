@@ -386,7 +386,9 @@ internal sealed class BrokerLink : IAsyncDisposable
             Protocol.RequestKind.Delete => "The topic may have been deleted.",
             Protocol.RequestKind.Seek => "The group's offsets may have been reset.",
             Protocol.RequestKind.Forget => "The group may have been deleted.",
-            _ => "The entry may have been stored.",
+            Protocol.RequestKind.Put or Protocol.RequestKind.Produce or Protocol.RequestKind.Append or Protocol.RequestKind.AppendAt =>
+                "The entry may have been stored.",
+            _ => "The request may have taken effect.",
         },
         cause);
 }
