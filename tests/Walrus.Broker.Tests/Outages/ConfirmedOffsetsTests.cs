@@ -40,6 +40,21 @@ public sealed class ConfirmedOffsetsTests
     }
 
     [Fact]
+    public async Task ListOffsets_WithARepeatedPartition_RejectsOnlyThatPartition()
+    {
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
+        await cluster.CallAsync(1, "CreateTopics", 5, $"'timeout':30000,'topics':[{{'name':'{Topic}','partitions':3,'replicas':1}}]");
+        const string First = "{'name':'orders','partitions':[{'index':0,'time':-1},{'index':0,'time':-2},{'index':1,'time':-1}]}";
+        const string Second = "{'name':'orders','partitions':[{'index':1,'time':-1},{'index':2,'time':-1}]}";
+
+        JsonNode response = await cluster.CallAsync(1, "ListOffsets", 7, $"'topics':[{First},{Second}]");
+
+        JsonArray partitions = response["topics"]!.AsArray().ShouldHaveSingleItem()!["partitions"]!.AsArray();
+        partitions.OrderBy(static partition => partition!.Number("index")).Select(static partition => partition!.Error())
+            .ShouldBe([KafkaError.InvalidRequest, KafkaError.InvalidRequest, KafkaError.None]);
+    }
+
+    [Fact]
     [Trait("Run", "long")]
     public async Task SearchByTime_WhileASealedSegmentIsUnreachable_FailsInsteadOfSkippingIt()
     {

@@ -27,6 +27,7 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
     public static readonly TopicReference Topic = new(Guid.Empty, "logs");
 
     private readonly FetchHandler _handler;
+    private int _catchUps;
 
     private FetchRig(TestNodes nodes, int node, ManualTime time, long stateMemoryBytes)
     {
@@ -37,12 +38,18 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
         Reader = new PartitionReader(View, Peers, nodes[node].Replicas, nodes[node].Peers.Log, Timers);
         Committed = new CommittedReader(Reader, View, Timers);
         Ends = new CommittedEnds(View, Peers, time);
-        TopicLookup lookup = new(View, _ => new ValueTask<bool>(ReachesMetadataLeader), time);
+        TopicLookup lookup = new(View, CatchUpAsync, time);
         LogServices services = new(View, lookup, nodes.Cluster, this, time);
-        _handler = new FetchHandler(new KafkaContext(View, services, this, time, new KafkaOptions()));
+        Context = new KafkaContext(View, services, this, time, new KafkaOptions());
+        _handler = new FetchHandler(Context);
     }
 
     public TestNodes Nodes { get; }
+
+    public KafkaContext Context { get; }
+
+    /// <summary>How often the node has tried to catch up with the metadata leader.</summary>
+    public int CatchUps => Volatile.Read(ref _catchUps);
 
     public ManualTime Time { get; }
 
@@ -139,6 +146,12 @@ internal sealed class FetchRig : IDataPlane, IAsyncDisposable
     {
         Connection.Close();
         await Nodes.DisposeAsync();
+    }
+
+    private ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken)
+    {
+        Interlocked.Increment(ref _catchUps);
+        return ValueTask.FromResult(ReachesMetadataLeader);
     }
 }
 

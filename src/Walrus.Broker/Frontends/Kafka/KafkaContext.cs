@@ -25,30 +25,6 @@ internal sealed record KafkaContext(
     public TopicConfigs Configs => TopicConfigs.Of(View.State, Options.BatchBytesMax);
 
     /// <summary>
-    /// Finds a topic by name or ID. Before it reports a topic or partition as unknown, this node catches up with the metadata leader.
-    /// </summary>
-    /// <param name="reference">The name or ID.</param>
-    /// <param name="whenUncertain">The API's retriable error, returned when this node cannot catch up.</param>
-    /// <param name="partitions">The partitions that the request names. The caller rejects those that do not exist.</param>
-    public async ValueTask<(TopicMetadata? Topic, KafkaError Error)> FindAsync(
-        TopicReference reference, KafkaError whenUncertain = KafkaError.RequestTimedOut, IEnumerable<int>? partitions = null)
-    {
-        if (reference.Name is { } text && !TopicName.TryParse(text, out _))
-        {
-            return (null, KafkaError.UnknownTopicOrPartition);
-        }
-
-        if (FindLocally(reference) is { } known && partitions?.Any(partition => partition >= known.Partitions.Length) != true)
-        {
-            return (known, KafkaError.None);
-        }
-
-        return !await Topics.TryCatchUpAsync() ? (null, whenUncertain)
-            : FindLocally(reference) is { } topic ? (topic, KafkaError.None)
-            : (null, reference.Name is null ? KafkaError.UnknownTopicId : KafkaError.UnknownTopicOrPartition);
-    }
-
-    /// <summary>
     /// Creates a coordinator topic unless it exists. Returns false if the topic is still missing from this node's metadata.
     /// </summary>
     public async ValueTask<bool> EnsureCoordinatorsAsync(TopicName topic)

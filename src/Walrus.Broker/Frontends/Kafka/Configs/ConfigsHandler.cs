@@ -21,12 +21,13 @@ internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) 
             return new KafkaReply(await ListAsync(list));
         }
 
+        TopicFinder finder = new(context);
         if (call.Fields is DescribeConfigsRequest describe)
         {
             List<DescribedResource> described = [];
             foreach (ConfigQuery query in describe.Resources)
             {
-                DescribedResource resource = await DescribeAsync(query);
+                DescribedResource resource = await DescribeAsync(finder, query);
                 described.Add(query.Type == ConfigResource.Topic && MirrorMaker.IsSourceAdmin(call.Header.ClientId)
                     ? resource with { Configs = [.. resource.Configs.Select(MirrorMaker.Protect)] }
                     : resource);
@@ -39,7 +40,7 @@ internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) 
         List<AlteredResource> altered = [];
         foreach (ConfigChanges changes in alter.Resources)
         {
-            (KafkaError error, string? reason) = await ChangeAsync(changes, alter, call.Header.ClientId);
+            (KafkaError error, string? reason) = await ChangeAsync(finder, changes, alter, call.Header.ClientId);
             altered.Add(new AlteredResource(changes.Type, changes.Name, error, reason));
         }
 
@@ -64,7 +65,7 @@ internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) 
         return new(KafkaError.None, [.. all.Where(resource => request.Types.Count == 0 || request.Types.Contains(resource.Type))]);
     }
 
-    private async ValueTask<DescribedResource> DescribeAsync(ConfigQuery query)
+    private async ValueTask<DescribedResource> DescribeAsync(TopicFinder finder, ConfigQuery query)
     {
         if (query.Type == ConfigResource.Group)
         {
@@ -74,7 +75,7 @@ internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) 
 
         if (query.Type == ConfigResource.Topic)
         {
-            (TopicMetadata? topic, KafkaError error, string? reason) = await FindAsync(query.Name);
+            (TopicMetadata? topic, KafkaError error, string? reason) = await FindAsync(finder, query.Name);
             return topic is null
                 ? new DescribedResource(error, query.Type, query.Name, [], reason)
                 : new DescribedResource(
@@ -93,7 +94,7 @@ internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) 
     }
 
     private async ValueTask<(KafkaError Error, string? Reason)> ChangeAsync(
-        ConfigChanges changes, AlterConfigsRequest request, string? clientId)
+        TopicFinder finder, ConfigChanges changes, AlterConfigsRequest request, string? clientId)
     {
         if (changes.Type == ConfigResource.Group)
         {
@@ -113,7 +114,7 @@ internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) 
                 : NotMine(changes.Type, changes.Name));
         }
 
-        (TopicMetadata? topic, KafkaError error, string? reason) = await FindAsync(changes.Name);
+        (TopicMetadata? topic, KafkaError error, string? reason) = await FindAsync(finder, changes.Name);
         if (topic is null)
         {
             return (error, reason);
@@ -137,9 +138,9 @@ internal sealed class ConfigsHandler(KafkaContext context, GroupConfigs groups) 
         return (AdminErrors.Of(failure), failure?.Message);
     }
 
-    private async ValueTask<(TopicMetadata? Topic, KafkaError Error, string? Reason)> FindAsync(string name)
+    private static async ValueTask<(TopicMetadata? Topic, KafkaError Error, string? Reason)> FindAsync(TopicFinder finder, string name)
     {
-        (TopicMetadata? topic, KafkaError error) = await context.FindAsync(new TopicReference(Guid.Empty, name));
+        (TopicMetadata? topic, KafkaError error) = await finder.FindAsync(new TopicReference(Guid.Empty, name));
         return topic is { IsInternal: false } ? (topic, KafkaError.None, null)
             : TopicName.TryParse(name, out _) ? (null, error == KafkaError.None ? KafkaError.InvalidTopic : error, null)
             : (null, KafkaError.InvalidTopic, "the topic name is invalid");

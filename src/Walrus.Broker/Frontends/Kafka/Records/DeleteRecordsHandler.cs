@@ -14,10 +14,11 @@ internal sealed class DeleteRecordsHandler(KafkaContext context) : IKafkaHandler
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
+        TopicFinder finder = new(context);
         List<TopicItems<NewStart>> answers = [];
         foreach (TopicItems<RecordsBefore> topic in ((DeleteRecordsRequest)call.Fields).Topics)
         {
-            (TopicMetadata? found, KafkaError error) = await context.FindAsync(
+            (TopicMetadata? found, KafkaError error) = await finder.FindAsync(
                 new TopicReference(Guid.Empty, topic.Topic), KafkaError.NotLeader, topic.Partitions.Select(static item => item.Partition));
             NewStart[] starts = found is null
                 ? [.. topic.Partitions.Select(before => new NewStart(before.Partition, -1, error))]

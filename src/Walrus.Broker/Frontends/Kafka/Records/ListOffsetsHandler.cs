@@ -19,18 +19,37 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
 
     /// <inheritdoc/>
     public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields is ListOffsetsRequest list
-        ? new ListOffsetsResponse(await EachAsync(
-            list.Topics,
-            static query => (query.Partition, query.LeaderEpoch),
-            (query, id, confirmed) => FindOffsetAsync(query, id, confirmed, call),
-            static (partition, error) => new FoundOffset(partition, error),
-            call))
+        ? await ListAsync(list, call)
         : new OffsetForLeaderEpochResponse(await EachAsync(
             ((OffsetForLeaderEpochRequest)call.Fields).Topics,
             static query => (query.Partition, query.CurrentEpoch),
             (query, id, confirmed) => ValueTask.FromResult(FindEpochEnd(query, id, confirmed, call)),
             static (partition, error) => new EpochEnd(partition, error),
             call)));
+
+    /// <summary>
+    /// As Kafka does, rejects a partition that the request names more than once. That bounds a request's searches by the number of
+    /// partitions.
+    /// </summary>
+    private async Task<ListOffsetsResponse> ListAsync(ListOffsetsRequest request, KafkaCall call)
+    {
+        List<TopicItems<OffsetQuery>> accepted = [];
+        List<FoundOffset[]> rejected = [];
+        foreach (IGrouping<string, TopicItems<OffsetQuery>> topic in request.Topics.GroupBy(static at => at.Topic, StringComparer.Ordinal))
+        {
+            IGrouping<int, OffsetQuery>[] partitions = [.. topic.SelectMany(static at => at.Partitions).GroupBy(static at => at.Partition)];
+            accepted.Add(new(topic.Key, [.. from same in partitions where same.Count() == 1 select same.First()]));
+            rejected.Add([.. from same in partitions where same.Count() > 1 select new FoundOffset(same.Key, KafkaError.InvalidRequest)]);
+        }
+
+        TopicItems<FoundOffset>[] found = await EachAsync(
+            accepted,
+            static query => (query.Partition, query.LeaderEpoch),
+            (query, id, confirmed) => FindOffsetAsync(query, id, confirmed, call),
+            static (partition, error) => new FoundOffset(partition, error),
+            call);
+        return new ListOffsetsResponse([.. found.Select((topic, i) => topic with { Partitions = [.. topic.Partitions, .. rejected[i]] })]);
+    }
 
     /// <summary>
     /// Runs a lookup for each requested partition. The partition's offsets are first confirmed with its leader, because a stale result
@@ -45,11 +64,12 @@ internal sealed class ListOffsetsHandler(KafkaContext context) : IKafkaHandler
     {
         bool needsStable = call.Fields is ListOffsetsRequest { IsReadCommitted: true };
         bool fencesStale = Epochs.FencesStale(context.View.State.Level, context.View.Health);
+        TopicFinder finder = new(context);
         TopicItems<TResult>[] results = new TopicItems<TResult>[topics.Count];
         for (int i = 0; i < results.Length; i++)
         {
             (string name, IReadOnlyList<TQuery> queries) = topics[i];
-            (TopicMetadata? topic, KafkaError error) = await context.FindAsync(
+            (TopicMetadata? topic, KafkaError error) = await finder.FindAsync(
                 new TopicReference(Guid.Empty, name), KafkaError.NotLeader, queries.Select(query => targetOf(query).Partition));
             results[i] = new TopicItems<TResult>(name, await Task.WhenAll(queries.Select(query => OneAsync(topic, error, query))));
         }

@@ -14,14 +14,18 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
     public IEnumerable<ApiKey> Keys => [ApiKey.DescribeShareGroupOffsets, ApiKey.AlterShareGroupOffsets, ApiKey.DeleteShareGroupOffsets];
 
     /// <inheritdoc/>
-    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call) => new(call.Fields switch
+    public async ValueTask<KafkaReply> HandleAsync(KafkaCall call)
     {
-        AlterShareGroupOffsetsRequest alter => await AlterAsync(call, alter),
-        DeleteShareGroupOffsetsRequest delete =>
-            await ChangeAsync(delete.Group, isDeletion: true, delete.Topics, topic => DeleteAsync(call, new(delete.Group), topic)),
-        _ => new DescribeShareGroupOffsetsResponse(
-            await EachAsync(((DescribeShareGroupOffsetsRequest)call.Fields).Groups, query => DescribeAsync(call, query))),
-    });
+        TopicFinder finder = new(context);
+        return new(call.Fields switch
+        {
+            AlterShareGroupOffsetsRequest alter => await AlterAsync(call, finder, alter),
+            DeleteShareGroupOffsetsRequest delete => await ChangeAsync(
+                delete.Group, isDeletion: true, delete.Topics, topic => DeleteAsync(call, finder, new(delete.Group), topic)),
+            _ => new DescribeShareGroupOffsetsResponse(
+                await EachAsync(((DescribeShareGroupOffsetsRequest)call.Fields).Groups, query => DescribeAsync(call, finder, query))),
+        });
+    }
 
     private static async Task<List<TResult>> EachAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> run)
     {
@@ -39,7 +43,8 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
         topics.SelectMany(static topic => topic.Partitions.Select(static at => at.Outcome).Append(topic.Outcome))
             .FirstOrDefault(static outcome => outcome.Error == KafkaError.CoordinatorNotAvailable);
 
-    private async Task<(TopicMetadata? Topic, ShareOutcome Outcome)> FindAsync(KafkaCall call, Operation operation, string name)
+    private static async Task<(TopicMetadata? Topic, ShareOutcome Outcome)> FindAsync(
+        KafkaCall call, TopicFinder finder, Operation operation, string name)
     {
         if (!call.AllowsTopic(operation, name))
         {
@@ -47,11 +52,11 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
         }
 
         (TopicMetadata? topic, KafkaError error) =
-            await context.FindAsync(new TopicReference(Guid.Empty, name), KafkaError.CoordinatorNotAvailable);
+            await finder.FindAsync(new TopicReference(Guid.Empty, name), KafkaError.CoordinatorNotAvailable);
         return topic is { IsInternal: true } ? (null, new(KafkaError.InvalidTopic)) : (topic, new(error));
     }
 
-    private async Task<ShareGroupOffsets> DescribeAsync(KafkaCall call, GroupPositionsQuery query)
+    private async Task<ShareGroupOffsets> DescribeAsync(KafkaCall call, TopicFinder finder, GroupPositionsQuery query)
     {
         ShareOutcome check = ShareErrors.CheckGroup(query.Group, context.View.State);
         if (check != default)
@@ -68,13 +73,13 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
         IEnumerable<TopicPartitions> wanted = query.Topics ?? known.Value
             .Where(topic => call.AllowsTopic(Operation.Describe, topic.Name.Value))
             .Select(static topic => new TopicPartitions(topic.Name.Value, [.. Enumerable.Range(0, topic.Partitions.Length)]));
-        List<ShareTopicOffsets> topics = await EachAsync(wanted, topic => DescribeAsync(call, new CursorName(query.Group), topic));
+        List<ShareTopicOffsets> topics = await EachAsync(wanted, topic => DescribeAsync(call, finder, new CursorName(query.Group), topic));
         return new(query.Group, topics, FindUnavailable(topics));
     }
 
-    private async Task<ShareTopicOffsets> DescribeAsync(KafkaCall call, CursorName group, TopicPartitions wanted)
+    private async Task<ShareTopicOffsets> DescribeAsync(KafkaCall call, TopicFinder finder, CursorName group, TopicPartitions wanted)
     {
-        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, Operation.Describe, wanted.Topic);
+        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, finder, Operation.Describe, wanted.Topic);
         IReadOnlyList<GroupPartitionDocument> known = [];
         if (topic is not null)
         {
@@ -111,16 +116,17 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
     }
 
     /// <summary>Each partition takes a commit, so a request may name it only once.</summary>
-    private Task<ChangeShareGroupOffsetsResponse> AlterAsync(KafkaCall call, AlterShareGroupOffsetsRequest request)
+    private Task<ChangeShareGroupOffsetsResponse> AlterAsync(KafkaCall call, TopicFinder finder, AlterShareGroupOffsetsRequest request)
     {
         HashSet<(string Topic, int Partition)> named = [];
-        return ChangeAsync(request.Group, isDeletion: false, request.Topics, topic => AlterAsync(call, new(request.Group), topic, named));
+        return ChangeAsync(
+            request.Group, isDeletion: false, request.Topics, topic => AlterAsync(call, finder, new(request.Group), topic, named));
     }
 
     private async Task<ShareTopicOffsets> AlterAsync(
-        KafkaCall call, CursorName group, TopicItems<ShareOffset> wanted, HashSet<(string Topic, int Partition)> named)
+        KafkaCall call, TopicFinder finder, CursorName group, TopicItems<ShareOffset> wanted, HashSet<(string Topic, int Partition)> named)
     {
-        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, Operation.Read, wanted.Topic);
+        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, finder, Operation.Read, wanted.Topic);
         List<ShareOffset> results = [];
         bool isCreated = false;
         foreach (ShareOffset at in wanted.Partitions)
@@ -156,9 +162,9 @@ internal sealed class ShareOffsetsHandler(KafkaContext context, QueueServices qu
         return new(wanted.Topic, topic?.Uuid.Value ?? default, results);
     }
 
-    private async Task<ShareTopicOffsets> DeleteAsync(KafkaCall call, CursorName group, string name)
+    private async Task<ShareTopicOffsets> DeleteAsync(KafkaCall call, TopicFinder finder, CursorName group, string name)
     {
-        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, Operation.Read, name);
+        (TopicMetadata? topic, ShareOutcome outcome) = await FindAsync(call, finder, Operation.Read, name);
         if (topic is null)
         {
             return new(name, default, [], outcome);

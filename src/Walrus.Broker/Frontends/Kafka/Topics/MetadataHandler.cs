@@ -60,9 +60,10 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
         }
         else
         {
+            TopicFinder finder = new(context);
             foreach (TopicReference reference in request.Topics)
             {
-                topics.Add(await FindAsync(reference, request.MayCreate, rights, call.Header.Version));
+                topics.Add(await FindAsync(finder, reference, request.MayCreate, rights, call.Header.Version));
             }
         }
 
@@ -75,9 +76,10 @@ internal sealed class MetadataHandler(KafkaContext context, Brokers brokers, Top
             request.WantsClusterRights ? AllClusterRights : MetadataResponse.RightsNotRequested));
     }
 
-    private async ValueTask<MetadataTopic> FindAsync(TopicReference reference, bool mayCreate, int rights, short version)
+    private async ValueTask<MetadataTopic> FindAsync(
+        TopicFinder finder, TopicReference reference, bool mayCreate, int rights, short version)
     {
-        (TopicMetadata? topic, KafkaError error) = await context.FindAsync(reference, KafkaError.LeaderNotAvailable);
+        (TopicMetadata? topic, KafkaError error) = await finder.FindAsync(reference, KafkaError.LeaderNotAvailable);
         ClusterMetadata state = context.View.State;
         if (topic is { IsInternal: false } && state.FindTopic(topic.Id) is { } current)
         {

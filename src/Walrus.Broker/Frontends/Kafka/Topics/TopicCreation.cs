@@ -66,9 +66,9 @@ internal sealed class TopicCreation(KafkaContext context)
         return await (topic.Assignments.Count > 0 ? CreateAssignedAsync(topic, definition) : CreatePlacedAsync(topic, definition));
     }
 
-    public async ValueTask<TopicOutcome> GrowAsync(GrowingTopic growing, bool validateOnly)
+    public async ValueTask<TopicOutcome> GrowAsync(TopicFinder finder, GrowingTopic growing, bool validateOnly)
     {
-        (TopicMetadata? topic, KafkaError error) = await context.FindAsync(new TopicReference(Guid.Empty, growing.Name));
+        (TopicMetadata? topic, KafkaError error) = await finder.FindAsync(new TopicReference(Guid.Empty, growing.Name));
         if (topic is not { IsInternal: false })
         {
             return new TopicOutcome(growing.Name, error == KafkaError.None ? KafkaError.InvalidTopic : error);

@@ -83,6 +83,7 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
 
     private async ValueTask<DeleteTopicsResponse> DeleteAsync(DeleteTopicsRequest request)
     {
+        TopicFinder finder = new(context);
         List<DeletedTopic> deleted = [];
         foreach (IGrouping<TopicReference, TopicReference> named in request.Topics.GroupBy(static topic => topic))
         {
@@ -90,15 +91,15 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
                 named.Count() > 1 || named.Key.Name is null == (named.Key.Id == Guid.Empty)
                     ? new DeletedTopic(named.Key, KafkaError.InvalidRequest, "specify each topic once, either by name or by ID")
                     : request.Timeout == TimeSpan.Zero ? new DeletedTopic(named.Key, KafkaError.RequestTimedOut)
-                    : await DeleteAsync(named.Key));
+                    : await DeleteAsync(finder, named.Key));
         }
 
         return new DeleteTopicsResponse(deleted);
     }
 
-    private async ValueTask<DeletedTopic> DeleteAsync(TopicReference reference)
+    private async ValueTask<DeletedTopic> DeleteAsync(TopicFinder finder, TopicReference reference)
     {
-        (TopicMetadata? topic, KafkaError error) = await context.FindAsync(reference);
+        (TopicMetadata? topic, KafkaError error) = await finder.FindAsync(reference);
         if (topic is null)
         {
             return new DeletedTopic(reference, error);
@@ -113,6 +114,7 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
         IEnumerable<int> named = request.Topics.SelectMany(static topic => topic.Assignments ?? []).SelectMany(static nodes => nodes);
         await JoiningNodes.WaitAsync(context, named, factor: 0, stopWaiting);
         HashSet<string> twice = Twice(request.Topics.Select(static topic => topic.Name));
+        TopicFinder finder = new(context);
         List<TopicOutcome> outcomes = [];
         foreach (GrowingTopic topic in request.Topics.DistinctBy(static topic => topic.Name, StringComparer.Ordinal))
         {
@@ -120,7 +122,7 @@ internal sealed class TopicsHandler(KafkaContext context, TopicCreation creation
                 twice.Contains(topic.Name)
                     ? new TopicOutcome(topic.Name, KafkaError.InvalidRequest, "the request names this topic more than once")
                     : request.Timeout == TimeSpan.Zero && !request.ValidateOnly ? new TopicOutcome(topic.Name, KafkaError.RequestTimedOut)
-                    : await creation.GrowAsync(topic, request.ValidateOnly));
+                    : await creation.GrowAsync(finder, topic, request.ValidateOnly));
         }
 
         return new CreatePartitionsResponse(outcomes);

@@ -26,9 +26,7 @@ internal sealed class TransactionAdminHandler(KafkaContext context) : IKafkaHand
         DescribeTransactionsRequest describe => new DescribeTransactionsResponse(
             await Task.WhenAll(describe.TransactionalIds.Select(id => DescribeAsync(id, call.StopWaiting)))),
         ListTransactionsRequest list => await ListAsync(list, call.Principal, call.StopWaiting),
-        DescribeProducersRequest producers => new DescribeProducersResponse(await Task.WhenAll(producers.Topics.Select(async topic =>
-            new TopicItems<PartitionProducers>(
-                topic.Topic, await Task.WhenAll(topic.Partitions.Select(partition => DescribeAsync(topic.Topic, partition, call.Left))))))),
+        DescribeProducersRequest producers => await DescribeAsync(producers, call.Left),
         _ => throw new InvalidOperationException($"{call.Fields} is not a transaction admin request."),
     });
 
@@ -94,14 +92,28 @@ internal sealed class TransactionAdminHandler(KafkaContext context) : IKafkaHand
             .Allows(new(user.User, user.Subject, user.Host, user.TokenGroups), Operation.Describe, ResourceKind.TransactionalId, state.Id);
     }
 
+    private async Task<DescribeProducersResponse> DescribeAsync(DescribeProducersRequest request, CancellationToken cancellationToken)
+    {
+        TopicFinder finder = new(context);
+        return new DescribeProducersResponse(await Task.WhenAll(request.Topics.Select(DescribeTopicAsync)));
+
+        async Task<TopicItems<PartitionProducers>> DescribeTopicAsync(TopicItems<int> topic)
+        {
+            IEnumerable<Task<PartitionProducers>> partitions =
+                topic.Partitions.Select(partition => DescribeAsync(finder, topic.Topic, partition, cancellationToken));
+            return new TopicItems<PartitionProducers>(topic.Topic, await Task.WhenAll(partitions));
+        }
+    }
+
     /// <summary>
     /// Describes a partition's producers, which only its leader knows. After NOT_LEADER_OR_FOLLOWER, admin clients look up the leader
     /// again.
     /// </summary>
-    private async Task<PartitionProducers> DescribeAsync(string name, int partition, CancellationToken cancellationToken)
+    private async Task<PartitionProducers> DescribeAsync(
+        TopicFinder finder, string name, int partition, CancellationToken cancellationToken)
     {
         (TopicMetadata? topic, KafkaError error) =
-            await context.FindAsync(new TopicReference(Guid.Empty, name), KafkaError.NotLeader, [partition]);
+            await finder.FindAsync(new TopicReference(Guid.Empty, name), KafkaError.NotLeader, [partition]);
         if (topic is not { IsInternal: false } || (uint)partition >= topic.Partitions.Length)
         {
             return new PartitionProducers(partition, topic is null ? error : KafkaError.UnknownTopicOrPartition, []);
