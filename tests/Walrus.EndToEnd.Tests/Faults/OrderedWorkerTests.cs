@@ -117,6 +117,7 @@ public sealed class OrderedWorkerTests
         {
             ["walrus.share.order"] = "key",
             ["walrus.share.backoff.ms"] = "20",
+            ["share.delivery.count.limit"] = "5", // The typed workers' default of 11 would block a key for a minute of backoffs.
             ["errors.deadletterqueue.topic.name"] = "dead",
             ["errors.deadletterqueue.copy.record.enable"] = "true",
             ["share.auto.offset.reset"] = "earliest",
