@@ -44,6 +44,27 @@ public sealed class WaitingTests
     }
 
     [Fact]
+    public async Task Timeout_WhileARequestAwaitsItsResend_DoesNotCallItUnsent()
+    {
+        await using FakeServer server = new();
+        ManualTime time = new();
+        WalrusClientOptions options = server.Options;
+        options.TimeProvider = time;
+        options.ReconnectDelayMax = options.RequestTimeout * 10;
+        options.ReconnectDelayMin = options.ReconnectDelayMax;
+        await using WalrusClient client = new(options);
+        Task state = client.StateJsonAsync("logs").Soon();
+        FakePeer peer = await server.AcceptAsync();
+        await peer.ReadAsync();
+        peer.Dispose();
+        await time.WaitForArmedAsync(2).Soon();
+
+        time.Advance(options.RequestTimeout);
+
+        (await Should.ThrowAsync<RequestTimeoutException>(() => state)).Message.ShouldContain("no response");
+    }
+
+    [Fact]
     public async Task Timeout_OfEachRequest_CountsFromItsOwnStart()
     {
         await using FakeServer server = new();

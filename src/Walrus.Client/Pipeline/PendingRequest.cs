@@ -37,6 +37,9 @@ internal abstract class PendingRequest
     /// <summary>The number of frames sent on the current connection that await a response.</summary>
     public int PendingResponseCount { get; private set; }
 
+    /// <summary>True if a frame was sent on any connection, including one that has broken since.</summary>
+    public bool WasSent { get; private set; }
+
     /// <summary>True if the request is idempotent and can be resent after a connection failure.</summary>
     public bool IsRepeatable =>
         Kind is not (RequestKind.Put or RequestKind.Produce or RequestKind.Append or RequestKind.Get or RequestKind.Take
@@ -65,6 +68,7 @@ internal abstract class PendingRequest
         CancellationToken = cancellationToken;
         IsSettled = false;
         IsInFlight = false;
+        WasSent = false;
         PendingResponseCount = 0;
     }
 
@@ -72,6 +76,7 @@ internal abstract class PendingRequest
     public void Write(FrameBuffer output)
     {
         WriteFrame(output);
+        WasSent = true;
         PendingResponseCount++;
     }
 

@@ -131,7 +131,7 @@ internal sealed class RequestPipeline : IAsyncDisposable
         }
 
         bool isUnknown = mayBeSent && !request.IsRepeatable;
-        string what = mayBeSent ? "no response" : "could not be sent";
+        string what = request.WasSent ? "no response" : "could not be sent";
         return new RequestTimeoutException(
             $"{request.Description}: {what} within {_timeout} ({_link.Address})."
                 + (isUnknown ? " It may still have taken effect." : string.Empty),
