@@ -78,6 +78,10 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     }
 
     [Fact]
+    public async Task Union_WhoseClassifierSelectsAnotherCase_Throws() =>
+        await ShouldLoseAsync<MisreadPayment>(new Refund("broken"), "case Refund");
+
+    [Fact]
     public async Task Union_ThatContainsItself_ReportsTheCycle()
     {
         Link link = new();
@@ -225,6 +229,17 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))]
     private union ClassifiedPayment(Charge, Refund);
 
+    [JsonUnion(TypeClassifier = typeof(ChargeClassifier))]
+    private union MisreadPayment(Charge, Refund);
+
+    private sealed class ChargeClassifier : JsonTypeClassifierFactory
+    {
+        public override bool CanClassify(JsonTypeClassifierContext context) => true;
+
+        public override JsonTypeClassifier CreateJsonClassifier(JsonTypeClassifierContext context, JsonSerializerOptions options) =>
+            static (ref _) => typeof(Charge);
+    }
+
     private sealed record Charge(int Amount);
 
     private sealed record Refund(string Reason);
@@ -362,6 +377,7 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     [JsonSerializable(typeof(Envelope<List<int>>))]
     [JsonSerializable(typeof(Envelope<Reply>))]
     [JsonSerializable(typeof(ClassifiedPayment))]
+    [JsonSerializable(typeof(MisreadPayment))]
     [JsonSerializable(typeof(Chain))]
     [JsonSerializable(typeof(GateEvent))]
     [JsonSerializable(typeof(Hider))]

@@ -8,7 +8,7 @@ namespace Walrus.Client;
 /// Makes serialization throw for a union whose case no reader could determine. System.Text.Json writes only the case's value, and finds
 /// an ambiguity only when it reads. So the first value of each case is read back. Thread-safe.
 /// </summary>
-internal sealed class JsonUnionCheck(JsonTypeInfo union, Func<object, (Type?, object?)> deconstruct)
+internal sealed class JsonUnionCheck(JsonTypeInfo union, Func<object, (Type? Case, object? Value)> deconstruct)
 {
     // A nested check would start at depth 0, so a value that contains itself would overflow the stack.
     private readonly AsyncLocal<bool> _isReadingBack = new();
@@ -22,15 +22,16 @@ internal sealed class JsonUnionCheck(JsonTypeInfo union, Func<object, (Type?, ob
         }
     }
 
-    private static bool CanRead(byte[] json, JsonTypeInfo contract)
+    private static bool TryRead(byte[] json, JsonTypeInfo contract, out object? value)
     {
         try
         {
-            _ = JsonSerializer.Deserialize(json, contract);
+            value = JsonSerializer.Deserialize(json, contract);
             return true;
         }
         catch (Exception unreadable) when (unreadable is JsonException or NotSupportedException or InvalidOperationException)
         {
+            value = null;
             return false;
         }
     }
@@ -60,19 +61,20 @@ internal sealed class JsonUnionCheck(JsonTypeInfo union, Func<object, (Type?, ob
     {
         JsonTypeInfo caseContract = union.Options.GetTypeInfo(caseType);
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(caseValue, caseContract);
-        if (CanRead(json, union))
+        if (TryRead(json, union, out object? read) && read is not null && deconstruct(read).Case == caseType)
         {
             _readableCases[caseType] = true;
             return;
         }
 
         // A case that is unreadable on its own is not the union's problem. A reader can have another type for it.
-        if (CanRead(json, caseContract))
+        if (TryRead(json, caseContract, out _))
         {
             throw new InvalidOperationException(
                 $"A reader of the union {union.Type.Name} could not distinguish its case {caseType.Name} from the others. "
-                    + "Add [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))] or your own classifier to "
-                    + $"{union.Type.Name}, or use a base type with [JsonDerivedType] instead.");
+                    + "If the cases have different properties, add "
+                    + "[JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))]. For a string beside a number, set "
+                    + "Json.NumberHandling to Strict. Otherwise use a base type with [JsonDerivedType] instead.");
         }
     }
 }
