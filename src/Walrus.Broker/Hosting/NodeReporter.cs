@@ -89,7 +89,7 @@ internal sealed class NodeReporter(
                     .Select(static one => $"{DateTimeOffset.FromUnixTimeMilliseconds(one.At):u} {one.Text}"),
             ],
             Metrics = metrics?.Length > MetricsCharsMax
-                ? $"{metrics[..metrics.LastIndexOf('\n', MetricsCharsMax)]}\n# truncated\n"
+                ? string.Concat(metrics.AsSpan(0, metrics.LastIndexOf('\n', MetricsCharsMax)), "\n# truncated\n")
                 : metrics,
         };
     }

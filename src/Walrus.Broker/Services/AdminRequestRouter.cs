@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json.Serialization.Metadata;
 using Walrus.Broker.Memory;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Results;
 using Walrus.Broker.Security;
 using Walrus.Cluster;
@@ -64,7 +65,7 @@ internal sealed class AdminRequestRouter(BrokerServices services, Authorizer aut
             IdentityRequest => Encode<IdentityDocument>(services.Access.Identify(session), ProtocolJson.Default.IdentityDocument),
             NodeReportRequest report => Encode(
                 authorizer.Authorize(session, RequestKind.Cluster) ?? await services.Status.ReportAsync(report),
-                NodeReportJson.Default.NodeReportDocument),
+                NodeStatsService.ReportJson),
             RotateSecretRequest => Encode(await services.Secret.RotateAsync(), ProtocolJson.Default.SecretRotationDocument),
             MirrorRequest mirror => await services.Mirrors.ExecuteAsync(mirror),
             _ => await ExecuteOnQueueAsync(session, request, topic),

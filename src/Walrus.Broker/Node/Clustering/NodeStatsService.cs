@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Walrus.Broker.Configuration;
+using Walrus.Broker.Memory;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
 using Walrus.Peers;
@@ -20,6 +21,10 @@ internal enum ReportScope : byte
 /// <summary>Serves and queries <see cref="NodeStats"/> over peer connections. Never waits for the disk, which may hang.</summary>
 internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimeProvider time) : IPeerRequestHandler
 {
+    /// <summary>A full report has megabytes of metrics in one string.</summary>
+    public static readonly JsonTypeInfo<NodeReportDocument> ReportJson =
+        SegmentedStringConverter.Apply(NodeReportJson.Default.NodeReportDocument);
+
     private static readonly MessageKind Kind = new(1);
     private static readonly MessageKind ReportKind = new(17);
     private static readonly TimeSpan FullReportTimeout = TimeSpan.FromSeconds(8);
@@ -59,8 +64,7 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimePr
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken) => PeerReply.Answer(
         request.Payload.Span is [var scope]
-            ? JsonSerializer.SerializeToUtf8Bytes(
-                (await ReportAsync(view.Own.Node, (ReportScope)scope))!, NodeReportJson.Default.NodeReportDocument)
+            ? JsonSerializer.SerializeToUtf8Bytes((await ReportAsync(view.Own.Node, (ReportScope)scope))!, ReportJson)
             : JsonSerializer.SerializeToUtf8Bytes(Own(), NodeStatsJson.Default.NodeStats));
 
     private async Task<T?> QueryAsync<T>(NodeId node, MessageKind kind, byte[] payload, TimeSpan timeout, JsonTypeInfo<T> type)
