@@ -84,7 +84,10 @@ internal sealed class MonitoredCluster(TempMount volume, TempMount thirdVolume, 
         DataDirectory = Path.Combine(node.NodeId == 3 ? thirdVolume.Path : volume.Path, $"node-{node.NodeId}"),
         JournalFileBytes = 4 << 20,
         CaFile = CaFile,
-        Variables = node.NodeId == 2 ? node.Variables.Concat(secondDisk.Variables).ToDictionary() : node.Variables,
+        Variables = new Dictionary<string, string>(node.NodeId == 2 ? node.Variables.Concat(secondDisk.Variables) : node.Variables)
+        {
+            ["Logging__LogLevel__Walrus.Audit"] = "Warning", // One incident's grants would fill the captured log.
+        },
         Flags = [.. node.Flags, "--certs-dir", _certificates.File($"node-{node.NodeId}"), "--max-connections", $"{ConnectionsMax}"],
     };
 }
