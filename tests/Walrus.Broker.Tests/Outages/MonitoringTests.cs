@@ -70,9 +70,7 @@ public sealed class MonitoringTests
         (await ListAsync()).FirstPartition()["adding"]!.ToJsonString().ShouldBe("[3]");
         await cluster.RestartAsync(3);
         await UntilAsync(cluster, "3 [3,2,1] [3,2,1]");
-
-        // An empty sealed segment does not affect the in-sync replicas, and may move last.
-        await Wait.UntilAsync(async () => (await ListAsync())["topics"]!.AsArray().Count == 0);
+        (await ListAsync())["topics"]!.AsArray().ShouldBeEmpty();
         (await cluster.CommandAsync(1, $"GET {Topic}")).ShouldBe("OK x");
 
         Task<JsonNode> ListAsync() => cluster.CallAsync(1, "ListPartitionReassignments", 0, "'topics':null");
