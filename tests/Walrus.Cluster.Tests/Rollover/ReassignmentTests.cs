@@ -26,6 +26,27 @@ public sealed class ReassignmentTests
         Describe().ShouldBe("4 3 1 | 4 3 1");
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10)]
+    public void Reassignment_ToMoreReplicas_HasAllInSyncOnlyWhenItEnds(int sealedLength)
+    {
+        Scene scene = Of(3, level: 5);
+        scene.Does(Create("logs", On(2, 1)) with { Configuration = new TopicConfiguration { ReplicationFactor = 2 } });
+        scene.Do(To(3, 2, 1) with { SetsFactor = true });
+        scene.Does(Complete(Partition(1), 1, 1, Life(2), sealedLength, On(3, 2, 1)));
+
+        ReassignmentProgress.IsOngoing(scene.State, Partition(1)).ShouldBeTrue();
+        InSync().Length.ShouldBe(2);
+
+        Repair(scene);
+
+        ReassignmentProgress.IsOngoing(scene.State, Partition(1)).ShouldBeFalse();
+        InSync().Length.ShouldBe(3);
+
+        NodeId[] InSync() => PartitionReplicas.Of(scene.State, Partition(1), 3, new NodeId(3), static _ => true, []).InSync;
+    }
+
     [Fact]
     public void Reassignment_ThatIsCancelledOrWhoseTopicIsDeleted_LeavesNothing()
     {

@@ -66,14 +66,17 @@ internal sealed record PartitionReplicas(NodeId[] All, NodeId[] InSync)
         IEnumerable<NodeId> requested = state.Reassignments.GetValueOrDefault(id)?.Nodes.Where(open.Replicas.Contains) ?? [];
         IEnumerable<NodeId> current =
             requested.Prepend(leader ?? open.Leader.Node).Concat(open.Replicas.Nodes).Concat(Absent()).Distinct().Take(factor);
-        IEnumerable<NodeId> leaving = ReassignmentProgress.FindMisplaced(state, id).SelectMany(static segment => segment.Replicas.Nodes);
-        NodeId[] all = [.. current.Union(leaving)];
+        ReplicaSet[] moving = [.. ReassignmentProgress.FindMisplaced(state, id).Select(static segment => segment.Replicas).Distinct()];
+        NodeId[] all = [.. current.Union(moving.SelectMany(static set => set.Nodes))];
 
         IEnumerable<NodeId[]> holders = SetsOf(partition).Select(set => set.Nodes.Where(isLive).ToArray()).Concat(
             from lacking in incomplete.GroupBy(static replica => replica.Segment, static replica => replica.Node)
             let segment = partition.Find(lacking.Key)
             where segment is not null && HasLocalRecords(segment)
             select segment.Replicas.Nodes.Where(isLive).Except(lacking).ToArray());
+
+        // Kafka ends a reassignment when the added replicas are in sync, so an empty segment counts while it still has to move.
+        holders = holders.Concat(moving.Select(static set => set.Nodes.ToArray()));
         NodeId[] fewest = holders.MinBy(static nodes => nodes.Length)!;
         IEnumerable<NodeId> inSync = all.Where(node => node == leader || Follows(node))
             .OrderBy(node => node == leader ? 0 : fewest.Contains(node) ? 1 : 2)
