@@ -82,6 +82,14 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
         await ShouldLoseAsync<MisreadPayment>(new Refund("broken"), "case Refund");
 
     [Fact]
+    public async Task Union_WithAMisreadValueAfterAReadableOne_Throws()
+    {
+        (await RoundTripAsync<Shipment>(new Parcel("a", "post"))).Value.ShouldBe(new Parcel("a", "post"));
+
+        await ShouldLoseAsync<Shipment>(new Parcel("a", null), "case Parcel as Letter");
+    }
+
+    [Fact]
     public async Task Union_ThatContainsItself_ReportsTheCycle()
     {
         Link link = new();
@@ -244,6 +252,15 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
 
     private sealed record Refund(string Reason);
 
+    [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))]
+    private union Shipment(Letter, Parcel);
+
+    private sealed record Letter(string Name, int Pages);
+
+    private sealed record Parcel(
+        string Name,
+        [property: JsonRequired, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Carrier);
+
     private union Chain(string, Link);
 
     private sealed class Link
@@ -378,6 +395,7 @@ public abstract partial class JsonValueTests(JsonSerializerContext? context)
     [JsonSerializable(typeof(Envelope<Reply>))]
     [JsonSerializable(typeof(ClassifiedPayment))]
     [JsonSerializable(typeof(MisreadPayment))]
+    [JsonSerializable(typeof(Shipment))]
     [JsonSerializable(typeof(Chain))]
     [JsonSerializable(typeof(GateEvent))]
     [JsonSerializable(typeof(Hider))]

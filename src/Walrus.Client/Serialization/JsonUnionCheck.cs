@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -6,13 +5,12 @@ namespace Walrus.Client;
 
 /// <summary>
 /// Makes serialization throw for a union whose case no reader could determine. System.Text.Json writes only the case's value, and finds
-/// an ambiguity only when it reads. So the first value of each case is read back. Thread-safe.
+/// an ambiguity only when it reads. A classifier can depend on the value, so every value is read back. Thread-safe.
 /// </summary>
 internal sealed class JsonUnionCheck(JsonTypeInfo union, Func<object, (Type? Case, object? Value)> deconstruct)
 {
     // A nested check would start at depth 0, so a value that contains itself would overflow the stack.
     private readonly AsyncLocal<bool> _isReadingBack = new();
-    private readonly ConcurrentDictionary<Type, bool> _readableCases = [];
 
     public static void AddTo(JsonTypeInfo contract)
     {
@@ -39,7 +37,7 @@ internal sealed class JsonUnionCheck(JsonTypeInfo union, Func<object, (Type? Cas
     private (Type?, object?) Deconstruct(object value)
     {
         (Type? caseType, object? caseValue) = deconstruct(value);
-        if (caseType is null || caseValue is null || _readableCases.ContainsKey(caseType) || _isReadingBack.Value)
+        if (caseType is null || caseValue is null || _isReadingBack.Value)
         {
             return (caseType, caseValue);
         }
@@ -61,10 +59,17 @@ internal sealed class JsonUnionCheck(JsonTypeInfo union, Func<object, (Type? Cas
     {
         JsonTypeInfo caseContract = union.Options.GetTypeInfo(caseType);
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(caseValue, caseContract);
-        if (TryRead(json, union, out object? read) && read is not null && deconstruct(read).Case == caseType)
+        Type? readCase = TryRead(json, union, out object? read) && read is not null ? deconstruct(read).Case : null;
+        if (readCase == caseType)
         {
-            _readableCases[caseType] = true;
             return;
+        }
+
+        if (readCase is not null)
+        {
+            throw new InvalidOperationException(
+                $"A reader of the union {union.Type.Name} would read this value of its case {caseType.Name} as {readCase.Name}. "
+                    + "Give the union a type classifier that distinguishes them, or use a base type with [JsonDerivedType] instead.");
         }
 
         // A case that is unreadable on its own is not the union's problem. A reader can have another type for it.
