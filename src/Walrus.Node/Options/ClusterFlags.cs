@@ -21,7 +21,7 @@ internal sealed class ClusterFlags
 
     public Option<string?> NodeName { get; } = Flag<string?>(
         "--node-name", "NAME", "Display name of this node (default: node-N).", null,
-        $"1 to {Limits.NodeNameCharsMax} printable characters without spaces", TryNodeName);
+        $"1 to {Limits.NodeNameCharsMax} printable ASCII characters without spaces", TryNodeName);
 
     public Option<string?> Rack { get; } = Flag<string?>(
         "--rack", "ZONE", "Zone of this node. Replicas and Raft voters are spread over the zones.", null,
