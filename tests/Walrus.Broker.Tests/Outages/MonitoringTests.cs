@@ -68,6 +68,7 @@ public sealed class MonitoringTests
         await ReassignAsync(cluster, "[3,2,1]", KafkaError.None);
 
         (await ListAsync()).FirstPartition()["adding"]!.ToJsonString().ShouldBe("[3]");
+        await UntilAsync(cluster, "2 [2,1,3] [2,1]");
         await cluster.RestartAsync(3);
         await UntilAsync(cluster, "3 [3,2,1] [3,2,1]");
         (await ListAsync())["topics"]!.AsArray().ShouldBeEmpty();

@@ -16,6 +16,7 @@ public sealed class ReassignmentTests
         _scene.Restore(_scene.Index, _scene.Snapshot());
 
         Decide(down: 4).ShouldBeEmpty();
+        Describe(down: 4).ShouldBe("1 3 2 4 | 1 3 2");
         Decide().ShouldHaveSingleItem().Next.ShouldBe(On(4, 1, 3));
 
         _scene.Does(Complete(Partition(1), 1, 1, Life(1), 10, On(4, 1, 3)));

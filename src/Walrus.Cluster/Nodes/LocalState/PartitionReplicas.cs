@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 
 /// <summary>A partition's replicas in Kafka's terms, derived from all of its retained segments.</summary>
 /// <param name="All">As many nodes as the replication factor, with the leader first, and then those that a reassignment is
-/// still emptying.</param>
+/// still emptying or waiting for.</param>
 /// <param name="InSync">As many of them as the segment with the fewest reachable, complete replicas has.</param>
 internal sealed record PartitionReplicas(NodeId[] All, NodeId[] InSync)
 {
@@ -63,11 +63,14 @@ internal sealed record PartitionReplicas(NodeId[] All, NodeId[] InSync)
             return new PartitionReplicas(healthy, healthy);
         }
 
-        IEnumerable<NodeId> requested = state.Reassignments.GetValueOrDefault(id)?.Nodes.Where(open.Replicas.Contains) ?? [];
+        RequestedReplicas? reassignment = state.Reassignments.GetValueOrDefault(id);
+        IEnumerable<NodeId> requested = reassignment?.Nodes.Where(open.Replicas.Contains) ?? [];
         IEnumerable<NodeId> current =
             requested.Prepend(leader ?? open.Leader.Node).Concat(open.Replicas.Nodes).Concat(Absent()).Distinct().Take(factor);
         ReplicaSet[] moving = [.. ReassignmentProgress.FindMisplaced(state, id).Select(static segment => segment.Replicas).Distinct()];
-        NodeId[] all = [.. current.Union(moving.SelectMany(static set => set.Nodes))];
+        IEnumerable<NodeId> leaving = moving.SelectMany(static set => set.Nodes);
+        IEnumerable<NodeId> adding = reassignment is { IsPending: true } ? reassignment.Nodes : [];
+        NodeId[] all = [.. current.Union(leaving).Union(adding)];
 
         IEnumerable<NodeId[]> holders = SetsOf(partition).Select(set => set.Nodes.Where(isLive).ToArray()).Concat(
             from lacking in incomplete.GroupBy(static replica => replica.Segment, static replica => replica.Node)
