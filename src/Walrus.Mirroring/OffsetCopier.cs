@@ -36,7 +36,9 @@ internal sealed class OffsetCopier(MirrorContext context)
             foreach (MirrorOffsetsRequest request in Plan(group, topics, startsAtEnd, progress.CopiesAllState))
             {
                 (string, ReaderKind, long, int) key = (group.Name, group.Kind, request.Id, request.Offsets.Keys.Min());
-                if (_committed.TryGetValue(key, out (MirrorOffsetsRequest Request, long Time) last)
+
+                // Another mirror can have overwritten an earlier commit, so the final copy repeats all of them.
+                if (!IsFinal && _committed.TryGetValue(key, out (MirrorOffsetsRequest Request, long Time) last)
                     && context.Time.GetElapsedTime(last.Time) < RefreshInterval && IsCovered(request, last.Request))
                 {
                     committed[key] = last;

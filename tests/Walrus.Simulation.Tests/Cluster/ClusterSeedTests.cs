@@ -122,6 +122,7 @@ public sealed class ClusterSeedTests
     [InlineData(200_000_366)] // An upload corrects the times of a single replica, whose clock is a year ahead.
     [InlineData(200_001_168)] // A replaced coordinator confirmed a release without storing it.
     [InlineData(200_004_220)] // The stopped clock of a single replica shortened a tiered segment's retention.
+    [InlineData(365_201_324)] // A promotion relied on its earlier copy of a queue's finished records, which the target no longer had.
     [InlineData(364_200_114)] // A leader missed a follower's power failure that arrived together with its segment.
     [InlineData(364_200_542)] // A scheduler neither delivered nor reloaded its only cached record.
     [InlineData(364_200_710)] // Of two replicas, the one whose clock was a year ahead decided a tiered segment's retention.

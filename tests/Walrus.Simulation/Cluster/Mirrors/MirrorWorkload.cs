@@ -215,10 +215,15 @@ internal sealed class MirrorWorkload(ClusterWorld world) : IWorkload
         GroupDocument queue = await _target.AskAsync(node => node.Kafka.Queues.Admin.DescribeAsync(Topic!.Name, new(SimSource.Queue)));
         foreach ((GroupPartitionDocument copy, SimSourceLog source) in queue.Partitions.Zip(_logs))
         {
+            int finished = source.QueueDetails.Done!.Count / 2;
             Require(
-                (copy.Position, copy.DoneAbove) == (source.GroupOffset, source.QueueDetails.Done!.Count / 2)
-                    && Topic!.Partitions[copy.Partition].Start.Value == source.Range.Start,
-                "PromotionIsComplete", $"the queue is at {copy}, but at {source.GroupOffset} in {source.Range} on the source.");
+                (copy.Position, copy.DoneAbove) == (source.GroupOffset, finished),
+                "PromotionIsComplete", $"the queue is at {copy}, but at {source.GroupOffset} with {finished} finished on the source.");
+
+            long start = Topic!.Partitions[copy.Partition].Start.Value;
+            Require(
+                start == source.Range.Start,
+                "PromotionIsComplete", $"partition {copy.Partition} starts at {start}, but is {source.Range} on the source.");
         }
     }
 
