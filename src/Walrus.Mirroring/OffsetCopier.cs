@@ -33,11 +33,11 @@ internal sealed class OffsetCopier(MirrorContext context)
         {
             bool startsAtEnd =
                 readers.Configs.GetValueOrDefault(group.Name)?.GetValueOrDefault("share.auto.offset.reset") is null or "latest";
-            foreach (MirrorOffsetsRequest request in Plan(group, topics, startsAtEnd, progress.CopiesAllState))
+            foreach (MirrorOffsetsRequest request in Plan(group, topics, startsAtEnd, progress))
             {
                 (string, ReaderKind, long, int) key = (group.Name, group.Kind, request.Id, request.Offsets.Keys.Min());
 
-                // Another mirror can have overwritten an earlier commit, so the final copy repeats all of them.
+                // The target can differ from an earlier commit, so the final copy repeats all of them.
                 if (!IsFinal && _committed.TryGetValue(key, out (MirrorOffsetsRequest Request, long Time) last)
                     && context.Time.GetElapsedTime(last.Time) < RefreshInterval && IsCovered(request, last.Request))
                 {
@@ -76,7 +76,7 @@ internal sealed class OffsetCopier(MirrorContext context)
         details is null ? 0 : (6 * (details.Metadata?.Length ?? 0)) + (20 * ((details.Done?.Count ?? 0) + (details.Failures?.Count ?? 0)));
 
     private IEnumerable<MirrorOffsetsRequest> Plan(
-        SourceGroup source, Dictionary<string, TopicProgress> topics, bool startsAtEnd, bool hasDetails)
+        SourceGroup source, Dictionary<string, TopicProgress> topics, bool startsAtEnd, MirrorProgress progress)
     {
         foreach (IGrouping<string, KeyValuePair<PartitionKey, long>> offsets in
             source.Offsets.OrderBy(static offset => offset.Key.Number).GroupBy(static offset => offset.Key.Topic, StringComparer.Ordinal))
@@ -88,7 +88,7 @@ internal sealed class OffsetCopier(MirrorContext context)
                 let partition = topic?.Partitions.ElementAtOrDefault(offset.Key.Number)
                 where partition is { End: not null, Source: not null, IsVerified: true, Problem: null }
                 where offset.Value != SourceGroup.NotStarted || IsFinal
-                let details = hasDetails ? source.Details.GetValueOrDefault(offset.Key) : null
+                let details = progress.CopiesAllState ? source.Details.GetValueOrDefault(offset.Key) : null
                 let next = SkipFinished(PositionOf(source, offset.Key, partition.Source!.Value, startsAtEnd), details)
                 let position = Math.Min(next, partition.End!.Value)
                 select (offset.Key.Number, position, Clamp(details, offset.Value, position, partition.End!.Value));
@@ -102,6 +102,9 @@ internal sealed class OffsetCopier(MirrorContext context)
                 {
                     Kind = source.Kind,
                     Details = details.Count > 0 ? details : null,
+
+                    // The request may arrive after a promotion's final copy, which it must not undo.
+                    OnlyAdvances = !IsFinal && progress.CanOnlyAdvance,
                 };
             }
         }

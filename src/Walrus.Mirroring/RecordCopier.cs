@@ -160,6 +160,7 @@ internal sealed class RecordCopier(MirrorContext context)
             survey.Time, [.. topics.Select(static one => new TopicProgress(one.Topic, [.. one.Partitions.Select(part => part.Progress)]))])
         {
             CopiesAllState = survey.CopiesAllState,
+            CanOnlyAdvance = survey.TargetLevel >= 5,
         };
         foreach ((_, PartitionMirror[] partitions) in topics)
         {

@@ -3,7 +3,11 @@ using Walrus.Protocol;
 namespace Walrus.Mirroring;
 
 /// <summary>Both clusters' topics. The source was described after the target, and both after <paramref name="Time"/>.</summary>
-internal sealed record Survey(DateTimeOffset Time, string SourceCluster, IReadOnlyList<TopicPair> Topics, bool CopiesAllState);
+internal sealed record Survey(DateTimeOffset Time, string SourceCluster, IReadOnlyList<TopicPair> Topics, int TargetLevel)
+{
+    /// <inheritdoc cref="MirrorProgress.CopiesAllState"/>
+    public bool CopiesAllState => TargetLevel >= 4;
+}
 
 /// <summary>The topics of one name on the source and the target. <paramref name="Problem"/> says why nothing can be copied.</summary>
 internal sealed record TopicPair(string Name, SourceTopic? Source, MirrorTopicDocument? Target, string? Problem)
@@ -92,7 +96,7 @@ internal sealed class TopicSurveyor(MirrorContext context)
         const string gone = "the source no longer has this topic, or hides it: keep the copy with `mirror promote --force`, or delete it";
         pairs.AddRange(targets.Values.Where(copy => IsFrom(source.Id, copy))
             .Select(static copy => new TopicPair(copy.Topic, null, copy, copy.PromotedEnd is null ? gone : null)));
-        return new Survey(time, source.Id, [.. pairs.OrderBy(static pair => pair.Name, StringComparer.Ordinal)], target.Level >= 4);
+        return new Survey(time, source.Id, [.. pairs.OrderBy(static pair => pair.Name, StringComparer.Ordinal)], target.Level);
     }
 
     private static bool HaveSameConfigs(MirrorSyncRequest one, MirrorSyncRequest other) =>

@@ -116,6 +116,7 @@ internal static class QueueRequestCodec
             {
                 IsolatesSuspects = reader.Flag(),
                 RunsAlone = reader.Flag(),
+                OnlyAdvances = reader.Flag(),
                 Delay = reader.Flag() ? ReadTime(ref reader, Limits.GroupVisibilityMax) : null,
                 Ranges = ReadRanges(ref reader),
             };
@@ -142,7 +143,7 @@ internal static class QueueRequestCodec
 
     private static void WriteLevelFive(MetadataWriter writer, QueueRpcRequest request)
     {
-        writer.Flag(request.IsolatesSuspects).Flag(request.RunsAlone).Flag(request.Delay is not null);
+        writer.Flag(request.IsolatesSuspects).Flag(request.RunsAlone).Flag(request.OnlyAdvances).Flag(request.Delay is not null);
         if (request.Delay is { } delay)
         {
             writer.Number((long)delay.TotalMilliseconds);

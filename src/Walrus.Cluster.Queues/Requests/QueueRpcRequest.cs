@@ -141,11 +141,15 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>For Release: the delay that replaces the backoff, or null.</summary>
     public TimeSpan? Delay { get; init; }
 
+    /// <summary>For Place: true to change nothing if the group has reached the position already.</summary>
+    public bool OnlyAdvances { get; init; }
+
     /// <summary>For Finish: ascending ranges.</summary>
     public ImmutableArray<OffsetRange> Ranges { get; init; } = [];
 
     public bool NeedsLevelFive =>
-        IsolatesSuspects || RunsAlone || Delay is not null || Verb >= QueueVerb.Finish || (Verb == QueueVerb.Release && Reason is not null);
+        IsolatesSuspects || RunsAlone || OnlyAdvances || Delay is not null || Verb >= QueueVerb.Finish
+        || (Verb == QueueVerb.Release && Reason is not null);
 
     public bool NeedsLevelFour => NeedsLevelFive || KeepsExhausted || IsUnused || Reason is not null || ConfigVersion > 0;
 

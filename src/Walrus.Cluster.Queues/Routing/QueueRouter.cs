@@ -105,7 +105,8 @@ internal sealed class QueueRouter : IAsyncDisposable
 
     /// <summary>
     /// Restores a group's progress: seeks to <paramref name="position"/> and acknowledges the ranges in <paramref name="done"/>. Not
-    /// atomic.
+    /// atomic. With <paramref name="onlyAdvances"/>, a group that has reached the position does not seek, and keeps its acknowledgements.
+    /// That needs format level 5.
     /// </summary>
     public async ValueTask<QueueRpcResponse> ResumeAsync(
         PartitionId partition,
@@ -113,6 +114,7 @@ internal sealed class QueueRouter : IAsyncDisposable
         Offset position,
         ImmutableArray<OffsetRange> done,
         ImmutableArray<FailedDelivery> failures,
+        bool onlyAdvances,
         CancellationToken cancellationToken)
     {
         QueueRpcRequest seek = new(QueueVerb.Place, new QueueKey(partition.Topic, group))
@@ -121,6 +123,7 @@ internal sealed class QueueRouter : IAsyncDisposable
             Position = position,
             IsRestore = SupportsQueues,
             Failures = SupportsQueues ? failures : [],
+            OnlyAdvances = onlyAdvances && SupportsLevelFive,
         };
         QueueRpcResponse change = await CallAsync(seek, cancellationToken);
         if (LetterGroups.Contains(group) && SupportsLevelFive && change.Status == CursorStatus.Done)

@@ -66,6 +66,13 @@ internal sealed record MirrorOffsetsRequest(string Topic, long Id, string Group,
     public ReaderKind Kind { get; init; }
 
     public IReadOnlyDictionary<int, OffsetDetails>? Details { get; init; }
+
+    /// <summary>
+    /// True if a queue that has reached an offset keeps its finished records and delivery counts. Otherwise the request replaces them.
+    /// Needs format level 5.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnlyAdvances { get; init; }
 }
 
 /// <summary>

@@ -185,7 +185,7 @@ public sealed class RetryTests
             (QueueRequestCodec.Encode(request), bytes => QueueRequestCodec.Decode(bytes) is { } one ? QueueRequestCodec.Encode(one) : null),
             (QueueRequestCodec.Encode(request with { KeepsExhausted = true, IsUnused = true, Reason = "größer" }),
                 bytes => QueueRequestCodec.Decode(bytes) is { } one ? QueueRequestCodec.Encode(one) : null),
-            (QueueRequestCodec.Encode(request with { IsolatesSuspects = true, RunsAlone = true, Delay = Second }),
+            (QueueRequestCodec.Encode(request with { IsolatesSuspects = true, RunsAlone = true, OnlyAdvances = true, Delay = Second }),
                 bytes => QueueRequestCodec.Decode(bytes) is { } one ? QueueRequestCodec.Encode(one) : null),
             (Whole(QueueRpcResponse.Done with { Deliveries = [new(new(default, default, Stamp), 2, entry) { IsSuspect = true }] }),
                 bytes => QueueResponseCodec.Decode(bytes) is { } one ? Whole(one) : null),

@@ -13,8 +13,8 @@ namespace Walrus.Broker.Services;
 /// <summary>Stores the queue progress and the group configs that a restore or a mirror brings from another cluster.</summary>
 internal sealed class GroupRestorer(DataPlane data, KafkaGroupClient kafka, QueueConfigService queues)
 {
-    /// <summary>Replaces a queue's progress in one partition.</summary>
-    public async ValueTask<BrokerError?> ResumeAsync(PartitionId partition, SavedGroupDocument group)
+    /// <summary>Replaces a queue's progress in one partition. See <see cref="QueueRouter.ResumeAsync"/>.</summary>
+    public async ValueTask<BrokerError?> ResumeAsync(PartitionId partition, SavedGroupDocument group, bool onlyAdvances)
     {
         if (!CursorName.TryParse(group.Group, out CursorName name)
             || RangesOf(group) is not { } done || FailuresOf(group) is not { } failed)
@@ -22,9 +22,10 @@ internal sealed class GroupRestorer(DataPlane data, KafkaGroupClient kafka, Queu
             return BrokerError.Invalid(SavingErrors.Invalid($"group {group.Group} has an invalid name or offset"));
         }
 
+        Offset position = new(group.Position);
         return (group.IsShareGroup ? await queues.SetSharedAsync(new QueueKey(partition.Topic, name), isShared: true) : null)
             ?? GroupAdminService.ErrorOf(
-                await data.Groups.ResumeAsync(partition, name, new Offset(group.Position), done, failed, CancellationToken.None),
+                await data.Groups.ResumeAsync(partition, name, position, done, failed, onlyAdvances, CancellationToken.None),
                 new TopicName(group.Topic));
     }
 

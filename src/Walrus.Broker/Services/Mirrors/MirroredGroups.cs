@@ -152,7 +152,7 @@ internal sealed class MirroredGroups(
         return new MirrorOffsetsDocument(stored, HasMembers: false);
     }
 
-    /// <summary>Two mirrors can interleave here and lower an offset. The promotion then raises it again.</summary>
+    /// <summary>Below format level 5, two mirrors can interleave here and lower an offset. The promotion then raises it again.</summary>
     private async Task<Result<MirrorOffsetsDocument>> RaiseQueueAsync(TopicMetadata topic, CursorName name, MirrorOffsetsRequest request)
     {
         QueueRpcResponse before = await data.Groups.DescribeAsync(topic.Id, name, CancellationToken.None);
@@ -182,7 +182,7 @@ internal sealed class MirroredGroups(
                 Failures = details?.Failures,
                 IsShareGroup = request.Kind == ReaderKind.ShareGroup,
             };
-            if (await restorer.ResumeAsync(topic.PartitionId(number), progress) is { } resumeError)
+            if (await restorer.ResumeAsync(topic.PartitionId(number), progress, request.OnlyAdvances) is { } resumeError)
             {
                 return resumeError;
             }

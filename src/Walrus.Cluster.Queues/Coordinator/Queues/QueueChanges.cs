@@ -100,6 +100,9 @@ internal sealed class QueueChanges(QueueContext queue, QueueLedger ledger, Waiti
             case QueueVerb.Create when !_deliveries.IsCreated:
                 ledger.Create(turn);
                 break;
+            case QueueVerb.Place when request.OnlyAdvances && HasReached(request.Partition, request.Position):
+                ledger.Respond(turn, QueueRpcResponse.Done);
+                break;
             case QueueVerb.Place when !request.Failures.IsEmpty:
                 _operators.Restore(turn);
                 break;
@@ -123,6 +126,9 @@ internal sealed class QueueChanges(QueueContext queue, QueueLedger ledger, Waiti
         ledger.Account();
         signal.Wake();
     }
+
+    private bool HasReached(PartitionNumber partition, Offset position) =>
+        _deliveries.IsCreated && _deliveries.Of(partition).Acked.Position >= position;
 
     private void Pause(PendingQueueRequest turn)
     {

@@ -1,0 +1,63 @@
+using Walrus.Broker.Tests.Queues;
+using Walrus.Client;
+using Walrus.Protocol;
+using Walrus.Testing;
+using Walrus.Testing.Processes;
+using Walrus.Testing.Programs;
+using static Walrus.Broker.Tests.Mirrors.MirrorSites;
+
+namespace Walrus.Broker.Tests.Mirrors;
+
+/// <summary>After a reset to the same offset, a mirror sends what one with an older view of the source would send.</summary>
+public sealed class QueueCopyTests
+{
+    [Fact]
+    public async Task Run_WithFewerFinishedJobsAtTheSameOffset_KeepsThoseOfTheTarget()
+    {
+        await using MirrorSites sites = await StartAsync();
+        await using WalrusClient target = Jobs.Connect(sites.Target.Address);
+        await CopyAndResetQueueAsync(sites, target);
+        await WalrusCli.RunAsync("d\n"u8.ToArray(), ["produce", Jobs.Topic, "--partition", "1", "--addr", sites.Source.Address]);
+        await AdministerAsync(sites.Source, $"groups seek jobs {Jobs.Group} end --partition 1");
+
+        // The target stores the partitions of a request in order.
+        await MirrorUntilAsync(sites, target, static partitions => partitions is [_, { Position: 1 }]);
+        await sites.RunAsync(0, "promote", Jobs.Topic, "--force");
+
+        (await ReceiveOffsetsAsync(target)).ShouldBe([0, 2]);
+    }
+
+    [Fact]
+    public async Task Promote_WithFewerFinishedJobsAtTheSameOffset_ReplacesThoseOfTheTarget()
+    {
+        await using MirrorSites sites = await StartAsync();
+        await using WalrusClient target = Jobs.Connect(sites.Target.Address);
+        await CopyAndResetQueueAsync(sites, target);
+
+        await sites.RunAsync(0, "promote", Jobs.Topic);
+
+        (await ReceiveOffsetsAsync(target)).ShouldBe([0, 1, 2]);
+    }
+
+    /// <summary>Leaves three jobs in partition 0. The second is finished only on the target.</summary>
+    private static async Task CopyAndResetQueueAsync(MirrorSites sites, WalrusClient target)
+    {
+        await AdministerAsync(sites.Source, "topics create jobs\nput jobs a\nput jobs b\nput jobs c\ntopics add-partitions jobs --total 2");
+        await using WalrusClient source = Jobs.Connect(sites.Source.Address);
+        Delivery[] jobs = [.. await source.ReceiveBatchAsync(Jobs.Topic, Jobs.Group, 2, TimeSpan.FromHours(1))];
+        await jobs[1].AckAsync();
+        await MirrorUntilAsync(sites, target, static partitions => partitions is [{ DoneAbove: 1 }, ..]);
+        await AdministerAsync(sites.Source, $"groups seek jobs {Jobs.Group} start");
+    }
+
+    private static async Task MirrorUntilAsync(
+        MirrorSites sites, WalrusClient target, Func<IReadOnlyList<GroupPartitionDocument>, bool> isCopied)
+    {
+        await using ChildProcess mirror = sites.Start("run", Jobs.Topic);
+        await Wait.UntilAsync(async () => (await target.ListGroupsAsync()).Count > 0);
+        await Wait.UntilAsync(async () => isCopied((await target.GroupAsync(Jobs.Topic, Jobs.Group)).Partitions));
+    }
+
+    private static async Task<long[]> ReceiveOffsetsAsync(WalrusClient client) =>
+        await client.ReceiveAsync(Jobs.Topic, Jobs.Group).Select(static job => job.Offset).ToArrayAsync();
+}
