@@ -33,19 +33,26 @@ internal sealed class OffsetCopier(MirrorContext context)
         {
             bool startsAtEnd =
                 readers.Configs.GetValueOrDefault(group.Name)?.GetValueOrDefault("share.auto.offset.reset") is null or "latest";
-            foreach (MirrorOffsetsRequest request in Plan(group, topics, startsAtEnd, progress))
+            foreach (MirrorOffsetsRequest request in Plan(group, topics, startsAtEnd, progress.CopiesAllState))
             {
                 (string, ReaderKind, long, int) key = (group.Name, group.Kind, request.Id, request.Offsets.Keys.Min());
+                bool wasSent = _committed.TryGetValue(key, out (MirrorOffsetsRequest Request, long Time) last);
+
+                // A commit may arrive after a promotion's final copy, which it must not undo. Only a reset takes progress back.
+                bool onlyAdvances = progress.CanOnlyAdvance && !IsFinal && !(wasSent && WasReset(request, last.Request));
 
                 // The target can differ from an earlier commit, so the final copy repeats all of them.
-                if (!IsFinal && _committed.TryGetValue(key, out (MirrorOffsetsRequest Request, long Time) last)
-                    && context.Time.GetElapsedTime(last.Time) < RefreshInterval && IsCovered(request, last.Request))
+                if (!IsFinal && wasSent && context.Time.GetElapsedTime(last.Time) < RefreshInterval && IsCovered(request, last.Request))
                 {
                     committed[key] = last;
                 }
-                else if (await CommitAsync(group, request, cancellationToken) is { } problem)
+                else if (await CommitAsync(group, request with { OnlyAdvances = onlyAdvances }, cancellationToken) is { } problem)
                 {
                     problems.Add($"{group.Title}: {problem}");
+                    if (wasSent)
+                    {
+                        committed[key] = last; // The retry must still notice a reset.
+                    }
                 }
                 else
                 {
@@ -64,6 +71,15 @@ internal sealed class OffsetCopier(MirrorContext context)
             && now.Metadata == before.Metadata && (now.Done ?? []).SequenceEqual(before.Done ?? [])
             && (now.Failures ?? []).SequenceEqual(before.Failures ?? []));
 
+    private static bool WasReset(MirrorOffsetsRequest request, MirrorOffsetsRequest sent) =>
+        request.Offsets.Keys.Any(number => CountFinished(request, number) < CountFinished(sent, number));
+
+    private static long CountFinished(MirrorOffsetsRequest request, int partition)
+    {
+        IReadOnlyList<long> done = request.Details?.GetValueOrDefault(partition)?.Done ?? [];
+        return request.Offsets.GetValueOrDefault(partition) + done.Chunk(2).Sum(static range => range[1] - range[0]);
+    }
+
     /// <summary>
     /// Moves a position past the finished records that follow it. The target does that too once the records before them are deleted, and
     /// would then ignore a lower position together with its finished records.
@@ -76,7 +92,7 @@ internal sealed class OffsetCopier(MirrorContext context)
         details is null ? 0 : (6 * (details.Metadata?.Length ?? 0)) + (20 * ((details.Done?.Count ?? 0) + (details.Failures?.Count ?? 0)));
 
     private IEnumerable<MirrorOffsetsRequest> Plan(
-        SourceGroup source, Dictionary<string, TopicProgress> topics, bool startsAtEnd, MirrorProgress progress)
+        SourceGroup source, Dictionary<string, TopicProgress> topics, bool startsAtEnd, bool hasDetails)
     {
         foreach (IGrouping<string, KeyValuePair<PartitionKey, long>> offsets in
             source.Offsets.OrderBy(static offset => offset.Key.Number).GroupBy(static offset => offset.Key.Topic, StringComparer.Ordinal))
@@ -88,7 +104,7 @@ internal sealed class OffsetCopier(MirrorContext context)
                 let partition = topic?.Partitions.ElementAtOrDefault(offset.Key.Number)
                 where partition is { End: not null, Source: not null, IsVerified: true, Problem: null }
                 where offset.Value != SourceGroup.NotStarted || IsFinal
-                let details = progress.CopiesAllState ? source.Details.GetValueOrDefault(offset.Key) : null
+                let details = hasDetails ? source.Details.GetValueOrDefault(offset.Key) : null
                 let next = SkipFinished(PositionOf(source, offset.Key, partition.Source!.Value, startsAtEnd), details)
                 let position = Math.Min(next, partition.End!.Value)
                 select (offset.Key.Number, position, Clamp(details, offset.Value, position, partition.End!.Value));
@@ -102,9 +118,6 @@ internal sealed class OffsetCopier(MirrorContext context)
                 {
                     Kind = source.Kind,
                     Details = details.Count > 0 ? details : null,
-
-                    // The request may arrive after a promotion's final copy, which it must not undo.
-                    OnlyAdvances = !IsFinal && progress.CanOnlyAdvance,
                 };
             }
         }

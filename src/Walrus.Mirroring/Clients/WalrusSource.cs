@@ -54,9 +54,10 @@ internal sealed class WalrusSource(WalrusClient client)
         var all = PositionsDocument.Concat(shards);
 
         // A group's first item only declares it, as offset 0 of partition 0.
+        var progress = all.Groups.Reverse().Concat(ListBeginnings(all.Groups, cluster));
         return
         [
-            .. from saved in all.Groups.Reverse().DistinctBy(static at => (at.Group, at.Topic, at.Partition))
+            .. from saved in progress.DistinctBy(static at => (at.Group, at.Topic, at.Partition))
                group saved by (saved.Group, saved.IsShareGroup) into queue
                select GroupOf(queue.Key.Group, queue.Select(static at => (at.Topic, at.Partition, at.Position))) with
                {
@@ -94,6 +95,15 @@ internal sealed class WalrusSource(WalrusClient client)
         }
 
         return [.. busy];
+    }
+
+    /// <summary>A queue starts at the beginning of a partition for which it has stored nothing. Its copy must do so too.</summary>
+    private static IEnumerable<SavedGroupDocument> ListBeginnings(IEnumerable<SavedGroupDocument> groups, SavedClusterDocument cluster)
+    {
+        var partitions = cluster.Topics.ToDictionary(static topic => topic.Id, static topic => topic.Partitions);
+        return from queue in groups.DistinctBy(static at => (at.Group, at.Topic))
+               from number in Enumerable.Range(0, partitions.GetValueOrDefault(queue.Id))
+               select queue with { Partition = number, Position = 0, Done = [], Failures = null };
     }
 
     private static SourceGroup GroupOf(string name, IEnumerable<(string Topic, int Partition, long Position)> positions) =>

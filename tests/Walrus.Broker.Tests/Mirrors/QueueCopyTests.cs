@@ -8,7 +8,7 @@ using static Walrus.Broker.Tests.Mirrors.MirrorSites;
 
 namespace Walrus.Broker.Tests.Mirrors;
 
-/// <summary>After a reset to the same offset, a mirror sends what one with an older view of the source would send.</summary>
+/// <summary>After a reset to the same offset, a new mirror sends what one with an older view of the source would send.</summary>
 public sealed class QueueCopyTests
 {
     [Fact]
@@ -17,8 +17,7 @@ public sealed class QueueCopyTests
         await using MirrorSites sites = await StartAsync();
         await using WalrusClient target = Jobs.Connect(sites.Target.Address);
         await CopyAndResetQueueAsync(sites, target);
-        await WalrusCli.RunAsync("d\n"u8.ToArray(), ["produce", Jobs.Topic, "--partition", "1", "--addr", sites.Source.Address]);
-        await AdministerAsync(sites.Source, $"groups seek jobs {Jobs.Group} end --partition 1");
+        await FinishJobInPartitionOneAsync(sites);
 
         // The target stores the partitions of a request in order.
         await MirrorUntilAsync(sites, target, static partitions => partitions is [_, { Position: 1 }]);
@@ -39,21 +38,68 @@ public sealed class QueueCopyTests
         (await ReceiveOffsetsAsync(target)).ShouldBe([0, 1, 2]);
     }
 
+    [Fact]
+    public async Task Run_DuringAResetToTheSameOffset_CopiesTheReset()
+    {
+        await using MirrorSites sites = await StartAsync();
+        await using WalrusClient target = Jobs.Connect(sites.Target.Address);
+        await FinishSecondJobAsync(sites);
+        await using ChildProcess mirror = sites.Start("run", Jobs.Topic);
+        await UntilCopiedAsync(target, static partitions => partitions is [{ DoneAbove: 1 }, ..]);
+
+        await AdministerAsync(sites.Source, $"groups seek jobs {Jobs.Group} start");
+        await UntilCopiedAsync(target, static partitions => partitions is [{ DoneAbove: 0 }, ..]);
+        await sites.RunAsync(0, "promote", Jobs.Topic, "--force");
+
+        (await ReceiveOffsetsAsync(target)).ShouldBe([0, 1, 2]);
+    }
+
+    [Fact]
+    public async Task Promote_OfARecreatedQueueThatHasNotReadAPartition_NamesThePartition()
+    {
+        await using MirrorSites sites = await StartAsync();
+        await using WalrusClient target = Jobs.Connect(sites.Target.Address);
+        await AdministerAsync(sites.Source, "topics create jobs -p 2");
+        await FinishJobInPartitionOneAsync(sites);
+        await MirrorUntilAsync(sites, target, static partitions => partitions is [_, { Position: 1 }]);
+        await AdministerAsync(sites.Source, $"groups delete jobs {Jobs.Group}\ngroups seek jobs {Jobs.Group} start --partition 0");
+
+        string refusal = await sites.RunAsync(1, "promote", Jobs.Topic);
+
+        refusal.ShouldContain("is ahead of the source in jobs/1, at offset 1 instead of 0");
+    }
+
     /// <summary>Leaves three jobs in partition 0. The second is finished only on the target.</summary>
     private static async Task CopyAndResetQueueAsync(MirrorSites sites, WalrusClient target)
+    {
+        await FinishSecondJobAsync(sites);
+        await MirrorUntilAsync(sites, target, static partitions => partitions is [{ DoneAbove: 1 }, ..]);
+        await AdministerAsync(sites.Source, $"groups seek jobs {Jobs.Group} start");
+    }
+
+    private static async Task FinishJobInPartitionOneAsync(MirrorSites sites)
+    {
+        await WalrusCli.RunAsync("d\n"u8.ToArray(), ["produce", Jobs.Topic, "--partition", "1", "--addr", sites.Source.Address]);
+        await AdministerAsync(sites.Source, $"groups seek jobs {Jobs.Group} end --partition 1");
+    }
+
+    private static async Task FinishSecondJobAsync(MirrorSites sites)
     {
         await AdministerAsync(sites.Source, "topics create jobs\nput jobs a\nput jobs b\nput jobs c\ntopics add-partitions jobs --total 2");
         await using WalrusClient source = Jobs.Connect(sites.Source.Address);
         Delivery[] jobs = [.. await source.ReceiveBatchAsync(Jobs.Topic, Jobs.Group, 2, TimeSpan.FromHours(1))];
         await jobs[1].AckAsync();
-        await MirrorUntilAsync(sites, target, static partitions => partitions is [{ DoneAbove: 1 }, ..]);
-        await AdministerAsync(sites.Source, $"groups seek jobs {Jobs.Group} start");
     }
 
     private static async Task MirrorUntilAsync(
         MirrorSites sites, WalrusClient target, Func<IReadOnlyList<GroupPartitionDocument>, bool> isCopied)
     {
         await using ChildProcess mirror = sites.Start("run", Jobs.Topic);
+        await UntilCopiedAsync(target, isCopied);
+    }
+
+    private static async Task UntilCopiedAsync(WalrusClient target, Func<IReadOnlyList<GroupPartitionDocument>, bool> isCopied)
+    {
         await Wait.UntilAsync(async () => (await target.ListGroupsAsync()).Count > 0);
         await Wait.UntilAsync(async () => isCopied((await target.GroupAsync(Jobs.Topic, Jobs.Group)).Partitions));
     }
