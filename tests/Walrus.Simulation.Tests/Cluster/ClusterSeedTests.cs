@@ -123,6 +123,7 @@ public sealed class ClusterSeedTests
     [InlineData(200_001_168)] // A replaced coordinator confirmed a release without storing it.
     [InlineData(200_004_220)] // The stopped clock of a single replica shortened a tiered segment's retention.
     [InlineData(365_201_324)] // A promotion relied on its earlier copy of a queue's finished records, which the target no longer had.
+    [InlineData(365_402_264)] // An upload read a record's age after it had waited for the clocks, which shortened the retention.
     [InlineData(364_200_114)] // A leader missed a follower's power failure that arrived together with its segment.
     [InlineData(364_200_542)] // A scheduler neither delivered nor reloaded its only cached record.
     [InlineData(364_200_710)] // Of two replicas, the one whose clock was a year ahead decided a tiered segment's retention.

@@ -18,6 +18,8 @@ internal static class UploadTimes
             return recorded;
         }
 
+        // The clocks' response can wait for a node that is down. An age from after that wait would make the arrival time too early.
+        TimeSpan age = context.LocalAge(id) ?? TimeSpan.Zero;
         if (await context.Clock.ReadConfirmedAsync(cancellationToken) is not { } now)
         {
             context.Log.Report(Operation, WorkResult.Failure(Unconfirmed));
@@ -27,7 +29,7 @@ internal static class UploadTimes
         context.Log.Report(Operation, WorkResult.Success);
 
         // Without recorded times, the retention period starts now.
-        return segment.Facts.Times is { } times ? Correct(times, now, context.LocalAge(id) ?? TimeSpan.Zero) : new SegmentTimes(now, now);
+        return segment.Facts.Times is { } times ? Correct(times, now, age) : new SegmentTimes(now, now);
     }
 
     /// <summary>
