@@ -39,7 +39,8 @@ internal static class GroupProgress
         return sums;
     }
 
-    private static long Measure(SourceGroup group, PartitionKey key, long logStart)
+    /// <summary>Returns a consumer group's offset, or how many records another reader has finished. Deleted ones count.</summary>
+    public static long Measure(SourceGroup group, PartitionKey key, long logStart)
     {
         long offset = group.Offsets[key];
         if (group.Kind == ReaderKind.ConsumerGroup || offset == SourceGroup.NotStarted)

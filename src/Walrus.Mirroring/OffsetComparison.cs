@@ -23,13 +23,12 @@ internal static class OffsetComparison
                 yield return Difference.Note(
                     $"group {copy.Group} has offsets in {topic.Name} only on the target: if the source's was deleted, use `groups delete`");
             }
-            else if (source is not null && offsets.FirstOrDefault(one => one.Offset > NextOf(source, topic, one.Partition)) is { } ahead)
+            else if (source is not null)
             {
-                PartitionKey key = new(topic.Name, ahead.Partition);
-                yield return new Difference(
-                    $"{source.Title} is ahead of the source in {key}, at offset {ahead.Offset} instead of {source.Offsets[key]}: "
-                        + "unless it has read those records on the target, rewind it there with `groups reset`",
-                    IsLoss: copy.Members.Count == 0);
+                foreach (Difference difference in offsets.Select(one => Compare(source, topic, copy, one)).OfType<Difference>())
+                {
+                    yield return difference;
+                }
             }
         }
 
@@ -43,6 +42,48 @@ internal static class OffsetComparison
                 }
             }
         }
+    }
+
+    /// <summary>Names each partition in which a queue has finished more records on the target than on the source.</summary>
+    /// <remarks><paramref name="copies"/> must be older than <paramref name="readers"/>.</remarks>
+    public static IEnumerable<string> FindExcess(
+        SourceTopic topic, IEnumerable<SourceGroup> readers, IEnumerable<GroupDetailDocument> copies) =>
+        from source in readers
+        where source.Kind is ReaderKind.NativeGroup or ReaderKind.ShareGroup
+        from copy in copies
+        where copy.Kind != GroupKind.Kafka && copy.Group == source.Name
+        from offset in copy.Offsets
+        where offset.Topic == topic.Name && HasFinishedMore(offset, source, topic)
+        select DescribeExcess(source, offset);
+
+    private static Difference? Compare(SourceGroup source, SourceTopic topic, GroupDetailDocument copy, GroupOffsetDocument offset)
+    {
+        PartitionKey key = new(topic.Name, offset.Partition);
+        if (offset.Offset > NextOf(source, topic, offset.Partition))
+        {
+            return new Difference(
+                $"{source.Title} is ahead of the source in {key}, at offset {offset.Offset} instead of {source.Offsets[key]}: "
+                    + "unless it has read those records on the target, rewind it there with `groups reset`",
+                IsLoss: copy.Members.Count == 0);
+        }
+
+        if (copy.Kind != GroupKind.Kafka && HasFinishedMore(offset, source, topic))
+        {
+            return Difference.Note($"{DescribeExcess(source, offset)}: `promote` corrects that, but not with --force");
+        }
+
+        return null;
+    }
+
+    private static string DescribeExcess(SourceGroup source, GroupOffsetDocument offset) =>
+        $"{source.Title} has finished more records of {new PartitionKey(offset.Topic, offset.Partition)} on the target than on the source";
+
+    /// <summary>False if the source does not tell which records the queue has finished.</summary>
+    private static bool HasFinishedMore(GroupOffsetDocument copy, SourceGroup source, SourceTopic topic)
+    {
+        PartitionKey key = new(topic.Name, copy.Partition);
+        return NextOf(source, topic, copy.Partition) is not null && !source.Lags.ContainsKey(key)
+            && copy.Offset + copy.DoneAbove > GroupProgress.Measure(source, key, topic.Partitions[copy.Partition]!.Value.Start);
     }
 
     /// <summary>Returns the first offset that the group would still read on the source, or null if that is unknown.</summary>

@@ -230,9 +230,13 @@ internal sealed class Promotion(MirrorContext context)
 
     private async Task<string[]> FindChangesAsync(IReadOnlyList<string> promoted, CancellationToken cancellationToken)
     {
+        HashSet<string> names = [.. promoted];
+
+        // Another mirror's commit from before a reset can have arrived after the final copy. An accepted loss would look the same.
+        IReadOnlyList<GroupDetailDocument> copies =
+            context.AcceptsLosses ? [] : await context.Target.DescribeGroupsAsync(names, cancellationToken);
         SourceReaders readers = await context.Source.ListGroupsAsync(promoting: FrozenSet<string>.Empty, cancellationToken);
         Survey survey = await new TopicSurveyor(context).CompareAsync(cancellationToken);
-        HashSet<string> names = [.. promoted];
         IEnumerable<SourceTopic> sources = survey.Topics.Where(topic => names.Contains(topic.Name))
             .Select(static topic => topic.Source)
             .OfType<SourceTopic>();
@@ -241,6 +245,8 @@ internal sealed class Promotion(MirrorContext context)
             .. survey.Topics.SelectMany(static topic => new TopicProgress(topic, []).Problems),
             .. GroupProgress.FindMoved(_readers.Groups, readers.Groups, sources)
                 .Select(static group => $"{group} moved on the source during the promotion: set its offsets with `groups reset`"),
+            .. sources.SelectMany(topic => OffsetComparison.FindExcess(topic, readers.Groups, copies))
+                .Select(static text => $"{text}: unless its consumers have started there, rewind it with `groups reset`"),
         ];
     }
 }

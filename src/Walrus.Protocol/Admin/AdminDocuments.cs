@@ -70,6 +70,10 @@ public sealed record GroupOffsetDocument(string Topic, int Partition, long? Offs
     /// <summary>The transactional ID whose open transaction begins at the group's offset, and so blocks read-committed consumers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? BlockedBy { get; init; }
+
+    /// <summary>The number of records above the offset that a queue has finished.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long DoneAbove { get; init; }
 }
 
 /// <summary>The response to LIST-OFFSETS, RESET-OFFSETS and DELETE-RECORDS.</summary>

@@ -1,7 +1,9 @@
+using System.Net;
 using Walrus.Broker.Tests.Queues;
 using Walrus.Client;
 using Walrus.Protocol;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 using static Walrus.Broker.Tests.Mirrors.MirrorSites;
@@ -21,8 +23,10 @@ public sealed class QueueCopyTests
 
         // The target stores the partitions of a request in order.
         await MirrorUntilAsync(sites, target, static partitions => partitions is [_, { Position: 1 }]);
+        string status = await sites.RunAsync(0, "status", Jobs.Topic);
         await sites.RunAsync(0, "promote", Jobs.Topic, "--force");
 
+        status.ShouldMention("has finished more records of jobs/0 on the target", "--force");
         (await ReceiveOffsetsAsync(target)).ShouldBe([0, 2]);
     }
 
@@ -69,6 +73,29 @@ public sealed class QueueCopyTests
         refusal.ShouldContain("is ahead of the source in jobs/1, at offset 1 instead of 0");
     }
 
+    [Fact]
+    public async Task Promote_WhenTheTargetEndsUpWithMoreFinishedJobs_FailsAndNamesThePartition()
+    {
+        await using MirrorSites sites = await StartAsync();
+        await FinishSecondJobAsync(sites);
+        await using FaultyProxy proxy = new(IPEndPoint.Parse(sites.Target.Address)) { Rewrite = FinishThirdJobToo };
+
+        (int code, _, string errors) =
+            await WalrusCli.EndAsync(default, ["mirror", "promote", sites.Source.Address, Jobs.Topic, "--addr", $"{proxy.EndPoint}"]);
+
+        code.ShouldBe(1, errors);
+        errors.ShouldContain("of jobs/0 on the target than on the source: unless its consumers have started there");
+
+        static void FinishThirdJobToo(Span<byte> request)
+        {
+            int at = request.IndexOf("\"done\":[1,2]"u8);
+            if (at >= 0)
+            {
+                "\"done\":[1,3]"u8.CopyTo(request[at..]);
+            }
+        }
+    }
+
     /// <summary>Leaves three jobs in partition 0. The second is finished only on the target.</summary>
     private static async Task CopyAndResetQueueAsync(MirrorSites sites, WalrusClient target)
     {
@@ -89,6 +116,7 @@ public sealed class QueueCopyTests
         await using WalrusClient source = Jobs.Connect(sites.Source.Address);
         Delivery[] jobs = [.. await source.ReceiveBatchAsync(Jobs.Topic, Jobs.Group, 2, TimeSpan.FromHours(1))];
         await jobs[1].AckAsync();
+        await jobs[0].ReleaseAsync();
     }
 
     private static async Task MirrorUntilAsync(

@@ -266,12 +266,14 @@ internal sealed class ConsumerGroupService(
 
         return found.Map<GroupDetailDocument[]>(one =>
         [
-            new(group.Value, GroupKind.Native, State: null, Assignor: null, Members: [],
-                [.. one.Partitions.Select(at => new GroupOffsetDocument(topic.Value, at.Partition, at.Position, at.End, at.Lag, null))])
+            new(group.Value, GroupKind.Native, State: null, Assignor: null, Members: [], [.. one.Partitions.Select(OffsetOf)])
             {
                 Queue = QueueOf(one),
             },
         ]);
+
+        GroupOffsetDocument OffsetOf(GroupPartitionDocument at) =>
+            new(topic.Value, at.Partition, at.Position, at.End, at.Lag, MemberId: null) { DoneAbove = at.DoneAbove };
     }
 
     private QueueDocument? QueueOf(GroupDocument group)
