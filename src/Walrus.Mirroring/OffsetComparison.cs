@@ -54,7 +54,9 @@ internal static class OffsetComparison
         where copy.Kind != GroupKind.Kafka && copy.Group == source.Name
         from offset in copy.Offsets
         where offset.Topic == topic.Name && HasFinishedMore(offset, source, topic)
-        select DescribeExcess(source, offset);
+        let next = NextOf(source, topic, offset.Partition)
+        select $"{DescribeExcess(source, offset)}: unless its consumers have started there, run `groups reset` to offset {next}, "
+            + "even if it is at that offset. Repeating `promote` does not check this again";
 
     private static Difference? Compare(SourceGroup source, SourceTopic topic, GroupDetailDocument copy, GroupOffsetDocument offset)
     {
@@ -69,7 +71,10 @@ internal static class OffsetComparison
 
         if (copy.Kind != GroupKind.Kafka && HasFinishedMore(offset, source, topic))
         {
-            return Difference.Note($"{DescribeExcess(source, offset)}: `promote` corrects that, but not with --force");
+            return Difference.Note($"{DescribeExcess(source, offset)}: `promote` corrects that, but not with --force") with
+            {
+                IsTemporary = true,
+            };
         }
 
         return null;

@@ -37,8 +37,9 @@ public sealed class QueueCopyTests
         await using WalrusClient target = Jobs.Connect(sites.Target.Address);
         await CopyAndResetQueueAsync(sites, target);
 
-        await sites.RunAsync(0, "promote", Jobs.Topic);
+        string output = await sites.RunAsync(0, "promote", Jobs.Topic);
 
+        output.ShouldNotContain("finished more");
         (await ReceiveOffsetsAsync(target)).ShouldBe([0, 1, 2]);
     }
 
@@ -84,7 +85,7 @@ public sealed class QueueCopyTests
             await WalrusCli.EndAsync(default, ["mirror", "promote", sites.Source.Address, Jobs.Topic, "--addr", $"{proxy.EndPoint}"]);
 
         code.ShouldBe(1, errors);
-        errors.ShouldContain("of jobs/0 on the target than on the source: unless its consumers have started there");
+        errors.ShouldMention("finished more records of jobs/0 on the target", "`groups reset` to offset 0");
 
         static void FinishThirdJobToo(Span<byte> request)
         {
