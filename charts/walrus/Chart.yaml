@@ -2,4 +2,4 @@ apiVersion: v2
 name: walrus
 description: A replicated log that speaks the Kafka protocol
 type: application
-version: 0.3.0
+version: 0.4.0

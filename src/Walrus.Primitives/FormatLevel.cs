@@ -25,11 +25,14 @@ public readonly record struct FormatLevel(int Value) : IComparable<FormatLevel>
     /// <summary>Version 4 of the on-disk and inter-node formats, introduced by release 0.2.2070.</summary>
     public static FormatLevel Four => new(4);
 
-    /// <summary>Version 5 of the on-disk and inter-node formats.</summary>
+    /// <summary>Version 5 of the on-disk and inter-node formats, introduced by release 0.3.2219.</summary>
     public static FormatLevel Five => new(5);
 
+    /// <summary>Version 6 of the on-disk and inter-node formats.</summary>
+    public static FormatLevel Six => new(6);
+
     /// <summary>The newest format version that this build supports. New data directories and clusters use it by default.</summary>
-    public static FormatLevel Newest => Five;
+    public static FormatLevel Newest => Six;
 
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator <(FormatLevel left, FormatLevel right) => left.Value < right.Value;
