@@ -47,7 +47,7 @@ internal static class NativeLoads
         (RequestKind.Group, $"GROUP {Wide} idle-0"),
         (RequestKind.Groups, $"GROUPS {Wide}"),
         (RequestKind.Forget, $"FORGET {Wide} {Name}"),
-        (RequestKind.Level, "LEVEL 5"),
+        (RequestKind.Level, "LEVEL 6"),
         (RequestKind.Auth, $"AUTH OAUTHBEARER {Convert.ToBase64String(new byte[700_000])}"),
         (RequestKind.Access, "ACCESS"),
         (RequestKind.SetAccess,

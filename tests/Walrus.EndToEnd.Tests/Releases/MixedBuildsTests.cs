@@ -160,6 +160,40 @@ public abstract class MixedBuildsTests(OlderBuild older)
         traffic.Ledger.Faults.ShouldBeEmpty($"{traffic.Log}\n{cluster.Logs}");
     }
 
+    protected async Task UpgradeWithUnfinishedJobsAsync()
+    {
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(3, settings => settings with { Program = OlderProgram, SegmentEntries = 100 });
+        await using (WalrusClient client = cluster[1].Connect())
+        {
+            await cluster.RegisterAsync(client, Topic, 3);
+        }
+
+        await cluster.StrongAsync();
+        await using Writing load = Writing.Start(cluster, Topic, [[1, 2, 3], [2, 3, 1], [3, 1, 2]], partitions: 3);
+        await using UnfinishedJobs jobs = new(string.Join(',', cluster.Running.Select(cluster.ClientAddress)));
+        await jobs.StartAsync();
+        await jobs.AddRoundAsync();
+
+        foreach (string? program in (string?[])[null, OlderProgram, null])
+        {
+            foreach (int node in cluster.Running)
+            {
+                await SwitchAsync(cluster, node, program);
+                await cluster.StrongAsync();
+                await load.MoreAsync(60);
+                await jobs.AddRoundAsync();
+            }
+        }
+
+        await WalrusCli.RunAsync("cluster", "level", $"{FormatLevel.Newest}", "--addr", cluster.ClientAddress(1));
+        await jobs.AddRoundAsync();
+
+        await jobs.FinishAsync();
+        await load.StopAsync();
+        await load.VerifyAsync();
+    }
+
     private protected static async Task SwitchAsync(TestCluster cluster, int node, string? program)
     {
         (await cluster.StopAsync(node)).ShouldBe(0);

@@ -5,7 +5,7 @@ using Walrus.Testing.Programs;
 namespace Walrus.EndToEnd.Tests.Releases;
 
 /// <summary>
-/// Builds a released broker from this repository's history in a temporary folder. A variable such as <c>WALRUS_RELEASE_0_2_2070</c> may
+/// Builds a released broker from this repository's history in a temporary folder. A variable such as <c>WALRUS_RELEASE_0_3_2219</c> may
 /// name a <c>walrus</c> that is already built.
 /// </summary>
 public abstract class OlderBuild(string version, FormatLevel level) : IAsyncLifetime, IDisposable
@@ -126,3 +126,5 @@ public sealed class LevelTwoBuild() : OlderBuild("0.1.1536", FormatLevel.Two);
 public sealed class LevelThreeBuild() : OlderBuild("0.1.1873", FormatLevel.Three);
 
 public sealed class LevelFourBuild() : OlderBuild("0.2.2070", FormatLevel.Four);
+
+public sealed class LevelFiveBuild() : OlderBuild("0.3.2219", FormatLevel.Five);

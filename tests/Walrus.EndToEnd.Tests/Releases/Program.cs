@@ -62,6 +62,14 @@ await using (TestCluster cluster = await TestCluster.StartAsync(1, settings => F
     await StoreArchive.PackAsync(cluster.Folder, Path.Combine(folder, LevelFourData.Archive));
 }
 
+await using (TestCluster cluster = await TestCluster.StartAsync(1, settings => LevelFiveData.Settings(settings) with { Program = program }))
+{
+    await LevelFiveData.WriteAsync(cluster);
+    await BackUpAsync(cluster);
+    await cluster.KillAsync(1);
+    await StoreArchive.PackAsync(cluster.Folder, Path.Combine(folder, LevelFiveData.Archive));
+}
+
 await using (TestCluster cluster = await TestCluster.StartAsync(3, settings => StoreWriter.Settings(settings) with { Program = program }))
 {
     await ReassignmentData.WriteAsync(cluster);
