@@ -82,7 +82,7 @@ public sealed class LeaderBalanceTests
     }
 
     [Fact]
-    public void Balancing_WhileLeadersRotateAtRandom_KeepsTheToleranceWithoutMovingAStableLeader()
+    public void Balancing_WhileLeadersRotateAtRandom_UndoesNoRotationAndMovesNoStableLeader()
     {
         for (int seed = 0; seed < 20; seed++)
         {
@@ -97,13 +97,13 @@ public sealed class LeaderBalanceTests
             for (int round = 0; round < 30; round++)
             {
                 int[] full = [.. all.Where(_ => random.Next(2) == 0)];
-                _ = Check(scene, IsStable, partition => !IsStable(partition, 0) && full.Contains(partition.Number.Value));
+                RolloverDecision[] decisions =
+                    Check(scene, IsStable, partition => !IsStable(partition, 0) && full.Contains(partition.Number.Value));
                 _ = Settle(scene, IsStable);
 
-                int[][] after = Leaderships(scene);
-                int[] totals = [.. after[0].Zip(after[1], static (one, other) => one + other)];
-                (totals.Max() - totals.Min()).ShouldBeLessThanOrEqualTo(Tolerated, $"seed {seed}");
-                after[0].ShouldBe(stable, $"seed {seed}");
+                decisions.Where(static decision => decision.Origin.Change == LeaderChange.Rotation).ShouldAllBe(
+                    rotation => scene.State.FindPartition(rotation.Partition)!.Last.Leader == rotation.Next.Leader, $"seed {seed}");
+                Leaderships(scene)[0].ShouldBe(stable, $"seed {seed}");
             }
         }
 

@@ -79,6 +79,22 @@ public sealed class LeaderRuleTests
             .ShouldBe([default, new(LeaderChange.Rotation, Rotates: true), new(LeaderChange.DiskFull, Rotates: true)]);
     }
 
+    [Fact]
+    public void Rotation_OntoTheNodeWithTheMostLeaders_IsNotUndoneByBalancing()
+    {
+        _scene.Does(Create("idle", On(2), On(2)));
+        List<long> leaders = [];
+
+        for (int turn = 0; turn < 6; turn++)
+        {
+            RollOver(Full).ShouldBe(LeaderChange.Rotation);
+            RollOver(records: 0).ShouldBeNull();
+            leaders.Add(Open.Leader.Node.Value);
+        }
+
+        leaders.ShouldBe([2, 3, 1, 2, 3, 1]);
+    }
+
     private void Reassign(params int[] nodes)
     {
         PartitionReassignment wanted = new(new PartitionNumber(0), [.. nodes.Select(static node => new NodeId(node))]);

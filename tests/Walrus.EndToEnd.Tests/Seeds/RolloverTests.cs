@@ -37,11 +37,23 @@ public sealed class RolloverTests
         state.LastSealedEntryOffset.ShouldBe(state.SealedSegments.Values.Sum());
         state.SegmentLeaders.Values.Distinct().Order().ShouldBe([1, 2, 3]);
 
+        await ShouldGoRoundAsync(client);
+
         int other = cluster.Running.First(node => node != state.LeaderNode);
         await TopicReading.VerifyAsync(cluster, other, Topic, ledger);
         Dictionary<int, long> read = await CountAsync(cluster, other);
         read.Where(segment => state.SealedSegments.ContainsKey(segment.Key)).ToDictionary()
             .ShouldBe(state.SealedSegments.Where(segment => segment.Value > 0).ToDictionary(), ignoreOrder: true, "each count is exact");
+    }
+
+    /// <summary>Balancing follows no rotation, and the nodes take turns in the order of their IDs.</summary>
+    private static async Task ShouldGoRoundAsync(WalrusClient client)
+    {
+        var segments = (await client.DescribeAsync(Topic)).Partitions[0].Segments;
+        var steps = segments.Zip(segments.Skip(1)).ToArray();
+        steps.ShouldNotContain(step => step.First.LeaderChange == "rotation" && step.Second.LeaderChange == "balance");
+        steps.Where(static step => step.Second.LeaderChange == "rotation" && step.Second.Leader == (step.First.Leader % 3) + 1)
+            .Select(static step => step.Second.Leader).Distinct().ShouldBe([1, 2, 3], ignoreOrder: true);
     }
 
     /// <summary>Waits until what has been written is sealed, up to less than a segment.</summary>

@@ -29,6 +29,12 @@ internal sealed class LeaderBalance(ClusterMetadata state, NodeId own, IReadOnly
             return null;
         }
 
+        // Rotation already passes over overloaded nodes. A move would undo it, and the next node in turn would never lead.
+        if (partition is { Kind: LeaderKind.Rotating, Segment.Origin.Change: LeaderChange.Rotation })
+        {
+            return null;
+        }
+
         // Older releases balance only the totals, and would undo these moves.
         bool considersTopics = state.Level >= FormatLevel.Four;
         if (considersTopics && partition.Kind == LeaderKind.Stable && partition.Topic.Partitions.Length > ImbalanceMax

@@ -3,12 +3,13 @@ using Walrus.Cluster;
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>
-/// Creates a topic with Kafka clients on one node of the healed cluster, beside a topic that rotates all the time. Balancing must spread
-/// the first topic and then leave it alone.
+/// Checks that a native topic visits the healed cluster's nodes in turn. Then creates a topic with Kafka clients on one node, beside a
+/// topic that rotates all the time. Balancing must spread the first topic and then leave it alone.
 /// </summary>
 internal sealed class LeaderCheck(ClusterWorld world)
 {
     public const string BalancingSettles = nameof(BalancingSettles);
+    public const string RotationGoesRound = nameof(RotationGoesRound);
     public const string StableLeadersStay = nameof(StableLeadersStay);
 
     private const string Value = "leader check";
@@ -17,6 +18,7 @@ internal sealed class LeaderCheck(ClusterWorld world)
 
     private static readonly TopicName Stable = new("stable-leaders");
     private static readonly TopicName Rotating = new("rotating-leaders");
+    private static readonly TopicName RoundRobin = new("round-robin");
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Several rollover checks of every node.</summary>
@@ -43,6 +45,8 @@ internal sealed class LeaderCheck(ClusterWorld world)
         }
 
         world.Oracle.Entries.Sending(Value);
+        await CreateAsync(RoundRobin, partitions: 1);
+        await DemandRoundRobinAsync();
         await CreateAsync(Rotating, partitions: 2 * Members.Length);
         await CreateAsync(Stable, partitions: 4 * Members.Length);
         foreach (SimNode node in world.Up.Values)
@@ -52,6 +56,33 @@ internal sealed class LeaderCheck(ClusterWorld world)
 
         await DemandSettledAsync();
         await DemandNoMovesAsync();
+    }
+
+    /// <summary>Rotation passes over an overloaded node, so the order holds only while the other partitions are spread evenly.</summary>
+    private async Task DemandRoundRobinAsync()
+    {
+        PartitionId partition = PartitionsOf(RoundRobin)[0];
+        for (int turn = 0; turn <= Members.Length; turn++)
+        {
+            SegmentMetadata before = Newest.FindPartition(partition)!.Last;
+            NodeId[] others = OtherLeaders();
+            bool wasEven = IsHealthy && before.Origin.Rotates && SpreadOf(others) <= Tolerance;
+
+            _ = await world.Any()!.AskAsync(node => ClusterClients.Put(node, partition, Value), world.Clock, Timeout);
+            await Task.Delay(QuietTime, world.Clock);
+
+            SegmentMetadata after = Newest.FindPartition(partition)!.Last;
+            NodeId expected = (Array.Find(Members, member => member.Id > before.Leader.Node) ?? Members[0]).Id;
+            bool hasOneRecordMore = after.Base == before.Base.Next;
+            if (wasEven && IsHealthy && hasOneRecordMore && others.SequenceEqual(OtherLeaders()) && after.Leader.Node != expected)
+            {
+                throw new ClusterViolationException(
+                    RotationGoesRound, $"Node {after.Leader.Node} leads after node {before.Leader.Node}, for {after.Origin.Change}.");
+            }
+        }
+
+        NodeId[] OtherLeaders() =>
+            [.. Newest.Partitions().Where(item => item.Id != partition).Select(static item => item.Partition.Last.Leader.Node)];
     }
 
     private async Task DemandSettledAsync()

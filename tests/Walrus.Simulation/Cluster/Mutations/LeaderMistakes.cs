@@ -24,6 +24,15 @@ internal sealed class ForgetsWhichPartitionsRotate() : LeaderMistake(LeaderCheck
         command is CompleteSeal seal ? seal with { Origin = seal.Origin with { Rotates = false } } : command);
 }
 
+/// <summary>Balancing does not know that rotation has placed a partition, and moves it back.</summary>
+internal sealed class BalancesAgainstRotation() : LeaderMistake(LeaderCheck.RotationGoesRound)
+{
+    public override IMetadataProposer Proposer(IMetadataProposer right, NodeSetting node) => new ProposerInFront(right, static command =>
+        command is CompleteSeal { Origin.Change: LeaderChange.Rotation } seal
+            ? seal with { Origin = seal.Origin with { Change = LeaderChange.None } }
+            : command);
+}
+
 internal sealed class PostponesBalancingForever() : LeaderMistake(LeaderCheck.BalancingSettles)
 {
     public override OpenSegmentFacts Led(OpenSegmentFacts right) => right with { FollowsRestart = true };

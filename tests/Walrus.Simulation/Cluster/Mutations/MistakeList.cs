@@ -94,6 +94,7 @@ internal static class MistakeList
         new CountsBytesTwice(),
         new RotatesStableLeaders(),
         new ForgetsWhichPartitionsRotate(),
+        new BalancesAgainstRotation(),
         new PostponesBalancingForever(),
     ];
 
