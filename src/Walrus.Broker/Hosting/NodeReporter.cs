@@ -98,7 +98,6 @@ internal sealed class NodeReporter(
     [
         Node.View.Health.Disks.GetValueOrDefault(options.NodeId).IsFull ? null : _diskWarning,
         FindMissingJoin(),
-        .. Node.Data.Losses.Describe(Node.View.State),
         .. FindFillingBudgets(),
         .. backlogs.Monitor?.FindWarnings() ?? [],
         .. security.Value.Authenticator.TokenWarnings?.Describe(Node.View.State) ?? [],

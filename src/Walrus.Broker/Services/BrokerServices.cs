@@ -36,7 +36,7 @@ internal sealed class BrokerServices
         };
         Secret = new SecretService(view, lookup, Log.Metadata);
         Readiness = new ReadinessService(node.Group, view, node.Census, time);
-        Status = new ClusterStatusService(node.Group, view, node.Census, node.LevelOf)
+        Status = new ClusterStatusService(node.Group, view, node.Census, node.LevelOf, time)
         {
             Warnings = () => [.. node.SecurityWarnings.Current.Append(Secret.Warning).OfType<string>()],
             Tier = new TierStatus(view, data.Tier, data.Tiering?.Ownership, data.Budgets.Segments, time),
@@ -44,7 +44,8 @@ internal sealed class BrokerServices
             Clock = data.Clock,
             Mismatches = node.Mismatches,
         };
-        Admin = new ClusterAdminService(view, Log.Metadata, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
+        Admin = new ClusterAdminService(
+            view, Log.Metadata, node.Census, HasVote, node.LevelOf, node.Logging.CreateLogger<ClusterAdminService>());
         Backup = new BackupService(view, lookup, data.Reader, time);
         BackupCuts = new BackupCutService(view, Log, data.Transactions.SendAsync, data.CompactionPause, time);
         Restore = new RestoreService(

@@ -48,7 +48,9 @@ internal static class MetadataAudit
                 Join("changed the topic defaults", Compare(defaults.AsOverrides(), set.Configuration.TopicDefaults.AsOverrides())),
             RaiseLevel raise => raise.Level == state.Level ? null : $"raised the format level: {state.Level} -> {raise.Level}",
             DrainNode drain => DescribeNode("changed", drain.Node, drain.IsDraining ? NodeStatus.Draining : NodeStatus.Alive),
-            RemoveNode remove => DescribeNode(remove.IsForced ? "forcibly removed" : "removed", remove.Node, NodeStatus.Removed),
+            RemoveNode remove => DescribeNode("removed", remove.Node, NodeStatus.Removed) is { } removed
+                ? $"{removed}, with {NodeUse.Count(state, remove.Node)} replicas"
+                : null,
             ConfigureQueue queue =>
                 Join($"configured group {queue.Group}", Differences(ConfigsOf(state.Queues.Of(queue.Group)), ConfigsOf(queue.Settings))),
             RotateSecret rotate => $"started rotation {rotate.Generation} of the cluster secret",

@@ -17,7 +17,7 @@ internal static class NodeCommand
         runner.BindConnected(remove, (session, result, cancellationToken) =>
             RemoveAsync(session, result.GetRequiredValue(removed), result.GetValue(force), cancellationToken));
         var drained = Node();
-        var drain = new Command("drain", "Move leadership and replicas off a node, and assign it no new ones") { drained };
+        var drain = new Command("drain", "Move leadership off a node, and the replicas that other nodes can take") { drained };
         runner.BindConnected(drain, (session, result, cancellationToken) =>
             DrainAsync(session, result.GetRequiredValue(drained), isDraining: true, cancellationToken));
         var undrained = Node();
@@ -41,7 +41,7 @@ internal static class NodeCommand
 
         if (isDraining)
         {
-            await WarnOfFewerReplicasAsync(session, node, cancellationToken);
+            await WarnOfKeptReplicasAsync(session, node, cancellationToken);
         }
 
         session.Results.NodeDone(node);
@@ -88,7 +88,6 @@ internal static class NodeCommand
         }
     }
 
-    /// <summary>After the removal, the cluster counts the remaining replicas as complete, so no status reports this.</summary>
     private static void WarnIfTooFewRemain(CommandSession session, ClusterDocument? cluster, long node)
     {
         if (cluster?.Nodes.Any(one => one.Id == node && one.Status != "removed") != true)
@@ -105,7 +104,7 @@ internal static class NodeCommand
     }
 
     /// <summary>Repeats the broker's warning if the drained replicas have no other node to go to.</summary>
-    private static async Task WarnOfFewerReplicasAsync(CommandSession session, long node, CancellationToken cancellationToken)
+    private static async Task WarnOfKeptReplicasAsync(CommandSession session, long node, CancellationToken cancellationToken)
     {
         var cluster = await session.Client.ClusterAsync(cancellationToken).OrUnknownAsync();
         foreach (var warning in cluster?.Warnings ?? [])

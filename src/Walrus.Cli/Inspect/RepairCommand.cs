@@ -8,6 +8,9 @@ namespace Walrus.Cli.Inspect;
 /// <summary><c>repair DIR --to NEW [--keep oldest|newest] [--json]</c></summary>
 internal static class RepairCommand
 {
+    /// <summary>Without it, a broker does not trust the ends of its open segments (docs/internals/formats/replication.md).</summary>
+    private static readonly ValueName BootMarker = new("__seg.boot");
+
     public static Command Create(CommandRunner runner)
     {
         var directory = OfflineOptions.Directory();
@@ -50,6 +53,7 @@ internal static class RepairCommand
                 To = result.GetRequiredValue(to),
                 Keep = result.GetValue(keep),
                 KeepsId = SingleNodeCheck.Owns,
+                OmitsAfterLoss = BootMarker,
             },
             OfflineOptions.IsJson(session, result.GetValue(json)),
             cancellationToken));

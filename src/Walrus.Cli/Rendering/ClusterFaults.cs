@@ -21,7 +21,7 @@ internal static class ClusterFaults
         .. cluster.Nodes.Where(static node => node.Damaged > 0).Select(static node =>
             Line($"node {node.Id} ({node.Name}) has {node.Damaged} corrupt replicas, which are replaced if an intact replica exists")),
         .. cluster.Nodes.Where(node => node.Backlog is not null && !LacksVote(cluster, node)).Select(static node =>
-            Line($"node {node.Id} ({node.Name}) {node.Backlog}: {BacklogAdvice(node)}")),
+            Line($"node {node.Id} ({node.Name}) {node.Backlog}: stop no other node until it has caught up")),
         .. UnavailableText.Of(cluster.Unavailable),
         .. UnderReplicated(cluster) > 0
             ? [Line($"{UnderReplicated(cluster)} of {cluster.Segments} segments are under-replicated")]
@@ -40,7 +40,7 @@ internal static class ClusterFaults
     /// number of voters, further nodes stay learners by design.
     /// </summary>
     private static bool LacksVote(ClusterDocument cluster, ClusterNodeDocument node) =>
-        node is { RaftRole: not "voter", Status: "joining" or "alive" } && !IsSilent(node)
+        node is { RaftRole: not "voter", Status: not "removed" } && !IsSilent(node)
         && cluster.Nodes.Count(static other => other is { RaftRole: "voter", Status: not "removed" })
             < (cluster.MaxVoters ?? Limits.ClusterVotersMax);
 
@@ -52,10 +52,6 @@ internal static class ClusterFaults
             ? Line($"restart it, or remove it with `node remove {node.Id}`")
             : "restart it. No node can be removed until a majority of the voters runs";
     }
-
-    /// <summary>Waiting may not help a draining node. Its backlog then names the remedy.</summary>
-    private static string BacklogAdvice(ClusterNodeDocument node) =>
-        node.Status == "draining" ? "stop no other node" : "stop no other node until it has caught up";
 
     private static string Line(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

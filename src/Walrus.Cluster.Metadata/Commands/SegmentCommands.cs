@@ -33,6 +33,9 @@ public sealed record CompleteSeal(
 
     /// <summary>The next segment's origin. A failover leaves it unset, because the state machine knows it.</summary>
     internal SegmentOrigin Origin { get; init; }
+
+    /// <summary>Set by a failover that cannot rule out that the segment was longer than <see cref="End"/>.</summary>
+    internal PartitionLoss? Loss { get; init; }
 }
 
 /// <summary>

@@ -132,6 +132,11 @@ public static partial class CommandCodec
             return from.Checked(complete with { Origin = origin }, origin != default);
         }
 
+        if (version == Fifth)
+        {
+            return complete with { Loss = from.ReadLoss(), Spare = from.Flag() ? new NodeId(from.Number()) : null };
+        }
+
         return version == Third
             ? complete with { Spare = new NodeId(from.Number()) }
             // Reject version 2 if both added fields are unset, because such a command must be encoded as version 1.

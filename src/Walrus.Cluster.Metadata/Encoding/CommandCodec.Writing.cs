@@ -102,6 +102,7 @@ public static partial class CommandCodec
     {
         byte version = complete switch
         {
+            { Loss: not null } => Fifth,
             { Spare: not null } => Third,
             { Origin.Bits: not 0 } => Fourth,
             { Holes: 0, Facts.IsUnknown: true } => First,
@@ -120,6 +121,11 @@ public static partial class CommandCodec
         if (version == Fourth)
         {
             into.Byte(complete.Origin.Bits);
+        }
+
+        if (complete.Loss is { } loss)
+        {
+            into.Write(loss).Flag(complete.Spare is not null);
         }
 
         return complete.Spare is { } spare ? into.Number(spare.Value) : into;

@@ -19,6 +19,9 @@ public static partial class CommandCodec
     /// <summary>Command encoding version 4, introduced with format level 2, and for CompleteSeal with level 5.</summary>
     private const byte Fourth = 4;
 
+    /// <summary>Command encoding version 5, introduced with format level 6.</summary>
+    private const byte Fifth = 5;
+
     /// <summary>
     /// Encodes a command in the oldest version that can represent it. <see cref="CommandLevels"/> decides whether it may be proposed.
     /// </summary>
@@ -59,7 +62,8 @@ public static partial class CommandCodec
 
     private static byte NewestOf(CommandKind kind) => kind switch
     {
-        CommandKind.CreateTopic or CommandKind.CompleteSeal => Fourth,
+        CommandKind.CompleteSeal => Fifth,
+        CommandKind.CreateTopic => Fourth,
         CommandKind.BootstrapCluster or CommandKind.ConfirmSecret => Second,
         _ => First,
     };

@@ -6,6 +6,7 @@ public static class CommandLevels
     /// <summary>Returns the lowest format level that supports the command.</summary>
     public static FormatLevel LevelOf(MetadataCommand command) => command switch
     {
+        CompleteSeal { Loss: not null } => FormatLevel.Six,
         CompleteSeal { Origin.Bits: not 0 } => FormatLevel.Five,
         ChangeAccess access when access.Changes.Any(
             static change => change is Security.SetUser { User.LoginBy: not Security.LoginBy.Any }) => FormatLevel.Five,

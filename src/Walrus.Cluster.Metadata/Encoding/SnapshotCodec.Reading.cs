@@ -146,6 +146,7 @@ public static partial class SnapshotCodec
             Trimmed = trimmed,
             Compaction = level >= FormatLevel.Two ? from.ReadCompaction() : CompactionState.None,
             RebuiltAt = new Offset(level >= FormatLevel.Two ? from.Number() : 0),
+            Loss = level >= FormatLevel.Six && from.Flag() ? from.ReadLoss() : null,
         };
     }
 }

@@ -153,6 +153,16 @@ public static partial class SnapshotCodec
             before = segment;
         }
 
-        return level >= FormatLevel.Two ? into.Write(partition.Compaction).Number(partition.RebuiltAt.Value) : into;
+        if (level >= FormatLevel.Two)
+        {
+            into.Write(partition.Compaction).Number(partition.RebuiltAt.Value);
+        }
+
+        if (level >= FormatLevel.Six)
+        {
+            into.Flag(partition.Loss is not null);
+        }
+
+        return partition.Loss is { } loss ? into.Write(loss) : into;
     }
 }

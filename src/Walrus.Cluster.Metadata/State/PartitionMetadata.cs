@@ -26,6 +26,9 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// </summary>
     public Offset RebuiltAt { get; init; }
 
+    /// <summary>The latest possible loss of an open segment's records, or null.</summary>
+    internal PartitionLoss? Loss { get; init; }
+
     /// <summary>The end offset of the first segment if compaction wrote it, and otherwise null.</summary>
     public Offset? CompactedEnd => Compaction.Last?.Segment == First.Number ? First.SealedEnd : null;
 
@@ -105,7 +108,7 @@ public sealed record PartitionMetadata(ImmutableList<SegmentMetadata> Segments)
     /// <summary>
     /// Detects log truncation (as in KIP-320) for a consumer that reached offset <paramref name="place"/> while <paramref name="newest"/>
     /// was the last segment. Returns the offset to rewind to, or null if the consumer is unaffected. Truncation occurs when a segment's
-    /// only replica loses records, whose offsets are then reused.
+    /// only replica loses records.
     /// </summary>
     public Offset? FindTruncation(Offset place, SegmentNumber newest)
     {

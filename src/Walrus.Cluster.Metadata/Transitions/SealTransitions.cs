@@ -181,7 +181,11 @@ internal static class SealTransitions
             Base = next,
             Origin = OriginAfter(state, segment, command),
         };
-        PartitionMetadata rolled = partition with { Segments = partition.With(done).Segments.AddRange(slots).Add(opened) };
+        PartitionMetadata rolled = partition with
+        {
+            Segments = partition.With(done).Segments.AddRange(slots).Add(opened),
+            Loss = command.Loss ?? partition.Loss,
+        };
         PartitionMetadata left = rolled.Tidied(); // The sealed segment may lie entirely below the log start offset.
         ClusterMetadata after = ReassignmentTransitions.Complete(state, command.Partition, opened).With(command.Partition, left);
         return new MetadataTransition(

@@ -34,4 +34,10 @@ public sealed record RepairOptions
     /// default, the new store gets a new ID.
     /// </summary>
     public Func<IReadOnlyDictionary<ValueName, ReadOnlyMemory<byte>>, bool> KeepsId { get; init; } = static _ => false;
+
+    /// <summary>
+    /// A key-value pair that the new store omits if the end of any partition may be lost. Its absence tells the store's owner not to trust
+    /// the log ends.
+    /// </summary>
+    public ValueName? OmitsAfterLoss { get; init; }
 }

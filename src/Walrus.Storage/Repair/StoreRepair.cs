@@ -27,6 +27,11 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         var decompressor = new BatchDecompressor(codecs);
         using var reader = new PieceReader(survey.Files, identity.Salt, decompressor, cancellation);
         RepairPlan plan = new RepairPlanner(survey.State, options.Keep, reader.Tighten).Plan();
+        if (MayHaveLostAnEnd(survey, plan))
+        {
+            plan = plan with { Values = plan.Values.Where(value => value.Key != options.OmitsAfterLoss).ToDictionary() };
+        }
+
         files.CreateDirectory(_to.Root);
         using IDisposable held = files.Lock(_to.Lock);
         CheckEmpty();
@@ -63,6 +68,11 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
     /// </summary>
     private StoreIdentity IdentityAfter(StoreIdentity old, RepairPlan plan) =>
         old.Id != Guid.Empty && options.KeepsId(plan.Values) ? newIdentity() with { Id = old.Id } : newIdentity();
+
+    /// <summary>A corrupt journal record that names no topic may have been any partition's last one.</summary>
+    private bool MayHaveLostAnEnd(StoreScanner survey, RepairPlan plan) =>
+        plan.Report.SelectMany(topic => topic.Partitions).Any(partition => partition.Kept.To < partition.Before.To)
+        || survey.Damages.Any(damage => damage.Topic is null && damage.Path.StartsWith(_from.Journal, StringComparison.Ordinal));
 
     /// <summary>Normalizes the path for comparison.</summary>
     private static StoreFolders FoldersAt(string directory) => new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)));

@@ -81,7 +81,7 @@ public sealed class TieredTopicTests
     public async Task Cluster_WithADrainedNode_DownloadsNothingAndServesRemoteRecordsFromEveryNode()
     {
         using TestStore store = new();
-        await using WalrusCluster cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { ObjectStore = store });
+        await using WalrusCluster cluster = await WalrusCluster.StartAsync(new WalrusBrokerOptions { ObjectStore = store }, nodes: 4);
         await using WalrusClient client = Connect(cluster.AddressOf(1));
         await client.CreateTieredAsync();
         await client.WriteAsync("a=1");
@@ -89,7 +89,7 @@ public sealed class TieredTopicTests
         int verifications = store.Downloads;
 
         await client.DrainNodeAsync(3);
-        await Wait.UntilAsync(async () => (await client.ClusterAsync()) is { UnderReplicatedSegments: 0, Nodes: [_, _, { Replicas: 0 }] });
+        await Wait.UntilAsync(async () => await client.ClusterAsync() is { UnderReplicatedSegments: 0, Nodes: [_, _, { Replicas: 0 }, _] });
 
         store.Downloads.ShouldBe(verifications);
         foreach (int node in new[] { 1, 2, 3 })

@@ -233,6 +233,7 @@ internal sealed class CommandDraw(System.Random random)
             Holes = Chance(10) ? random.Next(4) : 0,
             Facts = Chance(50) ? Facts() : SealedSegmentStats.Unknown,
             Spare = Chance(10) ? new NodeId(random.Next(1, 6)) : null,
+            Loss = Chance(10) ? new PartitionLoss(new Offset(end), new Offset(end), new EntryTimestamp(random.Next())) : null,
         };
     }
 

@@ -200,7 +200,8 @@ public sealed class SegmentPlacementTests
     [InlineData(new[] { 1, 2, 4 }, 3, new[] { 1, 2, 3 })]
     [InlineData(new[] { 1, 2, 5 }, 3, new[] { 1, 2, 3 })]
     [InlineData(new[] { 1, 4, 5 }, 3, new[] { 1, 2, 3 })]
-    [InlineData(new[] { 1, 4, 5 }, 4, new[] { 1, 2, 3, 4 })]
+    [InlineData(new[] { 1, 4, 5 }, 4, new[] { 1, 2, 3, 5 })]
+    [InlineData(new[] { 1, 4 }, 5, new[] { 1, 2, 3, 4, 5 })]
     [InlineData(new[] { 4, 5 }, 3, new[] { 4, 5 })]
     [InlineData(new[] { 1, 2, 3 }, 2, new[] { 1, 2, 3 })]
     public void ForRepair_WithNode4AwayAndNode5Draining_NamesWhoShouldHoldIt(int[] present, int copies, int[] wanted)

@@ -56,6 +56,30 @@ public sealed class RepairPolicyTests
     }
 
     [Fact]
+    public void Decide_DrainingReplicasThatNoNodeCanTake_StayUntilOneCan()
+    {
+        Scene scene = Sealed(3, On(1, 2, 3));
+        scene.Does(new DrainNode(new NodeId(2), true));
+        scene.Does(new DrainNode(new NodeId(3), true));
+        Decide(scene).ShouldBeEmpty();
+        Decide(scene, (3, Limits.ReplicaAwayMax)).ShouldBeEmpty();
+
+        scene.Does(Register(4));
+        scene.Does(new ActivateNode(Life(4)));
+
+        Decide(scene).ShouldHaveSingleItem().Wanted.ShouldBe(Nodes(1, 2, 4));
+    }
+
+    [Fact]
+    public void Decide_SegmentThatADrainingNodeHasMissed_IsCopiedToIt()
+    {
+        Scene scene = Sealed(3, On(1, 2));
+        scene.Does(new DrainNode(new NodeId(3), true));
+
+        Decide(scene).ShouldHaveSingleItem().Wanted.ShouldBe(Nodes(1, 2, 3));
+    }
+
+    [Fact]
     public void Decide_OnlyReplicaIsDraining_IsJoinedFirstAndGoesThen()
     {
         Scene scene = Sealed(2, On(1), factor: 1);

@@ -62,7 +62,7 @@ public sealed class RolloverPolicyTests
         scene.Does(Create("logs", On(1, 2, 3)));
         scene.Does(new DrainNode(new NodeId(1), true));
         RolloverDecision decision = RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, 0)], All).ShouldHaveSingleItem();
-        (decision.Reason, decision.Next).ShouldBe((RolloverReason.LeaderDrains, On(2, 3)));
+        (decision.Reason, decision.Next).ShouldBe((RolloverReason.LeaderDrains, On(2, 1, 3)));
     }
 
     [Fact]
@@ -85,7 +85,32 @@ public sealed class RolloverPolicyTests
         (missing.Partition, missing.Reason, missing.Next.Replicas).ShouldBe((Partition(1), RolloverReason.Replicas, Nodes(1, 2, 3)));
         RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, 0), Facts(2, 0)], node => node.Value != 3).ShouldBeEmpty();
         scene.Does(new DrainNode(new NodeId(2), true));
-        RolloverPolicy.Decide(scene.State, Life(1), [Facts(2, 0)], All).ShouldHaveSingleItem().Next.Replicas.ShouldBe(Nodes(1, 3));
+        RolloverPolicy.Decide(scene.State, Life(1), [Facts(2, 0)], All).ShouldBeEmpty("no other node can take the replica");
+        scene.Does(Register(4));
+        scene.Does(new ActivateNode(Life(4)));
+        RolloverPolicy.Decide(scene.State, Life(1), [Facts(2, 0)], All).ShouldHaveSingleItem().Next.Replicas.ShouldBe(Nodes(1, 3, 4));
+    }
+
+    [Fact]
+    public void Decide_FullSegmentWithTwoOfThreeNodesDraining_KeepsThreeReplicas()
+    {
+        Scene scene = Scene.Of(3);
+        scene.Does(Create("logs", On(1, 2, 3)));
+        scene.Does(new DrainNode(new NodeId(2), true));
+        scene.Does(new DrainNode(new NodeId(3), true));
+
+        RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, Limits.SegmentEntriesDefault)], All)
+            .ShouldHaveSingleItem().Next.ShouldBe(On(1, 2, 3));
+    }
+
+    [Fact]
+    public void Decide_SegmentThatSpansHalfOfTheOffsetsThatALossSkips_RollsOverWhateverItsLimit()
+    {
+        Scene scene = Scene.Of(1);
+        scene.Does(Create("logs", On(1)) with { Configuration = new() { SegmentEntriesMax = PartitionLoss.SkippedOffsets } });
+
+        RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, PartitionLoss.SegmentSpanMax - 1)], All).ShouldBeEmpty();
+        RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, PartitionLoss.SegmentSpanMax)], All).ShouldHaveSingleItem();
     }
 
     [Fact]

@@ -43,6 +43,8 @@ public sealed class RepairedStoreTests
                 Encoding.UTF8.GetString((await client.GetAsync(DamagedStore.Topic))!.Value.Span).ShouldBe($"new {start} {number}");
             }
 
+            (await client.StateAsync(DamagedStore.Topic)).Partitions[0].EndOffset
+                .ShouldBe(Damaged + 1_000_000_000 + ((start + 1) * DamagedStore.Entries), "no lost offset is used again");
             await node.StopAsync();
         }
     }

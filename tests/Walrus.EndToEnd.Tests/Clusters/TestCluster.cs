@@ -143,6 +143,15 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Deletes what a node that does not run has on its disk.</summary>
     public void DeleteDirectory(int node) => Directory.Delete(_settings[node].DataDirectory, recursive: true);
 
+    /// <summary>Stops a node, and lets it rejoin with an empty directory.</summary>
+    public async Task ReplaceDiskAsync(int node)
+    {
+        await StopAsync(node);
+        DeleteDirectory(node);
+        Configure(node, settings => settings with { Join = this[Running[0]].Raft.ToString() });
+        await RestartAsync(node);
+    }
+
     /// <summary>Starts nodes that have run before, at the same time, and waits until each is ready.</summary>
     public async Task RestartAsync(params IReadOnlyList<int> nodes)
     {

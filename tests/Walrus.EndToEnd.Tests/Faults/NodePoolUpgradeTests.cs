@@ -57,7 +57,7 @@ public sealed class NodePoolUpgradeTests
 
         DescriptionDocument topic = await client.DescribeAsync(Archive);
         long holder = topic.Partitions[0].Segments.First(static segment => segment.Count != 0).Replicas.Single();
-        await ReplaceDiskAsync(cluster, (int)holder);
+        await cluster.ReplaceDiskAsync((int)holder);
         await ChartProbe.WaitForBudgetAsync(cluster);
 
         await using WalrusClient restarted = cluster[(int)holder].Connect();
@@ -90,7 +90,7 @@ public sealed class NodePoolUpgradeTests
         foreach (int node in nodes)
         {
             await ChartProbe.WaitForBudgetAsync(cluster);
-            await ReplaceDiskAsync(cluster, node);
+            await cluster.ReplaceDiskAsync(node);
         }
 
         await ChartProbe.WaitForBudgetAsync(cluster);
@@ -108,12 +108,4 @@ public sealed class NodePoolUpgradeTests
 
     private static Task<string> CreateArchiveAsync(TestCluster cluster, int partitions, string setting) =>
         WalrusCli.RunAsync("--addr", cluster.ClientAddress(1), "topics", "create", Archive, setting, "--partitions", $"{partitions}");
-
-    private static async Task ReplaceDiskAsync(TestCluster cluster, int node)
-    {
-        await cluster.StopAsync(node);
-        cluster.DeleteDirectory(node);
-        cluster.Configure(node, settings => settings with { Join = cluster[cluster.Running[0]].Raft.ToString() });
-        await cluster.RestartAsync(node);
-    }
 }

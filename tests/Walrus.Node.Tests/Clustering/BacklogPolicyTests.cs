@@ -115,7 +115,7 @@ public sealed class BacklogPolicyTests
     [InlineData(6, NodeStatus.Alive, false)]
     [InlineData(6, NodeStatus.Joining, true)]
     [InlineData(3, NodeStatus.Draining, true)]
-    [InlineData(4, NodeStatus.Draining, false)]
+    [InlineData(6, NodeStatus.Draining, false)]
     public void Of_NodeWhoseVoteBelongsToItsOldDisk_WaitsWhileTheQuorumNeedsIt(int nodes, NodeStatus status, bool waits)
     {
         Arrange(nodes, On(1, 2, 3));
@@ -125,27 +125,13 @@ public sealed class BacklogPolicyTests
     }
 
     [Fact]
-    public void Of_DrainingNodeWithoutItsVote_NamesTheRemedy()
+    public void Of_DrainingNodesThatTheFactorNeeds_WaitForTheReplicasThatTheyLack()
     {
-        Arrange(3, On(1, 2, 3));
-        Change(3, static node => node with { StoreNumber = 1, Status = NodeStatus.Draining });
-
-        BacklogOf(3).Describe().ShouldBe("is draining, so it cannot get its vote back (run `node undrain 3` or `node remove 3`)");
-    }
-
-    [Fact]
-    public void Of_DrainsThatLeaveOneActiveNode_HoldBackTheDrainingNodes()
-    {
-        Arrange(3, On(1));
+        Arrange(3, On(1, 2));
         Drain(2);
-        BacklogOf(2).IsEmpty.ShouldBeTrue();
-
         Drain(3);
-        Behind().ShouldBe([2, 3]);
-        BacklogOf(2).Describe()!.ShouldContain("one replica");
 
-        Drain(1);
-        Behind().ShouldBe([2, 3]);
+        Behind().ShouldBe([3]);
     }
 
     [Fact]
@@ -162,18 +148,44 @@ public sealed class BacklogPolicyTests
     }
 
     [Fact]
-    public void DrainWarnings_WithFewerActiveNodesThanReplicas_NameEachDrainingNode()
+    public void FactorWarnings_WithFewerActiveNodesThanReplicas_NameEachDrainingNode()
     {
         Arrange(4, On(1, 2, 3));
         Drain(1);
-        DrainWarnings.Of(_state).ShouldBeEmpty();
+        FactorWarnings.Of(_state).ShouldBeEmpty();
 
         Drain(2);
 
-        string[] warnings = [.. DrainWarnings.Of(_state)];
+        string[] warnings = [.. FactorWarnings.Of(_state)];
         warnings.Length.ShouldBe(2);
-        warnings[1].ShouldContain("2 active nodes are left, so topics drop below their replication factor of 3");
-        warnings[1].ShouldEndWith("`node undrain 2`");
+        warnings[1].ShouldMention("keeps the replicas", "`node undrain 2`");
+    }
+
+    [Fact]
+    public void Removal_OfANodeWhoseReplicasNoNodeCanTake_WaitsUntilTheOthersHaveTheRecords()
+    {
+        Arrange(3, On(1, 2, 3));
+        Drain(3);
+        Report(2, First);
+        NeededOf(3).ShouldBe(1);
+
+        Report(2);
+        NeededOf(3).ShouldBe(0);
+
+        Stop(2);
+        NeededOf(3).ShouldBe(3);
+    }
+
+    [Fact]
+    public void Removal_OfALeaderOrWithANodeThatCanTakeTheReplicas_WaitsForTheMove()
+    {
+        Arrange(3, On(1, 2, 3));
+        Drain(1);
+        NeededOf(1).ShouldBe(1);
+
+        Arrange(4, On(1, 2, 3));
+        Drain(3);
+        NeededOf(3).ShouldBe(3);
     }
 
     [Fact]
@@ -262,6 +274,8 @@ public sealed class BacklogPolicyTests
     private void Drain(int node) => Change(node, static active => active with { Status = NodeStatus.Draining });
 
     private void Change(int node, Func<NodeMetadata, NodeMetadata> change) => _state = _state.With(change(_state.Nodes[new NodeId(node)]));
+
+    private long NeededOf(int node) => new RemovalPolicy(_state, Health, new NodeId(node)).CountNeeded();
 
     private NodeBacklog BacklogOf(long node) =>
         new BacklogPolicy(_state, _members, Health, [.. new ReplicaAssignments(_state).FindUnderAssigned()]).Of(new NodeId(node));

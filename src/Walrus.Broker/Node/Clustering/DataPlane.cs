@@ -145,8 +145,6 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
 
     public ClusterRetention Retention => _maintenance.Retention;
 
-    public PossibleLosses Losses => _maintenance.Losses;
-
     /// <summary>Reads without markers, aborted records and open transactions.</summary>
     public CommittedReader Committed { get; }
 

@@ -37,8 +37,6 @@ internal sealed class SegmentMaintenance : IDisposable
 
     public ClusterRetention Retention => _retention;
 
-    public PossibleLosses Losses => _failover.Losses;
-
     public void RegisterWith(PeerServices services) => _failover.RegisterWith(services);
 
     /// <summary>Triggers a failover check.</summary>

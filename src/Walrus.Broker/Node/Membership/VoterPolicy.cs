@@ -58,7 +58,7 @@ internal sealed class VoterPolicy(
 
     private MembershipChange? Promote(IEnumerable<NodeId> learners)
     {
-        NodeId chosen = learners.OrderByDescending(IsHealthy).ThenBy(VotersBeside).FirstOrDefault();
+        NodeId chosen = learners.OrderByDescending(IsHealthy).ThenBy(IsDraining).ThenBy(VotersBeside).FirstOrDefault();
         return chosen.IsNone ? null : new MembershipChange(MembershipChangeKind.Promote, chosen);
     }
 
@@ -69,11 +69,15 @@ internal sealed class VoterPolicy(
         return 2 * healthyOthers > _voters.Length - 1 ? new MembershipChange(MembershipChangeKind.Demote, chosen) : null;
     }
 
-    private bool CanVote(NodeId learner) => nodes.GetValueOrDefault(RaftMember.NodeOf(learner)) is { Status: NodeStatus.Alive } node
+    private bool CanVote(NodeId learner) =>
+        nodes.GetValueOrDefault(RaftMember.NodeOf(learner)) is { Status: NodeStatus.Alive or NodeStatus.Draining } node
         && GroupMembers.MemberOf(node) == learner
         && isLive(node.Id);
 
-    private bool ImprovesSpread(NodeId learner) => IsHealthy(learner) && _zones.IsImprovedBy(_voters, RaftMember.NodeOf(learner));
+    private bool ImprovesSpread(NodeId learner) =>
+        IsHealthy(learner) && !IsDraining(learner) && _zones.IsImprovedBy(_voters, RaftMember.NodeOf(learner));
+
+    private bool IsDraining(NodeId learner) => nodes[RaftMember.NodeOf(learner)].Status == NodeStatus.Draining;
 
     private bool IsHealthy(NodeId member) => isHealthy(RaftMember.NodeOf(member));
 

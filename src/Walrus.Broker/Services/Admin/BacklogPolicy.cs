@@ -15,9 +15,6 @@ namespace Walrus.Broker.Services;
 internal sealed class BacklogPolicy(
     ClusterMetadata state, MemberSet members, ReplicationHealth health, IReadOnlyCollection<SegmentId> underAssigned)
 {
-    /// <summary>With fewer voters, the loss of one disk loses the quorum permanently.</summary>
-    private const int SafeVotersMin = 3;
-
     private readonly ReplicaAssignments _assignments = new(state);
 
     public NodeBacklog Of(NodeId id)
@@ -36,33 +33,14 @@ internal sealed class BacklogPolicy(
     {
         NodeStatus.Removed => "was removed from the cluster",
         NodeStatus.Joining => "is joining the cluster",
-        NodeStatus.Draining when LacksVote(node) => $"is draining, so it cannot get its vote back ({DrainRemedy(node)})",
-        NodeStatus.Draining when LeavesSingleCopies(node) => $"is draining, which leaves records with one replica ({DrainRemedy(node)})",
         _ when LacksVote(node) => "cannot vote yet",
         _ when report.Lacking > report.Segments.Length => "lacks more replicas than it can list",
         _ => null,
     };
 
-    private static string DrainRemedy(NodeMetadata node) => $"run `node undrain {node.Id}` or `node remove {node.Id}`";
-
-    /// <summary>
-    /// A drain gives up replicas that have no other node to go to. The draining nodes then stay unready, so that a disruption budget
-    /// protects the last active node. If all nodes are draining, nothing moves, and those that still have replicas keep serving.
-    /// </summary>
-    private bool LeavesSingleCopies(NodeMetadata draining)
-    {
-        int active = state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
-        if (active > 0)
-        {
-            return active == 1;
-        }
-
-        return state.Partitions().Any() && NodeUse.Count(state, draining.Id) == 0;
-    }
-
     private bool HasSingleCopy(SegmentId id) => Find(id) is { } segment && health.CopiesOf(id, segment) <= 1;
 
-    /// <summary>The vote of a replaced disk does not count. A draining node is never promoted, so only the minimum holds it back.</summary>
+    /// <summary>The vote of a replaced disk does not count.</summary>
     private bool LacksVote(NodeMetadata node)
     {
         if (members.IsVoter(GroupMembers.MemberOf(node)))
@@ -71,7 +49,7 @@ internal sealed class BacklogPolicy(
         }
 
         int voters = state.Nodes.Values.Count(other => other.Status != NodeStatus.Removed && members.IsVoter(GroupMembers.MemberOf(other)));
-        return voters < (node.Status == NodeStatus.Draining ? SafeVotersMin : VoterPolicy.TargetCount(state.Nodes));
+        return voters < VoterPolicy.TargetCount(state.Nodes);
     }
 
     /// <summary>
@@ -83,8 +61,9 @@ internal sealed class BacklogPolicy(
         SegmentMetadata segment = Find(id)!;
         int vacancies = _assignments.VacanciesOf(segment, _assignments.WantedOf(state.FindTopic(id.Partition.Topic)!));
         return state.Nodes.Values
-            .Where(other => other.Status == NodeStatus.Alive && !segment.Replicas.Contains(other.Id))
+            .Where(other => other.Status is NodeStatus.Alive or NodeStatus.Draining && !segment.Replicas.Contains(other.Id))
             .OrderByDescending(other => health.IsRunning(other.Id))
+            .ThenBy(static other => other.Status == NodeStatus.Draining)
             .Take(vacancies)
             .Any(other => other.Id == node);
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Results;
 using Walrus.Cluster;
 using Walrus.Protocol;
@@ -7,7 +8,12 @@ namespace Walrus.Broker.Services;
 
 /// <summary>Drains and removes nodes, raises the format level and changes the topic defaults.</summary>
 internal sealed partial class ClusterAdminService(
-    IClusterView view, MetadataUpdater metadata, Func<NodeId, bool> hasVote, Func<NodeId, FormatLevel?> levelOf, ILogger log)
+    IClusterView view,
+    MetadataUpdater metadata,
+    ReplicaCensus census,
+    Func<NodeId, bool> hasVote,
+    Func<NodeId, FormatLevel?> levelOf,
+    ILogger log)
 {
     public ValueTask<BrokerError?> SetDrainingAsync(NodeId node, bool isDraining) => metadata.ChangeAsync(new DrainNode(node, isDraining));
 
@@ -16,23 +22,32 @@ internal sealed partial class ClusterAdminService(
     /// </summary>
     public async ValueTask<Result<RemovalProgress>> RemoveAsync(NodeId node, bool isForced)
     {
-        ClusterMetadata state = view.State;
-        if (state.FindNode(node) is not { } known)
+        if (view.State.FindNode(node) is not { } known)
         {
             return BrokerError.UnknownNode(node);
         }
 
-        bool isDraining = known.Status == NodeStatus.Draining;
-        if (isForced || known.Status is NodeStatus.Removed or NodeStatus.Joining || (isDraining && NodeUse.Count(state, node) == 0))
+        bool isEmpty = known.Status == NodeStatus.Draining && NodeUse.Count(view.State, node) == 0;
+        if (isForced || isEmpty || known.Status is NodeStatus.Removed or NodeStatus.Joining)
         {
-            return await metadata.ChangeAsync(new RemoveNode(node, isForced)) is { } failed ? failed
-                : hasVote(node) ? RemovalProgress.Draining(0)
-                : RemovalProgress.Removed;
+            return await ProposeAsync(new RemoveNode(node, isForced));
         }
 
-        return !isDraining && await SetDrainingAsync(node, isDraining: true) is { } error
-            ? error
-            : RemovalProgress.Draining(NodeUse.Count(view.State, node));
+        if (known.Status != NodeStatus.Draining)
+        {
+            BrokerError? error = await SetDrainingAsync(node, isDraining: true);
+            return error is not null ? error : RemovalProgress.Draining(NodeUse.Count(view.State, node));
+        }
+
+        Dictionary<NodeId, ReplicaRepairReport> reports = await census.CollectAsync(CancellationToken.None);
+        ClusterMetadata state = view.State;
+        long needed = new RemovalPolicy(state, new ReplicationHealth(state, view.IsLive, reports), node).CountNeeded();
+        if (needed > 0)
+        {
+            return RemovalProgress.Draining(needed);
+        }
+
+        return await ProposeAsync(new RemoveNode(node, IsForced: NodeUse.Count(state, node) > 0));
     }
 
     public ValueTask<BrokerError?> RaiseLevelAsync(FormatLevel level) =>
@@ -72,6 +87,16 @@ internal sealed partial class ClusterAdminService(
 
         Array.ForEach(shortened, LogShortened);
         return shortened;
+    }
+
+    private async ValueTask<Result<RemovalProgress>> ProposeAsync(RemoveNode removal)
+    {
+        if (await metadata.ChangeAsync(removal) is { } error)
+        {
+            return error;
+        }
+
+        return hasVote(removal.Node) ? RemovalProgress.Draining(0) : RemovalProgress.Removed;
     }
 
     [LoggerMessage(1335, LogLevel.Warning, "The new cluster default shortens the retention of topic '{Topic}'")]

@@ -14,7 +14,8 @@ internal sealed class ClusterStatusService(
     RaftHost group,
     IClusterView view,
     ReplicaCensus census,
-    Func<NodeId, FormatLevel?> levelOf)
+    Func<NodeId, FormatLevel?> levelOf,
+    TimeProvider time)
 {
     /// <summary>Returns the current security warnings.</summary>
     public Func<string[]>? Warnings { get; init; }
@@ -37,7 +38,8 @@ internal sealed class ClusterStatusService(
         Dictionary<NodeId, ReplicaRepairReport> reports = await census.CollectAsync(CancellationToken.None);
         IEnumerable<string> nodeWarnings = (await capacity).SelectMany(static node => node?.Warnings ?? []);
         IEnumerable<string> clockWarnings = ClockWarnings.Of(await clocks);
-        string[] warnings = [.. Warnings?.Invoke() ?? [], .. DrainWarnings.Of(view.State), .. clockWarnings, .. nodeWarnings];
+        IEnumerable<string> topicWarnings = FactorWarnings.Of(view.State).Concat(LossWarnings.Of(view.State, time.GetUtcNow()));
+        string[] warnings = [.. Warnings?.Invoke() ?? [], .. topicWarnings, .. clockWarnings, .. nodeWarnings];
         ClusterDocument cluster = Describe(view, group.Status, reports, levelOf);
         return cluster with
         {
@@ -125,7 +127,7 @@ internal sealed class ClusterStatusService(
         Dictionary<NodeId, long> held = [];
         foreach ((PartitionId id, TopicMetadata topic, PartitionMetadata partition) in state.Partitions())
         {
-            int wanted = assignments.WantedOf(topic);
+            int wanted = assignments.RequiredOf(topic);
             led[partition.Last.Leader.Node] = led.GetValueOrDefault(partition.Last.Leader.Node) + 1;
             foreach (SegmentMetadata segment in partition.Segments.Where(static segment => !segment.IsRemote))
             {

@@ -5,10 +5,17 @@ namespace Walrus.Broker.Services;
 /// <summary>Finds the segments to which the metadata assigns too few replicas, as after an outage or a forced removal.</summary>
 internal sealed class ReplicaAssignments(ClusterMetadata state)
 {
-    private readonly int _activeNodes = Math.Max(1, state.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive));
+    private readonly int _members = PartitionReplicas.MembersOf(state);
 
-    /// <summary>A topic's replication factor, capped by the number of active nodes.</summary>
-    public int WantedOf(TopicMetadata topic) => Math.Min(state.SettingsOf(topic).ReplicationFactor, _activeNodes);
+    /// <summary>A topic's replication factor, capped by the number of nodes that can hold a replica.</summary>
+    public int WantedOf(TopicMetadata topic) => Math.Min(state.SettingsOf(topic).ReplicationFactor, _members);
+
+    /// <summary>
+    /// The number of replicas below which a topic is under-replicated, even if no node is left to hold them. A single broker that never had
+    /// a peer is exempt, and so are internal topics, whose factor an operator cannot lower.
+    /// </summary>
+    public int RequiredOf(TopicMetadata topic) =>
+        topic.IsInternal || state.Nodes.Count == 1 ? WantedOf(topic) : state.SettingsOf(topic).ReplicationFactor;
 
     /// <summary>Returns how many more nodes a segment needs. Segments without records on a disk need none.</summary>
     public int VacanciesOf(SegmentMetadata segment, int wanted)

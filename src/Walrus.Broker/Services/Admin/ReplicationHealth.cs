@@ -68,7 +68,9 @@ internal sealed class ReplicationHealth
     public ReplicaRepairReport? ReportOf(NodeId node) => _missing.ContainsKey(node) ? _reports[node] : null;
 
     /// <summary>Counts the segment if it has fewer than <paramref name="wanted"/> healthy replicas.</summary>
-    public void Count(SegmentId segment, ReplicaSet replicas, int wanted)
+    public void Count(SegmentId segment, ReplicaSet replicas, int wanted) => Lacking += CountHealthy(segment, replicas) < wanted ? 1 : 0;
+
+    public int CountHealthy(SegmentId segment, ReplicaSet replicas)
     {
         int whole = 0;
         foreach (NodeId node in replicas.Nodes)
@@ -77,7 +79,7 @@ internal sealed class ReplicationHealth
             whole += isActive && _missing.ContainsKey(node) && !IsReportedMissing(node, segment) ? 1 : 0;
         }
 
-        Lacking += whole < wanted ? 1 : 0;
+        return whole;
     }
 
     /// <summary>Leaves the repairs of a segment that no running node can supply out of <see cref="Repair"/>.</summary>

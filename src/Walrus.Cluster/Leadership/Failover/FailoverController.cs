@@ -39,8 +39,6 @@ internal sealed class FailoverController : IDisposable
         _runs = new SegmentJobs(Limits.SealsAtOnceMax, Limits.FailoverInterval, time) { Ended = Trigger, Failed = _log.Failed };
     }
 
-    public PossibleLosses Losses => _log.Losses;
-
     /// <summary>Subscribes to connection events for faster failure detection. Call before the network starts.</summary>
     public void RegisterWith(PeerServices services) => services.Observe(_silence);
 

@@ -34,8 +34,6 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
     /// <summary>The nodes already logged as unreachable.</summary>
     private readonly HashSet<NodeId> _silent = [];
 
-    public PossibleLosses Losses { get; } = new();
-
     /// <summary>
     /// Logs one summary line per node whose segments failed over. Called once no seal is pending. <paramref name="silent"/> lists the
     /// unreachable nodes.
@@ -96,11 +94,7 @@ internal sealed partial class FailoverLog(ILogger log, Meter meter)
         }
     }
 
-    public void Doubtful(SegmentId segment, Offset end)
-    {
-        Losses.Add(segment.Partition, end);
-        LogDoubtful(log, segment, end);
-    }
+    public void Doubtful(SegmentId segment, Offset end) => LogDoubtful(log, segment, end);
 
     public void NotBegun(SegmentToSeal wanted, ProposalOutcome outcome) =>
         LogNotBegun(log, wanted.Id, wanted.Segment.Epoch, outcome.Describe());

@@ -59,7 +59,7 @@ public static class FailoverPolicy
     private static bool NeedsOtherFollowers(
         ClusterMetadata state, SegmentMetadata segment, HashSet<NodeId> live, Func<NodeId, bool> isOverdue) =>
         segment.Replicas.Count - segment.Replicas.Nodes.Count(isOverdue) < segment.Replicas.AckQuorum
-        && live.Any(node => !segment.Replicas.Contains(node) && state.FindNode(node) is { Status: NodeStatus.Alive });
+        && live.Any(node => !segment.Replicas.Contains(node) && state.FindNode(node) is { Status: not NodeStatus.Joining });
 
     /// <summary>
     /// Finds a leader that is running but cannot commit in time, if a new segment on other nodes could. An unhealthy leader that still
@@ -82,9 +82,9 @@ public static class FailoverPolicy
         }
 
         int factor = state.SettingsOf(state.FindTopic(id.Topic)!).ReplicationFactor;
-        int quorum = (Math.Min(factor, placement.Candidates.Length) / 2) + 1;
+        int quorum = (Math.Min(factor, placement.Reachable.Length) / 2) + 1;
         bool wouldHelp = placement.AreEnough(factor) && placement.Leaders.All(next =>
-            placement.Candidates.Count(candidate => placement.CanFollow(candidate, next.Incarnation.Node)) >= quorum);
+            placement.Reachable.Count(candidate => placement.CanFollow(candidate, next.Incarnation.Node)) >= quorum);
         if (!wouldHelp)
         {
             return null;

@@ -65,7 +65,7 @@ internal sealed class SealOperation(
         if (segment.Replicas.Nodes.All(IsRemoved))
         {
             log.Doubtful(wanted.Id, segment.Base); // All replicas were removed.
-            return new FoundEnd(segment.Base, IsCertain: false);
+            return new FoundEnd(segment.Base, IsCertain: false, MayHaveLostRecords: true);
         }
 
         long start = time.GetTimestamp();
@@ -99,12 +99,14 @@ internal sealed class SealOperation(
 
                     if (coordinator.IsDone)
                     {
-                        if (coordinator is { End: { } left, IsDoubtful: true })
+                        if (coordinator is { End: { } left, MayHaveLostRecords: true })
                         {
                             log.Doubtful(wanted.Id, left);
                         }
 
-                        return coordinator.End is { } end ? new FoundEnd(end, coordinator.IsCertain, coordinator.Spare) : null;
+                        return coordinator.End is { } end
+                            ? new FoundEnd(end, coordinator.IsCertain, coordinator.MayHaveLostRecords, coordinator.Spare)
+                            : null;
                     }
 
                     performing.RemoveAll(static task => task.IsCompletedSuccessfully);
@@ -231,7 +233,7 @@ internal sealed class SealOperation(
             {
                 CompleteSeal command =
                     new(wanted.Partition, segment.Number, segment.Epoch, segment.Coordinator, end.Offset, next) { Spare = end.Spare };
-                described ??= await _contents.DescribeAsync(command, cancellationToken);
+                described ??= await _contents.DescribeAsync(command with { Loss = LossOf(wanted.Partition, end) }, cancellationToken);
                 ProposalOutcome outcome = await proposer.ProposeAsync(described with { Next = next }, cancellationToken);
                 if (outcome.IsSuccess)
                 {
@@ -252,6 +254,18 @@ internal sealed class SealOperation(
         }
     }
 
+    private PartitionLoss? LossOf(PartitionId id, FoundEnd end)
+    {
+        ClusterMetadata state = view.State;
+        if (!end.MayHaveLostRecords || state.Level < FormatLevel.Six || state.FindTopic(id.Topic) is not { } topic)
+        {
+            return null;
+        }
+
+        EntryTimestamp now = new(Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), 0));
+        return PartitionLoss.Of(topic, topic.Find(id.Number)!, end.Offset, now);
+    }
+
     /// <summary>
     /// True if the proposal can be retried: its outcome is unknown, or it was rejected only because of the nodes chosen for the next
     /// segment.
@@ -269,5 +283,5 @@ internal sealed class SealOperation(
     /// have held records beyond it. <paramref name="Spare"/> is a node outside the replica set that received a full copy during the
     /// failover, or null.
     /// </summary>
-    private readonly record struct FoundEnd(Offset Offset, bool IsCertain, NodeId? Spare = null);
+    private readonly record struct FoundEnd(Offset Offset, bool IsCertain, bool MayHaveLostRecords, NodeId? Spare = null);
 }

@@ -39,8 +39,7 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     public bool NeedsAckQuorum(PartitionId partition, ReplicaSet replicas)
     {
         ClusterMetadata state = view.State;
-        int wanted = Math.Min(
-            Factor(state, partition), state.Nodes.Values.Count(static node => node.Status is NodeStatus.Alive or NodeStatus.Joining));
+        int wanted = Math.Min(Factor(state, partition), state.Nodes.Values.Count(static node => node.Status != NodeStatus.Removed));
         return state.Level > FormatLevel.First && replicas.SealQuorum < replicas.AckQuorum && replicas.Count < wanted;
     }
 
@@ -48,7 +47,7 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
     /// Picks a node to receive an additional replica during a failover, or returns null if none qualifies. The node must be live, have disk
     /// space and not be a replica yet. The choice is deterministic, so that a retried failover resumes the same copy.
     /// </summary>
-    public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Candidates
+    public NodeId? Spare(ReplicaSet replicas) => PlacementFacts.Uncounted(view.State, view.CanLead, view.IsFull).Reachable
         .Where(candidate => !candidate.IsFull && !replicas.Contains(candidate.Incarnation.Node))
         .OrderBy(candidate => view.Health.HasFault(candidate.Incarnation.Node))
         .ThenBy(candidate => new ZoneSpread(view.State.Nodes).Neighbors(candidate.Incarnation.Node, replicas.Nodes))

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 
 /// <summary>The input for segment placement.</summary>
 /// <param name="Candidates">The eligible nodes and their load, sorted by ID.</param>
-/// <param name="Away">Active members that are unreachable and may return with their data.</param>
+/// <param name="Away">Active or draining members that are unreachable and may return with their data.</param>
 /// <param name="AreDraining">True if only draining nodes are reachable, and they are the candidates.</param>
 public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidates, ImmutableArray<NodeId> Away, bool AreDraining)
 {
@@ -26,6 +26,12 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
         }
     }
 
+    /// <summary>The reachable draining nodes that are not candidates. They get the replicas for which no candidate is left.</summary>
+    internal ImmutableArray<PlacementCandidate> Draining { get; init; } = [];
+
+    /// <summary>The reachable nodes that can store a replica.</summary>
+    internal ImmutableArray<PlacementCandidate> Reachable => Candidates.AddRange(Draining);
+
     /// <summary>The health that <see cref="Considering"/> has applied.</summary>
     internal ClusterHealth Health { get; private init; } = ClusterHealth.AllHealthy;
 
@@ -38,14 +44,8 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     public PlacementFacts Considering(ClusterHealth health) => this with
     {
         Health = health,
-        Candidates =
-        [
-            .. Candidates.Select(candidate => candidate with
-            {
-                Condition = health.ConditionOf(candidate.Incarnation.Node),
-                Disk = health.DiskOf(candidate.Incarnation.Node),
-            }),
-        ],
+        Candidates = WithHealth(Candidates, health),
+        Draining = WithHealth(Draining, health),
     };
 
     /// <summary>
@@ -61,16 +61,16 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     /// </summary>
     internal bool AreEnough(int replicationFactor)
     {
-        int copies = Math.Min(Math.Min(replicationFactor, Limits.ReplicationFactorMax), Candidates.Length + Away.Length);
-        return Candidates.Length >= (copies / 2) + 1;
+        int copies = Math.Min(Math.Min(replicationFactor, Limits.ReplicationFactorMax), Reachable.Length + Away.Length);
+        return Reachable.Length >= (copies / 2) + 1;
     }
 
     /// <summary>True if enough candidates have disk space to acknowledge writes to a new segment.</summary>
     internal bool HaveRoom(TopicSettings settings)
     {
-        int copies = Math.Min(Math.Min(settings.ReplicationFactor, Limits.ReplicationFactorMax), Candidates.Length);
+        int copies = Math.Min(Math.Min(settings.ReplicationFactor, Limits.ReplicationFactorMax), Reachable.Length);
         int needed = settings.Acks == AckPolicy.Quorum ? (copies / 2) + 1 : 1;
-        return Candidates.Count(static candidate => !candidate.IsFull) >= needed;
+        return Candidates.Any(static leader => !leader.IsFull) && Reachable.Count(static replica => !replica.IsFull) >= needed;
     }
 
     /// <summary>
@@ -105,15 +105,16 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     {
         ILookup<(NodeStatus Status, bool IsLive), NodeMetadata> nodes = state.Nodes.Values.ToLookup(node => (node.Status, isLive(node.Id)));
         bool areDraining = !nodes.Contains((NodeStatus.Alive, true));
-        IEnumerable<NodeMetadata> eligible = nodes[(areDraining ? NodeStatus.Draining : NodeStatus.Alive, true)];
+        ImmutableArray<PlacementCandidate> draining = [.. nodes[(NodeStatus.Draining, true)].Select(Unloaded)];
+        IEnumerable<NodeMetadata> away = nodes[(NodeStatus.Alive, false)].Concat(nodes[(NodeStatus.Draining, false)]);
         return new PlacementFacts(
-            [.. eligible.Select(node =>
-                new PlacementCandidate(node.CurrentIncarnation, 0, 0) { IsFull = isFull?.Invoke(node.Id) ?? false })],
-            [.. nodes[(NodeStatus.Alive, false)].Select(node => node.Id)],
-            areDraining)
+            areDraining ? draining : [.. nodes[(NodeStatus.Alive, true)].Select(Unloaded)], [.. away.Select(node => node.Id)], areDraining)
         {
+            Draining = areDraining ? [] : draining,
             Zones = new ZoneSpread(state.Nodes),
         };
+
+        PlacementCandidate Unloaded(NodeMetadata node) => new(node.CurrentIncarnation, 0, 0) { IsFull = isFull?.Invoke(node.Id) ?? false };
     }
 
     /// <summary>Returns a copy that includes the load of a newly placed segment.</summary>
@@ -127,6 +128,15 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
 
     /// <summary>True for a node that was passed to <see cref="Avoiding"/>.</summary>
     internal static bool IsAvoided(PlacementCandidate candidate) => candidate.Replicas > AvoidedLoad / 2;
+
+    private static ImmutableArray<PlacementCandidate> WithHealth(ImmutableArray<PlacementCandidate> nodes, ClusterHealth health) =>
+    [
+        .. nodes.Select(candidate => candidate with
+        {
+            Condition = health.ConditionOf(candidate.Incarnation.Node),
+            Disk = health.DiskOf(candidate.Incarnation.Node),
+        }),
+    ];
 
     private PlacementFacts Changed(NodeId leader, ReplicaSet replicas, int change) =>
         Loaded(node => replicas.Contains(node) ? (node == leader ? change : 0, change) : (0, 0));

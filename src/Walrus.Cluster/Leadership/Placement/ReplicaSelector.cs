@@ -46,6 +46,10 @@ internal static class ReplicaSelector
             && facts.Zones.Neighbors(node, chosen) == 0;
     }
 
+    /// <summary>Like <see cref="Additions"/>, but chooses among the draining nodes.</summary>
+    public static IEnumerable<NodeId> DrainingAdditions(PlacementFacts facts, IEnumerable<NodeId> present, NodeId leader = default) =>
+        Additions(facts with { Candidates = facts.Draining }, present, leader);
+
     /// <summary>
     /// Moves one replica of a sealed segment out of its largest zone. Returns <paramref name="present"/> if no node can improve the spread,
     /// or while a replica is unavailable or unhealthy.

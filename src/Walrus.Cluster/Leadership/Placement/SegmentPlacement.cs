@@ -69,8 +69,8 @@ public static class SegmentPlacement
 
     /// <summary>
     /// Chooses the replica set that repair should give a sealed segment. In order of preference, it uses the current replicas on eligible
-    /// nodes, other nodes, and the current replicas that are unreachable. Draining and removed nodes are left out. Returns the current set
-    /// if no eligible node has a replica to copy from. The replicas in <paramref name="returning"/> are kept although they are ineligible.
+    /// nodes, other eligible nodes, draining nodes, and the current replicas that are unreachable. Returns the current set if no eligible
+    /// node has a replica to copy from. The replicas in <paramref name="returning"/> are kept although they are ineligible.
     /// </summary>
     public static ReplicaSet ForRepair(
         PlacementFacts facts, ReplicaSet present, int replicationFactor, IEnumerable<NodeId>? returning = null)
@@ -82,7 +82,9 @@ public static class SegmentPlacement
         }
 
         kept.AddRange(returning ?? []);
-        IEnumerable<NodeId> further = ReplicaSelector.Additions(facts, kept).Concat(present.Nodes.Except(kept).Where(facts.Away.Contains));
+        IEnumerable<NodeId> draining = ReplicaSelector.DrainingAdditions(facts, kept).OrderByDescending(present.Contains);
+        IEnumerable<NodeId> unreachable = present.Nodes.Except(kept).Where(facts.Away.Contains);
+        IEnumerable<NodeId> further = ReplicaSelector.Additions(facts, kept).Concat(draining).Concat(unreachable);
         int missing = Math.Min(replicationFactor, Limits.ReplicationFactorMax) - kept.Count;
         return ReplicaSet.TryCreate([.. kept, .. further.Take(missing)]) ?? present;
     }
@@ -108,7 +110,7 @@ public static class SegmentPlacement
     internal static SegmentAssignment? AsRequested(PlacementFacts facts, ImmutableArray<NodeId> nodes, int replicationFactor)
     {
         int usable = facts.Candidates.Count(one => nodes.Contains(one.Incarnation.Node) && facts.CanFollow(one, nodes[0]));
-        return usable == nodes.Length && usable >= Math.Min(replicationFactor, facts.Candidates.Length + facts.Away.Length)
+        return usable == nodes.Length && usable >= Math.Min(replicationFactor, facts.Reachable.Length + facts.Away.Length)
             && facts.Leaders.Where(one => one.Incarnation.Node == nodes[0]).ToArray() is [var leader]
             ? new SegmentAssignment(leader.Incarnation, ReplicaSet.Of(nodes.AsSpan()))
             : null;
@@ -130,11 +132,12 @@ public static class SegmentPlacement
             && added.All(candidate => ReplicaSelector.AcceptsMoves(candidate) && facts.CanFollow(candidate, next.Leader.Node));
     }
 
-    /// <summary>Selects the followers for a leader.</summary>
+    /// <summary>Selects the followers for a leader. Draining nodes take the places that would otherwise stay empty.</summary>
     private static ReplicaSet Around(PlacementFacts facts, NodeId leader, int replicationFactor)
     {
-        int followers = Math.Min(replicationFactor, Limits.ReplicationFactorMax) - 1;
-        return ReplicaSet.Of([leader, .. ReplicaSelector.Additions(facts, [leader], leader).Take(followers)]);
+        int count = Math.Min(replicationFactor, Limits.ReplicationFactorMax);
+        List<NodeId> replicas = [leader, .. ReplicaSelector.Additions(facts, [leader], leader).Take(count - 1)];
+        return ReplicaSet.Of([.. replicas, .. ReplicaSelector.DrainingAdditions(facts, replicas, leader).Take(count - replicas.Count)]);
     }
 
     /// <summary>Orders the candidates cyclically by ID, starting after <paramref name="node"/>.</summary>

@@ -18,11 +18,11 @@ internal readonly record struct AllowedNodes(PlacementFacts Placement, int Facto
 
         NodeId own = partition.Segment.Leader.Node;
         PlacementCandidate[] working = [.. all.Candidates.Where(one => requested.Nodes.Contains(one.Incarnation.Node) && Works(one))];
-        bool fitsFactor = requested.Nodes.Length == Math.Min(factor, all.Candidates.Length + all.Away.Length)
+        bool fitsFactor = requested.Nodes.Length == Math.Min(factor, all.Reachable.Length + all.Away.Length)
             || AwaitsLowerFactor(cluster.State, partition.Id, requested);
         bool areUsable = working.Length == requested.Nodes.Length && all.Leaders.Any(working.Contains);
         return fitsFactor && areUsable
-            ? new AllowedNodes(all with { Candidates = [.. working], Away = [] }, working.Length, requested)
+            ? new AllowedNodes(all with { Candidates = [.. working], Draining = [], Away = [] }, working.Length, requested)
             : new AllowedNodes(all, factor, Requested: null);
 
         // A slow disk looks fast while it has nothing to write, so a partition returns to a node only after its recovery.

@@ -100,14 +100,27 @@ internal static class LeaderRule
             return candidates.IsEmpty ? null : RolloverReason.LeaderDrains;
         }
 
-        bool areAllActive = segment.Replicas.Nodes.All(node => cluster.State.FindNode(node) is { Status: NodeStatus.Alive });
-        if (!areAllActive || partition.Open.HasReplicaLostItsStore || segment.Replicas.Count < Math.Min(allowed.Factor, candidates.Length))
+        bool isShort = segment.Replicas.Count < Math.Min(allowed.Factor, cluster.Placement.Reachable.Length);
+        if (isShort || partition.Open.HasReplicaLostItsStore || HasReplicaToDrop(cluster, segment, allowed))
         {
             return RolloverReason.Replicas;
         }
 
         bool improvesSpread = !own.IsFull && SegmentPlacement.CanImproveSpread(allowed.Placement, segment, allowed.Factor);
         return improvesSpread ? RolloverReason.Zones : null;
+    }
+
+    /// <summary>A draining node stays a replica until an active node can take its place, or the factor no longer needs it.</summary>
+    private static bool HasReplicaToDrop(LeaderContext cluster, SegmentMetadata segment, AllowedNodes allowed)
+    {
+        bool isDrainerNeeded = segment.Replicas.Count <= allowed.Factor
+            && cluster.Placement.Candidates.All(candidate => segment.Replicas.Contains(candidate.Incarnation.Node));
+        return segment.Replicas.Nodes.Any(node => cluster.State.FindNode(node)?.Status switch
+        {
+            NodeStatus.Alive => false,
+            NodeStatus.Draining => !isDrainerNeeded,
+            _ => true,
+        });
     }
 
     private static bool MayBalance(LeaderContext cluster, LedPartition partition)

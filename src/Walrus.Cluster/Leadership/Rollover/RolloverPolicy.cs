@@ -122,6 +122,11 @@ public static class RolloverPolicy
             return null;
         }
 
+        if (open.Entries >= PartitionLoss.SegmentSpanMax)
+        {
+            return RolloverReason.Entries;
+        }
+
         // The next segment would start with the same snapshot, so a large snapshot raises the limits.
         long entriesMax = partition.Topic.Configuration.SegmentEntriesMax ?? entriesMaxHere ?? partition.Settings.SegmentEntriesMax;
         RolloverReason? reason = open.Entries >= Math.Max(entriesMax, 2 * open.Snapshot.Entries) ? RolloverReason.Entries

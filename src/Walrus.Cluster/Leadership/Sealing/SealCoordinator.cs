@@ -49,6 +49,9 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
     /// </summary>
     public bool IsDoubtful { get; private set; }
 
+    /// <summary>True if the segment may have been longer, also if its fsync policy has accepted that.</summary>
+    public bool MayHaveLostRecords => IsDoubtful || Array.Exists(_replicas, static replica => replica.MayHaveLostUnflushed);
+
     /// <summary>True if every replica is fenced and known not to have lost records.</summary>
     public bool IsCertain => Array.TrueForAll(_replicas, replica => replica is { End: not null, MayHaveLostUnflushed: false });
 

@@ -56,6 +56,13 @@ public static class RepairPolicy
                 continue;
             }
 
+            // An assignment from when the cluster was smaller must not take a draining node's replicas, which the factor needs.
+            int factor = state.SettingsOf(state.Topics[id.Topic]).ReplicationFactor;
+            if (assigned.Count < Math.Min(factor, PartitionReplicas.MembersOf(state)))
+            {
+                continue;
+            }
+
             foreach (SegmentMetadata segment in state.FindPartition(id)!.Segments)
             {
                 if (ReassignmentProgress.IsMisplaced(segment, assigned) && segment.Replicas.Nodes.Any(nodes.Answers))
@@ -139,7 +146,7 @@ public static class RepairPolicy
         }
 
         if (away.Length + answering.Length == present.Count
-            && present.Count >= Math.Min(factor, nodes.CandidateCount + away.Length))
+            && present.Count >= Math.Min(factor, nodes.ReachableCount + away.Length))
         {
             return present;
         }
@@ -157,7 +164,7 @@ public static class RepairPolicy
 
         public bool AreDraining => facts.AreDraining;
 
-        public int CandidateCount => _candidates.Count;
+        public int ReachableCount => _candidates.Count + facts.Draining.Length;
 
         /// <summary>True for an active, reachable node.</summary>
         public bool IsCandidate(NodeId node) => _candidates.Contains(node);

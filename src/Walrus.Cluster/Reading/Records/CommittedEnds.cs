@@ -92,8 +92,11 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
             return null;
         }
 
+        // Until the leader has skipped the offsets of lost records, a consumer that had read them would be out of range.
+        Offset resumeAt = view.State.FindPartition(partition)?.Loss?.ResumeAt ?? Offset.Zero;
         SegmentId id = new(partition, segment.Number);
         return await peers.FindEndsAsync(segment.Leader.Node, id, cancellationToken) is { } ends
+            && ends.Committed >= resumeAt
             && await _leadership.HoldsAsync(partition, segment, cancellationToken)
                 ? ends
                 : null;

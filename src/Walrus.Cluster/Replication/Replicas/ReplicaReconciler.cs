@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
@@ -182,7 +183,7 @@ internal sealed class ReplicaReconciler(
                 segment);
         }
 
-        void OnLog(LocalReplica copy) => this.OnLog(copy, topic, segment);
+        void OnLog(LocalReplica copy) => this.OnLog(running, copy, topic, segment);
     }
 
     /// <summary>
@@ -214,10 +215,22 @@ internal sealed class ReplicaReconciler(
         }
     }
 
-    private void OnLog(LocalReplica copy, TopicMetadata topic, SegmentMetadata segment)
+    private void OnLog(RunningHost running, LocalReplica copy, TopicMetadata topic, SegmentMetadata segment)
     {
         Follow(copy, topic, segment);
         if (copy is { Leader: { } leader, Log: { } log } && copy.SealedEnd is null)
+        {
+            Open(running, leader, log);
+        }
+    }
+
+    private static void Open(RunningHost running, SegmentLeader leader, PartitionLog log)
+    {
+        if (leader.ResumeAt > leader.Lease.Base)
+        {
+            running.Work.Begin("Skipping the offsets of lost records", leader.Segment, _ => leader.OpenAfterLossAsync(log));
+        }
+        else
         {
             leader.Open(log);
         }
@@ -258,9 +271,11 @@ internal sealed class ReplicaReconciler(
         }
 
         TopicMetadata topic = state.FindTopic(lease.Partition.Topic)!;
+        PartitionMetadata? partition = topic.Find(lease.Partition.Number);
         SegmentLeader leader = new(catalog.Own.Node, copy, lease, state.SettingsOf(topic).Acks, running.Context)
         {
             Nodes = [.. lease.Replicas.Nodes.Select(state.FindNode).OfType<NodeMetadata>().Select(node => AtOpening(node, before))],
+            ResumeAt = partition?.Loss?.ResumeAt ?? Offset.Zero,
         };
         leader.SetMirror(topic.IsMirror);
         if (!copy.TryLead(leader))
@@ -270,7 +285,6 @@ internal sealed class ReplicaReconciler(
 
         _leaders[lease.Partition] = leader;
         _counts.Begin(leader);
-        PartitionMetadata? partition = topic.Find(lease.Partition.Number);
         SegmentMetadata? previous = partition?.Find(new SegmentNumber(lease.Segment.Value - 1));
         if (previous is { IsSequenced: true } || (previous is { IsSlot: true } && partition!.Witness is not null))
         {
@@ -281,7 +295,7 @@ internal sealed class ReplicaReconciler(
 
         if (copy.Log is { } log)
         {
-            leader.Open(log);
+            Open(running, leader, log);
         }
         else if (copy.Unopened is { } failure)
         {

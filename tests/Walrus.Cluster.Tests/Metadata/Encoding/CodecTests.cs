@@ -143,6 +143,7 @@ public sealed class CodecTests
             }
         }
 
+        scene.Do(new RaiseLevel(FormatLevel.Newest, Scene.Seed));
         scene.State.SegmentCount.ShouldBeGreaterThan(20);
         scene.State.Level.ShouldBe(FormatLevel.Newest);
         return scene;

@@ -101,6 +101,15 @@ public sealed class GoldenTests
     private static MetadataCommand[] CommandsOfLevel4 =>
         [new ReassignPartitions(new TopicId(7), [new(new PartitionNumber(0), [new(3), new(1)]), new(new PartitionNumber(2), [])])];
 
+    private static MetadataCommand[] CommandsOfLevel6 =>
+    [
+        Complete(Partition(7, 1), 3, 5, Life(2), 128, On(1)) with
+        {
+            Spare = new NodeId(3),
+            Loss = new PartitionLoss(new Offset(128), new Offset(300), new EntryTimestamp(1000)),
+        },
+    ];
+
     private static Grant Write =>
         new("shop", Grant.Any, ResourceKind.Topic, "orders", NamePattern.Prefix, Operation.Write, IsDenied: false);
 
@@ -115,6 +124,7 @@ public sealed class GoldenTests
         Check(CommandsOfLevel2, "metadata-commands-2.hex");
         Check(CommandsOfLevel3, "metadata-commands-3.hex");
         Check(CommandsOfLevel4, "metadata-commands-4.hex");
+        Check(CommandsOfLevel6, "metadata-commands-6.hex");
         Commands.Concat(CommandsOfLevel1).Concat(CommandsOfLevel2).Concat(CommandsOfLevel3).Concat(CommandsOfLevel4)
             .DistinctBy(command => command.GetType()).Count().ShouldBe(Enum.GetValues<CommandKind>().Length);
 

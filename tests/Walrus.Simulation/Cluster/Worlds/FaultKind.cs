@@ -6,7 +6,7 @@ internal enum FaultKind
     /// <summary>A new node with an empty disk joins through a member.</summary>
     Join,
 
-    /// <summary>An operator removes the node permanently. It is drained first, and exits when it has no replicas.</summary>
+    /// <summary>An operator removes the node permanently. It is drained first, and exits when no segment needs it.</summary>
     Remove,
 
     /// <summary>

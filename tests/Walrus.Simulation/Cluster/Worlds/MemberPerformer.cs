@@ -1,3 +1,4 @@
+using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Node.Membership;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
@@ -73,6 +74,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
     {
         try
         {
+            ClusterMetadata before = world.Oracle.Metadata.Newest;
             Request request = new() { Kind = RequestKind.Remove, Node = new NodeId(number) };
             while (!await AskAsync(request))
             {
@@ -80,10 +82,10 @@ internal sealed class MemberPerformer(ClusterWorld world)
             }
 
             world.Note($"node {number} is removed");
-            if (NodeUse.Count(world.Oracle.Metadata.Newest, new NodeId(number)) is > 0 and var left)
+            if (CountNeeded(before, world.Oracle.Metadata.Newest, new NodeId(number)) is > 0 and var left)
             {
                 throw new ClusterViolationException(
-                    "RemovedIsNotNeeded", $"node {number} was removed, but is still in the replica sets of {left} segments.");
+                    "RemovedIsNotNeeded", $"node {number} was removed, but {left} segments still needed it.");
             }
 
             _ = world.Nodes.Remove(number);
@@ -94,6 +96,23 @@ internal sealed class MemberPerformer(ClusterWorld world)
         {
             world.Loop.Fail(violation);
         }
+    }
+
+    /// <summary>A removal may give up only a replica that is not the last one, and that no active node could have taken.</summary>
+    private static int CountNeeded(ClusterMetadata before, ClusterMetadata after, NodeId removed)
+    {
+        NodeId[] active = [.. ActiveIn(before).Intersect(ActiveIn(after))];
+        IEnumerable<SegmentMetadata> needed =
+            from item in after.Partitions()
+            from segment in item.Partition.Segments
+            where segment.Replicas.Contains(removed)
+            let existed = before.FindPartition(item.Id)?.Find(segment.Number) is not null
+            where segment.Replicas.Count == 1 || (existed && !active.All(segment.Replicas.Contains))
+            select segment;
+        return needed.Count();
+
+        static IEnumerable<NodeId> ActiveIn(ClusterMetadata state) =>
+            state.Nodes.Values.Where(static node => node.Status == NodeStatus.Alive).Select(static node => node.Id);
     }
 
     /// <summary>Restarts the nodes that are joining through a removed node, so that they use another member.</summary>
@@ -121,6 +140,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
                 ClusterAdminService admin = new(
                     asked.View,
                     new MetadataUpdater(asked.View, asked.Proposer, asked.Clock),
+                    new ReplicaCensus(asked.View, asked.Data.ReportAsync, asked.Clock),
                     HasVote,
                     static _ => null,
                     asked.Logs.CreateLogger("admin"));

@@ -116,7 +116,7 @@ export class NodePage implements Page {
         const draining = node.status !== "draining";
         const action = draining ? "Drain" : "Stop draining";
         const effect = draining
-            ? "Its leaders and replicas will move to other nodes. It keeps serving clients meanwhile."
+            ? "Its leaders will move to other nodes, and so will each replica that another node can take. It keeps serving clients."
             : "The node will receive leaders and replicas again.";
         const submit = async (): Promise<void> => void (await ask(path(["nodes", node.id]), { method: "POST", body: { draining } }));
         const dialog = form(`${action} ${node.name}?`, h("p", null, effect), action, submit, this.frame);

@@ -48,6 +48,9 @@ internal sealed partial class SegmentLeader
 
     public Lease Lease { get; }
 
+    /// <summary>The lowest offset that a new record may get. Above the segment's base only after a loss.</summary>
+    public Offset ResumeAt { get; init; }
+
     public SegmentId Segment => _copy.Id;
 
     /// <summary>The local log, or null until it is created.</summary>
@@ -126,6 +129,47 @@ internal sealed partial class SegmentLeader
 
             _ = WatchAsync(log, _watch!.Token);
         }
+    }
+
+    /// <summary>
+    /// Like <see cref="Open"/>, but first writes a placeholder just below <see cref="ResumeAt"/>, which moves the log end and all
+    /// consumers past the offsets of lost records. Can be repeated after a failure.
+    /// </summary>
+    public async Task OpenAfterLossAsync(PartitionLog log)
+    {
+        if (!_fence.TryEnter())
+        {
+            return;
+        }
+
+        try
+        {
+            Offset last = ResumeAt + -1;
+            _ = ReadyBatch.TryTrust(ControlBatches.Placeholder(last, EntryTimestamp.From(_context.Time.GetUtcNow())), out ReadyBatch batch);
+            _ = await log.AppendAsync(batch with { Gap = last - Lease.Base, ExpectedEnd = Lease.Base });
+        }
+        catch (UnexpectedLogEndException)
+        {
+            return; // A concurrent call has written the placeholder, and opens the segment.
+        }
+        catch (StorageException failure)
+        {
+            FailToOpen(failure);
+            throw;
+        }
+        finally
+        {
+            _fence.Exit();
+        }
+
+        _copy.Arrived();
+        Open(log);
+        if (_step is not null && Log is not null)
+        {
+            Grown(ResumeAt, added: null);
+        }
+
+        _copy.RaiseMoved();
     }
 
     /// <summary>
