@@ -143,10 +143,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Deletes what a node that does not run has on its disk.</summary>
     public void DeleteDirectory(int node) => Directory.Delete(_settings[node].DataDirectory, recursive: true);
 
-    /// <summary>Stops a node, and lets it rejoin with an empty directory.</summary>
+    /// <summary>Lets a node that is down rejoin with an empty directory.</summary>
     public async Task ReplaceDiskAsync(int node)
     {
-        await StopAsync(node);
         DeleteDirectory(node);
         Configure(node, settings => settings with { Join = this[Running[0]].Raft.ToString() });
         await RestartAsync(node);

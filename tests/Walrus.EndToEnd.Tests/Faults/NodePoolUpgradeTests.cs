@@ -57,6 +57,7 @@ public sealed class NodePoolUpgradeTests
 
         DescriptionDocument topic = await client.DescribeAsync(Archive);
         long holder = topic.Partitions[0].Segments.First(static segment => segment.Count != 0).Replicas.Single();
+        await cluster.StopAsync((int)holder);
         await cluster.ReplaceDiskAsync((int)holder);
         await ChartProbe.WaitForBudgetAsync(cluster);
 
@@ -90,6 +91,7 @@ public sealed class NodePoolUpgradeTests
         foreach (int node in nodes)
         {
             await ChartProbe.WaitForBudgetAsync(cluster);
+            await cluster.StopAsync(node);
             await cluster.ReplaceDiskAsync(node);
         }
 

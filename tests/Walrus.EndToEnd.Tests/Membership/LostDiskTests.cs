@@ -23,6 +23,7 @@ public sealed class LostDiskTests
         await UntilAsync(cluster, static status => status.Nodes is [_, { SegmentsLed: 0 }, { SegmentsLed: 0 }]);
         await WriteAsync(cluster, "after");
         await UntilAsync(cluster, static status => status.UnderReplicatedSegments == 0);
+        await cluster.KillAsync(1);
         await cluster.ReplaceDiskAsync(1);
 
         await UntilAsync(cluster, static status => status is { UnderReplicatedSegments: 0, Raft.Voters.Count: 3 });
@@ -56,7 +57,9 @@ public sealed class LostDiskTests
         ConsumeInGroup(cluster, count: 2);
         (await RunAsync(cluster, "consume", Topic, "--group", "native")).ShouldMention("lost 2");
 
-        await cluster.ReplaceDiskAsync(await FindLeaderAsync(cluster));
+        int leader = await FindLeaderAsync(cluster);
+        await cluster.KillAsync(leader);
+        await cluster.ReplaceDiskAsync(leader);
         await UntilAsync(cluster, static status => Warns(status, "possible data loss in topic ledger") && status.Raft.Voters.Count == 3);
         await WriteAsync(cluster, "new 1", "new 2", "new 3");
         await cluster.KillAsync(cluster.Running);
