@@ -43,8 +43,10 @@ tls:
   secretName: ""
 
 auth:
-  # A Secret with admin-password. A new cluster then requires logins. Empty uses the Secret with the release's name, if it exists.
+  # A Secret with admin-password. Empty uses the Secret with the release's name, which `helm install` generates if it is missing.
   secretName: ""
+  # Generates no password, and lets an existing cluster keep serving clients without a login.
+  open: false
 
 # For single sign-on. Pass its other flags, such as --token-issuer and --console-client-id, in extraArgs.
 signIn:
@@ -54,7 +56,7 @@ signIn:
   caSecretName: ""
 
 external:
-  # Gives each pod a LoadBalancer Service, which is advertised as POD.DOMAIN. Needs auth.secretName.
+  # Gives each pod a LoadBalancer Service, which is advertised as POD.DOMAIN. Cannot be combined with auth.open.
   domain: ""
   port: 9094
   annotations: {}

@@ -113,7 +113,7 @@ spec:
                 secretKeyRef:
                   name: "walrus"
                   key: admin-password
-                  optional: true
+                  optional: false
           command:
             - bash
             - -c

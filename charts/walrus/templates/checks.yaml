@@ -1,13 +1,13 @@
 {{- if and .Values.zones.enabled (semverCompare "<1.34.3-0" .Capabilities.KubeVersion.Version) }}
 {{- fail "zones.enabled needs Kubernetes 1.35, or 1.34.3 with the feature gate PodTopologyLabelsAdmission." }}
 {{- end }}
-{{- if and .Values.external.domain (not .Values.auth.secretName) }}
-{{- fail "external.domain would expose a cluster without logins. Set auth.secretName." }}
+{{- if and .Values.external.domain .Values.auth.open }}
+{{- fail "external.domain would expose a cluster without logins. Require logins, and unset auth.open." }}
 {{- end }}
 {{- if and (or .Values.tier.endpoint .Values.tier.secretName) (not .Values.tier.url) }}
 {{- fail "tier.endpoint and tier.secretName need tier.url." }}
 {{- end }}
-{{- if and .Values.serviceMonitor.enabled (or .Values.auth.secretName .Values.serviceMonitor.secretName) }}
+{{- if and .Values.serviceMonitor.enabled (or (not .Values.auth.open) .Values.serviceMonitor.secretName) }}
 {{- if not (and .Values.tls.secretName .Values.serviceMonitor.secretName) }}
 {{- fail "With logins, /metrics needs a password over TLS. Set tls.secretName and serviceMonitor.secretName." }}
 {{- end }}

@@ -75,7 +75,11 @@ spec:
                 secretKeyRef:
                   name: {{ .Values.auth.secretName | default $name | quote }}
                   key: admin-password
-                  optional: {{ empty .Values.auth.secretName }}
+                  optional: {{ and (empty .Values.auth.secretName) (not (empty .Values.auth.open)) }}
+            {{- if .Values.auth.open }}
+            - name: WALRUS_ALLOW_OPEN_ACCESS
+              value: "true"
+            {{- end }}
             {{- if .Values.zones.enabled }}
             - name: WALRUS_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}

@@ -16,7 +16,7 @@ public sealed class ChartTests
         Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
         await using ApiServer tools = new();
 
-        string rendered = await tools.RunAsync("helm", "template", "walrus", Chart);
+        string rendered = await tools.RunAsync("helm", "template", "walrus", Chart, "--no-hooks");
 
         RepositoryFile.Read(Manifest).ShouldEndWith(rendered + "\n", Case.Sensitive, "Run: make accept-manifest");
     }
@@ -50,7 +50,8 @@ public sealed class ChartTests
     }
 
     [SkippableTheory]
-    [InlineData("replicas=3", "http://log.shop.svc:8081", "8080 cluster status")]
+    [InlineData("replicas=3", "http://log.shop.svc:8081", "8080 --user admin cluster status")]
+    [InlineData("auth.open=true", "http://log.shop.svc:8081", "8080 cluster status")]
     [InlineData("tls.secretName=tls,auth.secretName=admin", "https://log.shop.svc:8081", "ca.crt --user admin cluster status")]
     public async Task Install_WithOrWithoutTls_PrintsTheAddressesAndAFirstCommand(string values, string registry, string command)
     {
@@ -62,13 +63,48 @@ public sealed class ChartTests
         printed.ShouldMention("NOTES:", "log.shop.svc:8080", registry, "port-forward log-0", command);
     }
 
+    [SkippableFact]
+    public async Task Password_OfANewRelease_IsGeneratedOnceAndOutlastsUpgradesAndAnUninstall()
+    {
+        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        await using ApiServer api = new();
+        await api.StartAsync();
+
+        await api.RunAsync("helm", "install", "walrus", Chart);
+        string generated = await ReadAsync();
+        await api.RunAsync("helm", "upgrade", "walrus", Chart);
+        await api.RunAsync("helm", "uninstall", "walrus");
+        await api.RunAsync("helm", "install", "walrus", Chart);
+
+        Convert.FromBase64String(generated).Length.ShouldBe(32);
+        (await ReadAsync()).ShouldBe(generated);
+
+        async Task<string> ReadAsync() => (string)(await api.GetAsync("secret/walrus"))["data"]!["admin-password"]!;
+    }
+
+    [SkippableFact]
+    public async Task Upgrade_OfAReleaseWithoutAPassword_FailsUntilItIsDeclaredOpen()
+    {
+        Skip.IfNot(ApiServer.IsInstalled, NotInstalled);
+        await using ApiServer api = new();
+        await api.StartAsync();
+        await api.RunAsync("helm", "install", "walrus", Chart, "--set", "auth.open=true");
+
+        Finished undeclared = await api.TryRunAsync("helm", "upgrade", "walrus", Chart, "--reset-values");
+
+        undeclared.ExitCode.ShouldBe(1);
+        undeclared.Errors.ShouldContain("auth.open=true");
+        await api.RunAsync("helm", "upgrade", "walrus", Chart, "--set", "auth.open=true");
+        (await api.TryRunAsync("kubectl", "get", "secret", "walrus")).Errors.ShouldContain("NotFound");
+    }
+
     [SkippableTheory]
     [InlineData("replica=5", "replica")]
     [InlineData("tls.secret=walrus-tls", "secret")]
     [InlineData("zones.enabled=true", "1.35")]
-    [InlineData("external.domain=example.test", "auth.secretName")]
+    [InlineData("external.domain=example.test,auth.open=true,auth.secretName=admin", "auth.open")]
     [InlineData("tier.secretName=keys", "tier.url")]
-    [InlineData("serviceMonitor.enabled=true,auth.secretName=admin", "tls.secretName")]
+    [InlineData("serviceMonitor.enabled=true", "tls.secretName")]
     [InlineData("podLabels.app=shop", "podLabels")]
     [InlineData("nodeIds.2=1", "nodeIds")]
     public async Task Values_ThatCannotWork_AreRejectedByName(string values, string named)

@@ -60,20 +60,23 @@ public sealed class PodLifecycleTests : IAsyncLifetime, IDisposable
     }
 
     [SkippableFact]
-    public async Task Manifest_AppliedOverTheReleasedOne_ServesRecordsAndTheRegistry()
+    public async Task Manifest_AppliedOverTheReleasedOne_ServesOnlyClientsThatLogIn()
     {
         await StartAsync();
         string released = $"{Releases.OlderBuild.CommitOf("0.1.1536")}:{ChartTests.Manifest}";
         await using ChildProcess git = ChildProcess.Start("git", ["-c", "safe.directory=*", "show", released], RepositoryFile.PathOf(""));
         await _api.SendAsync((await git.FinishAsync()).Output, "apply");
 
+        await _api.RunAsync("kubectl", "create", "secret", "generic", "walrus", $"--from-literal=admin-password={Password}");
         await _api.SendAsync(RepositoryFile.Read(ChartTests.Manifest), "apply");
         await Pods.StartAsync(0, 1, 2);
 
-        await RunAsync($"echo herring | kcat -b {Kubelet.Service}:8080 -P -t logs");
-        (await RunAsync($"kcat -b {Kubelet.Service}:8080 -C -t logs -e")).ShouldBe("herring");
+        const string kcat = "kcat -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=SCRAM-SHA-256 -X sasl.username=admin "
+            + $"-X sasl.password={Password} -b {Kubelet.Service}:8080 -t logs";
+        await RunAsync($"echo herring | {kcat} -P");
+        (await RunAsync($"{kcat} -C -e")).ShouldBe("herring");
         JsonNode port = (await _api.GetAsync("service/walrus"))["spec"]!["ports"]![1]!["port"]!;
-        (await RunAsync($"curl -fsS {Kubelet.Service}:{port}/subjects")).ShouldBe("[]");
+        (await RunAsync($"curl -sS {Kubelet.Service}:{port}/subjects")).ShouldContain("40101");
     }
 
     [SkippableFact]
