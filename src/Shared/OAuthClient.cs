@@ -25,6 +25,9 @@ internal sealed record OAuthResponse(JsonElement Body, string? Problem = null)
     public string? this[string name] => Body.ValueKind == JsonValueKind.Object && Body.TryGetProperty(name, out JsonElement value)
         && value.ValueKind is JsonValueKind.String or JsonValueKind.Number ? value.ToString() : null;
 
+    /// <summary>Omits the secrets.</summary>
+    public override string ToString() => $"{nameof(OAuthResponse)} {{ Problem = {Problem} }}";
+
     /// <summary>Returns the items of an array field as text, or null if there is no such array.</summary>
     public string[]? ListOf(string name) => Body.ValueKind == JsonValueKind.Object && Body.TryGetProperty(name, out JsonElement value)
         && value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray().Select(static item => item.ToString())] : null;

@@ -29,6 +29,9 @@ public sealed record ObjectStoreSettings(string Location)
     /// </summary>
     public string? Credentials { get; init; }
 
+    /// <summary>Returns only the type's name, because a mistaken location, endpoint or credentials path may contain a key.</summary>
+    public override string ToString() => nameof(ObjectStoreSettings);
+
     internal static bool TryParseEndpoint(string text, out Uri? endpoint) =>
         Uri.TryCreate(text, UriKind.Absolute, out endpoint) && endpoint is { Scheme: "http" or "https", Query: "" } && !text.Contains('@');
 

@@ -53,4 +53,7 @@ internal sealed record CodeFlowResult(string? Problem)
 
     /// <summary>Whether the problem is that this browser has no such sign-in in progress.</summary>
     public bool IsStale { get; init; }
+
+    /// <summary>Omits the secrets.</summary>
+    public override string ToString() => $"{nameof(CodeFlowResult)} {{ Problem = {Problem} }}";
 }

@@ -20,6 +20,9 @@ internal sealed record SavedTokens(Uri Issuer, string ClientId, string AccessTok
     /// <summary>The full path of <c>login --token-ca</c>.</summary>
     public string? CaFile { get; init; }
 
+    /// <summary>Omits the secrets.</summary>
+    public override string ToString() => $"{nameof(SavedTokens)} {{ Issuer = {Issuer} }}";
+
     /// <summary>Applies a successful token response.</summary>
     public SavedTokens With(OAuthResponse response, DateTimeOffset now) => this with
     {

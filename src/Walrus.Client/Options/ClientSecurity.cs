@@ -71,6 +71,10 @@ public sealed record ClientSecurity
         return security with { Certificate = own, Intermediates = [.. chain.Skip(1)] };
     }
 
+    /// <summary>Returns the user, the use of TLS and the certificate's subject, without any secret.</summary>
+    public override string ToString() =>
+        $"{nameof(ClientSecurity)} {{ User = {User}, UseTls = {UseTls}, Certificate = {Certificate?.Subject} }}";
+
     /// <summary>Builds the TLS handshake options for <paramref name="host"/>.</summary>
     internal SslClientAuthenticationOptions ForHost(string host)
     {

@@ -24,4 +24,7 @@ public sealed record DurableProducerOptions
 
     /// <summary>Receives forwarding errors and connection events.</summary>
     public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
+
+    /// <summary>Returns the directory. <see cref="Address"/> is omitted, because it can contain a password.</summary>
+    public override string ToString() => $"{nameof(DurableProducerOptions)} {{ Directory = {Directory} }}";
 }

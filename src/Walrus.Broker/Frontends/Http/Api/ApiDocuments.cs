@@ -35,7 +35,11 @@ internal sealed record SessionDocument(
 /// <summary>The response to <c>POST logout</c> after a single sign-on: the provider's sign-out page.</summary>
 internal sealed record LogoutDocument(string Next);
 
-internal sealed record LoginDocument(string User, string Password);
+internal sealed record LoginDocument(string User, string Password)
+{
+    /// <summary>Omits the secrets.</summary>
+    public override string ToString() => $"{nameof(LoginDocument)} {{ User = {User} }}";
+}
 
 /// <summary>The response to <c>GET cluster</c>.</summary>
 /// <param name="Cluster">The document that the CLUSTER command returns.</param>
@@ -193,7 +197,11 @@ internal sealed record NewTopicDocument(string Name, int? Partitions = null);
 internal sealed record SeekDocument(string Place, int? Partition = null);
 
 /// <summary>A request to create a user or, if <c>IsNew</c> is false, to change the user's password.</summary>
-internal sealed record PasswordDocument(string Name, string Password, bool IsNew = true, bool? IsAdministrator = null);
+internal sealed record PasswordDocument(string Name, string Password, bool IsNew = true, bool? IsAdministrator = null)
+{
+    /// <summary>Omits the secrets.</summary>
+    public override string ToString() => $"{nameof(PasswordDocument)} {{ Name = {Name} }}";
+}
 
 /// <summary>A request to start or stop draining a node.</summary>
 internal sealed record DrainDocument(bool Draining);

@@ -127,6 +127,9 @@ internal sealed class RefreshCache(TimeProvider time)
     private readonly record struct Key(string? RefreshToken, DateTimeOffset TokenEnds, string GroupsDigest)
     {
         public static Key Of(SignInTicket ticket) => new(ticket.RefreshToken, ticket.TokenEnds, ticket.GroupsDigest);
+
+        /// <summary>Omits the secrets.</summary>
+        public override string ToString() => nameof(Key);
     }
 
     private sealed record Refresh(long StartedAt, Task<OAuthResponse> Response)

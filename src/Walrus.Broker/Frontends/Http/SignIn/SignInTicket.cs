@@ -19,6 +19,9 @@ internal sealed record SignInTicket(
     public static SignInTicket Of(ValidatedToken token, AccessRules rules, DateTimeOffset sessionEnds) => new(
         token.User, token.DisplayName, rules.SelectGranted(token.Groups)?.ToArray() ?? [], rules.GroupsDigest, token.Ends, sessionEnds);
 
+    /// <summary>Omits the secrets.</summary>
+    public override string ToString() => $"{nameof(SignInTicket)} {{ User = {User} }}";
+
     /// <summary>Takes the refresh token and the ID token of a token response, if it has them.</summary>
     public SignInTicket WithTokensOf(OAuthResponse response) =>
         this with { RefreshToken = response["refresh_token"] ?? RefreshToken, IdToken = response["id_token"] ?? IdToken };
