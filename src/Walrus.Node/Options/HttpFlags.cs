@@ -18,7 +18,7 @@ internal sealed class HttpFlags
     public Option<string[]> HttpAllowedHosts { get; } = new("--http-allowed-host")
     {
         HelpName = "HOST,...",
-        Description = "Host names that the console and the schema registry accept besides the advertised ones. Can be repeated.",
+        Description = "Host names that the console, the registry and /metrics accept besides the advertised ones. Can be repeated.",
         CustomParser = ParseAllowedHosts,
     };
 

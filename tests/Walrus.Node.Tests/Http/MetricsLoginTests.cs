@@ -25,4 +25,18 @@ public sealed class MetricsLoginTests
         (await login.AuthorizeMetricsAsync(request)).ShouldNotBeNull().ShouldContain(cause);
         request.Response.StatusCode.ShouldBe(401);
     }
+
+    [Theory]
+    [InlineData("rebound.example", HttpStatusCode.MisdirectedRequest)]
+    [InlineData("walrus.example", HttpStatusCode.OK)]
+    [InlineData("10.0.0.1", HttpStatusCode.OK)]
+    public async Task Metrics_WithoutLogins_AreServedOnlyUnderTheNodesNames(string host, HttpStatusCode expected)
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync(new() { HttpAllowedHosts = ["walrus.example"] });
+        using HttpClient http = new() { DefaultRequestHeaders = { Host = host } };
+
+        using HttpResponseMessage response = await http.GetAsync(new Uri($"http://{node.Host.Http}/metrics"));
+
+        response.StatusCode.ShouldBe(expected);
+    }
 }

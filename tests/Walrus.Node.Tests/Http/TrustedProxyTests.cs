@@ -50,6 +50,40 @@ public sealed class TrustedProxyTests
         (await node.HttpGetAsync("/subjects")).Status.ShouldBe(HttpStatusCode.Forbidden);
     }
 
+    [Theory]
+    [InlineData("X-Forwarded-For", "1.1")]
+    [InlineData("Forwarded", "1.1")]
+    [InlineData("Via", "1.1")]
+    [InlineData("Accept-Language", "1.0")]
+    public async Task ProxyOnTheLoopback_ThatIsNotListed_IsNotLocal(string header, string version)
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync();
+        using HttpClient http = new() { DefaultRequestVersion = Version.Parse(version) };
+        http.DefaultRequestHeaders.TryAddWithoutValidation(header, "any").ShouldBeTrue();
+
+        foreach (string path in (string[])["api/v1/topics", "subjects"])
+        {
+            using HttpResponseMessage response = await http.GetAsync(new Uri($"http://{node.Host.Http}/{path}"));
+            response.StatusCode.ShouldBe(HttpStatusCode.Forbidden, path);
+        }
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1", "https", true)]
+    [InlineData("127.0.0.1", "http", false)]
+    [InlineData("10.0.0.1", "https", false)]
+    public void Request_OfAnUnlistedProxyOnThisMachine_NeedsTheLoopbackAndHttpsForAPassword(string address, string scheme, bool isSecure)
+    {
+        IPAddress own = IPAddress.Parse(address);
+        DefaultHttpContext context = new() { Connection = { RemoteIpAddress = own, LocalIpAddress = own } };
+        context.Request.Headers["X-Forwarded-Proto"] = scheme;
+
+        ProxiedRequest.Mark(context, []);
+
+        ClientSession session = HttpLogin.Anonymous(context);
+        (session.IsSecure, session.IsLocal).ShouldBe((isSecure, false));
+    }
+
     [Fact]
     public async Task ProxyOnTheLoopback_WhileAccessIsRecovered_NeedsALoginAndAGrant()
     {

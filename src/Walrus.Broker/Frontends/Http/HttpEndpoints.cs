@@ -17,6 +17,7 @@ internal sealed class HttpEndpoints(
     ClusterNodeHandle cluster,
     Lazy<BrokerServices> services,
     PrometheusExporter exporter,
+    HttpGuard guard,
     Lazy<HttpLogin> login,
     RegistryEndpoints registry,
     ConsoleEndpoints console,
@@ -76,6 +77,12 @@ internal sealed class HttpEndpoints(
         {
             // Users and grants are not loaded yet, so no request can be authorized.
             await WriteHealthAsync(context, isGood: false, lifecycle.Health.Reason);
+            return;
+        }
+
+        if (guard.RejectScrape(context) is var (status, reason))
+        {
+            await WriteAsync(context, status, PlainText, reason + "\n");
             return;
         }
 

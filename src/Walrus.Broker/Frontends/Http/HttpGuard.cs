@@ -22,6 +22,8 @@ internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, 
     private readonly FrozenSet<string> _names =
         NamesOf(options).OfType<string>().Select(static name => name.TrimEnd('.')).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
+    private bool IsFree => cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess;
+
     public static bool IsChange(HttpRequest request) => !HttpMethods.IsGet(request.Method) && !HttpMethods.IsHead(request.Method);
 
     /// <summary>Returns the status and reason for rejecting a request, or null to accept it.</summary>
@@ -39,8 +41,8 @@ internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, 
 
         ConsoleRequest request = new()
         {
-            IsLocal = IsLocal(context.Connection) && ProxiedRequest.Of(context) is null,
-            IsFree = cluster.Part?.View.State.Access.Mode != AccessMode.Required || options.RecoversAccess,
+            IsLocal = ProxiedRequest.IsFromThisMachine(context.Connection) && ProxiedRequest.Of(context) is null,
+            IsFree = IsFree,
             RecoversAccess = options.RecoversAccess,
 
             // Registry clients send DELETE without a content type, so DELETE is exempt from the content type check. This is safe because
@@ -55,9 +57,9 @@ internal sealed class HttpGuard(ClusterNodeHandle cluster, NodeOptions options, 
         return ConsoleRules.Reject(request, _names, isRegistry ? options.IsSchemaRegistrySet : options.IsConsoleSet);
     }
 
-    /// <summary>Whether the client connects from the loopback or from the listener's own address.</summary>
-    private static bool IsLocal(ConnectionInfo connection) =>
-        connection.RemoteIpAddress is { } address && (IPAddress.IsLoopback(address) || address.Equals(connection.LocalIpAddress));
+    /// <summary>Like <see cref="Reject"/>, for the metrics. Scrapers are remote, and may send no Host header.</summary>
+    public (int Status, string Reason)? RejectScrape(HttpContext context) =>
+        IsFree && context.Request.Host.HasValue ? ConsoleRules.RejectHost(context.Request.Host.Host, _names) : null;
 
     /// <summary>The host names that are valid for this node in a Host header.</summary>
     private static IEnumerable<string?> NamesOf(NodeOptions options) =>

@@ -5,27 +5,46 @@ using Microsoft.AspNetCore.Http;
 namespace Walrus.Broker.Frontends.Http;
 
 /// <summary>
-/// Marks a request from an address of <c>--http-trusted-proxy</c>. Its client can be anywhere, so it is never local, even if the proxy is.
+/// Marks a request from an address of <c>--http-trusted-proxy</c>, or from a proxy on this machine. Its client can be anywhere, so it is
+/// never local, even if the proxy is.
 /// </summary>
 /// <param name="IsSecure">False if the proxy reports that its client did not use TLS.</param>
 internal sealed record ProxiedRequest(bool IsSecure)
 {
+    private static readonly ImmutableArray<string> ProxyHeaders =
+        ["Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP"];
+
     public static ProxiedRequest? Of(HttpContext context) => context.Features.Get<ProxiedRequest>();
 
-    /// <summary>Ignores <c>X-Forwarded-For</c>: through a port forwarder, a client could choose the address that grants see.</summary>
+    /// <summary>Whether the connection comes from the loopback or from the listener's own address.</summary>
+    public static bool IsFromThisMachine(ConnectionInfo connection) =>
+        connection.RemoteIpAddress is { } address && (IPAddress.IsLoopback(address) || address.Equals(connection.LocalIpAddress));
+
+    /// <summary>Ignores the value of <c>X-Forwarded-For</c>: through a port forwarder, a client could choose what grants see.</summary>
     public static void Mark(HttpContext context, ImmutableArray<IPNetwork> proxies)
     {
-        if (context.Connection.RemoteIpAddress is not { } address || !proxies.Any(network => network.Contains(address)))
+        if (context.Connection.RemoteIpAddress is not { } address)
+        {
+            return;
+        }
+
+        bool isListed = proxies.Any(network => network.Contains(address));
+        if (!isListed && !(IsFromThisMachine(context.Connection) && IsForwarded(context.Request)))
         {
             return;
         }
 
         string[] schemes = context.Request.Headers.GetCommaSeparatedValues("X-Forwarded-Proto");
-        bool isSecure = Array.TrueForAll(schemes, static scheme => scheme.Equals("https", StringComparison.OrdinalIgnoreCase));
+        bool isTrusted = isListed || context.Request.IsHttps || IPAddress.IsLoopback(address);
+        bool isSecure = isTrusted && Array.TrueForAll(schemes, static scheme => scheme.Equals("https", StringComparison.OrdinalIgnoreCase));
         context.Features.Set(new ProxiedRequest(isSecure));
         if (isSecure && schemes.Length > 0)
         {
             context.Request.IsHttps = true; // For secure cookies, and the redirects of single sign-on.
         }
     }
+
+    /// <summary>A bare <c>proxy_pass</c> of nginx adds no header, but uses HTTP/1.0, which no browser does.</summary>
+    private static bool IsForwarded(HttpRequest request) =>
+        HttpProtocol.IsHttp10(request.Protocol) || ProxyHeaders.Any(request.Headers.ContainsKey);
 }

@@ -49,12 +49,10 @@ internal static class ConsoleRules
                     + $"Create users and run `walrus-cli access required`, or start the node with `{flag} on`");
         }
 
-        // Blocks DNS rebinding by accepting only this node's host names, and IP addresses, which cannot be rebound. The check is not needed
-        // when logins are required, because a browser does not send the login cookie to another host name.
-        if (request.IsFree && !IsOwn(request.Host, names))
+        // With required logins, DNS rebinding gains nothing, because a browser does not send the login cookie to another host name.
+        if (request.IsFree && RejectHost(request.Host, names) is { } unknownHost)
         {
-            return (421,
-                $"Unknown host name '{request.Host}': use an IP address, or start the node with --http-allowed-host {request.Host}");
+            return unknownHost;
         }
 
         if (request.IsApi && request.FetchSite is not ("" or "same-origin" or "none"))
@@ -64,6 +62,11 @@ internal static class ConsoleRules
 
         return request.IsChange && !IsJson(request) ? (415, "Requests that change state need Content-Type: application/json") : null;
     }
+
+    /// <summary>Blocks DNS rebinding by accepting only this node's host names, and IP addresses, which cannot be rebound.</summary>
+    public static (int Status, string Reason)? RejectHost(string host, IReadOnlySet<string> names) => IsOwn(host, names)
+        ? null
+        : (421, $"Unknown host name '{host}': use an IP address, or start the node with --http-allowed-host {host}");
 
     /// <summary>
     /// Whether the content type is allowed for a request that changes state. An HTML form on another site cannot send any of these types.
