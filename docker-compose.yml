@@ -1,6 +1,6 @@
 # A three-node cluster. Clients on the host use 127.0.0.1:9091-9093; containers use node1:9091, node2:9092 and node3:9093.
 # The console, the schema registry and the metrics are at the ports 9191-9193. The peer ports are not published.
-# Set WALRUS_ADMIN_PASSWORD before the first start to require logins. docs/security.md covers an existing cluster.
+# Set WALRUS_ADMIN_PASSWORD before the first start to require logins. docs/containers.md covers an existing cluster.
 #   docker compose up --build --detach --wait
 #   docker compose exec node1 walrus-cli cluster status
 #   docker compose --profile hot-join up --detach --wait node4      adds a fourth node, at 127.0.0.1:9094
@@ -11,6 +11,7 @@ x-node: &node
   restart: unless-stopped
   environment:
     WALRUS_ADMIN_PASSWORD:
+    WALRUS_ALLOW_OPEN_ACCESS:
     # Requests from the host arrive from Docker's network, like those of other containers. These settings serve them, and accept
     # their passwords without TLS. Remove them before you publish a port on another address than 127.0.0.1.
     WALRUS_CONSOLE: "on"

@@ -25,8 +25,8 @@ public sealed record WalrusTopic(string Name, int Partitions = 1)
 /// <summary>A permission of a <see cref="WalrusUser"/>, like a Kafka ACL.</summary>
 /// <param name="Operation">The operation, such as <c>read</c>, <c>write</c> or <c>alter-configs</c>.</param>
 /// <param name="Resource"><c>topic</c>, <c>group</c>, <c>transactional-id</c> or <c>cluster</c>.</param>
-/// <param name="Name">The resource's name. A final <c>*</c> matches any rest. It is ignored for the cluster.</param>
-public sealed record WalrusGrant(string Operation, string Resource, string Name = "*")
+/// <param name="Name">The resource's name. A final <c>*</c> matches any rest. Omit it only for the cluster.</param>
+public sealed record WalrusGrant(string Operation, string Resource, string Name = "")
 {
     /// <summary>Set by <see cref="HandleQueue"/>.</summary>
     internal string? QueueGroup { get; private init; }
@@ -58,7 +58,7 @@ public sealed record WalrusGrant(string Operation, string Resource, string Name 
 
     private GrantDocument Document(string user) => (Resource, Name) switch
     {
-        ("cluster", _) => new(user, Operation, Resource, Grant.ClusterName),
+        ("cluster", "" or "*") => new(user, Operation, Resource, Grant.ClusterName),
         (_, [_, .., '*']) => new(user, Operation, Resource, Name[..^1], IsPrefix: true),
         _ => new(user, Operation, Resource, Name),
     };

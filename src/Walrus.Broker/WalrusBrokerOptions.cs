@@ -42,6 +42,11 @@ public sealed record WalrusBrokerOptions
     public string? AdminPassword { get; init; }
 
     /// <summary>
+    /// Lets a broker with <see cref="AdminPassword"/> start although its existing cluster allows anonymous access, which then continues.
+    /// </summary>
+    public bool AllowOpenAccess { get; init; }
+
+    /// <summary>
     /// Enables TLS on all ports with <c>ca.crt</c>, <c>node.crt</c> and <c>node.key</c> from this directory, as created by <c>walrus-cli
     /// certs</c>. Null disables TLS.
     /// </summary>
@@ -105,6 +110,10 @@ public sealed record WalrusBrokerOptions
 
     internal int? EffectiveHttpPort => HttpPort ?? (SchemaRegistry ? 0 : null);
 
+    /// <summary>Returns the options that identify the broker, without the password.</summary>
+    public override string ToString() =>
+        $"{nameof(WalrusBrokerOptions)} {{ NodeId = {NodeId}, DataDirectory = {DataDirectory}, Port = {Port} }}";
+
     internal NodeOptions ToNodeOptions(string? ownDirectory)
     {
         if (FindProblem() is { } problem)
@@ -141,6 +150,7 @@ public sealed record WalrusBrokerOptions
             LogLevels = new LogLevels(LogLevel.None, []),
             LoggerFactory = LoggerFactory,
             AdminPassword = AdminPassword,
+            AllowsOpenAccess = AllowOpenAccess,
             ClientTls = files,
             PeerTls = files,
             FirstRebalanceDelay = FirstRebalanceDelay,

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Walrus.Client;
 using Walrus.Testing;
 using Walrus.Testing.Processes;
@@ -7,19 +8,21 @@ namespace Walrus.Broker.Tests;
 public sealed class AccessCliTests(SecureBroker broker) : IClassFixture<SecureBroker>
 {
     [Fact]
-    public async Task CertsNode_WithoutAnEarlierHost_WarnsThatItIsDropped()
+    public async Task CertsNode_WithoutAnEarlierHost_KeepsIt()
     {
-        (await WalrusCli.NotesAsync("certs", "node", broker.Certificates, "--node", "7=a.example,b.example")).ShouldBeEmpty();
+        await WalrusCli.RunAsync("certs", "node", broker.Certificates, "--node", "7=a.example");
 
-        string warning = await WalrusCli.NotesAsync("certs", "node", broker.Certificates, "--node", "7=b.example");
+        await WalrusCli.RunAsync("certs", "node", broker.Certificates, "--node", "7=b.example");
 
-        warning.ShouldContain("a.example");
-        warning.ShouldNotContain("b.example");
+        using X509Certificate2 renewed =
+            X509CertificateLoader.LoadCertificateFromFile(Path.Combine(broker.Certificates, "node-7/node.crt"));
+        (renewed.MatchesHostname("a.example"), renewed.MatchesHostname("b.example")).ShouldBe((true, true));
     }
 
     [Fact]
     public async Task Put_WithCertAndKey_TellsTheTlsKeyFromTheRecordKey()
     {
+        await broker.AdministerAsync("users", "login-by", "admin", "certificate");
         string certificate = (await WalrusCli.RunAsync("certs", "client", broker.Certificates, "admin")).Trim();
         string[] tls =
             ["--addr", broker.Address, "--ca", broker.Authority, "--cert", certificate, "--key", Path.ChangeExtension(certificate, ".key")];
@@ -47,6 +50,22 @@ public sealed class AccessCliTests(SecureBroker broker) : IClassFixture<SecureBr
             "topics", "--addr", $"{node.Client}", "--user", "shop", "--password-file", folder.File("password"));
 
         error.ShouldMention("TLS", "--ca");
+    }
+
+    [Fact]
+    public async Task Command_WithAnUnknownValueOfTheTlsVariable_DoesNotConnectInPlaintext()
+    {
+        using TempDirectory folder = new();
+        await using ChildProcess cli = ChildProcess.Start(
+            BuiltProgram.PathOf("src/Walrus.Cli", "walrus-cli"),
+            ["topics", "--addr", broker.Address],
+            folder.Path,
+            new Dictionary<string, string> { ["WALRUS_TLS"] = "yes" });
+
+        Finished run = await cli.FinishAsync();
+
+        run.ExitCode.ShouldBe(2);
+        run.Errors.ShouldContain("WALRUS_TLS");
     }
 
     [Fact]

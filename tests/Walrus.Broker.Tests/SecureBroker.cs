@@ -37,6 +37,7 @@ public sealed class SecureBroker : IAsyncLifetime, IDisposable
             grants add shop produce orders*
             grants add shop create orders*
             grants add shop consume orders* --group billing
+            grants add shop consume orders* --group shared
             users create crawler --new-password-file "{password}"
             grants add crawler produce orders*
             grants add crawler create orders*

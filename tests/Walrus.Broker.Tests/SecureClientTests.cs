@@ -31,6 +31,7 @@ public sealed class SecureClientTests(SecureBroker broker) : IClassFixture<Secur
     [Fact]
     public async Task KafkaClient_WithACertificate_NeedsNoPassword()
     {
+        await broker.AdministerAsync("users", "login-by", "shop", "certificate");
         string certificate = (await WalrusCli.RunAsync("certs", "client", broker.Certificates, "shop")).Trim();
         PutAndConsume(new ClientConfig
         {

@@ -156,6 +156,12 @@ internal sealed record NodeOptions
     /// </summary>
     public string? AdminPassword { get; init; }
 
+    /// <summary>Whether a node with <see cref="AdminPassword"/> serves a cluster that does not require logins.</summary>
+    public bool AllowsOpenAccess { get; init; }
+
+    /// <summary>Whether the node must not serve an open cluster.</summary>
+    public bool RequiresLogins => AdminPassword is not null && !AllowsOpenAccess;
+
     /// <summary>The issuer of tokens that clients may log in with; null accepts none.</summary>
     public TokenOptions? Tokens { get; init; }
 
@@ -259,6 +265,9 @@ internal sealed record NodeOptions
 
     /// <summary>The flags that these options came from, for display.</summary>
     public IReadOnlyList<(string Name, string? Value, bool IsSet)> Settings { get; init; } = [];
+
+    /// <summary>Omits the secrets.</summary>
+    public override string ToString() => $"{nameof(NodeOptions)} {{ NodeId = {NodeId}, DataDirectory = {DataDirectory} }}";
 }
 
 /// <summary>The paths of a node's PEM files: its certificate chain, its private key and the trusted CA certificates.</summary>

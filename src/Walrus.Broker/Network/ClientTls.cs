@@ -84,8 +84,8 @@ internal sealed partial class ClientTls : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _certificates?.Dispose();
 
-    [LoggerMessage(1707, LogLevel.Warning, "Every client certificate issued under '{Authority}' logs in as its common name, including "
-        + "CN=admin. If that CA also issues certificates for other purposes, restrict the subjects with --client-cert-rules")]
+    [LoggerMessage(1707, LogLevel.Warning, "Every client certificate issued under '{Authority}' gets the grants of its common name, "
+        + "unless that user logs in by password or token. If that CA also serves other purposes, set --client-cert-rules")]
     private static partial void LogUnrestricted(ILogger logger, string authority);
 
     [LoggerMessage(

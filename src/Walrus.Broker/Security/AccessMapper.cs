@@ -18,22 +18,26 @@ internal static class AccessMapper
     private static readonly FrozenDictionary<string, ResourceKind> Resources =
         Enum.GetValues<ResourceKind>().Where(resource => resource != ResourceKind.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
 
-    private static readonly FrozenDictionary<string, LoginBy> LoginKinds =
-        Enum.GetValues<LoginBy>().ToFrozenDictionary(Word, StringComparer.Ordinal);
+    private static readonly FrozenDictionary<string, LoginBy> LoginKinds = new Dictionary<string, LoginBy>(StringComparer.Ordinal)
+    {
+        ["certificate"] = LoginBy.Certificate,
+        ["token"] = LoginBy.Token,
+        ["password"] = LoginBy.Any,
+    }.ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>Builds the ACCESS response, which contains no credentials.</summary>
-    public static AccessDocument Of(AccessTable table, FormatLevel level, TokenOptions? tokens) => new(
+    public static AccessDocument Of(AccessTable table, TokenOptions? tokens) => new(
         table.Mode == AccessMode.Open ? Open : Required,
-        [.. table.Users.Values.Select(user => Of(user, level, tokens))],
+        [.. table.Users.Values.Select(user => Of(user, tokens))],
         [.. table.Grants.Select(Of)]);
 
-    public static UserDocument Of(User user, FormatLevel level, TokenOptions? tokens)
+    public static UserDocument Of(User user, TokenOptions? tokens)
     {
         string[] mechanisms = [.. user.Credentials.Select(credential => credential.Mechanism.NameOf()).Order(StringComparer.Ordinal)];
         return new UserDocument(user.Name, user.IsAdministrator, mechanisms, user.SentBytesMax, user.ReceivedBytesMax)
         {
             LoginBy = LoginByOf(user),
-            RejectsTokens = TokenPolicy.RejectsForItsPassword(user, level, tokens),
+            RejectsTokens = TokenPolicy.RejectsForItsPassword(user, tokens),
         };
     }
 
@@ -94,6 +98,7 @@ internal static class AccessMapper
             else
             {
                 problem ??= $"invalid grant: {grant.User} {grant.Operation} {grant.Resource} {grant.Name}"
+                    + (grant.Name is null or "" ? "; name the resource, or use * for all" : "")
                     + (grant.User is "Group:" or "Group:*" ? "; name a group, or use * for every user" : "");
             }
         }
@@ -129,7 +134,7 @@ internal static class AccessMapper
 
         if (patch.IsNew == (known is not null))
         {
-            string fix = patch.LoginBy is null ? "" : "; to limit a name that has only grants, create it with --no-password and --login-by";
+            string fix = patch.LoginBy is null ? "" : "; if the name has only grants, create it with --no-password and --login-by";
             return known is null ? $"user {patch.Name} does not exist{fix}" : $"user {patch.Name} already exists";
         }
 
@@ -137,7 +142,12 @@ internal static class AccessMapper
         LoginBy loginBy = user.LoginBy;
         if (patch.LoginBy is { } kind && !LoginKinds.TryGetValue(kind, out loginBy))
         {
-            return $"login_by of user {patch.Name} must be certificate, token or any";
+            return $"login_by of user {patch.Name} must be certificate, token or password";
+        }
+
+        if (patch.LoginBy == "password" && (patch.Credentials?.Count ?? user.Credentials.Length) == 0)
+        {
+            return $"user {patch.Name} has no password; give it one first";
         }
 
         if (loginBy != LoginBy.Any && level < FormatLevel.Five)

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Security;
 
 namespace Walrus.Broker.Security;
 
@@ -29,9 +30,13 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     public void LargeHeaders(string user, int bytes) => LogLargeHeaders(_log, user, bytes);
 
     /// <summary>An expired login is not a denial: it is how a client learns that it must renew its token.</summary>
-    public void NotLoggedIn(ClientSession session, string request)
+    public void NotLoggedIn(ClientSession session, AccessTable table, string request)
     {
-        if (session.Rest <= TimeSpan.Zero)
+        if (session.FindWrongKind(table) is { } wrongKind)
+        {
+            Rejected(session, $"send {request}: {wrongKind}");
+        }
+        else if (session.Rest <= TimeSpan.Zero)
         {
             LogExpired(_log, NameOf(session)!, session.Host);
         }

@@ -31,6 +31,9 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
     /// <summary>The rules of <c>--client-cert-rules</c>. Without them, a certificate's user is its common name.</summary>
     public SubjectRules? CertificateRules { get; init; }
 
+    private LoginPolicy Policy =>
+        field ??= TokenPolicy.ForLogins(tokens?.Options) with { HasCertificateRules = CertificateRules is not null };
+
     /// <summary>Whether a mechanism sends a secret in clear text.</summary>
     public static bool NeedsTls(string mechanism) => mechanism is Plain or OAuthBearerMessage.Mechanism;
 
@@ -45,7 +48,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         ScramMechanism scram = ScramMechanisms.Find(mechanism);
         return new SaslExchange(mechanism, scram == ScramMechanism.None ? null : new ScramServer(
             scram,
-            (user, kind) => state().Access.FindCredential(user, kind),
+            (user, kind) => PasswordUsers.FindCredential(state().Access, user, kind),
             Convert.ToBase64String(RandomNumberGenerator.GetBytes(NonceBytes)),
             state().Seed.ToByteArray()));
     }
@@ -110,6 +113,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         LoginTerms terms = LoginTerms.At(state().Access, token.User) with
         {
             UsedToken = true,
+            Policy = Policy,
             Expires = token.Ends,
             Groups = _groups.Intern(token.Groups),
             DisplayName = token.DisplayName,
@@ -164,22 +168,17 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         }
 
         AccessTable table = state().Access;
-        session.Enter(user, LoginTerms.At(table, user) with { Subject = subject });
-        if (session.NeedsLogin(table))
-        {
-            audit.LoginFailed(session, Certificate, WhyEnded(table, user, session.Terms));
-        }
-        else
+        session.Enter(user, LoginTerms.At(table, user) with { Subject = subject, Policy = Policy });
+        if (!session.NeedsLogin(table))
         {
             audit.LoggedIn(session, Certificate);
         }
+        else if (session.FindWrongKind(table) is null)
+        {
+            // The wrong kind is audited with the first rejected request, because a client often sends its password next.
+            audit.LoginFailed(session, Certificate, WhyEnded(table, user, session.Terms));
+        }
     }
-
-    /// <summary>Returns why the session's user may not use its kind of login, or null if it may.</summary>
-    public string? FindWrongKind(ClientSession session) =>
-        session.User is { } user && !session.Terms.IsOfAllowedKind(state().Access, user)
-            ? WhyEnded(state().Access, user, session.Terms)
-            : null;
 
     /// <summary>The name is untrusted input, so one that no user can have stays out of the log.</summary>
     private static string WrongPassword(string? user) =>
@@ -189,10 +188,9 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
 
     private static string WhyEnded(AccessTable table, string user, LoginTerms terms)
     {
-        if (!terms.IsOfAllowedKind(table, user))
+        if (terms.FindWrongKind(table, user) is { } wrongKind)
         {
-            return $"user {user} cannot log in with a {(terms.UsedToken ? "token" : Certificate)}; "
-                + "use another name, or allow it with `walrus-cli users login-by`";
+            return wrongKind;
         }
 
         if (terms.Lookalike is { } lookalike && lookalike.TakesGrantsIn(table))

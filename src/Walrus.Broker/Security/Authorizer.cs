@@ -62,8 +62,10 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
         if (kind is not (RequestKind.Auth or RequestKind.Invalid) && session.NeedsLogin(table)
             && !(kind == RequestKind.WhoAmI && session.User is null))
         {
-            audit.NotLoggedIn(session, kind.ToString());
-            return new BrokerError(BrokerErrorCode.Unauthenticated, AccessErrors.LogIn);
+            audit.NotLoggedIn(session, table, kind.ToString());
+            string? wrongKind = session.FindWrongKind(table);
+            return new BrokerError(
+                BrokerErrorCode.Unauthenticated, wrongKind is null ? AccessErrors.LogIn : $"{AccessErrors.NotAuthenticated}: {wrongKind}");
         }
 
         if (right.Operation == Operation.None || (kind == RequestKind.Groups && ShowsCluster(session)))
@@ -72,6 +74,7 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
         }
 
         string topic = name.Value;
+        group = kind == RequestKind.Get ? CursorName.Shared.Value : group;
         bool isAllowed = right.Resource switch
         {
             ResourceKind.Topic when right.IsTopicOptional && topic.Length == 0 => true,
@@ -87,6 +90,7 @@ internal sealed class Authorizer(Func<AccessTable> newest, bool recovers, AuditL
         {
             rejected = right.GroupOperation switch
             {
+                _ when kind == RequestKind.Get => $"advance the shared cursor of topic {topic}, which needs read on the group {group}",
                 Operation.AlterConfigs => $"configure group {group}",
                 Operation.DescribeConfigs => $"see the configs of group {group}",
                 _ => $"use group {group}",

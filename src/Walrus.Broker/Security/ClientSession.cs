@@ -74,6 +74,10 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
     /// </summary>
     public bool NeedsLogin(AccessTable table) => _identity is { } identity ? !identity.IsValid(table) : table.Mode == AccessMode.Required;
 
+    /// <inheritdoc cref="LoginTerms.FindWrongKind"/>
+    public string? FindWrongKind(AccessTable table) =>
+        _identity is { } identity ? identity.Terms.FindWrongKind(table, identity.User) : null;
+
     /// <summary>Authorizes an operation. Decisions are cached until the table changes, and a cached one allocates nothing.</summary>
     public bool May(AccessTable table, Operation operation, ResourceKind resource, string name)
     {

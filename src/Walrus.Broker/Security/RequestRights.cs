@@ -30,7 +30,7 @@ internal readonly record struct RequestRight(
         [RequestKind.Produce] = new(Operation.Write, ResourceKind.Topic, "write to"),
         [RequestKind.Append] = new(Operation.Write, ResourceKind.Topic, "write to"),
         [RequestKind.Producer] = new(Operation.Write, ResourceKind.None, "write to any topic"),
-        [RequestKind.Get] = new(Operation.Read, ResourceKind.Topic, "read"),
+        [RequestKind.Get] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read), // On the group CursorName.Shared.
         [RequestKind.Fetch] = new(Operation.Read, ResourceKind.Topic, "read"),
         [RequestKind.Read] = new(Operation.Read, ResourceKind.Topic, "read"),
         [RequestKind.Take] = new(Operation.Read, ResourceKind.Topic, "read", Operation.Read),

@@ -17,15 +17,11 @@ internal static class TokenPolicy
             return ($"a grant denies a group, but this node cannot tell all groups of the token; {GroupDenyFix}", null);
         }
 
-        User? local = table.Users.GetValueOrDefault(token.User) is { Credentials.IsEmpty: false } user ? user : null;
-        TokenRisks risks = (token.Risks | (local is null ? TokenRisks.None : TokenRisks.PasswordUsers)) & ~options.AllowedRisks;
+        TokenRisks risks = token.Risks & ~options.AllowedRisks;
         string? problem =
             risks.HasFlag(TokenRisks.IdTokens) ? "the token is an ID token; send an access token, or set --token-allow id-tokens"
             : risks.HasFlag(TokenRisks.UnverifiedEmail)
                 ? $"the token's email {TokenClaims.Quote(token.User)} is not verified; verify it, or set --token-allow unverified-email"
-            : risks.HasFlag(TokenRisks.PasswordUsers) && !IsAssignedByProvider(options.UserClaim)
-                ? $"the token's claim {options.UserClaim} names the local user {token.User}, who has a password; "
-                    + "use another name, or set --token-allow password-users"
             : null;
         if (problem is not null)
         {
@@ -39,27 +35,20 @@ internal static class TokenPolicy
             return level >= FormatLevel.Five ? (posing, null) : (null, $"format level 5 will reject it: {posing}");
         }
 
-        if (risks.HasFlag(TokenRisks.PasswordUsers) && local!.IsAdministrator)
-        {
-            return (null, $"it names the local administrator {token.User}; if you intend that, set --token-allow password-users");
-        }
-
-        return (null, table.Users.GetValueOrDefault(token.User) is { } stored && CanBeTakenOver(stored, options)
-            ? $"it names the local user {token.User}, who may be meant for a client certificate; {LoginByFix(token.User)}"
-            : null);
+        return (null, null);
     }
 
-    /// <summary>Whether a person who picks the user's name at the provider gets rights that may be meant for a certificate.</summary>
-    public static bool CanBeTakenOver(User user, TokenOptions options) =>
-        user is { Credentials.IsEmpty: true, LoginBy: LoginBy.Any } && !IsAssignedByProvider(options.UserClaim);
+    /// <summary>Returns the policy that follows from a node's token flags. <paramref name="options"/> is null without an issuer.</summary>
+    public static LoginPolicy ForLogins(TokenOptions? options) => new()
+    {
+        AcceptsTokens = options is not null,
+        HasChosenTokenNames = options is not null && !IsAssignedByProvider(options.UserClaim),
+        AllowsPasswordUsers = options is not null && options.AllowedRisks.HasFlag(TokenRisks.PasswordUsers),
+    };
 
-    public static string LoginByFix(string user) =>
-        $"run `walrus-cli users login-by {user} certificate`, or the same with token (both need format level 5)";
-
-    /// <summary>Whether tokens with the user's name are rejected, because the user has a password.</summary>
-    public static bool RejectsForItsPassword(User user, FormatLevel level, TokenOptions? options) =>
-        options is not null && !user.Credentials.IsEmpty && level >= FormatLevel.Four
-        && !options.AllowedRisks.HasFlag(TokenRisks.PasswordUsers) && !IsAssignedByProvider(options.UserClaim);
+    /// <summary>Whether the user has a password, and tokens with its name are rejected.</summary>
+    public static bool RejectsForItsPassword(User user, TokenOptions? options) =>
+        options is not null && !user.Credentials.IsEmpty && !ForLogins(options).AdmitsToken(user);
 
     /// <summary>Returns what a login must watch for if its name has the form of a subject. A grant can be added after the login.</summary>
     public static SubjectLookalike? FindLookalike(string name, FormatLevel level, TokenOptions options, SubjectRules? rules) =>

@@ -32,26 +32,11 @@ internal sealed class TokenWarnings(JwtValidator tokens, AuditLog audit)
     [
         (tokens.Keys as IssuerKeys)?.CheckHealth(),
         DescribeNeverSeen(state),
-        DescribeOpenAdministrators(state),
         state.Access.Rules.HasGroupDeny && !tokens.Options.SeesAllGroups
             ? $"rejects tokens without groups, because a grant denies a group: {TokenPolicy.GroupDenyFix}"
             : null,
         state.Level < FormatLevel.Four && _futureRejection is { } why ? $"has accepted a token that format level 4 rejects: {why}" : null,
     ];
-
-    private string? DescribeOpenAdministrators(ClusterMetadata state)
-    {
-        string[] names =
-        [
-            .. from user in state.Access.Users.Values
-               where user.IsAdministrator && TokenPolicy.CanBeTakenOver(user, tokens.Options)
-               select user.Name,
-        ];
-        return names.Length == 0 ? null
-            : $"makes anyone an administrator whose {tokens.Options.UserClaim} at the provider is "
-                + $"{(names.Length > 1 ? "one of " : "")}{TokenClaims.Quote(names)}: "
-                + TokenPolicy.LoginByFix(names[0]);
-    }
 
     private string? DescribeNeverSeen(ClusterMetadata state) => _neverSeen is [var claim, ..] && state.Access.Rules.HasGroupDeny
         ? $"has seen no token with the claim {claim}: if --token-groups-claim is misspelt, group denies have no effect"

@@ -28,7 +28,7 @@ internal sealed class BrokerServices
         Queues = new QueueServices(view, Log, data, time, node.Logging);
         ConsumerGroups = new ConsumerGroupService(Log, Offsets, Groups, kafkaGroups, view);
         Deliveries = new DeliveryService(lookup, Log.FetchResolver, data.Cursors, data.Groups, time);
-        Access = new AccessService(view, Log.Metadata, node.CatchUpAsync, data.Budgets, options.Tokens);
+        Access = new AccessService(view, Log.Metadata, node.CatchUpAsync, data.Budgets, options.Tokens, options.RequiresLogins);
         Schemas = new SchemaService(view, Log.Metadata, node.CatchUpAsync)
         {
             IsReadOnly = options.SchemaRegistry == ConsoleMode.ReadOnly,

@@ -23,7 +23,7 @@ internal static class CertsCommand
             (session, result, _) =>
                 Make(session, result.GetRequiredValue(newDirectory), authority => authority.Create(), result.GetValue(newNodes) ?? []));
         var (directory, nodes) = (Directory(), Nodes(ArgumentArity.OneOrMore));
-        var node = new Command("node", "Issue or renew node certificates. Running nodes reload them automatically") { directory, nodes };
+        var node = new Command("node", "Issue or renew node certificates. A renewed one keeps its earlier hosts") { directory, nodes };
         runner.Bind(node, (session, result, _) =>
         {
             var named = result.GetValue(nodes) ?? [];
@@ -61,12 +61,7 @@ internal static class CertsCommand
             }
 
             var number = long.Parse(id, CultureInfo.InvariantCulture);
-            var before = folder.HostsOf(number);
-            session.Output.WriteLine(folder.IssueNode(number, names));
-            if (string.Join(',', before.Except(folder.HostsOf(number), StringComparer.OrdinalIgnoreCase)) is { Length: > 0 } dropped)
-            {
-                session.Warn($"the certificate of node {id} no longer has {dropped}: to keep them, list all hosts in --node");
-            }
+            session.Output.WriteLine(folder.IssueNode(number, [.. folder.HostsOf(number), .. names]));
         }
 
         return Task.FromResult(ExitCode.Done);

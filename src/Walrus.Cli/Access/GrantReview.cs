@@ -20,6 +20,22 @@ internal static class GrantReview
     public static bool Matches(GrantDocument grant, string name) =>
         grant.IsPrefix ? name.StartsWith(grant.Name, StringComparison.Ordinal) : grant.Name == Any || grant.Name == name;
 
+    /// <summary>Returns why a deny would block nobody, or null.</summary>
+    public static string? FindUselessDeny(GrantDocument grant, AccessDocument access)
+    {
+        if (!grant.IsDenied)
+        {
+            return null;
+        }
+
+        if (access.Users.Any(user => user.Name == grant.User && user.IsAdministrator))
+        {
+            return $"a deny does not apply to the administrator '{grant.User}': use a user without that role";
+        }
+
+        return HostPattern.Parse(grant.Host).IsValid ? null : MatchesNoClient(grant);
+    }
+
     /// <summary>Returns the warnings about adding a grant.</summary>
     public static IEnumerable<string> OfAdded(GrantDocument grant, AccessDocument access)
     {
@@ -28,8 +44,7 @@ internal static class GrantReview
         {
             var nearest = NearestWord.Find(grant.User, access.Users.Select(static user => user.Name));
             yield return $"user '{grant.User}' does not exist{(nearest is null ? "" : $" (did you mean '{nearest}'?)")}: "
-                + "the grant applies to a certificate, a token or a later user with that name; "
-                + "to accept only one kind, create the user with --no-password and --login-by";
+                + "the grant applies to a later user with that name, and until then to a token or, without single sign-on, a certificate";
         }
 
         if (grant is { IsGroup: false, IsUser: false } && grant.User.StartsWith("group:", StringComparison.OrdinalIgnoreCase))
@@ -45,7 +60,7 @@ internal static class GrantReview
 
         if (!HostPattern.Parse(grant.Host).IsValid)
         {
-            yield return $"--from '{grant.Host}' matches no client: use an IP address or a range such as 10.0.0.0/8, not a host name";
+            yield return MatchesNoClient(grant);
         }
 
         if (grant.Name != Any && grant.Name.AsSpan().ContainsAny("*?,' "))
@@ -94,6 +109,9 @@ internal static class GrantReview
     public static string Describe(GrantDocument grant) =>
         $"{grant.User} {(grant.IsDenied ? "may not" : "may")} {grant.Operation} {grant.Resource} {grant.Name}{(grant.IsPrefix ? Any : "")}"
         + (grant.Host == Any ? "" : $" from {grant.Host}");
+
+    private static string MatchesNoClient(GrantDocument grant) =>
+        $"--from '{grant.Host}' matches no client: use an IP address or a range such as 10.0.0.0/8, not a host name";
 
     private static string? FindBypass(GrantDocument grant, AccessDocument access)
     {

@@ -4,6 +4,7 @@ using Spectre.Console;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Protocol;
+using Walrus.Security;
 
 namespace Walrus.Cli.Access;
 
@@ -33,26 +34,46 @@ internal static class GrantsCommand
     }
 
     /// <summary>Expands a shorthand such as <c>produce</c> into Kafka ACL entries.</summary>
+    /// <exception cref="CliException">The entries would apply to more than the arguments name.</exception>
     public static IReadOnlyList<GrantDocument> Read(
-        string user, string verb, string name, string? group, string resource, string host, bool isDenied)
+        string user, string verb, string? name, string? group, string resource, string host, bool isDenied)
     {
-        var isPrefix = name.Length > 1 && name.EndsWith('*');
-        var plain = isPrefix ? name[..^1] : name;
-        GrantDocument Of(string operation, string kind, string what, bool begins) =>
-            new(user, operation, kind, what, begins, host, isDenied);
-        GrantDocument[] grants = verb switch
+        if (FindWidening(verb, name, group, resource) is { } problem)
         {
-            "produce" => [Of("write", "topic", plain, isPrefix)],
-            "consume" => [Of("read", "topic", plain, isPrefix)],
-            _ => [Of(verb, resource, resource == "cluster" ? "kafka-cluster" : plain, isPrefix)],
-        };
-        return group is null
-            ? grants
-            :
-            [
-                .. grants,
-                Of("read", "group", group.TrimEnd('*') is { Length: > 0 } begin ? begin : group, group.Length > 1 && group.EndsWith('*')),
-            ];
+            throw new CliException(ExitCode.Usage, problem);
+        }
+
+        var operation = verb switch { "produce" => "write", "consume" => "read", _ => verb };
+        var grant = Of(operation, resource, resource == "cluster" ? Grant.ClusterName : name!);
+        return group is null ? [grant] : [grant, Of("read", "group", group)];
+
+        GrantDocument Of(string may, string kind, string pattern)
+        {
+            var isPrefix = pattern is [_, .., '*'];
+            return new GrantDocument(user, may, kind, isPrefix ? pattern[..^1] : pattern, isPrefix, host, isDenied);
+        }
+    }
+
+    private static string? FindWidening(string verb, string? name, string? group, string resource)
+    {
+        if (verb is "produce" or "consume" && resource != "topic")
+        {
+            return $"{verb} applies to topics, not to a {resource}: omit --on, or use an operation such as read or write";
+        }
+
+        if (group is not null && (resource != "topic" || verb is not ("consume" or "read" or "all")))
+        {
+            return $"--group lets the user consume as '{group}', so it needs consume on a topic: for other rights, use --on group";
+        }
+
+        if (resource == "cluster")
+        {
+            return name is null or Grant.Any or Grant.ClusterName
+                ? null
+                : $"a grant on the cluster cannot be limited to '{name}': omit the name, or omit --on cluster";
+        }
+
+        return name is null ? $"the grant names no {resource}: add its name, a prefix such as 'orders*', or '*' for all" : null;
     }
 
     private static Command Change(
@@ -67,14 +88,14 @@ internal static class GrantsCommand
             Description = "produce, consume, or one of Kafka's operations: read, write, create, delete, alter, describe, describe-configs, "
                 + "alter-configs, all",
         };
-        var what = new Argument<string>("NAME")
+        var what = new Argument<string?>("NAME")
         {
-            Description = "Resource name. A trailing * matches a prefix, and * alone matches all",
-            DefaultValueFactory = _ => "*",
+            Description = "Resource name. A trailing * matches a prefix, and * alone matches all. Omit it only with --on cluster",
+            Arity = ArgumentArity.ZeroOrOne,
         };
         var group = new Option<string?>("--group")
         {
-            Description = "Also grant read access to this consumer group (default: none)",
+            Description = "With consume: also grant read on this consumer group. `get` needs the group shared (default: none)",
             HelpName = "GROUP",
         };
         var resource = new Option<string>("--on")
@@ -97,20 +118,11 @@ internal static class GrantsCommand
             var grants = Read(
                 result.GetRequiredValue(user),
                 result.GetRequiredValue(verb),
-                result.GetRequiredValue(what),
+                result.GetValue(what),
                 result.GetValue(group),
                 result.GetRequiredValue(resource),
                 result.GetRequiredValue(host),
                 result.GetValue(deny));
-            if (grants[0].Resource != result.GetValue(resource))
-            {
-                session.Warn($"--on is ignored, because {result.GetValue(verb)} applies to topics: use read or write");
-            }
-            else if (grants[0].Resource == "cluster" && result.GetValue(what) is not ("*" or "kafka-cluster"))
-            {
-                session.Warn($"the name '{result.GetValue(what)}' is ignored: the grant applies to the whole cluster");
-            }
-
             await change(session, grants, cancellationToken);
             session.Results.ClusterDone();
             return ExitCode.Done;
@@ -122,6 +134,11 @@ internal static class GrantsCommand
     {
         var access = await session.Client.AccessAsync(cancellationToken);
         var grants = WithUserNames(typed);
+        if (grants.Select(grant => GrantReview.FindUselessDeny(grant, access)).OfType<string>().FirstOrDefault() is { } useless)
+        {
+            throw new CliException(ExitCode.Refused, useless);
+        }
+
         await GroupGrants.RequireSupportAsync(session.Client, grants, cancellationToken);
         await session.Client.ChangeAccessAsync(new AccessPatch { Grants = grants }, cancellationToken);
         if (grants[0].IsGroup && await session.Client.GetIdentityAsync(cancellationToken).OrUnknownAsync() is { ReadsGroups: false })

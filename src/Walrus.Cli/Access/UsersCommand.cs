@@ -79,7 +79,7 @@ internal static class UsersCommand
     {
         { LoginBy: "token", RejectsTokens: true } => string.Join(", ", user.Mechanisms),
         { LoginBy: { } kind } => string.Join(", ", user.Mechanisms.Append(kind)),
-        { Mechanisms: [] } => "certificate, token",
+        { Mechanisms: [] } => "nothing: run `users login-by`",
         _ => string.Join(", ", user.Mechanisms),
     };
 
@@ -92,13 +92,7 @@ internal static class UsersCommand
 
     private static async Task<ExitCode> DeleteAsync(CommandSession session, string name, CancellationToken cancellationToken)
     {
-        var user = await FindAsync(session, name, cancellationToken);
         await session.Client.ChangeAccessAsync(new AccessPatch { DropUsers = [name] }, cancellationToken);
-        if (user is not null && UserWarnings.OfDeletion(user) is { } warning)
-        {
-            session.Warn(warning);
-        }
-
         session.Results.ClusterDone();
         return ExitCode.Done;
     }
@@ -116,14 +110,14 @@ internal static class UsersCommand
 
     private static async Task<ExitCode> ChangeAsync(CommandSession session, UserPatch user, CancellationToken cancellationToken)
     {
-        if (user.LoginBy is not (null or "any"))
+        if (user.LoginBy is not (null or "password"))
         {
             await RequireLoginByAsync(session, user.Name, cancellationToken);
         }
 
         var before = await FindAsync(session, user.Name, cancellationToken);
         await session.Client.ChangeAccessAsync(new AccessPatch { Users = [user] }, cancellationToken);
-        if (user.LoginBy == "token" || before is { Mechanisms: [] })
+        if (user.LoginBy == "token")
         {
             var after = await FindAsync(session, user.Name, cancellationToken);
             if (after is not null && UserWarnings.OfChange(before, after) is { } warning)
@@ -137,17 +131,11 @@ internal static class UsersCommand
             session.Warn($"the name '{user.Name}' begins or ends with white space, and is used exactly as written");
         }
 
-        if (user is { IsAdministrator: true, Credentials: [], LoginBy: null })
-        {
-            session.Warn($"both a certificate and a token with the name '{user.Name}' make an administrator: "
-                + $"choose one with `users login-by {user.Name} certificate`, or the same with token");
-        }
-
         if (user.Credentials is null
             && before is not null
             && Keeps(before.SentBytesMax, user.SentBytesMax)
             && Keeps(before.ReceivedBytesMax, user.ReceivedBytesMax)
-            && (user.LoginBy is null || user.LoginBy == (before.LoginBy ?? "any")))
+            && (user.LoginBy is null || user.LoginBy == (before.LoginBy ?? "password")))
         {
             session.NoteUnchanged(user.LoginBy is null
                 ? $"neither --send nor --receive specifies a new quota for '{user.Name}'"
@@ -226,10 +214,10 @@ internal static class UsersCommand
         var createFile = NewPassword();
         var createGenerate = Generate();
         var certificate =
-            new Option<bool>("--no-password") { Description = "Create the user without a password, for certificate or token login" };
+            new Option<bool>("--no-password") { Description = "Create the user without a password. Needs --login-by" };
         var loginBy = new Option<string?>("--login-by")
         {
-            Description = "Accept only a certificate, or only a token, with this name (default: both)",
+            Description = "Let a certificate, or a token, with this name log in (default: only the password)",
             HelpName = "certificate|token",
         };
         loginBy.AcceptOnlyFromAmong("certificate", "token");
@@ -240,6 +228,12 @@ internal static class UsersCommand
         runner.BindConnected(create, (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(created);
+            if (result.GetValue(certificate) && result.GetValue(loginBy) is null)
+            {
+                throw new CliException(
+                    ExitCode.Usage, $"user {name} could not log in without a password: add --login-by certificate or --login-by token");
+            }
+
             if (result.GetValue(certificate) && (result.GetValue(createFile) is not null || result.GetValue(createGenerate)))
             {
                 session.Warn("--new-password-file and --generate are ignored with --no-password");
@@ -265,9 +259,9 @@ internal static class UsersCommand
     private static Command CreateLoginBy(CommandRunner runner)
     {
         var name = Name();
-        var kind = new Argument<string>("KIND") { Description = "certificate, token, or any for both. A password keeps working" };
-        kind.AcceptOnlyFromAmong("certificate", "token", "any");
-        var command = new Command("login-by", "Limit a user to certificates or to tokens. Ends logins of the other kind") { name, kind };
+        var kind = new Argument<string>("KIND") { Description = "certificate, token, or password for neither. A password always works" };
+        kind.AcceptOnlyFromAmong("certificate", "token", "password");
+        var command = new Command("login-by", "Choose how a user logs in. Ends its logins of another kind") { name, kind };
         runner.BindConnected(command, (session, result, cancellationToken) => ChangeAsync(
             session,
             new UserPatch(result.GetRequiredValue(name)) { IsNew = false, LoginBy = result.GetRequiredValue(kind) },

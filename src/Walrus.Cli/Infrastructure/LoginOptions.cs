@@ -69,7 +69,7 @@ internal sealed class LoginOptions
 
         if (context.Environment("WALRUS_TLS") is not (null or "" or "true" or "1" or "false" or "0"))
         {
-            context.Console.Warn("WALRUS_TLS is ignored: set it to true or false");
+            throw new CliException(ExitCode.Usage, "WALRUS_TLS has an unknown value: set it to true or false");
         }
 
         return security;

@@ -83,7 +83,7 @@ internal static class FailureText
     {
         BrokerTooOldException => string.Empty,
         UnknownTopicException unknown => $": create it with `topics create {unknown.Topic}`, or list the topics with `topics`",
-        { Code: ServerErrorCode.NotAuthenticated } => ", or after `login` with single sign-on",
+        { Message: Protocol.AccessErrors.LogIn } => ", or after `login` with single sign-on",
         { Code: ServerErrorCode.UnknownNode } => ": list the nodes with `cluster status`",
         { Code: ServerErrorCode.InvalidFrameLength } => ": send a smaller record, or raise the broker's --max-frame-bytes",
         { Code: ServerErrorCode.UnknownCommand } => ": the broker does not support this command; it may be an older version",

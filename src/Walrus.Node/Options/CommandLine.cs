@@ -41,10 +41,12 @@ internal static class CommandLine
         bool isContainer = given.GetValue(flags.Container) || external.Contains(flags.Container.Name);
         parsed = ParseArguments([.. isContainer ? ContainerDefaults.Arguments(flags) : [], .. external, .. args]);
         string[] unset = [.. flags.Security.Where(flag => parsed.GetResult(flag) is not { Implicit: false }).Select(flag => flag.Name)];
-        NodeOptions defaults = new()
+        if (SettingSources.FindLostProtection(environment, merge.Names, unset) is { } lost)
         {
-            Warnings = [.. SettingSources.FindMisspelt(environment, merge.Names), .. SettingSources.FindEmpty(environment, unset)],
-        };
+            return new OptionsOutcome.UsageError(lost);
+        }
+
+        NodeOptions defaults = new() { Warnings = [.. SettingSources.FindMisspelt(environment, merge.Names)] };
         string? password = environment.GetValueOrDefault("WALRUS_ADMIN_PASSWORD");
         string? problem = (parsed.Errors is [var repeated, ..] ? OneLine(repeated.Message) : flags.Tls.FindContradiction(parsed))
             ?? (parsed.GetValue(flags.AdminPasswordFile) is { } file ? SecretFile.Read("--admin-password-file", file, out password) : null);
@@ -66,6 +68,7 @@ internal static class CommandLine
             {
                 AdminUser = parsed.GetValue(flags.AdminUser)!,
                 AdminPassword = password,
+                AllowsOpenAccess = parsed.GetValue(flags.AllowOpenAccess),
                 Settings = [.. flags.All.Except([flags.Version]).Select(flag => FlagText.Describe(flag, parsed))],
                 RecoversAccess = parsed.GetValue(flags.RecoverAccess),
             });

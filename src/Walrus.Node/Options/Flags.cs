@@ -29,7 +29,12 @@ internal sealed class Flags
     public Option<string?> AdminPasswordFile { get; } = OptionalPath(
         "--admin-password-file",
         "A file with the administrator's password (or set WALRUS_ADMIN_PASSWORD). A new cluster then requires logins. "
-            + "A joining node authenticates with it.");
+            + "A joining node authenticates with it. In an open cluster, the node does not start.");
+
+    public Option<bool> AllowOpenAccess { get; } = new("--allow-open-access")
+    {
+        Description = "Lets a node with an administrator's password start although its existing cluster does not require logins.",
+    };
 
     public Option<bool> RecoverAccess { get; } = new("--recover-access")
     {
@@ -91,7 +96,7 @@ internal sealed class Flags
         .. Background.All,
         Tls.PeerCertificate, Tls.PeerKey, Tls.PeerAuthorities, Tls.CertificatesDirectory, Tls.ClientTlsMode, Tls.ClientCertificateRules,
         Tls.PeerTlsMode,
-        AdminPasswordFile, .. Tokens.All, .. Tier.All, RecoverAccess, Version,
+        AdminPasswordFile, AllowOpenAccess, .. Tokens.All, .. Tier.All, RecoverAccess, Version,
     ];
 
     /// <summary>Applies the groups that need no further validation. Their values override those in <paramref name="options"/>.</summary>

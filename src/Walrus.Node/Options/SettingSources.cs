@@ -10,6 +10,9 @@ internal static class SettingSources
 {
     private const int FileBytesMax = 1024 * 1024;
 
+    /// <summary>A variable without a flag, because other users can read a command line.</summary>
+    private const string AdminPassword = "--admin-password";
+
     /// <summary>Returns the name of a flag's environment variable, such as <c>WALRUS_CLIENT_PORT</c>.</summary>
     public static string VariableOf(string flag) => "WALRUS_" + flag[2..].ToUpperInvariant().Replace('-', '_');
 
@@ -28,18 +31,26 @@ internal static class SettingSources
     /// because other tools use the same prefix.
     /// </summary>
     public static IEnumerable<string> FindMisspelt(IReadOnlyDictionary<string, string> environment, IReadOnlyCollection<string> flags) =>
-        from name in environment.Keys.Order(StringComparer.Ordinal)
-        where name.StartsWith("WALRUS_", StringComparison.Ordinal)
-        let flag = FlagOf(name["WALRUS_".Length..])
-        let nearest = flag.Length < 8 || flags.Contains(flag, StringComparer.Ordinal) ? null : NearestWord.Find(flag, flags)
-        where nearest is not null
-        select $"{name} is not a setting and is ignored. Did you mean {VariableOf(nearest)}?";
+        from variable in FindNearMisses(environment, flags)
+        select $"{variable.Name} is not a setting and is ignored. Did you mean {VariableOf(variable.Flag)}?";
 
-    /// <summary>Returns a warning for each of the flags whose variable is empty, as a secret that a pipeline failed to set is.</summary>
-    public static IEnumerable<string> FindEmpty(IReadOnlyDictionary<string, string> environment, IEnumerable<string> flags) =>
-        from flag in flags
-        where environment.GetValueOrDefault(VariableOf(flag))?.Trim() is ""
-        select $"{VariableOf(flag)} is empty, so the node runs without the security setting {flag}. Set the variable, or remove it.";
+    /// <summary>
+    /// Returns an error if the variable of one of the <paramref name="unset"/> security flags is misspelt, or is empty as a secret that a
+    /// pipeline failed to set is. The node would otherwise run without that protection.
+    /// </summary>
+    public static string? FindLostProtection(IReadOnlyDictionary<string, string> environment, string[] flags, string[] unset)
+    {
+        if (Array.Find(unset, flag => environment.GetValueOrDefault(VariableOf(flag))?.Trim() is "") is { } empty)
+        {
+            return $"{VariableOf(empty)} is empty, so the node would run without {empty}. Set the variable, or remove it.";
+        }
+
+        IEnumerable<string> errors =
+            from variable in FindNearMisses(environment, [.. flags, AdminPassword])
+            where variable.Flag == AdminPassword || unset.Contains(variable.Flag, StringComparer.Ordinal)
+            select $"{variable.Name} is not a setting. Rename it to {VariableOf(variable.Flag)}, or remove it.";
+        return errors.FirstOrDefault();
+    }
 
     /// <summary>Reads a file of <c>name = value</c> lines. Returns an error message, or null on success.</summary>
     public static string? ReadFile(string path, IReadOnlyCollection<string> flags, List<ExternalSetting> settings)
@@ -96,6 +107,15 @@ internal static class SettingSources
 
         return null;
     }
+
+    private static IEnumerable<(string Name, string Flag)> FindNearMisses(
+        IReadOnlyDictionary<string, string> environment, IReadOnlyCollection<string> flags) =>
+        from name in environment.Keys.Order(StringComparer.Ordinal)
+        where name.StartsWith("WALRUS_", StringComparison.Ordinal)
+        let flag = FlagOf(name["WALRUS_".Length..])
+        let nearest = flag.Length < 8 || flags.Contains(flag, StringComparer.Ordinal) ? null : NearestWord.Find(flag, flags)
+        where nearest is not null
+        select (name, nearest);
 
     private static string NotUtf8(string path) => $"{path}: the configuration file is not UTF-8; save it with that encoding.";
 

@@ -51,7 +51,26 @@ internal sealed class TlsFlags
     public string? FindContradiction(ParseResult parsed)
     {
         int given = new[] { PeerCertificate, PeerKey, PeerAuthorities }.Count(flag => parsed.GetValue(flag) is not null);
-        return given is 0 or 3 ? null : "--peer-cert: TLS between nodes needs all of --peer-cert, --peer-key and --peer-ca.";
+        if (given is not (0 or 3))
+        {
+            return "--peer-cert: TLS between nodes needs all of --peer-cert, --peer-key and --peer-ca.";
+        }
+
+        if (parsed.GetValue(CertificatesDirectory) is not null)
+        {
+            return null;
+        }
+
+        if (IsRequired(ClientTlsMode))
+        {
+            return "--client-tls require: the node has no certificate, and would serve plaintext. Add --certs-dir.";
+        }
+
+        return given == 0 && IsRequired(PeerTlsMode)
+            ? "--peer-tls require: the node has no certificate, and would serve plaintext. Add --certs-dir."
+            : null;
+
+        bool IsRequired(Option<TlsMode> flag) => parsed.GetResult(flag) is { Implicit: false } && parsed.GetValue(flag) == TlsMode.Require;
     }
 
     private static Option<TlsMode> TlsModeFlag(string name, string description) =>

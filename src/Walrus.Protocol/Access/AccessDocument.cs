@@ -17,7 +17,7 @@ public sealed record AccessDocument(string Mode, IReadOnlyList<UserDocument> Use
 public sealed record UserDocument(
     string Name, bool IsAdministrator, IReadOnlyList<string> Mechanisms, long? SentBytesMax, long? ReceivedBytesMax)
 {
-    /// <summary><c>certificate</c> or <c>token</c> if only that kind can have the user's name, and null if both can.</summary>
+    /// <summary><c>certificate</c> or <c>token</c> if that kind can have the user's name, and otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LoginBy { get; init; }
 
@@ -90,8 +90,8 @@ public sealed record UserPatch(string Name)
     public bool? IsAdministrator { get; init; }
 
     /// <summary>
-    /// Whether a <c>certificate</c>, a <c>token</c> or <c>any</c> of them can have the user's name. Null keeps the current choice. The
-    /// first two need format level 5.
+    /// Whether a <c>certificate</c> or a <c>token</c> can have the user's name, or only its <c>password</c> logs in. Null keeps the current
+    /// choice. The first two need format level 5.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? LoginBy { get; init; }

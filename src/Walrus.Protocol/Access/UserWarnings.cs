@@ -7,8 +7,7 @@ internal static class UserWarnings
     public static string? OfChange(UserDocument? before, UserDocument after)
     {
         bool isNewlyLimited = after.LoginBy == "token" && before?.LoginBy != "token";
-        bool hadNoPassword = before is { Mechanisms: [] } && after.LoginBy != "certificate";
-        if (!after.RejectsTokens || !(isNewlyLimited || hadNoPassword))
+        if (!after.RejectsTokens || !isNewlyLimited)
         {
             return null;
         }
@@ -16,9 +15,4 @@ internal static class UserWarnings
         return $"user {after.Name} has a password, so tokens with its name are rejected: "
             + "use another name for them, or start every node with --token-allow password-users";
     }
-
-    /// <summary>Returns a warning, or null.</summary>
-    public static string? OfDeletion(UserDocument user) => user.LoginBy is { } kind
-        ? $"the limit of user {user.Name} to {kind}s is deleted with it: if you create the name again, add --login-by {kind}"
-        : null;
 }

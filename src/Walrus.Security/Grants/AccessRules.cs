@@ -17,6 +17,7 @@ public sealed class AccessRules
     private readonly Dictionary<string, string?> _subjects;
     private readonly Dictionary<string, HostPattern> _hosts;
     private readonly HashSet<string> _groups;
+    private readonly HashSet<string> _allowed;
     private readonly ConditionalWeakTable<IReadOnlySet<string>, HashSet<string>> _granted = [];
 
     internal AccessRules(AccessTable table)
@@ -37,6 +38,8 @@ public sealed class AccessRules
         _hosts = table.Grants.Select(static grant => grant.Host).Distinct(StringComparer.Ordinal)
             .ToDictionary(static host => host, HostPattern.Parse, StringComparer.Ordinal);
 
+        _allowed = [.. table.Grants.Where(static grant => grant is { IsGroup: false, IsDenied: false } && grant.User != Grant.Any)
+            .SelectMany(grant => new[] { grant.User, _subjects[grant.User] ?? grant.User })];
         _groups = [.. table.Grants.Where(static grant => grant.IsGroup).Select(static grant => grant.User)];
         HasGroupDeny = table.Grants.Any(static grant => grant is { IsGroup: true, IsDenied: true });
         string names = string.Join('\n', _groups.Order(StringComparer.Ordinal));
@@ -64,6 +67,9 @@ public sealed class AccessRules
             _granted.GetOrAdd(groups, static (all, named) => all.Where(named.Contains).ToHashSet(StringComparer.Ordinal), _groups);
         return granted.Count > 0 ? granted : null;
     }
+
+    /// <summary>Whether an allow grant names this user or certificate subject. A grant to all users names nobody.</summary>
+    internal bool IsGranted(string name) => _allowed.Contains(name);
 
     /// <summary>Whether the user, connecting from <paramref name="host"/>, may perform the operation on the named resource.</summary>
     public bool Allows(string user, string host, Operation operation, ResourceKind resource, string name) =>

@@ -28,6 +28,9 @@ public readonly record struct LoginTerms(long TableVersion, bool WasStored)
     /// <summary>Set if the token's name has the form of a certificate subject.</summary>
     public SubjectLookalike? Lookalike { get; init; }
 
+    /// <summary>Set for a certificate or token, except in a request that another node has authenticated.</summary>
+    public LoginPolicy? Policy { get; init; }
+
     /// <summary>Records the access table's version, and whether it contains the user, at the time of a login.</summary>
     public static LoginTerms At(AccessTable table, string user) => new(table.Version, table.Users.ContainsKey(user));
 
@@ -35,18 +38,14 @@ public readonly record struct LoginTerms(long TableVersion, bool WasStored)
     /// Whether the login is still valid under this access table. False once the user has been deleted, even if it was created again.
     /// </summary>
     public bool HoldIn(AccessTable table, string user) =>
-        !IsRevoked(table, user) && (Subject is null || !IsRevoked(table, Subject)) && IsOfAllowedKind(table, user)
+        !IsRevoked(table, user) && (Subject is null || !IsRevoked(table, Subject)) && FindWrongKind(table, user) is null
         && Lookalike?.TakesGrantsIn(table) != true
         && (!WasStored || (table.Users.GetValueOrDefault(user) is { } stored
             && stored.LoginsValidFrom <= TableVersion && !(UsedPassword && stored.Credentials.IsEmpty)));
 
-    /// <summary>False for a token of a user who is limited to certificates, and the other way round.</summary>
-    public bool IsOfAllowedKind(AccessTable table, string user) => table.Users.GetValueOrDefault(user)?.LoginBy switch
-    {
-        LoginBy.Certificate => !UsedToken,
-        LoginBy.Token => Subject is null,
-        _ => true,
-    };
+    /// <summary>Returns why the user may not log in with this certificate or token, and the fix. Otherwise null.</summary>
+    public string? FindWrongKind(AccessTable table, string user) =>
+        UsedToken ? Policy?.CheckToken(table, user) : Policy?.CheckCertificate(table, user, Subject!);
 
     private bool IsRevoked(AccessTable table, string name) =>
         table.IsRevoked(name) || table.Revocations.GetValueOrDefault(name) > TableVersion;

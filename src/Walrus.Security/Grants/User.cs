@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Walrus.Security;
 
-/// <summary>Which credentials of an outside authority log a user in. A password works with each of them.</summary>
+/// <summary>Which credentials of an outside authority log a user in. A password works with each. See <see cref="LoginPolicy"/>.</summary>
 public enum LoginBy : byte
 {
-    /// <summary>A client certificate or a token with the user's name.</summary>
+    /// <summary>Neither, unless a flag of the node allows it.</summary>
     Any = 0,
 
     /// <summary>A client certificate, but no token. Requires format level 5.</summary>
@@ -30,7 +30,7 @@ public sealed record User(string Name)
     /// <summary>True for administrators, who may do everything.</summary>
     public bool IsAdministrator { get; init; }
 
-    /// <summary>Whether certificates, tokens or both can have this user's name.</summary>
+    /// <summary>Whether certificates or tokens can have this user's name.</summary>
     public LoginBy LoginBy { get; init; }
 
     /// <summary>The user's produce quota per node, in bytes per second. Null means unlimited.</summary>

@@ -43,19 +43,20 @@ public sealed class EffectiveSettingsTests
     }
 
     [Fact]
-    public async Task Password_ForAnExistingOpenCluster_WarnsUntilLoginsAreRequired()
+    public async Task OpenCluster_AfterTheStepsInTheError_StartsWithThePasswordAlone()
     {
         using TempDirectory folder = new();
-        await (await WalrusBroker.StartAsync(new() { DataDirectory = folder.Path })).DisposeAsync();
-        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { DataDirectory = folder.Path, AdminPassword = Password });
-        await using WalrusClient anonymous = new(new WalrusClientOptions { Address = broker.Address });
-        (await anonymous.ClusterAsync()).Warnings.ShouldHaveSingleItem()
-            .ShouldMention("users create admin --role admin", "access required");
-
+        WalrusBrokerOptions options = new() { DataDirectory = folder.File("data"), AdminPassword = Password };
+        await (await WalrusBroker.StartAsync(options with { AdminPassword = null })).DisposeAsync();
         await File.WriteAllTextAsync(folder.File("password"), Password);
-        await WalrusCli.RunAsync(
-            "users", "create", "admin", "--role", "admin", "--new-password-file", folder.File("password"), "--addr", broker.Address);
-        await WalrusCli.RunAsync("access", "required", "--addr", broker.Address);
+        await using (WalrusBroker open = await WalrusBroker.StartAsync(options with { AllowOpenAccess = true }))
+        {
+            await WalrusCli.RunAsync(
+                "users", "create", "admin", "--role", "admin", "--new-password-file", folder.File("password"), "--addr", open.Address);
+            await WalrusCli.RunAsync("access", "required", "--addr", open.Address);
+        }
+
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(options);
 
         await using WalrusClient admin = Connect(broker, "admin", Password);
         (await admin.ClusterAsync()).Warnings.ShouldBeNull();

@@ -27,7 +27,7 @@ internal static partial class PrintedCommands
         ["tail -n 10"] = "orders",
         ["topics describe"] = "orders",
         ["users create"] = "NAME",
-        ["users login-by"] = "shop any",
+        ["users login-by"] = "shop token",
     };
 
     /// <summary>The values of the placeholders. A placeholder in capitals that is a path or an address is left to the test.</summary>
@@ -41,7 +41,6 @@ internal static partial class PrintedCommands
         ("{client.User ?? \"USER\"}", "shop"),
         ("{user.Name}", "shop"),
         ("{user}", "shop"),
-        ("{options.AdminUser}", "NAME"),
         ("{topic.Value[..^ScheduleSuffix.Length]}", "orders"),
         ("{topic}", "orders"),
         ("{existing.Name}", "orders.later"),

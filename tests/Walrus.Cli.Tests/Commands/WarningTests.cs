@@ -62,12 +62,11 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("node undrain 1", "nothing changed")]
     [InlineData("access open", "nothing changed")]
     [InlineData("topics --password-file unused", "--user")]
-    [InlineData("users create $ --no-password --generate", "ignored")]
-    [InlineData("users create $ --no-password; grants add $x produce $", "did you mean")]
-    [InlineData("users create $ --no-password --role admin; grants add $ produce $ --deny", "administrator")]
+    [InlineData("users create $ --no-password --login-by token --generate", "ignored")]
+    [InlineData("users create $ --generate; grants add $x produce $", "did you mean")]
+    [InlineData("users create $ --generate --role admin; grants add $ produce $", "administrator")]
     [InlineData("grants add $ produce $ --from 10.0.0.0/33", "matches no client")]
     [InlineData("grants add $ produce a,b", "literally")]
-    [InlineData("grants add $ consume g --on group", "--on is ignored")]
     [InlineData("grants add $ all * --deny; grants add $ produce $", "overrides")]
     [InlineData("grants add $ produce orders*; grants remove $ produce orders", "no grant matches")]
     [InlineData("grants add $ all *; grants add $ produce a; grants remove $ produce a", "still applies")]
@@ -95,7 +94,7 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("topics add-partitions $ --total 3")]
     public async Task Command_Repeated_SucceedsAndReportsNoChange(string command)
     {
-        await SucceedAsync("topics create $; users create $ --no-password; groups seek $ g start");
+        await SucceedAsync("topics create $; users create $ --no-password --login-by certificate; groups seek $ g start");
 
         (await SucceedAsync(command)).Error.ShouldNotContain("nothing changed");
         (await SucceedAsync(command)).Error.ShouldContain("nothing changed");

@@ -167,7 +167,7 @@ public abstract class SignInTests(Scene scene, SignInCluster cluster) : IDisposa
         finally
         {
             await using Client.WalrusClient first = cluster.Nodes[0].Connect();
-            await first.ChangeAccessAsync(new() { Users = [new("7f3a") { LoginBy = "any" }] });
+            await first.ChangeAccessAsync(new() { Users = [new("7f3a") { LoginBy = "token" }] });
         }
     }
 

@@ -91,8 +91,8 @@ internal sealed class Site(TestCluster cluster)
         await RunCliAsync("grants", "add", User, "describe", "--on", "cluster");
         foreach (string resource in (string[])["topic", "group", "transactional-id"])
         {
-            await RunCliAsync("grants", "add", User, "all", "--on", resource);
-            await RunCliAsync("grants", "add", $"Group:{Group}", "all", "--on", resource);
+            await RunCliAsync("grants", "add", User, "all", "*", "--on", resource);
+            await RunCliAsync("grants", "add", $"Group:{Group}", "all", "*", "--on", resource);
         }
     }
 

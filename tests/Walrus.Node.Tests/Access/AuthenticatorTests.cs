@@ -36,6 +36,21 @@ public sealed class AuthenticatorTests
         (await Task.WhenAll(guesses)).ShouldAllBe(end => end == LoginState.Failed);
     }
 
+    [Fact]
+    public void Scram_WithAStoredEmptyPassword_Fails()
+    {
+        User user = new(Name) { Credentials = [ScramCredential.Of(ScramMechanism.Sha256, "", "0123456789abcdef"u8)] };
+        ClusterMetadata metadata =
+            ClusterMetadata.Empty with { Access = AccessTable.Empty with { Users = AccessTable.Empty.Users.Add(Name, user) } };
+        Authenticator authenticator = new(() => metadata, tokens: null, new AuditLog(NullLoggerFactory.Instance), _time);
+        ScramServer server = authenticator.Begin("SCRAM-SHA-256")!.Scram!;
+        ScramClient client = new(ScramMechanism.Sha256, Name, "", "nonce");
+
+        LoginStep challenge = server.Next(client.First);
+
+        server.Next(client.Prove(challenge.Token)!).State.ShouldBe(LoginState.Failed);
+    }
+
     private async Task<LoginState> LogInAsync(string user, string password)
     {
         ClientSession session = new("10.0.0.1", isSecure: false);

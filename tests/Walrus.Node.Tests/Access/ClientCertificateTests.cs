@@ -30,6 +30,30 @@ public sealed class ClientCertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task Certificate_NamedLikeAUserWithAPassword_IsNoLoginOnAnyFrontEnd()
+    {
+        await using NodeFixture node = await StartAsync();
+        TestCertificate files = _root.Issue("admin,OU=Printers", "client");
+        ClientSecurity printer = Load(files);
+
+        (await PutAsync(node, printer)).ShouldNotBeNull().ShouldContain("users login-by admin certificate");
+        (await PutAsync(node, printer with { User = "admin", Password = "admin" })).ShouldBeNull();
+        foreach (string path in (string[])["metrics", "subjects", "api/v1/topics"])
+        {
+            (HttpStatusCode status, string body) = await GetAsync(node, printer, path);
+            status.ShouldBe(HttpStatusCode.Unauthorized, path);
+            body.ShouldContain("users login-by admin certificate");
+        }
+
+        using TcpClient socket = new();
+        await socket.ConnectAsync(node.Host.Client);
+        await using SslStream kafka = new(socket.GetStream());
+        await kafka.AuthenticateAsClientAsync(TlsOf(printer));
+        await kafka.WriteAsync(Convert.FromHexString("0000000A" + "0010" + "0000" + "00000001" + "FFFF")); // ListGroups v0
+        (await Record.ExceptionAsync(() => kafka.ReadExactlyAsync(new byte[1]).AsTask())).ShouldBeAssignableTo<IOException>();
+    }
+
+    [Fact]
     public async Task Grants_ThatNameASubject_AllowAndDeny()
     {
         await using NodeFixture node = await StartAsync();
@@ -46,13 +70,14 @@ public sealed class ClientCertificateTests : IDisposable
     {
         await using NodeFixture node = await StartAsync();
         ClientSecurity app = Certificate("app");
-        await node.ChangeAsync(new AccessPatch { Users = [new("app")], Grants = [new("*", "write", "topic", "*")] });
+        UserPatch user = new("app") { LoginBy = "certificate" };
+        await node.ChangeAsync(new AccessPatch { Users = [user], Grants = [new("*", "write", "topic", "*")] });
         await node.ChangeAsync(new AccessPatch { DropUsers = ["app"] });
         await node.RestartAsync();
         (await PutAsync(node, app)).ShouldBe(AccessErrors.LogIn);
         (await MetricsAsync(node, app)).ShouldBe(HttpStatusCode.Unauthorized);
 
-        await node.ChangeAsync(new AccessPatch { Users = [new("app")] });
+        await node.ChangeAsync(new AccessPatch { Users = [user] });
         (await PutAsync(node, app)).ShouldBeNull();
     }
 
@@ -65,6 +90,7 @@ public sealed class ClientCertificateTests : IDisposable
         using TestAuthority intermediate = new("intermediate", _root);
         TestCertificate own = intermediate.Issue("admin", "client", extension: new X509AuthorityInformationAccessExtension(urls, urls));
         await using NodeFixture node = await StartAsync();
+        await node.ChangeAsync(new AccessPatch { Users = [new("admin") { LoginBy = "certificate" }] });
 
         (await MetricsAsync(node, Load(own))).ShouldBe(HttpStatusCode.Unauthorized);
         await File.AppendAllTextAsync(own.Certificate, intermediate.Pem);
@@ -80,20 +106,28 @@ public sealed class ClientCertificateTests : IDisposable
         return failure?.ShouldBeOfType<ServerErrorException>().Message;
     }
 
-    private static async Task<HttpStatusCode> MetricsAsync(NodeFixture node, ClientSecurity security)
+    private static async Task<HttpStatusCode> MetricsAsync(NodeFixture node, ClientSecurity security) =>
+        (await GetAsync(node, security, "metrics")).Status;
+
+    private static async Task<(HttpStatusCode Status, string Body)> GetAsync(NodeFixture node, ClientSecurity security, string path)
     {
-        using SocketsHttpHandler handler = new();
-        handler.SslOptions.ClientCertificateContext = SslStreamCertificateContext.Create(security.Certificate!, null, offline: true);
-        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+        using SocketsHttpHandler handler = new() { SslOptions = TlsOf(security) };
+        using HttpClient http = new(handler);
+        using HttpResponseMessage response = await http.GetAsync(new Uri($"https://{node.Host.Http}/{path}"));
+        return (response.StatusCode, await response.Content.ReadAsStringAsync());
+    }
+
+    private static SslClientAuthenticationOptions TlsOf(ClientSecurity security) => new()
+    {
+        TargetHost = "127.0.0.1",
+        ClientCertificateContext = SslStreamCertificateContext.Create(security.Certificate!, null, offline: true),
+        CertificateChainPolicy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
             RevocationMode = X509RevocationMode.NoCheck,
             CustomTrustStore = { security.Authorities![0] },
-        };
-        using HttpClient http = new(handler);
-        using HttpResponseMessage response = await http.GetAsync(new Uri($"https://{node.Host.Http}/metrics"));
-        return response.StatusCode;
-    }
+        },
+    };
 
     private ClientSecurity Certificate(string name) => Load(_root.Issue(name, "client"));
 

@@ -16,7 +16,7 @@ public sealed class CredentialTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = "admin" });
+        _node = await NodeFixture.StartAsync(new NodeOptions { AdminPassword = "admin", AllowsOpenAccess = true });
         await _node.ChangeAsync(new AccessPatch { Users = [User("app")], Grants = [new("*", "write", "topic", "*")] });
     }
 

@@ -13,7 +13,7 @@ using Walrus.Testing.Programs;
 
 namespace Walrus.Node.Tests.Access;
 
-/// <summary>An administrator without a password, whose name both a certificate and a token can have.</summary>
+/// <summary>A user whose name both a certificate and a token can have.</summary>
 public sealed class LoginByTests : IAsyncLifetime, IDisposable
 {
     private const string Deployer = "deployer";
@@ -40,23 +40,74 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
     public void Dispose() => _authority.Dispose();
 
     [Theory]
-    [InlineData("certificate", true, false)]
-    [InlineData("token", false, true)]
-    [InlineData("any", true, true)]
-    public async Task Limit_OfAUser_AppliesToOpenAndNewConnections(string kind, bool admitsCertificate, bool admitsToken)
+    [InlineData("certificate", "token")]
+    [InlineData("token", "certificate")]
+    public async Task Kind_OfAUser_AppliesToOpenAndNewConnections(string before, string after)
     {
-        ClientSecurity byCertificate = IssueCertificate();
-        await CliAsync(_node, "users", "create", Deployer, "--no-password", "--role", "admin");
-        await using WalrusClient openCertificate = _node.ClientOf(byCertificate);
-        await using WalrusClient openToken = _node.ClientOf(ByToken);
-        (await IsAdministratorAsync(openCertificate), await IsAdministratorAsync(openToken)).ShouldBe((true, true));
+        await CliAsync(_node, "users", "create", Deployer, "--no-password", "--role", "admin", "--login-by", before);
+        await using WalrusClient open = _node.ClientOf(By(before));
+        (await IsAdministratorAsync(open)).ShouldBeTrue();
+        (await IsAdministratorAsync(_node, By(after))).ShouldBeFalse();
 
-        await CliAsync(_node, "users", "login-by", Deployer, kind);
+        await CliAsync(_node, "users", "login-by", Deployer, after);
 
-        await using WalrusClient newCertificate = _node.ClientOf(byCertificate);
-        await using WalrusClient newToken = _node.ClientOf(ByToken);
-        (await IsAdministratorAsync(openCertificate), await IsAdministratorAsync(openToken)).ShouldBe((admitsCertificate, admitsToken));
-        (await IsAdministratorAsync(newCertificate), await IsAdministratorAsync(newToken)).ShouldBe((admitsCertificate, admitsToken));
+        (await IsAdministratorAsync(open)).ShouldBeFalse();
+        (await IsAdministratorAsync(_node, By(before))).ShouldBeFalse();
+        (await IsAdministratorAsync(_node, By(after))).ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData("certificate", true)]
+    [InlineData("certificate", false)]
+    [InlineData("token", true)]
+    [InlineData("token", false)]
+    public async Task User_StoredWithoutAKind_LogsInOnlyAfterTheStepThatTheErrorNames(string kind, bool hasPassword)
+    {
+        await using NodeFixture node = await StartAsync("sub");
+        UserPatch user = hasPassword ? SecuredNode.User(Deployer) : new(Deployer);
+        await node.ChangeAsync(new() { Users = [user with { IsAdministrator = true }] });
+        await using WalrusClient rejected = node.ClientOf(By(kind, "sub"));
+        (await Should.ThrowAsync<WalrusException>(rejected.AccessAsync())).Message.ShouldContain($"users login-by {Deployer} {kind}");
+
+        await CliAsync(node, "users", "login-by", Deployer, kind);
+
+        (await IsAdministratorAsync(node, By(kind, "sub"))).ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData("certificate")]
+    [InlineData("token")]
+    public async Task Login_FromBeforeAPasswordUserTookItsName_DoesNotBecomeThatUser(string kind)
+    {
+        await using NodeFixture node = await StartAsync("sub", "RULE:CN=(.+)/$1/");
+        await using WalrusClient early = node.ClientOf(By(kind, "sub"));
+        (await early.GetIdentityAsync()).User.ShouldBe(Deployer);
+        string other = kind == "token" ? "certificate" : "token";
+
+        await CliAsync(node, "users", "create", Deployer, "--generate", "--role", "admin", "--login-by", other);
+
+        (await IsAdministratorAsync(early)).ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task Name_WithOnlyGrants_BelongsToTokensOnANodeWithAnIssuer()
+    {
+        await CliAsync(_node, "grants", "add", Deployer, "all", "--on", "cluster");
+        await using WalrusClient certificate = _node.ClientOf(IssueCertificate());
+
+        (await Should.ThrowAsync<ServerErrorException>(certificate.AccessAsync())).Message.ShouldContain("--login-by certificate");
+        (await IsAdministratorAsync(_node, ByToken)).ShouldBeTrue();
+    }
+
+    [Fact]
+    public async Task LoginByPassword_AfterACertificateWasAllowed_LeavesOnlyThePassword()
+    {
+        await _node.ChangeAsync(new() { Users = [SecuredNode.User(Deployer) with { IsAdministrator = true, LoginBy = "certificate" }] });
+
+        await CliAsync(_node, "users", "login-by", Deployer, "password");
+
+        (await IsAdministratorAsync(_node, IssueCertificate())).ShouldBeFalse();
+        (await IsAdministratorAsync(_node, IssueCertificate() with { User = Deployer, Password = Deployer })).ShouldBeTrue();
     }
 
     [Fact]
@@ -68,21 +119,6 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
         await CliAsync(_node, "users", "create", Deployer, "--no-password", "--role", "admin", "--login-by", "certificate");
 
         (await IsAdministratorAsync(early)).ShouldBeFalse();
-    }
-
-    [Fact]
-    public async Task Administrator_WithoutALimit_IsNamedInWarningsUntilItHasOne()
-    {
-        (await CliAsync(_node, "users", "create", Deployer, "--no-password", "--role", "admin")).ShouldMention(Deployer, "login-by");
-        await using WalrusClient client = _node.ClientOf(ByToken);
-
-        (await client.ClusterAsync()).Warnings.ShouldHaveSingleItem().ShouldMention("preferred_username", Deployer);
-        await CliAsync(_node, "users", "login-by", Deployer, "token");
-        (await client.ClusterAsync()).Warnings.ShouldBeNull();
-
-        await CliAsync(_node, "users", "login-by", Deployer, "any");
-        await CliAsync(_node, "users", "create", "second", "--no-password", "--role", "admin");
-        (await client.ClusterAsync()).Warnings.ShouldHaveSingleItem().ShouldContain("one of 'deployer, second'");
     }
 
     [Fact]
@@ -195,17 +231,16 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("any", false)]
+    [InlineData(null, false)]
     [InlineData("token", true)]
-    public async Task Restore_OverAnExistingUser_AddsAMissingLimitAndKeepsAnother(string present, bool admitsToken)
+    public async Task Restore_OverAnExistingUser_AddsAMissingLimitAndKeepsAnother(string? present, bool admitsToken)
     {
         using TempDirectory folder = new();
         await CliAsync(_node, "users", "create", Deployer, "--no-password", "--login-by", "certificate");
         await CliAsync(_node, "grants", "add", Deployer, "all", "--on", "cluster");
         await CliAsync(_node, "backup", folder.File("backup"));
         await using NodeFixture restored = await StartAsync();
-        await CliAsync(restored, "users", "create", Deployer, "--no-password");
-        await CliAsync(restored, "users", "login-by", Deployer, present);
+        await restored.ChangeAsync(new() { Users = [new(Deployer) { LoginBy = present }] });
 
         string notes = await CliAsync(restored, "restore", folder.File("backup"));
 
@@ -253,7 +288,8 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData(4, "token", "format level 5")]
-    [InlineData(5, "password", "certificate, token or any")]
+    [InlineData(5, "any", "certificate, token or password")]
+    [InlineData(5, "password", "has no password")]
     public void Limit_ThatCannotBeStored_IsRejected(int level, string kind, string reason) =>
         AccessMapper.Read(new AccessPatch { Users = [new(Deployer) { LoginBy = kind }] }, AccessTable.Empty, new FormatLevel(level))
             .Problem.ShouldNotBeNull().ShouldContain(reason);
@@ -269,6 +305,15 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
             return false;
         }
     }
+
+    private static async Task<bool> IsAdministratorAsync(NodeFixture node, ClientSecurity security)
+    {
+        await using WalrusClient client = node.ClientOf(security);
+        return await IsAdministratorAsync(client);
+    }
+
+    private ClientSecurity By(string kind, string claim = "preferred_username") =>
+        kind == "token" ? TokenOf(Deployer, claim) : IssueCertificate();
 
     private ClientSecurity TokenOf(string user, string claim = "preferred_username") =>
         ClientSecurity.None.WithFiles(_authority.File) with { Token = _ => new(_issuer.Make(user, claim: claim)) };
@@ -290,6 +335,7 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
             Tokens = _issuer.Options with { UserClaim = claim },
             ClientCertificates = certificates,
             ClientTls = new PeerTlsFiles(own.Certificate, own.Key, _authority.File),
+            ClientTlsTakesPlain = true,
         });
     }
 

@@ -123,6 +123,7 @@ public sealed class RightTests
     {
         RequestRight right = RequestRight.All[kind];
         Request request = new() { Kind = kind, Topic = new TopicName(Topic), Group = new GroupRequest { Group = new CursorName(Group) } };
+        string group = kind == RequestKind.Get ? CursorName.Shared.Value : Group;
         bool IsAllowed(AccessTable table) =>
             new Authorizer(() => table, recovers: false, new AuditLog(NullLoggerFactory.Instance))
                 .Authorize(Client(), request.Kind, request.Topic, request.Group?.Group.Value) is null;
@@ -131,7 +132,7 @@ public sealed class RightTests
             .. right.Operation == Operation.None
                 ? []
                 : new[] { To(right.Operation, right.Resource == ResourceKind.None ? ResourceKind.Topic : right.Resource) },
-            .. right.GroupOperation == Operation.None ? [] : new[] { To(right.GroupOperation, ResourceKind.Group) },
+            .. right.GroupOperation == Operation.None ? [] : new[] { To(right.GroupOperation, ResourceKind.Group) with { Name = group } },
         ];
         CheckAll(needed, IsAllowed);
     }

@@ -26,15 +26,8 @@ public sealed class TokenShapeTests : IAsyncLifetime
 
     private const string Auth0 = "'sub':'7f3a','azp':'app','scope':'openid walrus','name':'operator1','permissions':['operator']";
 
-    private static readonly User Admin =
-        new("admin") { IsAdministrator = true, Credentials = [ScramCredential.Of(ScramMechanism.Sha256, "x", "0123456789abcdef"u8)] };
-
     private TestIssuer _issuer = null!;
-    private ClusterMetadata _state = ClusterMetadata.Empty with
-    {
-        Level = FormatLevel.Four,
-        Access = AccessTable.Empty with { Users = AccessTable.Empty.Users.Add(Admin.Name, Admin) },
-    };
+    private ClusterMetadata _state = ClusterMetadata.Empty with { Level = FormatLevel.Four };
 
     private TokenOptions Strict => _issuer.Options with { GroupsClaims = ["groups"], Clients = ["app"], RequiredScope = "walrus" };
 
@@ -74,7 +67,6 @@ public sealed class TokenShapeTests : IAsyncLifetime
         (await CheckAsync(claims, Strict)).Failure.ShouldNotBeNull().Reason.ShouldContain(reason);
 
     [Theory]
-    [InlineData("preferred_username", "'preferred_username':'admin'", "PasswordUsers")]
     [InlineData("sub", "'sub':'a','typ':'ID'", "IdTokens")]
     [InlineData("email", "'email':'a@acme.example','email_verified':false", "UnverifiedEmail")]
     public async Task RiskyToken_FromLevelFour_NeedsTheFlag(string userClaim, string claims, string risk)

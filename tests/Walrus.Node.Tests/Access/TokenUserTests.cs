@@ -60,7 +60,6 @@ public sealed class TokenUserTests : IAsyncLifetime
     [Theory]
     [InlineData("create tok --generate", "login-by tok token")]
     [InlineData("create other --generate", "create tok --generate --login-by token")]
-    [InlineData("create tok --no-password", "password tok --generate")]
     public async Task Change_AfterWhichTokensAreRejected_WarnsAndListsNoToken(string setup, string change)
     {
         await StartAsync();
@@ -72,7 +71,7 @@ public sealed class TokenUserTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Http_OnALimitAndADeletion_ReturnsTheWarnings()
+    public async Task Http_OnALimitThatAdmitsNoToken_ReturnsTheWarning()
     {
         await StartAsync();
         await CliAsync(0, "users", "create", "tok", "--generate");
@@ -80,19 +79,25 @@ public sealed class TokenUserTests : IAsyncLifetime
 
         (await HttpAsync(HttpStatusCode.OK, HttpMethod.Patch, "access", limit)).ShouldMention("warnings", Fix);
         (await HttpAsync(HttpStatusCode.OK, HttpMethod.Get, "tables/users")).ShouldContain("\"rejects_tokens\":true");
-        (await HttpAsync(HttpStatusCode.OK, HttpMethod.Patch, "access", new { drop_users = new[] { "tok" } }))
-            .ShouldMention("warnings", "--login-by token");
     }
 
     [Fact]
-    public async Task Delete_OfALimitedUser_WarnsThatTheLimitGoesToo()
+    public async Task Http_WithAMisspeltFieldOfAGrant_ChangesNothing()
     {
         await StartAsync();
-        await CliAsync(0, "users", "create", "limited", "--no-password", "--login-by", "certificate");
-        await CliAsync(0, "users", "create", "open", "--no-password");
+        var patch = new { grants = new[] { new { user = "tok", operation = "read", resource = "topic", name = "*", deny = true } } };
 
-        (await CliAsync(0, "users", "delete", "limited")).Errors.ShouldMention("limited", "--login-by certificate");
-        (await CliAsync(0, "users", "delete", "open")).Errors.ShouldBeEmpty();
+        (await HttpAsync(HttpStatusCode.BadRequest, HttpMethod.Patch, "access", patch)).ShouldMention("deny", "is_denied");
+
+        (await CliAsync(0, "grants", "list")).Output.ShouldNotContain("tok");
+    }
+
+    [Fact]
+    public async Task Create_WithNoWayToLogIn_IsRejected()
+    {
+        await StartAsync();
+
+        (await CliAsync(2, "users", "create", "tok", "--no-password")).Errors.ShouldContain("--login-by");
     }
 
     [Fact]

@@ -11,13 +11,32 @@ namespace Walrus.Node.Tests.Options;
 public sealed class CommandLineTests
 {
     [Theory]
-    [InlineData("WALRUS_ADMIN_PASSWORD")]
     [InlineData("WALRUS_ADMIN_PASSWORD_FILE")]
     [InlineData("WALRUS_CERTS_DIR")]
     [InlineData("WALRUS_CLIENT_CERT_RULES")]
     [InlineData("WALRUS_TOKEN_AUDIENCE")]
-    public void Parse_WithAnEmptySecurityVariable_Warns(string variable) =>
-        Run([], (variable, "")).Warnings.ShouldHaveSingleItem().ShouldContain($"{variable} is empty");
+    public void Parse_WithAnEmptySecurityVariable_Fails(string variable) =>
+        CommandLine.Parse([], new Dictionary<string, string> { [variable] = "" }, "1")
+            .ShouldBeOfType<OptionsOutcome.UsageError>().Line.ShouldContain($"{variable} is empty");
+
+    [Theory]
+    [InlineData("WALRUS_ADMIN_PASWORD", "WALRUS_ADMIN_PASSWORD")]
+    [InlineData("WALRUS_CERT_DIR", "WALRUS_CERTS_DIR")]
+    public void Parse_WithAMisspeltSecurityVariable_Fails(string variable, string meant) =>
+        CommandLine.Parse([], new Dictionary<string, string> { [variable] = "x" }, "1")
+            .ShouldBeOfType<OptionsOutcome.UsageError>().Line.ShouldMention(variable, meant);
+
+    [Theory]
+    [InlineData("--client-tls")]
+    [InlineData("--peer-tls")]
+    public void Parse_RequiringTlsWithoutACertificate_Fails(string flag) =>
+        CommandLine.Parse([flag, "require"], NoEnvironment, "1")
+            .ShouldBeOfType<OptionsOutcome.UsageError>().Line.ShouldMention(flag, "--certs-dir");
+
+    [Fact]
+    public void Parse_WithTheVariablesOfTheCli_IgnoresThem() =>
+        Run([], ("WALRUS_TOKEN_FILE", "x"), ("WALRUS_TOKEN", "x"), ("WALRUS_PASSWORD_FILE", "x"), ("WALRUS_CERT", "x"))
+            .Warnings.ShouldBeEmpty();
 
     [Theory]
     [InlineData("--sign-in-parameter", "audience", "NAME=VALUE")]

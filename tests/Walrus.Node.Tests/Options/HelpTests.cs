@@ -14,7 +14,7 @@ public sealed class HelpTests
         flags.ShouldNotBeEmpty();
         foreach (string[] flag in flags)
         {
-            Parse(flag).ShouldBeOfType<OptionsOutcome.Run>(string.Join(' ', flag));
+            Parse([.. flag, "--certs-dir", "certs"]).ShouldBeOfType<OptionsOutcome.Run>(string.Join(' ', flag));
         }
     }
 

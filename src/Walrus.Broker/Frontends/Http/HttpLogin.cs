@@ -54,7 +54,7 @@ internal sealed class HttpLogin(SecurityContext security, TimeProvider time)
         }
 
         return session.IsSecure
-            ? "log in as a user with the describe permission on the cluster"
+            ? session.FindWrongKind(security.Authorizer.Table) ?? "log in as a user with the describe permission on the cluster"
             : "the metrics need a login, which this node accepts only over TLS: use https, with --certs-dir or --http-trusted-proxy";
     }
 

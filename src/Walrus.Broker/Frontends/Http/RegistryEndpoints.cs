@@ -55,8 +55,13 @@ internal sealed class RegistryEndpoints(
 
         if (security.Value.Authorizer.NeedsLogin(session))
         {
-            security.Value.Audit.NotLoggedIn(session, "the schema registry");
+            security.Value.Audit.NotLoggedIn(session, security.Value.Authorizer.Table, "the schema registry");
             context.Response.Headers.WWWAuthenticate = "Basic realm=\"walrus\"";
+            if (session.FindWrongKind(security.Value.Authorizer.Table) is { } wrongKind)
+            {
+                return RegistryDocuments.Error((int)RegistryError.Unauthenticated, wrongKind);
+            }
+
             return RegistryDocuments.Error(
                 (int)RegistryError.Unauthenticated,
                 "log in with HTTP Basic or Bearer authentication, over HTTPS or from localhost"

@@ -50,6 +50,11 @@ internal sealed partial class NodeRegistration(
             await ProposeAsync(Registration(cluster), cancellationToken);
         }
 
+        if (context.Options.RequiresLogins)
+        {
+            await RequireLoginsAsync(cancellationToken);
+        }
+
         if (record.StoreNumber > 0)
         {
             // After a disk replacement, the node must determine which replicas it has lost before it is assigned new ones.
@@ -77,6 +82,22 @@ internal sealed partial class NodeRegistration(
         }
 
         LogEntered(view.Own, cluster);
+    }
+
+    /// <summary>Runs before the node serves clients, and before a joining node becomes a voter that the cluster would then miss.</summary>
+    private async Task RequireLoginsAsync(CancellationToken cancellationToken)
+    {
+        await FollowAsync(cancellationToken);
+        if (view.State.Access.Mode == AccessMode.Required)
+        {
+            return;
+        }
+
+        string create = view.State.Access.HasAdministrator ? "" : "`walrus-cli users create NAME --role admin`, then ";
+        throw new NodeStartException(
+            $"Node {view.Own.Node} has an administrator's password, but its existing cluster serves clients without a login. "
+            + "Start it with --allow-open-access (AllowOpenAccess in an embedded broker, auth.open in the Helm chart). "
+            + $"To require logins, give the clients their credentials, and run {create}`walrus-cli access required`.");
     }
 
     /// <summary>Waits until this node has applied its own registration, so that its Raft log is not empty.</summary>

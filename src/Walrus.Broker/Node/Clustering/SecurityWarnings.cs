@@ -52,20 +52,12 @@ internal sealed partial class SecurityWarnings(IClusterView view, NodeOptions op
     }
 
     /// <summary>Checks the passwords of administrators only, because each check takes milliseconds.</summary>
-    private IEnumerable<string> Describe(AccessTable access)
+    private static IEnumerable<string> Describe(AccessTable access)
     {
         foreach (User user in access.Users.Values.Where(static user => user.IsAdministrator && user.Credentials.Any(PasswordUsers.IsEmpty)))
         {
-            yield return $"The administrator '{user.Name}' has an empty password, so anyone can log in as that user. "
+            yield return $"The administrator '{user.Name}' has an empty password, which does not log in. "
                 + $"Replace it with `walrus-cli users password {user.Name}`.";
-        }
-
-        if (options.AdminPassword is { Length: > 0 } && access.Mode == AccessMode.Open)
-        {
-            string create = access.HasAdministrator ? "" : $"`walrus-cli users create {options.AdminUser} --role admin`, then ";
-            yield return $"Node {view.Own.Node} was started with an administrator password, but the cluster accepts clients without a "
-                + $"login: that password secures only a new cluster. Give the clients their credentials, and run {create}"
-                + "`walrus-cli access required`.";
         }
     }
 

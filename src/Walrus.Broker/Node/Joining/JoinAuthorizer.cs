@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Walrus.Broker.Security;
 using Walrus.Cluster;
 using Walrus.Peers;
 using Walrus.Security;
@@ -50,7 +51,8 @@ internal sealed class JoinAuthorizer(byte[] key)
         // The SCRAM server nonce is derived from the registration, so a replayed login cannot register any other node, store or address.
         byte[] signed = [.. JsonSerializer.SerializeToUtf8Bytes(registration, JoinJson.Default.JoinRegistration), .. login.First];
         string nonce = Convert.ToHexString(HMACSHA256.HashData(key, signed));
-        ScramServer server = new(login.Mechanism, access.FindCredential, nonce, SHA256.HashData(key));
+        ScramServer server =
+            new(login.Mechanism, (user, kind) => PasswordUsers.FindCredential(access, user, kind), nonce, SHA256.HashData(key));
         LoginStep step = server.Next(login.First);
         if (step.State == LoginState.GoesOn && login.Final is not null)
         {

@@ -14,7 +14,8 @@ internal sealed class AccessService(
     MetadataUpdater metadata,
     Func<CancellationToken, ValueTask<bool>> catchUp,
     StateBudgets budgets,
-    TokenOptions? tokens)
+    TokenOptions? tokens,
+    bool requiresLogins)
 {
     private readonly ConditionalUpdater _updater = new(view, metadata, catchUp, MetadataError.AccessChanged);
 
@@ -29,9 +30,9 @@ internal sealed class AccessService(
             : null);
 
     /// <summary>Returns the users and grants as this node knows them.</summary>
-    public AccessDocument Describe() => AccessMapper.Of(view.State.Access, view.State.Level, tokens);
+    public AccessDocument Describe() => AccessMapper.Of(view.State.Access, tokens);
 
-    public UserDocument Describe(User user) => AccessMapper.Of(user, view.State.Level, tokens);
+    public UserDocument Describe(User user) => AccessMapper.Of(user, tokens);
 
     /// <summary>Names the side effects of a patch that has just been applied to <paramref name="before"/>.</summary>
     public IEnumerable<string> FindWarnings(AccessTable before, AccessPatch patch)
@@ -46,14 +47,6 @@ internal sealed class AccessService(
             }
         }
 
-        foreach (string name in (patch.DropUsers ?? []).Concat(patch.RevokedUsers ?? []))
-        {
-            if (before.Users.TryGetValue(name, out User? deleted))
-            {
-                warnings.Add(UserWarnings.OfDeletion(Describe(deleted)));
-            }
-        }
-
         return warnings.OfType<string>();
     }
 
@@ -61,7 +54,7 @@ internal sealed class AccessService(
     public string? FindTokenLockout(AccessTable table, User changed)
     {
         bool hasOnlyTokens = table.Users.GetValueOrDefault(changed.Name) is { LoginBy: LoginBy.Token, Credentials.IsEmpty: true };
-        if (!hasOnlyTokens || changed.LoginBy != LoginBy.Token || !TokenPolicy.RejectsForItsPassword(changed, view.State.Level, tokens))
+        if (!hasOnlyTokens || changed.LoginBy != LoginBy.Token || !TokenPolicy.RejectsForItsPassword(changed, tokens))
         {
             return null;
         }
@@ -91,6 +84,12 @@ internal sealed class AccessService(
             foreach (SetUser set in changes.OfType<SetUser>())
             {
                 problem ??= FindTokenLockout(state.Access, set.User);
+            }
+
+            if (requiresLogins && changes.Contains(new SetMode(AccessMode.Open)))
+            {
+                problem ??= "this node has an administrator's password, and would not start again in an open cluster; "
+                    + "first restart every node with --allow-open-access, or without the password";
             }
 
             return problem is null ? changes : [];

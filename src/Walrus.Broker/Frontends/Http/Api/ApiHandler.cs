@@ -126,7 +126,7 @@ internal sealed class ApiHandler(
         ClientSession session = call.Session;
         ClusterMetadata state = runtime.View.State;
         bool needsLogin = security.Authorizer.NeedsLogin(session);
-        string? wrongKind = security.Authenticator.FindWrongKind(session);
+        string? wrongKind = session.FindWrongKind(state.Access);
         NodeId own = runtime.View.Own.Node;
         return new SessionDocument(
             own.Value,

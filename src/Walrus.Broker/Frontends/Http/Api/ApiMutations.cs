@@ -81,7 +81,14 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             return denied;
         }
 
-        return await ApplyAsync(call, call.Read(ProtocolJson.Default.AccessPatch));
+        // Without a misspelt is_denied or host, the rest of a grant would allow more than was meant.
+        AccessPatch patch = call.Read(ProtocolJson.Default.AccessPatch);
+        if (call.Warnings is [var unknown, ..])
+        {
+            return BrokerError.Invalid(AccessErrors.InvalidAccess($"nothing was changed; {unknown}"));
+        }
+
+        return await ApplyAsync(call, patch);
     }
 
     private async ValueTask<BrokerError?> ApplyAsync(ApiCall call, AccessPatch patch)

@@ -16,7 +16,7 @@ const check = (name: string, text: string): Piece => h("label", { class: "check"
 
 function loginsOf({ mechanisms, login_by: only, rejects_tokens: rejectsTokens }: User): string {
     if (mechanisms.length === 0) {
-        return only ?? "certificate or token";
+        return only ?? "nothing: run users login-by";
     }
 
     return only === undefined || (only === "token" && rejectsTokens) ? "password" : `password or ${only}`;

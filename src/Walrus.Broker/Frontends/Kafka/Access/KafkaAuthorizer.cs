@@ -50,7 +50,7 @@ internal sealed class KafkaAuthorizer(KafkaDispatcher requests, KafkaContext con
         if (session.NeedsLogin(table))
         {
             // Kafka has no error code for a request without a login. Close the connection, as Kafka does.
-            security.Audit.NotLoggedIn(session, call.Header.Range.Key.ToString());
+            security.Audit.NotLoggedIn(session, table, call.Header.Range.Key.ToString());
             return new ValueTask<KafkaReply>(new KafkaReply(null) { EndsConnection = true });
         }
 
