@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Walrus.Client;
 using Walrus.Testing;
 using Walrus.Testing.Processes;
+using Walrus.Testing.Programs;
 
 namespace Walrus.Broker.Tests;
 
