@@ -114,21 +114,19 @@ internal sealed partial class BackupStore(IObjectStore objects)
         throw new BackupException($"{objects.NameOf(missing)} was deleted or changed during the backup: run the backup again");
     }
 
-    /// <summary>
-    /// Deletes all but the newest <paramref name="count"/> backups, and the files that no remaining backup uses. The backup just created,
-    /// <paramref name="made"/>, is always kept, even if the clock moved backwards.
-    /// </summary>
+    /// <summary>Deletes the backups that <paramref name="made"/> replaces, and the files that no remaining backup uses.</summary>
     public async Task PruneAsync(BackupManifest made, int count, Action<string> note, CancellationToken cancellationToken)
     {
         var unreadable = new List<string>();
-        BackupManifest[] manifests =
-            [.. (await LoadAsync(unreadable.Add, cancellationToken)).Where(other => other.Time != made.Time), made];
-        if (manifests is [.., { Cluster.ClusterId: var previous }, _] && previous != made.Cluster.ClusterId)
+        var manifests = await LoadAsync(unreadable.Add, cancellationToken);
+        var expired = BackupRetention.FindExpired(manifests, made, count);
+        foreach (var other in manifests.CountBy(static backup => backup.Cluster.ClusterId, StringComparer.Ordinal)
+            .Where(other => other.Key != made.Cluster.ClusterId))
         {
-            note($"warning: the previous backup in {Location} is of another cluster ({previous}), and --keep counts the backups of both");
+            note($"{Location} also holds backups of cluster {other.Key}, which are kept: {other.Value}");
         }
 
-        foreach (var old in manifests.SkipLast(count))
+        foreach (var old in expired)
         {
             await objects.DeleteAsync(KeyOf(old), cancellationToken);
         }
@@ -139,7 +137,7 @@ internal sealed partial class BackupStore(IObjectStore objects)
             return;
         }
 
-        var needed = manifests.TakeLast(count)
+        var needed = manifests.Except(expired).Append(made)
             .SelectMany(manifest => manifest.Files)
             .Select(file => KeyOf(file.Topic, file.Partition, file.Run))
             .ToHashSet(StringComparer.Ordinal);

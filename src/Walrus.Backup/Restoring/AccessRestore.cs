@@ -1,6 +1,5 @@
 using Walrus.Client;
 using Walrus.Protocol;
-using Walrus.Security;
 
 namespace Walrus.Backup;
 
@@ -9,11 +8,6 @@ internal static class AccessRestore
 {
     /// <summary>Small, because the broker spends milliseconds on the check of each new password.</summary>
     private const int UsersPerRequest = 100;
-
-    /// <summary>Below format level 4, a name that begins with <c>Group:</c> was a user's.</summary>
-    public static AccessPatch Read(SavedClusterDocument cluster) => cluster.Level >= FormatLevel.Four.Value
-        ? cluster.Access
-        : cluster.Access with { Grants = cluster.Access.Grants?.Select(static grant => grant.ForUser(grant.User)).ToArray() };
 
     /// <summary>Grants are restored last, so a rejection would otherwise come after all records.</summary>
     public static async Task CheckAsync(RetryingClient target, IReadOnlyList<GrantDocument> grants, CancellationToken cancellationToken)
@@ -27,27 +21,22 @@ internal static class AccessRestore
         }
     }
 
-    public static async Task RunAsync(WalrusClient client, AccessPatch saved, Action<string> note, CancellationToken cancellationToken)
+    public static async Task RunAsync(WalrusClient client, AccessPlan plan, Action<string> note, CancellationToken cancellationToken)
     {
+        foreach (var omission in plan.Notes)
+        {
+            note(omission);
+        }
+
+        var saved = plan.Access;
         var there = await client.AccessAsync(cancellationToken);
         var existing = there.Users.Select(static user => user.Name).ToHashSet(StringComparer.Ordinal);
         var users = await FindMissingLimitsAsync(client, saved, there, note, cancellationToken);
-        var lacksAdministrator = false;
         foreach (var user in saved.Users ?? [])
         {
             if (existing.Contains(user.Name))
             {
                 note($"user {user.Name} already exists and keeps its password");
-            }
-            else if (user.Credentials?.Any(IsEmptyPassword) == true)
-            {
-                // An administrator without a password would let `access required` lock everybody out.
-                var isAdministrator = user.IsAdministrator == true;
-                note(isAdministrator
-                    ? $"administrator {user.Name} had an empty password, and is not restored; run `users create {user.Name} --role admin`"
-                    : $"user {user.Name} had an empty password, and is restored without one; run `users password {user.Name}`");
-                users.AddRange(isAdministrator ? [] : [user with { Credentials = [] }]);
-                lacksAdministrator |= isAdministrator;
             }
             else
             {
@@ -81,10 +70,6 @@ internal static class AccessRestore
         if (saved.Mode == "open")
         {
             note("the backup had open access, but this cluster still requires logins; run `access open` to allow anonymous clients");
-        }
-        else if (lacksAdministrator && !users.Any(static user => user is { IsAdministrator: true, Credentials.Count: > 0 }))
-        {
-            note("this cluster still accepts clients without a login; create an administrator, then run `access required`");
         }
         else
         {
@@ -120,10 +105,4 @@ internal static class AccessRestore
 
         return patches;
     }
-
-    private static bool IsEmptyPassword(CredentialDocument saved) =>
-        new ScramCredential(
-            ScramMechanisms.Find(saved.Mechanism), saved.Iterations, [.. saved.Salt], [.. saved.StoredKey], [.. saved.ServerKey])
-            is { IsValid: true } credential
-        && credential.Matches("");
 }

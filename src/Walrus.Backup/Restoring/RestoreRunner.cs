@@ -13,6 +13,12 @@ internal sealed record RestoreRequest(BackupManifest Backup, IReadOnlyList<strin
 {
     /// <summary>Whether a topic that is restored under a new name gets the offsets of the original's consumer groups.</summary>
     public bool IncludesGroups { get; init; }
+
+    /// <summary>Whether a restore of single topics leaves the schema registry unchanged.</summary>
+    public bool OmitsSchemas { get; init; }
+
+    /// <summary>Supplies users and grants. Take the cluster's newest backup, or deleted users and replaced passwords return.</summary>
+    public SavedClusterDocument AccessSource { get; init; } = Backup.Cluster;
 }
 
 /// <summary>Restores a backup into a running cluster and preserves offsets. Reports adjustments to <paramref name="note"/>.</summary>
@@ -51,7 +57,8 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         // gaps, so that older clusters accept them.
         var maySkip = request.Backup.Cluster.Level >= 2;
         var live = await retrying.RetryAsync(client => client.SaveAsync(cancellationToken), cancellationToken);
-        await CheckSupportAsync(request, topics, live.Level, cancellationToken);
+        var access = request.Topics is null ? AccessPlan.Of(request.AccessSource, live) : AccessPlan.None;
+        await CheckSupportAsync(request, topics, access.Access, live.Level, cancellationToken);
         using var compressor = live.Level >= FormatLevel.Four.Value ? new BatchCompressor(CompressionLevel) : null;
         var targets = new Dictionary<string, (PartitionRestore[] Partitions, Present Present)>(StringComparer.Ordinal);
         foreach (var topic in topics)
@@ -67,14 +74,25 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
                 (partitions, await CheckTargetTopicAsync(partitions, name.Value, request.Resumes, isOriginal, cancellationToken));
         }
 
+        if (request.Topics is null)
+        {
+            await EmptyClusterCheck.RunAsync(
+                retrying, live, request.Backup, "name the topics to restore, or use an empty cluster", cancellationToken);
+        }
+        else if (request is { OmitsSchemas: false, Backup.Registry: { } registry })
+        {
+            await TopicSchemas.RestoreAsync(retrying, registry, topics, cancellationToken);
+        }
+
         await ApplyAsync(
-            request, topics,
+            request, topics, access,
             topic => CopyAsync(topic, NameOf(topic, request), targets[topic.Saved.Name], live.Level >= 3, cancellationToken),
             cancellationToken);
         return topics;
     }
 
-    private async Task CheckSupportAsync(RestoreRequest request, BackupTopic[] topics, int level, CancellationToken cancellationToken)
+    private async Task CheckSupportAsync(
+        RestoreRequest request, BackupTopic[] topics, AccessPatch access, int level, CancellationToken cancellationToken)
     {
         if (level < 3 && request.Topics is null && HasQueues(request.Backup.Positions))
         {
@@ -84,7 +102,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         }
 
         var configs = (request.Topics is null ? request.Backup.Positions.GroupConfigs : null) ?? [];
-        var grants = (request.Topics is null ? AccessRestore.Read(request.Backup.Cluster).Grants : null) ?? [];
+        var grants = access.Grants ?? [];
         if (level < 4 && (topics.Any(one => one.Saved.IsSchedule) || configs.Any(one => one.Configs.ContainsKey(QueueOrder))
             || grants.Any(one => one.IsGroup)))
         {
@@ -93,8 +111,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
                     + $"{level}: upgrade it and run `cluster level 4`, or name the other topics; nothing was changed");
         }
 
-        var users = (request.Topics is null ? request.Backup.Cluster.Access.Users : null) ?? [];
-        if (level < 5 && users.FirstOrDefault(static user => user.LoginBy is not null) is { } limited)
+        if (level < 5 && access.Users?.FirstOrDefault(static user => user.LoginBy is not null) is { } limited)
         {
             throw new BackupException(
                 $"the backup limits the logins of user {limited.Name}, which needs format level 5, but the cluster is at level {level}: "
@@ -107,10 +124,12 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     /// <summary>Restores schemas, then topics, then consumer offsets, then cluster-wide settings.</summary>
     /// <param name="request">The parameters.</param>
     /// <param name="topics">The selected topics.</param>
+    /// <param name="access">The users and grants of a full restore.</param>
     /// <param name="fill">Creates a topic without its retention and Kafka settings, and restores its records.</param>
     /// <param name="cancellationToken">Interrupts the restore.</param>
     public async Task ApplyAsync(
-        RestoreRequest request, IReadOnlyList<BackupTopic> topics, Func<BackupTopic, Task> fill, CancellationToken cancellationToken)
+        RestoreRequest request, IReadOnlyList<BackupTopic> topics, AccessPlan access, Func<BackupTopic, Task> fill,
+        CancellationToken cancellationToken)
     {
         // Import the schemas before the records, because a schema ID conflict would make the records unreadable.
         foreach (var import in request is { Topics: null, Backup.Registry: { IsUnused: false } registry } ? registry.Requests() : [])
@@ -149,7 +168,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         await PlaceAsync(request, topics, cancellationToken);
         if (request.Topics is null)
         {
-            await RestoreClusterAsync(request.Backup.Cluster, cancellationToken);
+            await RestoreClusterAsync(request.Backup.Cluster, access, cancellationToken);
         }
 
         // Deliveries append to restored topics, after which an interrupted restore could not be resumed.
@@ -323,7 +342,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     }
 
     /// <summary>Restores defaults, users and grants. Existing users stay unchanged.</summary>
-    private async Task RestoreClusterAsync(SavedClusterDocument cluster, CancellationToken cancellationToken)
+    private async Task RestoreClusterAsync(SavedClusterDocument cluster, AccessPlan access, CancellationToken cancellationToken)
     {
         var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(cluster.Defaults, ProtocolJson.Default.OwnSettingsDocument);
         if (SettingsPatchJson.TryRead(new System.Buffers.ReadOnlySequence<byte>(json), out var defaults, out _))
@@ -331,7 +350,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
             await DefaultsChange.ApplyAsync(retrying.Client, defaults, note, cancellationToken);
         }
 
-        await AccessRestore.RunAsync(retrying.Client, AccessRestore.Read(cluster), note, cancellationToken);
+        await AccessRestore.RunAsync(retrying.Client, access, note, cancellationToken);
     }
 
     /// <summary>The state of a target topic. The default value means that it does not exist.</summary>

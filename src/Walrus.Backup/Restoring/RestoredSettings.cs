@@ -109,17 +109,6 @@ internal sealed class RestoredSettings(RetryingClient target, RestoreRequest req
             }
         }
 
-        foreach (var subject in (request.Backup.Registry?.Subjects.Subjects ?? []).Where(subject =>
-            topics.Any(topic => subject.Subject == $"{topic.Saved.Name}-key" || subject.Subject == $"{topic.Saved.Name}-value")))
-        {
-            var present = await TryAsync(client => client.ListSubjectsAsync(subject.Subject, cancellationToken));
-            var known = (present?.Subjects ?? []).SelectMany(static one => one.Versions).Select(static version => version.Id);
-            if (subject.Versions.ExceptBy(known, static version => version.Id).Any())
-            {
-                note($"warning: this cluster lacks schemas of subject {subject.Subject}: only a full restore brings them, with their IDs");
-            }
-        }
-
         // A cluster below the feature's format level rejects the request, and has nothing of it.
         async Task<T?> TryAsync<T>(Func<WalrusClient, Task<T>> ask)
             where T : class

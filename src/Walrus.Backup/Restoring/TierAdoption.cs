@@ -58,7 +58,13 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
                 }),
             ],
         };
+        var access = AccessPlan.Of(manifest.Cluster, target);
         var unused = await CheckTopicsAsync(manifest, cancellationToken);
+        if (owner.Cluster != cluster) // An adoption that has begun must be able to finish.
+        {
+            await EmptyClusterCheck.RunAsync(retrying, target, manifest, "--adopt needs an empty cluster", cancellationToken);
+        }
+
         owner = owner with { Cluster = cluster, Epoch = owner.Epoch + 1, IsAdopting = true };
         await store.PutAsync(TierOwner.Key, owner.Encode(), cancellationToken);
 
@@ -73,6 +79,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
         await new RestoreRunner(retrying, progress, note).ApplyAsync(
             new RestoreRequest(manifest, Topics: null, Name: null, Resumes: true),
             manifest.Topics,
+            access,
             topic => AttachAsync(topic.Saved, plans[topic.Saved.Uuid], cancellationToken),
             cancellationToken);
         await store.PutAsync(TierOwner.Key, (owner with { IsAdopting = false }).Encode(), cancellationToken);

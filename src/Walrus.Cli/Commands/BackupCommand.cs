@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
 using Spectre.Console;
 using Walrus.Backup;
@@ -23,7 +22,7 @@ internal static class BackupCommand
     {
         var target = new StoreOptions();
         var keep = Arguments.Number(
-            "--keep", $"Number of backups to keep, including this one (default: {RetainedDefault})", "N", 1, int.MaxValue);
+            "--keep", $"Number of this cluster's backups to keep, including this one (default: {RetainedDefault})", "N", 1, int.MaxValue);
         var retryFor = GlobalOptions.DurationOption("--retry-for", "How long to retry while the cluster is unavailable (default: 1m)");
         var quiet = Quiet();
         var json = Json();
@@ -50,6 +49,12 @@ internal static class BackupCommand
 
     public static Option<bool> Quiet() => new("--quiet", "-q") { Description = "Suppress progress and the summary" };
 
+    public static Option<string?> Cluster() => new("--cluster")
+    {
+        Description = "Use only the backups of this cluster (default: all, if only one cluster had records)",
+        HelpName = "ID",
+    };
+
     public static bool IsJson(CommandSession session, bool json) => json || session.Settings.Format == OutputFormat.Json;
 
     /// <summary>Creates a retrying client that reports its first failure.</summary>
@@ -59,10 +64,6 @@ internal static class BackupCommand
             session.Time,
             retryFor,
             failure => display.Note($"no response ({FailureText.Cause(failure)}): retrying for up to {Quantity.Duration(retryFor)}"));
-
-    /// <summary>Formats a backup timestamp as <c>--at</c> accepts it.</summary>
-    public static string TimeText(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     private static async Task<ExitCode> RunAsync(CommandSession session, Request request, CancellationToken cancellationToken)
     {
@@ -102,7 +103,7 @@ internal static class BackupCommand
             new JsonResults(session.Output).WriteObject(json =>
             {
                 json.WriteBoolean("ok"u8, value: true);
-                json.WriteString("time"u8, TimeText(made.Time));
+                json.WriteString("time"u8, BackupTime.Format(made.Time));
                 json.WriteNumber("topics"u8, made.Topics.Count);
                 json.WriteNumber("entries"u8, made.Entries);
                 json.WriteNumber("copied_entries"u8, progress.Entries);
@@ -141,7 +142,7 @@ internal static class BackupCommand
 
             foreach (var (time, warning) in manifests.SelectMany(backup => backup.AllWarnings, (backup, text) => (backup.Time, text)))
             {
-                progress.Note($"warning: backup {TimeText(time)}: {warning}");
+                progress.Note($"warning: backup {BackupTime.Format(time)}: {warning}");
             }
 
             progress.Expect(manifests.Select(manifest => manifest.Entries).DefaultIfEmpty().Max());
@@ -168,9 +169,10 @@ internal static class BackupCommand
     private static Command List(CommandRunner runner)
     {
         var target = new StoreOptions();
-        var topics = new Option<bool>("--topics") { Description = "List the topics of the newest backup" };
+        var topics = new Option<bool>("--topics") { Description = "List the topics of the backup that a restore would use" };
+        var cluster = Cluster();
         var json = Json();
-        var command = new Command("list", "List the backups in a directory or bucket. Needs no broker") { topics, json };
+        var command = new Command("list", "List the backups in a directory or bucket. Needs no broker") { topics, cluster, json };
         target.AddTo(command);
         runner.Bind(command, async (session, result, cancellationToken) =>
         {
@@ -182,28 +184,32 @@ internal static class BackupCommand
                 hasDamage = true;
                 session.Note(damage);
             }, cancellationToken);
+            var id = result.GetValue(cluster);
+            manifests = [.. manifests.Where(backup => id is null || backup.Cluster.ClusterId == id)];
             if (IsJson(session, result.GetValue(json)))
             {
                 WriteJson(session, manifests);
             }
             else if (!result.GetValue(topics))
             {
-                var table = session.OutputText.Table("time", "topics", "records", "size");
+                var table = session.OutputText.Table("time", "topics", "records", "size", "cluster");
                 foreach (var backup in manifests)
                 {
                     table.AddRow(
-                        TimeText(backup.Time),
+                        BackupTime.Format(backup.Time),
                         Quantity.Count(backup.Topics.Count),
                         Quantity.Count(backup.Entries),
-                        Quantity.Bytes(backup.Topics.Sum(topic => topic.Bytes)));
+                        Quantity.Bytes(backup.Topics.Sum(topic => topic.Bytes)),
+                        backup.Cluster.ClusterId.EscapeMarkup());
                 }
 
                 session.Output.Write(session.OutputText.Render(table));
             }
-            else if (manifests is [.., var newest])
+            else if (manifests.Count > 0)
             {
+                var chosen = new BackupSelection(Last: null, id, Topics: null).Choose(store.Location, manifests, hasUnreadable: false);
                 var table = session.OutputText.Table("topic", "partitions", "records", "size");
-                foreach (var topic in newest.Topics)
+                foreach (var topic in chosen.Topics)
                 {
                     table.AddRow(
                         topic.Saved.Name.EscapeMarkup(),
@@ -227,7 +233,7 @@ internal static class BackupCommand
         {
             results.WriteObject(json =>
             {
-                json.WriteString("time"u8, TimeText(backup.Time));
+                json.WriteString("time"u8, BackupTime.Format(backup.Time));
                 json.WriteString("cluster_id"u8, backup.Cluster.ClusterId);
                 WriteWarnings(json, backup);
                 json.WriteStartArray("topics"u8);

@@ -18,16 +18,14 @@ internal static class RestoreCommand
         var target = new StoreOptions();
         var topics = new Argument<string[]>("TOPIC")
         {
-            Description = "Topics to restore, with their consumer offsets (default: the whole backup)",
+            Description = "Topics to restore, with their consumer offsets and schemas (default: the whole backup)",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var name = NameOption();
         var groups = new Option<bool>("--with-groups") { Description = "With --as, give the original's consumer groups offsets in it" };
-        var at = new Option<string?>("--at")
-        {
-            Description = "Use the newest backup taken at or before this time, or by the end of this UTC date (default: the newest)",
-            HelpName = "TIME",
-        };
+        var at = AtOption();
+        var cluster = BackupCommand.Cluster();
+        var noSchemas = new Option<bool>("--without-schemas") { Description = "With TOPIC, leave the schema registry unchanged" };
         var resume = new Option<bool>("--resume") { Description = "Resume an interrupted restore" };
         var adopt = new Option<bool>("--adopt")
         {
@@ -42,26 +40,25 @@ internal static class RestoreCommand
             "restore",
             "Restore a whole backup into an empty cluster, or selected topics into any cluster")
             {
-                topics, name, groups, at, resume, adopt, drop, verify, retryFor, quiet, json,
+                topics, name, groups, noSchemas, at, cluster, resume, adopt, drop, verify, retryFor, quiet, json,
             };
         target.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(name) is not null && result.GetValue(topics) is not { Length: 1 })
+            var count = result.GetValue(topics)?.Length ?? 0;
+            var selects = count > 0 || (result.GetValue(at) ?? result.GetValue(cluster)) is not null;
+            (bool IsBroken, string Error)[] rules =
+            [
+                (result.GetValue(name) is not null && count != 1, "--as requires exactly one TOPIC"),
+                (result.GetValue(groups) && result.GetValue(name) is null, "--with-groups requires --as"),
+                (result.GetValue(noSchemas) && count == 0, "--without-schemas requires a TOPIC"),
+                (result.GetValue(verify) && !result.GetValue(adopt), "--verify requires --adopt; a backup's files are always verified"),
+                (result.GetValue(adopt) && selects, "--adopt takes no TOPIC, no --at and no --cluster"),
+                (result.GetValue(drop) && !result.GetValue(adopt), "--drop-unknown requires --adopt"),
+            ];
+            if (rules.FirstOrDefault(static rule => rule.IsBroken).Error is { } error)
             {
-                result.AddError("--as requires exactly one TOPIC");
-            }
-            else if (result.GetValue(groups) && result.GetValue(name) is null)
-            {
-                result.AddError("--with-groups requires --as");
-            }
-            else if (result.GetValue(verify) && !result.GetValue(adopt))
-            {
-                result.AddError("--verify requires --adopt; a restore from a backup always verifies its files");
-            }
-            else if (result.GetValue(adopt) ? result.GetValue(topics) is [_, ..] || result.GetValue(at) is not null : result.GetValue(drop))
-            {
-                result.AddError(result.GetValue(adopt) ? "--adopt takes no TOPIC and no --at" : "--drop-unknown requires --adopt");
+                result.AddError(error);
             }
         });
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
@@ -77,11 +74,17 @@ internal static class RestoreCommand
                 BackupCommand.IsJson(session, result.GetValue(json)))
             {
                 Adopts = result.GetValue(adopt), DropsUnknown = result.GetValue(drop), IncludesGroups = result.GetValue(groups),
-                Verifies = result.GetValue(verify),
+                Verifies = result.GetValue(verify), OmitsSchemas = result.GetValue(noSchemas), Cluster = result.GetValue(cluster),
             },
             cancellationToken));
         return command;
     }
+
+    private static Option<string?> AtOption() => new("--at")
+    {
+        Description = "Use the newest backup taken at or before this time, or by the end of this UTC date (default: the newest)",
+        HelpName = "TIME",
+    };
 
     private static Option<string?> NameOption()
     {
@@ -110,26 +113,43 @@ internal static class RestoreCommand
         IReadOnlyList<BackupTopic> restored;
         try
         {
-            backup = request.Adopts
-                ? await new TierAdoption(retrying, objects, progress, Note) { Verifies = request.Verifies }
-                    .RunAsync(request.DropsUnknown, cancellationToken)
-                : await FindAsync(objects, request.At, Note, cancellationToken);
-            restored = request.Adopts ? backup.Topics : await new RestoreRunner(retrying, progress, Note).RunAsync(
-                objects,
-                new RestoreRequest(backup, request.Topics, request.Name, request.Resumes) { IncludesGroups = request.IncludesGroups },
-                cancellationToken);
+            if (request.Adopts)
+            {
+                var adoption = new TierAdoption(retrying, objects, progress, Note) { Verifies = request.Verifies };
+                backup = await adoption.RunAsync(request.DropsUnknown, cancellationToken);
+                restored = backup.Topics;
+            }
+            else
+            {
+                var restore = await FindAsync(request, Note, cancellationToken);
+                backup = restore.Backup;
+                restored = await new RestoreRunner(retrying, progress, Note).RunAsync(objects, restore, cancellationToken);
+            }
         }
         finally
         {
             progress.Close();
         }
 
+        Report(session, request, backup with { Topics = restored }, progress, notes);
+        return ExitCode.Done;
+
+        void Note(string note)
+        {
+            notes.Add(note);
+            progress.Note(note);
+        }
+    }
+
+    private static void Report(CommandSession session, Request request, BackupManifest backup, CopyDisplay progress, List<string> notes)
+    {
+        var restored = backup.Topics;
         if (request.IsJson)
         {
             new JsonResults(session.Output).WriteObject(json =>
             {
                 json.WriteBoolean("ok"u8, value: true);
-                json.WriteString("time"u8, BackupCommand.TimeText(backup.Time));
+                json.WriteString("time"u8, BackupTime.Format(backup.Time));
                 json.WriteNumber("topics"u8, restored.Count);
                 json.WriteNumber("entries"u8, progress.Entries);
                 json.WriteNumber("seconds"u8, Math.Round(progress.Elapsed.TotalSeconds, 3));
@@ -146,22 +166,14 @@ internal static class RestoreCommand
         {
             session.Output.Write(PartitionTable(session, restored));
             session.Note(
-                $"adopted {objects.Location} as this cluster's tiered storage, with the settings and consumer offsets saved at "
-                    + $"{BackupCommand.TimeText(backup.Time)}");
+                $"adopted {request.Target.Location} as this cluster's tiered storage, with the settings and consumer offsets saved at "
+                    + $"{BackupTime.Format(backup.Time)}");
         }
         else if (!request.Adopts && !request.IsQuiet)
         {
             session.Note(
                 $"restored {BackupCommand.TopicsText(restored.Count)} with {BackupCommand.EntriesText(progress.Entries)}, "
-                    + $"as they were at {BackupCommand.TimeText(backup.Time)}, in {Quantity.Duration(progress.Elapsed)}");
-        }
-
-        return ExitCode.Done;
-
-        void Note(string note)
-        {
-            notes.Add(note);
-            progress.Note(note);
+                    + $"as they were at {BackupTime.Format(backup.Time)}, in {Quantity.Duration(progress.Elapsed)}");
         }
     }
 
@@ -194,18 +206,32 @@ internal static class RestoreCommand
         return session.OutputText.Render(table);
     }
 
-    private static async Task<BackupManifest> FindAsync(
-        IObjectStore objects, string? at, Action<string> note, CancellationToken cancellationToken)
+    private static async Task<RestoreRequest> FindAsync(Request request, Action<string> note, CancellationToken cancellationToken)
     {
-        var last = at is null ? DateTimeOffset.MaxValue : RestoreTime.Parse(at)
-            ?? throw new CliException(ExitCode.Usage, $"--at: '{at}' is not a date or time such as 2026-01-31 or 2026-01-31T12:00:00Z");
-        var store = await BackupStore.ReadAsync(objects, cancellationToken);
-        return (await store.LoadAsync(note, cancellationToken)).LastOrDefault(backup => backup.Time <= last)
-            ?? throw new CliException(
-                ExitCode.Refused,
-                at is null
-                    ? $"{store.Location} holds no backup that can be read"
-                    : $"{store.Location} holds no backup taken at or before {BackupCommand.TimeText(last)}");
+        var last = request.At is null ? null : RestoreTime.Parse(request.At);
+        if (last is null && request.At is not null)
+        {
+            throw new CliException(
+                ExitCode.Usage, $"--at: '{request.At}' is not a date or time such as 2026-01-31 or 2026-01-31T12:00:00Z");
+        }
+
+        var store = await BackupStore.ReadAsync(request.Target, cancellationToken);
+        List<string> unreadable = [];
+        var backups = await store.LoadAsync(unreadable.Add, cancellationToken);
+        unreadable.ForEach(note);
+        var backup = new BackupSelection(last, request.Cluster, request.Topics).Choose(store.Location, backups, unreadable.Count > 0);
+        var id = backup.Cluster.ClusterId;
+        if (backups.Any(other => other.Cluster.ClusterId != id))
+        {
+            note($"{store.Location} holds backups of several clusters: restoring cluster {id}");
+        }
+
+        return new RestoreRequest(backup, request.Topics, request.Name, request.Resumes)
+        {
+            IncludesGroups = request.IncludesGroups,
+            OmitsSchemas = request.OmitsSchemas,
+            AccessSource = backups.Last(other => other.Cluster.ClusterId == id).Cluster,
+        };
     }
 
     private sealed record Request(
@@ -219,5 +245,9 @@ internal static class RestoreCommand
         public bool IncludesGroups { get; init; }
 
         public bool Verifies { get; init; }
+
+        public bool OmitsSchemas { get; init; }
+
+        public string? Cluster { get; init; }
     }
 }

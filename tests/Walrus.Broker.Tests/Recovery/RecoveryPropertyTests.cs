@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Confluent.Kafka;
 using Walrus.Broker.Tests.Compaction;
 using Walrus.Broker.Tests.Tiering;
@@ -16,6 +17,7 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
 
     private readonly TempDirectory _backups = new();
     private readonly List<TestStore> _buckets = [new()];
+    private string _lastBackup = "";
     private Random _random = null!;
     private ModelTopic[] _topics = [];
     private RecoveryGeneration _cluster = null!;
@@ -80,7 +82,7 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
         RecoveryModel after = _cluster.Model;
         _buckets.Add(new TestStore());
         await ReplaceClusterAsync();
-        await WalrusCli.RunAsync("restore", _backups.Path, "--addr", _cluster.Address);
+        await RestoreLastBackupAsync(_cluster.Address);
 
         _cluster.Model = await _cluster.ReadAsync();
         new[] { before, after }.Select(state => state.CheckRestore(_cluster.Model, _topics)).MinBy(Enumerable.Count).ShouldBeEmpty();
@@ -125,11 +127,18 @@ public sealed class RecoveryPropertyTests : IAsyncLifetime, IDisposable
         await BackupAsync(_cluster.Address);
         using TestStore bucket = new();
         await using RecoveryGeneration copy = await RecoveryGeneration.StartAsync(bucket, _topics, _random);
-        await WalrusCli.RunAsync("restore", _backups.Path, "--addr", copy.Address);
+        await RestoreLastBackupAsync(copy.Address);
         _cluster.Model.CheckRestore(await copy.ReadAsync(), _topics).ShouldBeEmpty();
     }
 
-    private Task<string> BackupAsync(string address) => WalrusCli.RunAsync("backup", _backups.Path, "--keep", "2", "--addr", address);
+    private async Task BackupAsync(string address)
+    {
+        string report = await WalrusCli.RunAsync("backup", _backups.Path, "--keep", "2", "--json", "--addr", address);
+        _lastBackup = JsonElement.Parse(report).GetProperty("time").GetString()!;
+    }
+
+    private Task<string> RestoreLastBackupAsync(string address) =>
+        WalrusCli.RunAsync("restore", _backups.Path, "--at", _lastBackup, "--addr", address);
 
     private async Task CompactAcrossCommitsAsync()
     {

@@ -155,6 +155,22 @@ public sealed class RebuildLossTests : IAsyncLifetime, IDisposable
         File.ReadAllText(Directory.GetFiles(_store.PathOf(TierOwner.Manifests), "*.json").Max(StringComparer.Ordinal)!);
 
     /// <summary>Replaces the broker with an empty one. The old one cannot reach the store while it stops.</summary>
+    [Fact]
+    public async Task Adoption_ByAClusterInUse_ChangesNothing()
+    {
+        await _client.CreateTableAsync("remote.storage.enable=true");
+        await _client.WriteAsync("a=1");
+        await _client.CompactTopicAsync(Topic);
+        await _client.WaitForAsync(static partition => partition.Segments[0].Object is not null);
+        await LoseClusterAsync();
+        await _client.CreateTopicAsync("ledger");
+        await _client.PutAsync("ledger", "paid");
+
+        (await WalrusCli.FailAsync(Adopt)).ShouldMention("'ledger'", "empty cluster", "nothing was changed");
+
+        (await _client.TopicsAsync()).ShouldNotContain(static topic => topic.Name == Topic);
+    }
+
     private async Task LoseClusterAsync()
     {
         _store.IsDown = true;

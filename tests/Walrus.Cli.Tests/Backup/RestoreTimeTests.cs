@@ -1,5 +1,4 @@
 using Walrus.Backup;
-using Walrus.Cli.Commands;
 
 namespace Walrus.Cli.Tests.Backup;
 
@@ -14,7 +13,7 @@ public sealed class RestoreTimeTests
     [InlineData("2026-01-27T03:00:00.000Z", "2026-01-27T03:00:00.000Z")]
     [InlineData("2026-01-27T03:00:00.120Z", "2026-01-27T03:00:00.120Z")]
     public void Parse_OfADateOrTime_ReturnsItsLastMoment(string text, string expected) =>
-        BackupCommand.TimeText(RestoreTime.Parse(text).ShouldNotBeNull()).ShouldBe(expected);
+        BackupTime.Format(RestoreTime.Parse(text).ShouldNotBeNull()).ShouldBe(expected);
 
     [Theory]
     [InlineData("01/02/2026")]
