@@ -15,8 +15,6 @@ internal sealed class ConsumeCommand
     /// <summary>The default visibility timeout.</summary>
     public static readonly TimeSpan VisibilityDefault = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
-
     private readonly Argument<string> _topic = Arguments.Topic();
     private readonly Option<string?> _from = PositionOption.Create("--from", "Without a group, where to begin (default: start)", "-o");
     private readonly Option<int[]?> _partitions =
@@ -41,11 +39,11 @@ internal sealed class ConsumeCommand
 
     private readonly Option<bool> _ack = new("--ack")
     {
-        Description = "With a group, acknowledge each record after printing it, for at-least-once delivery (default: at most once)",
+        Description = "With a group, acknowledge each record after printing it (default: on)",
     };
 
     private readonly Option<TimeSpan?> _visibility = GlobalOptions.DurationOption(
-        "--visibility", "With --ack, the time after which an unacknowledged record is redelivered (default: 30s)");
+        "--visibility", "With a group, the time after which a killed consumer's records are redelivered (default: 30s)");
 
     public static Command Create(CommandRunner runner)
     {
@@ -93,16 +91,7 @@ internal sealed class ConsumeCommand
             return await ReadAsync(session, result, format, cancellationToken);
         }
 
-        try
-        {
-            return await ConsumeInGroupAsync(session, result, group, format, cancellationToken);
-        }
-        catch (WalrusException failure)
-            when (!result.GetValue(_ack) && failure is OutcomeUnknownException or RequestTimeoutException { IsOutcomeUnknown: true })
-        {
-            session.Note($"group {group} may have skipped a record, because a response was lost: use --ack for at-least-once delivery");
-            throw;
-        }
+        return await ConsumeInGroupAsync(session, result, group, format, cancellationToken);
     }
 
     private async Task<ExitCode> ReadAsync(
@@ -160,83 +149,40 @@ internal sealed class ConsumeCommand
             value?.FormsToSearch() ?? []);
     }
 
-    /// <summary>Flushes each record before acknowledging it or requesting the next, so that none is lost in a buffer.</summary>
     private async Task<ExitCode> ConsumeInGroupAsync(
         CommandSession session, ParseResult result, string group, RecordFormat? format, CancellationToken cancellationToken)
     {
-        var (topic, acknowledges, wanted) = (result.GetRequiredValue(_topic), result.GetValue(_ack), result.GetValue(_count));
+        var topic = result.GetRequiredValue(_topic);
+        var wanted = result.GetValue(_count) ?? long.MaxValue;
         var decoder = _decode.IsSet(result) ? _decode.CreateDecoder(session, result, topic) : null;
-        if (!acknowledges && result.GetValue(_visibility) is not null)
-        {
-            session.Warn("--visibility is ignored without --ack: records are never redelivered");
-        }
-
         await new GroupOperations(session).WarnIfKafkaGroupAsync(topic, group, cancellationToken);
         var options = new GroupOptions
         {
             Follow = result.GetValue(_follow),
             Visibility = result.GetValue(_visibility) ?? VisibilityDefault,
-            BatchEntries = acknowledges ? (int)Math.Min(wanted ?? 16, 16) : 1,
             IsWhole = format is not null || decoder is not null || session.Settings.Format == OutputFormat.Json,
         };
-        var deliveries = acknowledges
-            ? session.Client.ReceiveAsync(topic, group, options, cancellationToken)
-            : session.Client.TakeAsync(topic, group, options, cancellationToken);
-        var consumed = 0L;
-        await foreach (var delivery in deliveries)
+        if (await new GroupPrinter(session, topic, group, options, PrintAsync).RunAsync(wanted, cancellationToken) < wanted)
         {
-            var data = decoder is null ? delivery.Data : await decoder.DecodeAsync(delivery.Data, cancellationToken);
+            await OpenTransactions.WarnAsync(session, topic, partitions: null, cancellationToken);
+        }
+
+        return ExitCode.Done;
+
+        async ValueTask PrintAsync(Delivery delivery, CancellationToken token)
+        {
+            var data = delivery.Data;
+            if (decoder is not null)
+            {
+                data = await decoder.DecodeAsync(data, token);
+            }
+
             if (format is null)
             {
                 session.Results.Delivered(topic, delivery.Entry with { Payload = data.Value.GetValueOrDefault() }, data);
             }
 
             format?.Write(session.Output, new ConsumedRecord(topic, delivery.Partition, delivery.Offset, data));
-            await session.Output.FlushAsync(cancellationToken);
-            if (acknowledges)
-            {
-                await AcknowledgeAsync(session, delivery, options, cancellationToken);
-            }
-
-            if (++consumed == wanted)
-            {
-                return ExitCode.Done;
-            }
-        }
-
-        await OpenTransactions.WarnAsync(session, topic, partitions: null, cancellationToken);
-        return ExitCode.Done;
-    }
-
-    /// <summary>Retries transient failures at least as long as a RECEIVE does, and then fails the command.</summary>
-    private static async Task AcknowledgeAsync(
-        CommandSession session, Delivery delivery, GroupOptions options, CancellationToken cancellationToken)
-    {
-        var began = session.Time.GetTimestamp();
-        var entry = $"the record at offset {delivery.Offset} of partition {delivery.Partition}";
-        var problem = "was redelivered before it was acknowledged: choose a longer --visibility";
-        while (true)
-        {
-            try
-            {
-                if (!await delivery.AckAsync(cancellationToken))
-                {
-                    session.Note($"{entry} {problem}");
-                }
-
-                return;
-            }
-            catch (WalrusException failure) when (failure.IsTransient || failure is OutcomeUnknownException) // ACK is idempotent.
-            {
-                problem = $"may be redelivered, because its acknowledgement failed: {failure.Message}";
-                var elapsed = session.Time.GetElapsedTime(began);
-                if (elapsed >= options.RetryFor && elapsed >= options.Visibility)
-                {
-                    throw new CliException(ExitCode.NoConnection, $"{entry} {problem}", failure);
-                }
-
-                await Task.Delay(RetryPause, session.Time, cancellationToken);
-            }
         }
     }
 }

@@ -33,20 +33,25 @@ internal static class ExportCommand
         {
             Description = "With --data-dir, also export transactions that are open or whose marker is missing",
         };
+        var valuesOnly = new Option<bool>("--values-only")
+        {
+            Description = "Write each value and a newline, even if that drops keys and headers, or splits a value",
+        };
         var decode = new DecodeOptions();
         var command = new Command("export", "Export all records of a topic, one per line, without consuming them")
         {
-            topic, file, quiet, directory, undecided, decode.Decode, decode.Standard,
+            topic, file, quiet, valuesOnly, directory, undecided, decode.Decode, decode.Standard,
         };
         runner.Bind(command, async (session, result, cancellationToken) =>
         {
             var name = result.GetRequiredValue(topic);
             var target = new Target(result.GetRequiredValue(file), name, result.GetValue(quiet));
+            var rejectsLoss = session.Settings.Format == OutputFormat.Text && !result.GetValue(valuesOnly);
             if (result.GetValue(directory) is { } store)
             {
                 var stored = decode.IsSet(result)
                     ? throw new CliException(ExitCode.Usage, "--decode cannot be used with --data-dir: it needs a running broker")
-                    : new StoreExporter(session, name, store, result.GetValue(undecided));
+                    : new StoreExporter(session, name, store, result.GetValue(undecided)) { RejectsLoss = rejectsLoss };
                 await RunAsync(session, stored.WriteAsync, target, cancellationToken);
                 return stored.HasHoles ? ExitCode.Refused : ExitCode.Done;
             }
@@ -57,14 +62,9 @@ internal static class ExportCommand
             }
 
             await session.Client.ConnectAsync(cancellationToken);
-            var exporter = new Exporter(session, name, decode.IsSet(result) ? decode.CreateDecoder(session, result, name) : null);
+            var decoder = decode.IsSet(result) ? decode.CreateDecoder(session, result, name) : null;
+            var exporter = new Exporter(session, name, decoder) { RejectsLoss = rejectsLoss };
             await RunAsync(session, exporter.WriteAsync, target, cancellationToken);
-            if (exporter.IsLossy && target.Path != StandardOutput)
-            {
-                session.Warn($"{target.Path} has only values, but records of '{name}' have keys, headers, line breaks or null values. "
-                    + "To keep them, export with --output json, and import with --format json");
-            }
-
             return ExitCode.Done;
         });
         return command;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Terminal;
 using Walrus.Client;
 
 namespace Walrus.Cli.Commands;
@@ -31,7 +32,7 @@ internal static class GetCommand
         await foreach (var entry in session.Client.ConsumeAsync(topic, new ConsumeOptions { Follow = follow }, cancellationToken))
         {
             session.Results.Taken(topic, entry);
-            await session.Output.FlushAsync(cancellationToken);
+            await FlushAsync(session, entry);
             if (++taken == wanted)
             {
                 return ExitCode.Done;
@@ -41,5 +42,20 @@ internal static class GetCommand
         session.Results.Taken(topic, payload: null);
         await OpenTransactions.WarnAsync(session, topic, partitions: null, cancellationToken);
         return ExitCode.Done;
+    }
+
+    /// <summary>The shared cursor cannot take a record back. So even a closed pipe is an error, and its message has the record.</summary>
+    private static async Task FlushAsync(CommandSession session, ReadOnlyMemory<byte> taken)
+    {
+        try
+        {
+            await session.Output.FlushAsync(CancellationToken.None);
+        }
+        catch (BrokenOutputException broken)
+        {
+            var record = Convert.ToBase64String(taken.Span);
+            throw new BrokenOutputException(
+                new IOException($"the shared cursor has passed the record with the base64 value '{record}': {broken.Message}", broken));
+        }
     }
 }

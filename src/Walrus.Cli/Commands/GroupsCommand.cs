@@ -154,18 +154,31 @@ internal static class GroupsCommand
         return ExitCode.Done;
     }
 
-    /// <summary>Runs the shell's TAKE or RECEIVE.</summary>
-    public static async Task<ExitCode> ReadAsync(
-        CommandSession session, string topic, string group, TimeSpan? visibility, int count, CancellationToken cancellationToken)
+    /// <summary>Runs the shell's TAKE. The protocol's TAKE would finish the records before they are printed.</summary>
+    public static async Task TakeAsync(CommandSession session, string topic, string group, int count, CancellationToken cancellationToken)
     {
         await new GroupOperations(session).WarnIfKafkaGroupAsync(topic, group, cancellationToken);
-        var reading = visibility is { } time
-            ? session.Client.ReceiveBatchAsync(topic, group, count, time, cancellationToken: cancellationToken)
-            : session.Client.TakeBatchAsync(topic, group, count, cancellationToken: cancellationToken);
-        var deliveries = await reading;
+        if (await new GroupPrinter(session, topic, group, new GroupOptions(), PrintAsync).RunAsync(count, cancellationToken) == 0)
+        {
+            await ReportEmptyAsync(session, topic, cancellationToken);
+        }
+
+        ValueTask PrintAsync(Delivery delivery, CancellationToken _)
+        {
+            session.Results.Delivered(topic, delivery.Entry with { Receipt = DeliveredEntry.NoReceipt });
+            return ValueTask.CompletedTask;
+        }
+    }
+
+    /// <summary>Runs the shell's RECEIVE.</summary>
+    public static async Task ReceiveAsync(
+        CommandSession session, string topic, string group, TimeSpan visibility, int count, CancellationToken cancellationToken)
+    {
+        await new GroupOperations(session).WarnIfKafkaGroupAsync(topic, group, cancellationToken);
+        var deliveries = await session.Client.ReceiveBatchAsync(topic, group, count, visibility, cancellationToken: cancellationToken);
         foreach (var delivery in deliveries)
         {
-            if (delivery.IsToBeAcknowledged && session.Settings.Format == OutputFormat.Text)
+            if (session.Settings.Format == OutputFormat.Text)
             {
                 session.Note($"receipt {delivery.Entry.Receipt}, delivered {delivery.Count} times");
             }
@@ -175,11 +188,8 @@ internal static class GroupsCommand
 
         if (deliveries.Count == 0)
         {
-            session.Results.Taken(topic, payload: null);
-            await OpenTransactions.WarnAsync(session, topic, partitions: null, cancellationToken);
+            await ReportEmptyAsync(session, topic, cancellationToken);
         }
-
-        return ExitCode.Done;
     }
 
     /// <summary>Prints the result of the shell's ACK, RELEASE or EXTEND.</summary>
@@ -198,6 +208,12 @@ internal static class GroupsCommand
             ? (SeekPlace.Offset, offset)
             : null,
     };
+
+    private static Task ReportEmptyAsync(CommandSession session, string topic, CancellationToken cancellationToken)
+    {
+        session.Results.Taken(topic, payload: null);
+        return OpenTransactions.WarnAsync(session, topic, partitions: null, cancellationToken);
+    }
 
     /// <summary>Creates a command that takes <c>GROUP</c> or <c>TOPIC GROUP</c>.</summary>
     private static Command CreateForOneGroup(

@@ -1,6 +1,5 @@
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
-using Walrus.Cli.Rendering;
 using Walrus.Cli.Schemas;
 using Walrus.Cli.Terminal;
 using Walrus.Cli.Topics;
@@ -14,8 +13,8 @@ namespace Walrus.Cli.Export;
 /// </summary>
 internal sealed class Exporter(CommandSession session, string topic, RecordDecoder? decoder = null)
 {
-    /// <summary>True if a record was written as a line of text, from which an import cannot restore it.</summary>
-    public bool IsLossy { get; private set; }
+    /// <summary>Whether to stop at a record that a line of text cannot hold.</summary>
+    public bool RejectsLoss { get; init; }
 
     /// <summary>Writes and flushes the entries, and returns their count.</summary>
     public async Task<long> WriteAsync(ByteOutput output, CancellationToken cancellationToken)
@@ -42,9 +41,6 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
         return entries;
     }
 
-    private static bool FitsALine(EntryData data) =>
-        data is { Key: null, Headers.Count: 0, Value: { } value } && !value.Span.Contains((byte)'\n');
-
     private async Task<long> WritePartitionAsync(ByteOutput output, int partition, TopicExtent extent, CancellationToken cancellationToken)
     {
         var results = session.ResultsFor(output);
@@ -63,8 +59,12 @@ internal sealed class Exporter(CommandSession session, string topic, RecordDecod
             }
 
             var decoded = decoder is null ? null : await decoder.DecodeAsync(entry.Data, cancellationToken);
+            if (RejectsLoss)
+            {
+                TextExport.Check(topic, partition, entry.Offset, decoded ?? entry.Data);
+            }
+
             results.Entry(decoded is null ? entry : entry with { Payload = decoded.Value.GetValueOrDefault(), Data = decoded });
-            IsLossy |= results is not JsonResults && !FitsALine(decoded ?? entry.Data);
             await output.FlushIfFullAsync(cancellationToken);
             written++;
             if (entry.Offset + 1 >= extent.End.Value)

@@ -17,6 +17,9 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
     /// <summary>True if the export has gaps, because some offsets were missing from the data directory.</summary>
     public bool HasHoles { get; private set; }
 
+    /// <summary>Whether to stop at a record that a line of text cannot hold.</summary>
+    public bool RejectsLoss { get; init; }
+
     /// <summary>Writes and flushes the entries, and returns their count.</summary>
     public async Task<long> WriteAsync(ByteOutput output, CancellationToken cancellationToken)
     {
@@ -38,7 +41,13 @@ internal sealed class StoreExporter(CommandSession session, string topic, string
         {
             foreach (var entry in batches.Current.Entries)
             {
-                results.Record(topic, batches.Current.Partition, entry.Offset.Value, DataOf(entry));
+                var data = DataOf(entry);
+                if (RejectsLoss)
+                {
+                    TextExport.Check(topic, batches.Current.Partition, entry.Offset.Value, data);
+                }
+
+                results.Record(topic, batches.Current.Partition, entry.Offset.Value, data);
                 written++;
                 await output.FlushIfFullAsync(cancellationToken);
             }

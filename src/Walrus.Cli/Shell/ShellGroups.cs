@@ -19,8 +19,8 @@ internal static class ShellGroups
         var group = words[0];
         return command.Verb switch
         {
-            ShellVerb.Take => GroupsCommand.ReadAsync(session, topic, group, visibility: null, NumberAt(words, 1) ?? 1, cancellationToken),
-            ShellVerb.Receive => GroupsCommand.ReadAsync(
+            ShellVerb.Take => GroupsCommand.TakeAsync(session, topic, group, NumberAt(words, 1) ?? 1, cancellationToken),
+            ShellVerb.Receive => GroupsCommand.ReceiveAsync(
                 session, topic, group, ConsumeCommand.VisibilityDefault, NumberAt(words, 1) ?? 1, cancellationToken),
             ShellVerb.Ack =>
                 GroupsCommand.SettleAsync(session, session.Client.AckAsync(topic, group, [.. words.Skip(1)], cancellationToken)),

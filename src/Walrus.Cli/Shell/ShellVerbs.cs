@@ -83,7 +83,7 @@ internal static class ShellVerbs
             ShellVerb.Take,
             "TAKE",
             "TAKE <topic> <group> [count]",
-            "consume records for a group, at most once",
+            "print records for a group, and acknowledge them",
             "TAKE logs billing",
             TakesTopic: true),
         new(

@@ -43,6 +43,11 @@ internal sealed class ByteOutput(Stream stream)
     public async Task FlushAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (_used == 0)
+        {
+            return;
+        }
+
         try
         {
             var used = _used;

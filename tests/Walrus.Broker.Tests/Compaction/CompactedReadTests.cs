@@ -29,7 +29,7 @@ public sealed class CompactedReadTests
         (await client.FetchAsync(Topic, segment, 3))!.Value.Next.ShouldBe(6);
         (await client.TakeBatchAsync(Topic, "takers", 10)).Select(static taken => taken.Offset).ShouldBe([2, 5, 7, 8]);
         (await client.GroupAsync(Topic, "takers")).Partitions[0].Position.ShouldBe(9);
-        (await WalrusCli.RunAsync("export", Topic, "--quiet", "--addr", broker.Address)).ShouldBe("1\n3\n\n3\n");
+        (await WalrusCli.RunAsync("export", Topic, "--values-only", "--addr", broker.Address)).ShouldBe("1\n3\n\n3\n");
         (await WalrusCli.RunAsync("consume", Topic, "--from", "start", "--format", "%o,", "--addr", broker.Address))
             .ShouldBe("2,5,7,8,");
         (await WalrusCli.RunAsync("topics", "describe", Topic, "--addr", broker.Address)).ShouldContain("compacted up to");
@@ -143,6 +143,6 @@ public sealed class CompactedReadTests
             id = (await client.DescribeAsync(Topic)).Id;
         }
 
-        (await WalrusCli.RunAsync("export", $"__seg.{id}", "--quiet", "--data-dir", data.Path)).ShouldBe("1\n3\n\n3\n4\n");
+        (await WalrusCli.RunAsync("export", $"__seg.{id}", "--values-only", "--data-dir", data.Path)).ShouldBe("1\n3\n\n3\n4\n");
     }
 }

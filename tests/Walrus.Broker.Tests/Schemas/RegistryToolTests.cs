@@ -54,7 +54,7 @@ public sealed class RegistryToolTests
         await client.PutAsync("avro", "\0\0\0\0c!"u8.ToArray());
 
         (await CliAsync("consume", "avro", "--decode", "--contains", "\"f1\":42")).ShouldBe("{\"f1\":42}\n");
-        (await CliAsync("export", "avro", "--decode")).ShouldBe("{\"f0\":42}\n{\"f1\":42}\n\0\0\0\0c!\n");
+        (await CliAsync("export", "avro", "--decode", "--values-only")).ShouldBe("{\"f0\":42}\n{\"f1\":42}\n\0\0\0\0c!\n");
         (await WalrusCli.NotesAsync("consume", "avro", "--decode", "--group", "cli", "--addr", broker.Address))
             .ShouldContain("schema 99: the schema is not registered");
         (await CliAsync("schemas", "list")).ShouldMatch(@"avro-value.*AVRO.*BACKWARD.*1 \(1\), 2 \(3\)");

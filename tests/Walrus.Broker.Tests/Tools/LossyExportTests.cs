@@ -1,3 +1,4 @@
+using Walrus.Client;
 using Walrus.Testing;
 
 namespace Walrus.Broker.Tests.Tools;
@@ -5,19 +6,30 @@ namespace Walrus.Broker.Tests.Tools;
 public sealed class LossyExportTests
 {
     [Theory]
-    [InlineData("key", "value", "text", true)]
-    [InlineData(null, "two\nlines", "text", true)]
-    [InlineData(null, "value", "text", false)]
-    [InlineData("key", "two\nlines", "json", false)]
-    public async Task Export_ToAFile_WarnsIfAnImportCannotRestoreTheRecord(string? key, string value, string format, bool warns)
+    [InlineData("key", "value", "a key")]
+    [InlineData(null, "two\nlines", "a line break")]
+    public async Task Export_AsTextThatCannotHoldTheRecord_FailsUnlessOnlyValuesAreWanted(string? key, string value, string part)
     {
         using TempDirectory folder = new();
-        await using WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = [new("orders")] });
-        await broker.TestKit.SeedAsync("orders", new WalrusRecord(key, value));
+        string data = folder.File("data");
+        string stored;
+        await using (WalrusBroker broker = await WalrusBroker.StartAsync(new() { Topics = [new("orders")], DataDirectory = data }))
+        {
+            await broker.TestKit.SeedAsync("orders", new WalrusRecord(key, value));
+            await using WalrusClient client = new(new WalrusClientOptions { Address = broker.Address });
+            stored = $"__seg.{(await client.DescribeAsync("orders")).Id}";
+            await CheckAsync("export", "orders", "--addr", broker.Address);
+        }
 
-        string notes = await WalrusCli.NotesAsync("export", "orders", folder.File("saved"), "--output", format, "--addr", broker.Address);
+        await CheckAsync("export", stored, "--data-dir", data);
 
-        notes.ShouldContain("exported 1 record");
-        notes.Contains("--output json", StringComparison.Ordinal).ShouldBe(warns);
+        async Task CheckAsync(params string[] export)
+        {
+            (await WalrusCli.FailAsync(export)).ShouldMention("offset 0", part, "--output json");
+            (await WalrusCli.FailAsync([.. export, folder.File("saved")])).ShouldMention(part);
+            File.Exists(folder.File("saved")).ShouldBeFalse();
+            (await WalrusCli.RunAsync([.. export, "--values-only"])).ShouldBe($"{value}\n");
+            (await WalrusCli.RunAsync([.. export, "--output", "json"])).Count('\n').ShouldBe(1);
+        }
     }
 }

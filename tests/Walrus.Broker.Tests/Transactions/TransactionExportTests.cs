@@ -21,7 +21,7 @@ public sealed class TransactionExportTests
         await producer.BeginAsync("b=2", "c=3");
         using HttpClient http = new() { BaseAddress = broker.HttpAddress };
 
-        foreach (string command in (string[])["export", "tail", "consume --contains 3", "consume --group g"])
+        foreach (string command in (string[])["export --values-only", "tail", "consume --contains 3", "consume --group g"])
         {
             (await WalrusCli.NotesAsync([.. command.Split(' '), Topic, "--addr", broker.Address]))
                 .ShouldMention("open transaction", "1 to 2");
@@ -31,7 +31,7 @@ public sealed class TransactionExportTests
 
         producer.CommitTransaction(Wait.Timeout);
         await Wait.UntilAsync(async () => (await client.StateAsync(Topic)).Partitions[0].StableOffset == 4);
-        (await WalrusCli.NotesAsync("export", Topic, "--addr", broker.Address)).ShouldBeEmpty();
+        (await WalrusCli.NotesAsync("export", Topic, "--values-only", "--addr", broker.Address)).ShouldBeEmpty();
         (await SearchAsync(from: 3)).TryGetProperty("open_transaction_at", out _).ShouldBeFalse();
 
         async Task<JsonElement> SearchAsync(int from) =>
@@ -64,12 +64,12 @@ public sealed class TransactionExportTests
             name = $"__seg.{(await client.DescribeAsync(Topic)).Id}";
         }
 
-        (await WalrusCli.RunAsync("export", name, "--data-dir", data.Path)).ShouldBe(committed + "plain\n");
-        (await WalrusCli.NotesAsync("export", name, "--data-dir", data.Path))
+        (await WalrusCli.RunAsync("export", name, "--values-only", "--data-dir", data.Path)).ShouldBe(committed + "plain\n");
+        (await WalrusCli.NotesAsync("export", name, "--values-only", "--data-dir", data.Path))
             .ShouldMention("open transaction", "offset 8", "tiered", "DeleteRecords");
 
         await WalrusCli.RunAsync("repair", data.Path, "--to", repaired.Path);
-        (await WalrusCli.RunAsync("export", name, "--include-undecided", "--data-dir", repaired.Path))
+        (await WalrusCli.RunAsync("export", name, "--values-only", "--include-undecided", "--data-dir", repaired.Path))
             .ShouldBe(committed + "open\nplain\n");
     }
 }

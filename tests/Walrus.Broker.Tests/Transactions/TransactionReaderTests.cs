@@ -27,7 +27,7 @@ public sealed class TransactionReaderTests
         Consume(broker.Address, from: 4).ShouldBe(Committed[2..]);
         (await client.StateAsync(Topic)).Partitions[0].StableOffset.ShouldBe(10);
         (await TakeAsync(client, 3)).ShouldBe([0, 1, 6]);
-        (await CliAsync("export", Topic, "--quiet")).ShouldBe("1\n2\n3\n");
+        (await CliAsync("export", Topic, "--values-only")).ShouldBe("1\n2\n3\n");
         (await CliAsync("tail", Topic)).ShouldBe("1\n2\n3\n");
         (await CliAsync("consume", Topic, "--from", "start", "--format", "%o,")).ShouldBe("0,1,6,");
         List<string> taken = [];
@@ -76,7 +76,7 @@ public sealed class TransactionReaderTests
             await using WalrusClient restored = Connect(target.Address);
             (await restored.ScanAsync()).ShouldBe(records);
             Consume(target.Address, from: 0).ShouldBe(records);
-            (await WalrusCli.RunAsync("export", Topic, "--quiet", "--addr", target.Address)).Count('\n').ShouldBe(records.Length);
+            (await WalrusCli.RunAsync("export", Topic, "--values-only", "--addr", target.Address)).Count('\n').ShouldBe(records.Length);
             await restored.WriteAsync("next=7");
             (await restored.ScanAsync()).ShouldBe([.. records, $"{end}:next=7"]);
         }

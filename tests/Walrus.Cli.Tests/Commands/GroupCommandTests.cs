@@ -11,17 +11,22 @@ public sealed class GroupCommandTests
         """;
 
     [Fact]
-    public async Task Consume_WithoutAck_TakesOneAtATimeUntilThereIsNone()
+    public async Task Consume_InAGroup_AcknowledgesEachBatchWithOneRequest()
     {
         List<string> asked = [];
         await using var broker = new FakeBroker
         {
             Unsupported = ["DESCRIBE-GROUP", "STATE"],
-            Answers = request => Remember(asked, request) < 3 ? $"OK 1\n0 {asked.Count} 1 - 3\nn-{asked.Count}\n" : "EMPTY",
+            Answers = request => Remember(asked, request) switch
+            {
+                1 => "OK 2\n0 1 1 r1 3\nn-1\n0 2 1 r2 3\nn-2\n",
+                2 => "OK 2",
+                _ => "EMPTY",
+            },
         };
 
         (await Run(broker, "consume", "logs", "--group", "billing")).ShouldBe((0, "n-1\nn-2\n", string.Empty));
-        asked.ShouldBe(["TAKE logs billing 1 0", "TAKE logs billing 1 0", "TAKE logs billing 1 0"]);
+        asked.ShouldBe(["RECEIVE logs billing 30000 250 0", "ACK logs billing r1 r2", "RECEIVE logs billing 30000 250 0"]);
     }
 
     [Fact]
@@ -44,7 +49,7 @@ public sealed class GroupCommandTests
 
                 Remember(asked, request);
                 return request.StartsWith("RECEIVE", StringComparison.Ordinal) ? "OK 2\n0 5 1 0.5.1.9 1\na\n1 6 2 1.6.1.9 1\nb\n"
-                    : request == "ACK logs billing 0.5.1.9" ? "OK 1" : "OK 0 1.6.1.9";
+                    : "OK 1 1.6.1.9";
             },
         };
 
@@ -58,7 +63,7 @@ public sealed class GroupCommandTests
 
             """.ReplaceLineEndings("\n"));
         error.ShouldMention("offset 6", "partition 1", "redelivered");
-        asked.ShouldBe(["RECEIVE logs billing 120000 2 0", "ACK logs billing 0.5.1.9", "ACK logs billing 1.6.1.9"]);
+        asked.ShouldBe(["RECEIVE logs billing 120000 2 0", "ACK logs billing 0.5.1.9 1.6.1.9"]);
     }
 
     [Fact]
@@ -83,7 +88,7 @@ public sealed class GroupCommandTests
     }
 
     [Fact]
-    public async Task Consume_WhoseAckKeepsFailing_StopsAtThatRecordAndExitsWith3()
+    public async Task Consume_WhoseAckKeepsFailing_StopsAtThatBatchAndExitsWith3()
     {
         await using var broker = new FakeBroker
         {
@@ -94,10 +99,10 @@ public sealed class GroupCommandTests
         };
         using var harness = new CliHarness { Time = new MinutePauses() };
 
-        var result = await harness.RunAsync("consume", "logs", "-g", "billing", "--ack", "--count", "2", "--addr", broker.Address);
+        var result = await harness.RunAsync("consume", "logs", "-g", "billing", "--count", "4", "--addr", broker.Address);
 
-        (result.Code, result.Out).ShouldBe((3, "a\n"));
-        result.Error.ShouldContain("offset 5 of partition 0 may be redelivered, because its acknowledgement failed");
+        (result.Code, result.Out).ShouldBe((3, "a\nb\n"));
+        result.Error.ShouldContain("offset 5 of partition 0 (and 1 more) may be redelivered, because its acknowledgement failed");
         result.Error.ShouldContain("the request did not finish in time");
     }
 
@@ -120,18 +125,30 @@ public sealed class GroupCommandTests
     }
 
     [Fact]
-    public async Task Consume_WhoseTakeHasAnUnknownOutcome_ReportsThatARecordMayBeSkipped()
+    public async Task Consume_WhoseReaderIsSlow_ExtendsTheLocksAndAcknowledgesAfterTheWrite()
     {
+        List<string> requests = [];
+        await using var output = new BlockedPipe();
         await using var broker = new FakeBroker
         {
             Unsupported = ["DESCRIBE-GROUP"],
-            Answers = static _ => "ERR outcome unknown: the request did not finish in time",
+            Answers = request =>
+            {
+                if (Remember(requests, request) == 1)
+                {
+                    return "OK 1\n0 5 1 r5 1\na\n";
+                }
+
+                output.Unblock();
+                return "OK 1";
+            },
         };
+        using var harness = new CliHarness { Output = output };
 
-        var (code, _, error) = await Run(broker, "consume", "logs", "-g", "billing");
+        var result = await harness.RunAsync("consume", "logs", "-g", "g", "-n", "1", "--visibility", "30ms", "--addr", broker.Address);
 
-        code.ShouldBe(3);
-        error.ShouldMention("billing", "skipped", "--ack");
+        result.Code.ShouldBe(0, result.Error);
+        requests.Distinct(StringComparer.Ordinal).ShouldBe(["RECEIVE logs g 30 1 0", "EXTEND logs g 30 r5", "ACK logs g r5"]);
     }
 
     [Fact]
@@ -217,7 +234,7 @@ public sealed class GroupCommandTests
                 Remember(asked, request);
                 return request.Split(' ')[0] switch
                 {
-                    "TAKE" => "EMPTY",
+                    "RECEIVE" when asked.Count == 1 => "EMPTY",
                     "RECEIVE" => "OK 1\n0 5 3 0.5.1.9 5\nhello\n",
                     "ACK" => "OK 1 0.6.1.9",
                     "RELEASE" or "EXTEND" => "OK 1",
@@ -242,7 +259,7 @@ public sealed class GroupCommandTests
         result.Error.ShouldContain("late: 0.6.1.9");
         asked.ShouldBe(
         [
-            "TAKE logs g 1 0", "RECEIVE logs g 30000 2 0", "ACK logs g 0.5.1.9 0.6.1.9", "RELEASE logs g 0.5.1.9",
+            "RECEIVE logs g 30000 1 0", "RECEIVE logs g 30000 2 0", "ACK logs g 0.5.1.9 0.6.1.9", "RELEASE logs g 0.5.1.9",
             "EXTEND logs g 60000 0.5.1.9", "SEEK logs g end 1", "GROUP logs g",
             """DESCRIBE-QUEUE {"topic":"logs","group":"g"}""", "GROUPS logs", "FORGET logs g",
         ]);

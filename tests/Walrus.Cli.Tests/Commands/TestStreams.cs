@@ -11,6 +11,17 @@ internal sealed class ClosedPipe : MemoryStream
         throw new IOException("Broken pipe", Epipe);
 }
 
+/// <summary>A full pipe, whose writes complete once the test lets them.</summary>
+internal sealed class BlockedPipe : MemoryStream
+{
+    private readonly TaskCompletionSource _unblocked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public void Unblock() => _unblocked.TrySetResult();
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+        new(_unblocked.Task);
+}
+
 /// <summary>A file on a disk that has no room left.</summary>
 internal sealed class FullDisk : MemoryStream
 {

@@ -145,7 +145,7 @@ public sealed class OfflineCommandTests : IDisposable
 
         Harm();
         var copy = Path.Combine(_temp.Path, "copy");
-        var result = await CliHarness.RunOnceAsync("export", "logs", copy, "--data-dir", Root);
+        var result = await CliHarness.RunOnceAsync("export", "logs", copy, "--values-only", "--data-dir", Root);
         result.Code.ShouldBe(1);
         result.Error.ShouldMention("missing", "7 to 8", "partition 0", "19 records", "'logs'", copy);
         File.ReadAllBytes(copy)

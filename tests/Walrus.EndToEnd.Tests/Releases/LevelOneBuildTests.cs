@@ -41,12 +41,12 @@ public sealed class LevelOneBuildTests(LevelOneBuild older) : MixedBuildsTests(o
         await cluster.StrongAsync();
         string[] at = ["--addr", cluster.ClientAddress(1)];
         (await WalrusCli.FailAsync(["topics", "compact", "table", .. at])).ShouldContain("level");
-        (await WalrusCli.RunAsync(["export", "table", .. at])).ShouldBe("old\nnew\n");
+        (await WalrusCli.RunAsync(["export", "table", "--values-only", .. at])).ShouldBe("old\nnew\n");
         (await WalrusCli.NotesAsync(["cluster", "level", .. at])).ShouldContain("these topics: table");
 
         await WalrusCli.RunAsync(["cluster", "level", "2", .. at]);
 
-        await Wait.UntilAsync(async () => await WalrusCli.RunAsync(["export", "table", .. at]) == "new\n");
+        await Wait.UntilAsync(async () => await WalrusCli.RunAsync(["export", "table", "--values-only", .. at]) == "new\n");
     }
 
     [Fact]
