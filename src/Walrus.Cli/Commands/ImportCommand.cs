@@ -37,7 +37,7 @@ internal static class ImportCommand
         var quiet = new Option<bool>("--quiet", "-q") { Description = "Suppress progress and the summary" };
         var command = new Command(
             "import",
-            "Append each line or row of a file as a record") { file, topic, resume, stateFile, retryFor, frameBytes, quiet };
+            "Append each line, row or JSON value of a file as a record") { file, topic, resume, stateFile, retryFor, frameBytes, quiet };
         conversion.AddTo(command);
         runner.Bind(command, (session, result, cancellationToken) => RunAsync(
             session,
@@ -55,7 +55,7 @@ internal static class ImportCommand
     }
 
     private static async Task<ExitCode> RunAsync(
-        CommandSession session, ImportRequest request, ImportConversion? conversion, CancellationToken cancellationToken)
+        CommandSession session, ImportRequest request, ImportConversion conversion, CancellationToken cancellationToken)
     {
         var summary = await ImportAsync(session, request, conversion, cancellationToken);
         if (session.Settings.Format == OutputFormat.Json)
@@ -78,22 +78,49 @@ internal static class ImportCommand
         return ExitCode.Done;
     }
 
-    private static Task<ImportSummary> ImportAsync(
-        CommandSession session, ImportRequest request, ImportConversion? conversion, CancellationToken cancellationToken)
+    private static async Task<ImportSummary> ImportAsync(
+        CommandSession session, ImportRequest request, ImportConversion conversion, CancellationToken cancellationToken)
     {
-        if (conversion is null)
+        await using var source = await ImportSource.OpenAsync(request.Path, session.Context.Console, cancellationToken);
+        if (source.Content is null)
         {
-            return new ImportRunner(session, request).RunAsync(cancellationToken);
+            if (request.Resume)
+            {
+                throw new CliException(
+                    ExitCode.Usage, $"--resume needs a file: {source.Name} cannot be read again from where an import stopped");
+            }
+
+            await session.Client.ConnectAsync(cancellationToken); // A pipe's first line can take hours.
         }
 
-        if (request.Resume)
+        SourceForm form = default;
+        if (!conversion.IsRequested && conversion.Format != "raw")
+        {
+            form = await source.FindFormAsync(findsJson: conversion.Format is null, request.FrameBytesMax, cancellationToken);
+        }
+
+        var converts = conversion.IsRequested || form.NeedsConversion;
+        if (converts && request.Resume)
         {
             throw new CliException(
                 ExitCode.Usage,
-                "--resume cannot be used with options that convert the input, such as --format or --encoding: continue with --skip");
+                "--resume cannot be used with input that is converted, such as CSV, a JSON array or another --encoding: continue with "
+                    + "--skip, or pass only --format raw to store each line as it is");
         }
 
-        return new RecordImport(session, request, conversion).RunAsync(cancellationToken);
+        if (converts)
+        {
+            return await new RecordImport(session, request, conversion).RunAsync(source, cancellationToken);
+        }
+
+        if (conversion.Skip > 0)
+        {
+            throw new CliException(
+                ExitCode.Usage,
+                "--skip needs a conversion option, such as --crlf or --encoding: continue an unconverted import with --resume");
+        }
+
+        return await new ImportRunner(session, request).RunAsync(source, form, cancellationToken);
     }
 
     private static string Describe(ImportSummary summary, ImportRequest request)

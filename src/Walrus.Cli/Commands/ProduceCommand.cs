@@ -31,6 +31,11 @@ internal sealed class ProduceCommand
 
     private readonly Option<bool> _tombstone = new("--tombstone", "-Z") { Description = "Send an empty value as a tombstone (null)" };
 
+    private readonly Option<bool> _raw = new("--raw")
+    {
+        Description = "Store each line's bytes as they are: with a CR or a byte order mark, and even if the topic has a schema",
+    };
+
     private readonly Option<long?> _partition = Arguments.Number(
         "--partition", "Partition number (default: by key, or round-robin without a key)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
 
@@ -40,7 +45,7 @@ internal sealed class ProduceCommand
         var command = new Command("produce", "Produce each line of standard input as a record")
         {
             own._topic, own._key, own._delimiter, own._headers, own._partition, own._tombstone, own._retryFor, own._frameBytes, own._quiet,
-            own._values.Schema, own._values.Type, own._keys.Schema, own._keys.Type, own._time.At, own._time.After,
+            own._values.Schema, own._values.Type, own._keys.Schema, own._keys.Type, own._time.At, own._time.After, own._raw,
         };
         runner.BindConnected(command, own.RunAsync);
         return command;
@@ -107,7 +112,8 @@ internal sealed class ProduceCommand
     private async Task<Func<CancellationToken, IAsyncEnumerable<InputRecord>>> OpenInputAsync(
         CommandSession session, ParseResult result, int frameBytes, RejectedLines rejected, CancellationToken cancellationToken)
     {
-        var (input, convert, subject) = (session.Context.Console.Input, Converter(session, result), $"{result.GetValue(_topic)}-value");
+        var input = session.Context.Console.Input;
+        var convert = Converter(session, result);
         var keys = await _keys.CreateAsync(session, result, cancellationToken);
         var values = await _values.CreateAsync(session, result, cancellationToken);
         if (keys is not null && result.GetValue(_delimiter) is null && result.GetValue(_key) is null or [])
@@ -120,24 +126,30 @@ internal sealed class ProduceCommand
             // JSON is text, so its encoding, line endings and blank lines do not matter.
             var keepsBlank = result.GetValue(_tombstone) && result.GetValue(_delimiter) is null;
             return token => JsonValues.ReadAsync(
-                InputLines.ReadTextAsync(input, encoding: null, frameBytes, token),
+                InputLines.ReadTextAsync(input, frameBytes, token),
                 line => !line.IsBlank || keepsBlank ? convert(line) : null,
                 frameBytes).SelectMany(EncodeOrReject);
         }
 
-        var registered = await session.Client.ListSubjectsAsync(subject, cancellationToken).OrUnknownAsync();
-        if (!result.GetValue(_tombstone) && registered?.Subjects.SelectMany(static one => one.Versions).Any(one => !one.Deleted) == true)
+        var isRaw = result.GetValue(_raw);
+        if (!isRaw)
         {
-            session.Warn($"values are stored as typed, although the topic has a schema: to encode JSON, pass --schema {subject}");
+            await RequireNoSchemaAsync(session, result, cancellationToken);
         }
 
-        return token => InputLines.ReadBinaryAsync(input, frameBytes, rejected, token).Select(convert).SelectMany(EncodeOrReject);
+        return token =>
+        {
+            var lines = InputLines.ReadBinaryAsync(input, frameBytes, rejected, token);
+            return (isRaw ? lines : TrimAsync(lines)).Select(convert).SelectMany(EncodeOrReject);
+        };
 
         IEnumerable<InputRecord> EncodeOrReject(InputRecord one)
         {
             try
             {
-                return [Encode(one)];
+                return one.Record.Key is null && result.GetValue(_delimiter) is not null
+                    ? throw one.Line.Invalid("was rejected: it has no key delimiter; add a key, or omit --key-delimiter")
+                    : [Encode(one)];
             }
             catch (CliException invalid) when (values is null || one.Record.Value is not { } json || JsonValues.IsWellFormed(json.Span))
             {
@@ -156,6 +168,38 @@ internal sealed class ProduceCommand
         };
     }
 
+    private static async IAsyncEnumerable<InputLine> TrimAsync(IAsyncEnumerable<InputLine> lines)
+    {
+        SourceForm form = default;
+        await foreach (var line in lines)
+        {
+            if (line.Number == 1)
+            {
+                form = SourceForm.Of(line.Bytes.Span);
+            }
+
+            if (form.IsUtf16 || form.HasReturnWithin)
+            {
+                throw line.Invalid("is UTF-16, or has a carriage return within it: convert the input with `import`, or pass --raw");
+            }
+
+            yield return line with { Bytes = form.Trim(line.Bytes, isFirst: line.Number == 1) };
+        }
+    }
+
+    /// <summary>A schema's deserializers fail on plain text. Tombstones need no schema.</summary>
+    private async Task RequireNoSchemaAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
+    {
+        var subject = $"{result.GetValue(_topic)}-value";
+        var registered = await session.Client.ListSubjectsAsync(subject, cancellationToken).OrUnknownAsync();
+        if (!result.GetValue(_tombstone) && registered?.Subjects.SelectMany(static one => one.Versions).Any(one => !one.Deleted) == true)
+        {
+            throw new CliException(
+                ExitCode.Usage,
+                $"topic '{result.GetValue(_topic)}' has a schema: pass --schema {subject} to encode JSON, or --raw to store the lines");
+        }
+    }
+
     private Func<InputLine, InputRecord> Converter(CommandSession session, ParseResult result)
     {
         var fixedKey = RecordOptions.KeyOf(result.GetValue(_key), session.Settings);
@@ -170,19 +214,10 @@ internal sealed class ProduceCommand
         var warnings = new InputWarnings(session.Warn);
         return line =>
         {
-            if (line.Bytes.Span is [.., (byte)'\r'] || (line.Number == 1 && SourceForm.Of(line.Bytes.Span) != default))
-            {
-                warnings.Add(line, "has a carriage return, a byte order mark or UTF-16 text, which is stored unchanged");
-            }
-
             var (key, value) = delimiter is not null && line.Bytes.Span.IndexOf(delimiter) is >= 0 and var at
                 ? (line.Bytes[..at], line.Bytes[(at + delimiter.Length)..])
                 : (fixedKey, line.Bytes);
-            if (key is null && delimiter is not null)
-            {
-                warnings.Add(line, "does not contain the key delimiter: such lines are sent without a key");
-            }
-            else if (key is null && sendsTombstones && value.IsEmpty)
+            if (key is null && delimiter is null && sendsTombstones && value.IsEmpty)
             {
                 warnings.Add(line, "is a tombstone without a key, which deletes nothing");
             }

@@ -16,9 +16,8 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
     private bool _isSaved;
 
     /// <summary>Runs the import. A failure's message reports how many lines were imported.</summary>
-    public async Task<ImportSummary> RunAsync(CancellationToken cancellationToken)
+    public async Task<ImportSummary> RunAsync(ImportSource source, SourceForm form, CancellationToken cancellationToken)
     {
-        await using var source = await ImportSource.OpenAsync(request.Path, session.Context.Console, cancellationToken);
         var plan = Decide(source);
         if (plan is { Start: ImportStart.AlreadyComplete, State: { } done })
         {
@@ -61,7 +60,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             plan.LinesBefore,
             plan.ReadFrom,
             waitsForLines: source.Content is null,
-            leavesOpenLine: request.Resume);
+            leavesOpenLine: request.Resume) { Form = form };
         await using var sender = new RecordSender(session, request.Topic, request.RetryFor, request.FrameBytesMax);
         var importer = new BatchImporter(session, sender, request.Topic, baseOffset, request.RetryFor, display.Note);
         var run = new ImportRun(session.Time, started, plan);
@@ -88,12 +87,6 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
 
     private ImportPlan Decide(ImportSource source)
     {
-        if (request.Resume && source.Content is null)
-        {
-            throw new CliException(
-                ExitCode.Usage, $"--resume needs a file: {source.Name} cannot be read again from where an import stopped");
-        }
-
         if (source.Content is not { } content)
         {
             return ImportPlan.Decide(resume: false, state: null, source: null, string.Empty, request.Topic);
@@ -166,9 +159,9 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         var compare = run.Plan.Start == ImportStart.Continue;
         var acknowledged = (int)run.Plan.LinesOverlapping;
         var end = await reader.FillAsync(batch, cancellationToken);
-        foreach (var note in batch.Count > 0 ? reader.Form.Notes : [])
+        if (reader.Form.HasReturnWithin)
         {
-            display.Inform(note);
+            display.Inform(@"line 1 contains \r, which does not end a line: use --crlf to treat \r as a line ending");
         }
 
         while (true)
@@ -194,7 +187,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
             SaveAtTimes();
             if (end != BatchEnd.Full)
             {
-                ThrowIfUnusable(end, run, reader.Form);
+                ThrowIfUnusable(end, run);
                 return;
             }
 
@@ -222,7 +215,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
         }
     }
 
-    private void ThrowIfUnusable(BatchEnd end, ImportRun run, SourceForm form)
+    private void ThrowIfUnusable(BatchEnd end, ImportRun run)
     {
         var line = run.Lines + 1;
         switch (end)
@@ -232,9 +225,6 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
                     ExitCode.Refused,
                     $"line {line} is longer than {request.LineBytesMax} bytes, the most that a frame of {request.FrameBytesMax} bytes "
                         + $"allows: shorten it, or raise the broker's --max-frame-bytes and pass the same value here");
-            case BatchEnd.LineNotUtf8 when form.IsUtf16:
-                throw new CliException(
-                    ExitCode.Refused, "the source is UTF-16, and lines have to be UTF-8: pass --encoding utf-16");
             case BatchEnd.LineNotUtf8:
                 throw new CliException(
                     ExitCode.Refused,

@@ -9,23 +9,23 @@ internal sealed class ImportSource : IAsyncDisposable
     /// <summary>The name that stands for standard input.</summary>
     public const string StandardInput = "-";
 
+    private readonly Stream? _owned;
+
     private ImportSource(Stream stream, string name, SourceContent? content, bool isOwned)
     {
         Stream = stream;
         Name = name;
         Content = content;
-        IsOwned = isOwned;
+        _owned = isOwned ? stream : null;
     }
 
-    public Stream Stream { get; }
+    public Stream Stream { get; private set; }
 
     /// <summary>The name shown in messages.</summary>
     public string Name { get; }
 
     /// <summary>The file's size and first bytes. Null for a pipe or device, which cannot be resumed.</summary>
     public SourceContent? Content { get; }
-
-    private bool IsOwned { get; }
 
     /// <summary>Opens a file, or takes standard input for <c>-</c>.</summary>
     /// <exception cref="CliException">It cannot be opened.</exception>
@@ -65,8 +65,26 @@ internal sealed class ImportSource : IAsyncDisposable
         }
     }
 
+    /// <summary>Reads the first line or more. <see cref="Stream"/> then still begins at the first byte.</summary>
+    public async Task<SourceForm> FindFormAsync(bool findsJson, int bytesMax, CancellationToken cancellationToken)
+    {
+        var reader = InputHead.OpenReader(Stream);
+        var form = await InputHead.PeekAsync(reader, bytesMax, head => SourceForm.Find(head, findsJson), cancellationToken);
+        if (Content is null)
+        {
+            Stream = reader.AsStream();
+        }
+        else
+        {
+            await reader.CompleteAsync();
+            Stream.Position = 0;
+        }
+
+        return form;
+    }
+
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => IsOwned ? Stream.DisposeAsync() : ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => _owned?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private static async Task<SourceContent> LookAsync(FileStream stream, string path, CancellationToken cancellationToken)
     {

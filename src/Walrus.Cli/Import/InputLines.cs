@@ -1,7 +1,4 @@
-using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
-using System.Text;
-using Walrus.Cli.Common;
 
 namespace Walrus.Cli.Import;
 
@@ -13,48 +10,26 @@ internal static class InputLines
         Stream input, int lineBytesMax, RejectedLines rejected, CancellationToken cancellationToken) =>
         SplitAsync(input, new LineSplitter(lineBytesMax), lineBytesMax, rejected, cancellationToken);
 
-    /// <summary>
-    /// Decodes a text file and returns its lines as UTF-8. LF, CRLF and CR end a line, and a byte order mark is removed. Without
-    /// <paramref name="encoding"/>, the input is read as UTF-8 unless it starts with a UTF-16 byte order mark.
-    /// </summary>
+    /// <summary>Returns the lines of UTF-8 text, or of the encoding that its byte order mark selects.</summary>
     public static async IAsyncEnumerable<InputLine> ReadTextAsync(
-        Stream input, Encoding? encoding, int lineBytesMax, [EnumeratorCancellation] CancellationToken cancellationToken)
+        Stream input, int lineBytesMax, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var pipe = PipeReader.Create(input, new StreamPipeReaderOptions(bufferSize: Limits.LineReadBytes, leaveOpen: true));
-        var head = (await pipe.ReadAtLeastAsync(2, cancellationToken).AsTask().WaitAsync(cancellationToken)).Buffer;
-        encoding = head.FirstSpan switch
+        await using var text = new DecodedInput(input, encoding: null);
+        await foreach (var line in ReadDecodedAsync(text, lineBytesMax, cancellationToken))
         {
-            [0xFF, 0xFE, ..] => FindEncoding("utf-16"),
-            [0xFE, 0xFF, ..] => FindEncoding("utf-16BE"),
-            _ => encoding,
-        };
-        pipe.AdvanceTo(head.Start);
-        var utf8 = encoding is null ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), encoding, Encoding.UTF8);
-        var splitter = new LineSplitter(lineBytesMax, endsAtReturn: true);
-        await foreach (var line in SplitAsync(utf8, splitter, lineBytesMax, rejected: null, cancellationToken))
-        {
-            if (!System.Text.Unicode.Utf8.IsValid(line.Bytes.Span) || line is { Number: 1, Bytes.Span: [_, 0, ..] or [0, _, ..] })
-            {
-                throw line.Invalid("is not UTF-8: specify the file's encoding, such as --encoding windows-1252 or --encoding utf-16");
-            }
-
-            yield return line is { Number: 1, Bytes.Span: [0xEF, 0xBB, 0xBF, ..] } ? line with { Bytes = line.Bytes[3..] } : line;
+            yield return line;
         }
     }
 
-    /// <summary>Returns an encoding that rejects invalid input.</summary>
-    /// <exception cref="CliException">The name is unknown.</exception>
-    public static Encoding FindEncoding(string name)
+    /// <summary>Returns the lines of a <see cref="DecodedInput"/>. LF, CRLF and CR end a line.</summary>
+    public static async IAsyncEnumerable<InputLine> ReadDecodedAsync(
+        Stream text, int lineBytesMax, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        try
+        var splitter = new LineSplitter(lineBytesMax, endsAtReturn: true);
+        await foreach (var line in SplitAsync(text, splitter, lineBytesMax, rejected: null, cancellationToken))
         {
-            return CodePagesEncodingProvider.Instance.GetEncoding(
-                name, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback)
-                ?? Encoding.GetEncoding(name, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
-        }
-        catch (Exception unknown) when (unknown is ArgumentException or NotSupportedException)
-        {
-            throw new CliException(ExitCode.Usage, $"--encoding: '{name}' is unknown: use a name such as utf-16, latin1 or windows-1252");
+            DecodedInput.Check(line);
+            yield return line;
         }
     }
 
@@ -95,16 +70,7 @@ internal static class InputLines
         }
     }
 
-    private static async Task<int> ReadAsync(Stream input, Memory<byte> buffer, CancellationToken cancellationToken)
-    {
-        try
-        {
-            // A read from standard input cannot be cancelled on Linux, so cancel only the wait for it.
-            return await input.ReadAsync(buffer, cancellationToken).AsTask().WaitAsync(cancellationToken);
-        }
-        catch (DecoderFallbackException)
-        {
-            throw new CliException(ExitCode.Refused, "the input has bytes that are invalid in its encoding: check --encoding");
-        }
-    }
+    /// <summary>A read from standard input cannot be cancelled on Linux, so this cancels only the wait for it.</summary>
+    private static Task<int> ReadAsync(Stream input, Memory<byte> buffer, CancellationToken cancellationToken) =>
+        input.ReadAsync(buffer, cancellationToken).AsTask().WaitAsync(cancellationToken);
 }

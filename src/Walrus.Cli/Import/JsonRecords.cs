@@ -16,7 +16,7 @@ internal static class JsonRecords
     private static readonly string[] SourceFields = ["topic", "offset", "segment", "index", "count", "receipt"];
 
     /// <summary>Parses a record as <c>export --output json</c> writes it. Only the value is required.</summary>
-    public static InputRecord ReadExported(InputLine line, InputWarnings warnings) => Read(line, root =>
+    public static InputRecord ReadExported(InputLine line) => Read(line, root =>
     {
         if (!root.TryGetProperty("value", out _) && !root.TryGetProperty("value_base64", out _))
         {
@@ -31,8 +31,8 @@ internal static class JsonRecords
         };
 
         // Fall back to "time", because exports of earlier releases have no "timestamp" field.
-        var timestamp = Field(root, "timestamp")?.GetInt64() ?? Field(root, "time")?.GetDateTimeOffset().ToUnixTimeMilliseconds();
-        Review(root, problem => warnings.Add(line, problem));
+        var timestamp = Field(root, "timestamp")?.GetInt64() ?? TimeOf(root)?.ToUnixTimeMilliseconds();
+        Check(line, root);
         var partition = Field(root, "partition")?.GetInt32();
         return partition is < 0 or >= Limits.TopicPartitionsMax
             ? throw line.Invalid($"has partition {partition}, which is not from 0 to {Limits.TopicPartitionsMax - 1}")
@@ -52,38 +52,45 @@ internal static class JsonRecords
         return new InputRecord(line, new BatchRecord(line.Bytes) { Key = Encoding.UTF8.GetBytes(text) });
     });
 
-    private static void Review(JsonElement record, Action<string> warn)
+    /// <summary>A time without a zone is UTC.</summary>
+    private static DateTimeOffset? TimeOf(JsonElement record) => Field(record, "time") switch
     {
-        ReviewFields(record, RecordFields, warn);
+        null => null,
+        { } time when time.GetDateTime() is { Kind: DateTimeKind.Unspecified } unzoned => new DateTimeOffset(unzoned, TimeSpan.Zero),
+        { } time => time.GetDateTimeOffset(),
+    };
+
+    /// <summary>Rejects a record that would be stored incompletely, or with a wrong time.</summary>
+    private static void Check(InputLine line, JsonElement record)
+    {
+        CheckFields(line, record, RecordFields);
         foreach (var header in Field(record, "headers")?.EnumerateArray() ?? Enumerable.Empty<JsonElement>())
         {
-            ReviewFields(header, HeaderFields, warn);
+            CheckFields(line, header, HeaderFields);
         }
 
-        var timestamp = Field(record, "timestamp")?.GetInt64();
-        if (timestamp is >= 1_000_000_000 and < 10_000_000_000)
+        if (!IsExported(record) && Field(record, "timestamp")?.GetInt64() is >= 1_000_000_000 and < 10_000_000_000)
         {
-            warn("has a timestamp in 1970: timestamps are Unix milliseconds, not seconds");
-        }
-        else if (timestamp is null && Field(record, "time")?.GetDateTime().Kind == DateTimeKind.Unspecified)
-        {
-            warn("has a time without a zone, which is read as local time");
+            throw line.Invalid("has a timestamp in 1970: write Unix milliseconds, not seconds, or use the field 'time'");
         }
     }
 
-    private static void ReviewFields(JsonElement parent, string[] known, Action<string> warn)
+    private static bool IsExported(JsonElement record) => record.TryGetProperty("offset", out _);
+
+    private static void CheckFields(InputLine line, JsonElement parent, string[] known)
     {
-        var isExported = parent.TryGetProperty("offset", out _);
+        var isExported = IsExported(parent);
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var field in parent.EnumerateObject())
         {
             if (!known.Contains(field.Name) && !(isExported && SourceFields.Contains(field.Name)))
             {
-                warn($"has the unknown field '{field.Name}', which is not imported: to store whole lines, omit --format json");
+                throw line.Invalid($"has the unknown field '{field.Name}': remove it, or omit --format json to store whole objects");
             }
-            else if (field.Value.ValueKind != JsonValueKind.Null && !seen.Add(field.Name.Replace("_base64", "", StringComparison.Ordinal)))
+
+            if (field.Value.ValueKind != JsonValueKind.Null && !seen.Add(field.Name.Replace("_base64", "", StringComparison.Ordinal)))
             {
-                warn($"has two values for '{field.Name}', and only one is imported");
+                throw line.Invalid($"has two values for '{field.Name}': remove one");
             }
         }
     }

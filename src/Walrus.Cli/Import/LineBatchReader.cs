@@ -40,10 +40,8 @@ internal sealed class LineBatchReader(
     /// <summary>Whether the source's last line was skipped because it has no trailing newline. Valid after the source has ended.</summary>
     public bool HasOpenLine => _splitter.HasOpenLine;
 
-    /// <summary>
-    /// The text encoding and line ending detected in the source's first line. Has the default value if the import resumes after that line.
-    /// </summary>
-    public SourceForm Form { get; private set; }
+    /// <summary>Decides what is removed from each line.</summary>
+    public SourceForm Form { get; init; }
 
     /// <summary>Empties <paramref name="batch"/> and fills it with the next lines.</summary>
     /// <exception cref="IOException">The source cannot be read.</exception>
@@ -56,7 +54,7 @@ internal sealed class LineBatchReader(
             if (_retained is not { } line)
             {
                 step = _splitter.Next(out line);
-                Form = _lines == 0 && step == LineStep.Line ? SourceForm.Of(line.Span) : Form;
+                line = step == LineStep.Line ? Form.Trim(line, isFirst: _lines == 0) : line;
             }
 
             switch (step)

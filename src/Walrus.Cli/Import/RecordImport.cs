@@ -1,3 +1,5 @@
+using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
@@ -7,10 +9,15 @@ using Walrus.Protocol;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>How <c>import</c> converts its input. <paramref name="Format"/> is <c>lines</c>, <c>csv</c> or <c>json</c>.</summary>
-internal sealed record ImportConversion(string Format, string? KeyField, Encoding? Encoding, long Skip, bool Repartitions, char? Delimiter);
+/// <summary>How <c>import</c> converts its input. <paramref name="Format"/> is the value of <c>--format</c>, if there is one.</summary>
+internal sealed record ImportConversion(
+    string? Format, string? KeyField, Encoding? Encoding, long Skip, bool Repartitions, bool EndsAtReturn, char? Delimiter)
+{
+    /// <summary>True if the options need a conversion, whatever the input is.</summary>
+    public bool IsRequested => Format is "csv" or "json" || KeyField is not null || Encoding is not null || EndsAtReturn;
+}
 
-/// <summary>Imports text that needs conversion: CSV, exported JSON, keyed lines, or another encoding or line ending.</summary>
+/// <summary>Imports text that needs conversion: CSV, JSON, keyed lines, or another encoding or line ending.</summary>
 internal sealed class RecordImport(CommandSession session, ImportRequest request, ImportConversion conversion)
 {
     /// <summary>The most that JSON escaping can enlarge the input: a one-byte control character becomes six bytes.</summary>
@@ -18,9 +25,9 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
 
     private long _recordsRead;
 
-    public async Task<ImportSummary> RunAsync(CancellationToken cancellationToken)
+    public async Task<ImportSummary> RunAsync(ImportSource source, CancellationToken cancellationToken)
     {
-        await using var source = await ImportSource.OpenAsync(request.Path, session.Context.Console, cancellationToken);
+        await using var text = new DecodedInput(source.Stream, conversion.Encoding);
         await session.Client.ConnectAsync(cancellationToken);
         var isNew = await CreateTopicAsync(cancellationToken);
         var state = await session.Client.StateAsync(request.Topic, cancellationToken);
@@ -30,7 +37,7 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
             new RecordSender(session, request.Topic, request.RetryFor, request.FrameBytesMax) { AddsPartitions = isNew };
         try
         {
-            await sender.SendAsync(token => Read(source.Stream, token), state, Report, cancellationToken);
+            await sender.SendAsync(token => Read(InputHead.OpenReader(text), token), state, Report, cancellationToken);
         }
         catch (Exception exception) when (sender.Explain(exception, Progress) is { } failure)
         {
@@ -77,20 +84,34 @@ internal sealed class RecordImport(CommandSession session, ImportRequest request
         }
     }
 
-    private IAsyncEnumerable<InputRecord> Read(Stream input, CancellationToken cancellationToken)
+    private IAsyncEnumerable<InputRecord> Read(PipeReader text, CancellationToken cancellationToken)
     {
         var lineBytesMax = request.FrameBytesMax * (conversion.Format == "json" ? JsonExpansionMax : 1);
-        var lines = InputLines.ReadTextAsync(input, conversion.Encoding, lineBytesMax, cancellationToken);
-        var warnings = new InputWarnings(session.Warn);
+        var lines = ReadLinesAsync(text, lineBytesMax, cancellationToken);
         var records = conversion switch
         {
-            { Format: "csv" } =>
-                new CsvRecords(conversion.KeyField, conversion.Delimiter, lineBytesMax, warnings).ReadAsync(lines, cancellationToken),
-            { Format: "json" } => lines.Where(static line => !line.IsBlank).Select(line => JsonRecords.ReadExported(line, warnings)),
+            { Format: "csv" } => new CsvRecords(conversion.KeyField, conversion.Delimiter, lineBytesMax, new InputWarnings(session.Warn))
+                .ReadAsync(text, cancellationToken),
+            { Format: "json" } => lines.Where(static line => !line.IsBlank).Select(JsonRecords.ReadExported),
             { KeyField: { } path } => lines.Where(static line => !line.IsBlank).Select(line => JsonRecords.ReadKeyed(line, path)),
             _ => lines.Select(static line => new InputRecord(line, new BatchRecord(line.Bytes))),
         };
         return records.Where(_ => ++_recordsRead > conversion.Skip)
             .Select(record => conversion.Repartitions ? record with { Partition = null } : record);
+    }
+
+    /// <summary>Returns the lines of the text, or one for each value of a JSON document.</summary>
+    private async IAsyncEnumerable<InputLine> ReadLinesAsync(
+        PipeReader text, int lineBytesMax, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var isDocument = conversion.Format != "lines"
+            && await InputHead.PeekAsync(text, lineBytesMax, JsonDocuments.IsDocument, cancellationToken);
+        var lines = isDocument
+            ? new JsonDocuments(lineBytesMax).ReadAsync(text, cancellationToken)
+            : InputLines.ReadDecodedAsync(text.AsStream(), lineBytesMax, cancellationToken);
+        await foreach (var line in lines)
+        {
+            yield return line;
+        }
     }
 }

@@ -1,41 +1,47 @@
 namespace Walrus.Cli.Import;
 
-/// <summary>
-/// Detects UTF-16, a byte order mark and carriage returns in the first line. An import stores bytes unchanged, so it warns about these.
-/// </summary>
+/// <summary>What the first line shows about an input that is not decoded. The default value keeps every byte.</summary>
 internal readonly record struct SourceForm(bool IsUtf16, bool HasMark, bool EndsWithReturn, bool HasReturnWithin)
 {
-    /// <summary>The warnings to print.</summary>
-    public IEnumerable<string> Notes
-    {
-        get
-        {
-            if (IsUtf16)
-            {
-                yield return "the source looks like UTF-16, and its bytes are stored as they are: --encoding utf-16 converts it";
-                yield break;
-            }
+    /// <summary>True if line feeds do not separate the records: in UTF-16, a JSON document, or text with only carriage returns.</summary>
+    public bool NeedsConversion { get; init; }
 
-            if (HasMark)
-            {
-                yield return "the source begins with a byte order mark, which is stored in the first record: --crlf removes it";
-            }
+    private static ReadOnlySpan<byte> Mark => "\uFEFF"u8;
 
-            if (HasReturnWithin)
-            {
-                yield return @"line 1 contains \r, which does not end a line: use --crlf to treat \r as a line ending";
-            }
-            else if (EndsWithReturn)
-            {
-                yield return @"line 1 ends with \r\n, and each \r is stored in its record: --crlf removes them";
-            }
-        }
-    }
-
-    /// <summary>Detects the encoding and line ending from the source's first line, which is passed without its line feed.</summary>
+    /// <summary>Takes the first line without its line feed.</summary>
     public static SourceForm Of(ReadOnlySpan<byte> line) => new(
         IsUtf16: line is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [not 0, 0, not 0, 0, ..] or [0, not 0, 0, not 0, ..],
-        HasMark: line is [0xEF, 0xBB, 0xBF, ..],
+        HasMark: line.StartsWith(Mark),
         EndsWithReturn: line is [.., (byte)'\r'],
         HasReturnWithin: line.TrimEnd((byte)'\r').Contains((byte)'\r'));
+
+    /// <summary>Returns null if the head is too short to decide.</summary>
+    public static SourceForm? Find(InputHead head, bool findsJson)
+    {
+        var end = head.Bytes.Span.IndexOf((byte)'\n');
+        if (end < 0 && !head.IsFinal)
+        {
+            return null;
+        }
+
+        var form = Of(end < 0 ? head.Bytes.Span : head.Bytes.Span[..end]);
+        var text = head with { Bytes = head.Bytes[(form.HasMark ? Mark.Length : 0)..] };
+        if ((findsJson ? JsonDocuments.IsDocument(text) : false) is not { } isDocument)
+        {
+            return null;
+        }
+
+        return form with { NeedsConversion = isDocument || form.IsUtf16 || (form.HasReturnWithin && end < 0) };
+    }
+
+    /// <summary>Removes the byte order mark, and the carriage return of a line in a file whose first line ends with CRLF.</summary>
+    public ReadOnlyMemory<byte> Trim(ReadOnlyMemory<byte> line, bool isFirst)
+    {
+        if (isFirst && HasMark)
+        {
+            line = line[Mark.Length..];
+        }
+
+        return EndsWithReturn && line.Span is [.., (byte)'\r'] ? line[..^1] : line;
+    }
 }

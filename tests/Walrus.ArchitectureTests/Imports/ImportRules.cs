@@ -75,7 +75,10 @@ internal static class ImportRules
                 "Walrus.ObjectStorage", "Walrus.ObjectStorage.S3", "Walrus.ObjectStorage.Azure", "Walrus.Mirroring", "Walrus.Kafka",
                 "Walrus.Backup",
             ],
-            ["Confluent.Kafka", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "RadLine", "Spectre.Console", "System.CommandLine"]),
+            [
+                "Confluent.Kafka", "CsvHelper", "OpenTelemetry.Exporter.OpenTelemetryProtocol", "RadLine", "Spectre.Console",
+                "System.CommandLine",
+            ]),
     };
 
     /// <summary>The only folder of the CLI that may name Walrus.Storage: what reads a data folder offline.</summary>

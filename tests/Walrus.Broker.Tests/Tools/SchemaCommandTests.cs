@@ -63,7 +63,8 @@ public sealed class SchemaCommandTests
         ((GenericRecord)order["customer"])["name"].ShouldBe("Zoë");
         (order["total"], order["note"]).ShouldBe((new AvroDecimal(-19.90m), 7L));
         order["time"].ShouldBe(new DateTime(2026, 1, 31, 12, 0, 0, 123, DateTimeKind.Utc));
-        (await bench.CliAsync("produce orders -q", "plain")).ShouldContain("pass --schema orders-value");
+        (await bench.CliAsync("produce orders -q", "plain", code: 2)).ShouldContain("pass --schema orders-value");
+        await bench.CliAsync("produce orders -q --raw", "plain");
         (await bench.CliAsync("consume orders --field customer.name=Zoë")).ShouldBe(Order);
     }
 

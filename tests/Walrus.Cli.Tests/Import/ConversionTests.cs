@@ -141,12 +141,13 @@ public sealed class ConversionTests(ConversionTests.Server server) : IClassFixtu
         var random = new Random(4180);
         for (var table = 0; table < 1000; table++)
         {
-            var (delimiter, columns) = (CsvDelimiter.Candidates[random.Next(3)], random.Next(2, 5));
+            var (delimiter, columns) = (",;\t"[random.Next(3)], random.Next(2, 5));
             var rows = Enumerable.Range(0, random.Next(1, 5))
                 .Select(_ => string.Join(delimiter, Enumerable.Range(0, columns).Select(_ => Field(delimiter))));
             var text = string.Join('\n', rows);
 
-            (CsvDelimiter.Detect(text.Split('\n')) ?? delimiter).ShouldBe(delimiter, text);
+            var head = new InputHead(Encoding.UTF8.GetBytes(text), IsWhole: true, IsFinal: true);
+            (CsvDialect.Find(head, chosen: null)?.Delimiter ?? delimiter).ShouldBe(delimiter, text);
         }
 
         string Field(char delimiter)
@@ -190,9 +191,9 @@ public sealed class ConversionTests(ConversionTests.Server server) : IClassFixtu
         var text = "a;b\r\n" + string.Concat(rows.Select(static row =>
             string.Join(';', row.Select(static field => $"\"{field.Replace("\"", "\"\"", StringComparison.Ordinal)}\"")) + "\r\n"));
 
-        var lines = InputLines.ReadTextAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), encoding: null, 1000, CancellationToken.None);
+        var input = InputHead.OpenReader(new MemoryStream(Encoding.UTF8.GetBytes(text)));
         var parsed = await new CsvRecords(keyColumn: null, chosenDelimiter: null, 1000, new InputWarnings(static _ => { }))
-            .ReadAsync(lines, CancellationToken.None)
+            .ReadAsync(input, CancellationToken.None)
             .Select(static row => JsonNode.Parse(row.Record.Value!.Value.Span)!).ToArrayAsync();
 
         parsed.Select(static row => new[] { (string)row["a"]!, (string)row["b"]! }).ShouldBe(rows);

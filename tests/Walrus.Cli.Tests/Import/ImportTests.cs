@@ -30,7 +30,8 @@ public sealed class ImportTests
     [Theory]
     [InlineData("", new string[0])]
     [InlineData("\n", new[] { "" })]
-    [InlineData("a\r\n\n b", new[] { "a\r", "", " b" })]
+    [InlineData("a\r\n\n b", new[] { "a", "", " b" })]
+    [InlineData("a\nb\r\n", new[] { "a", "b\r" })]
     [InlineData("größe\n日本", new[] { "größe", "日本" })]
     public async Task Import_StandardInput_MakesEachLineAnEntry(string text, string[] expected)
     {
@@ -45,34 +46,50 @@ public sealed class ImportTests
     }
 
     [Theory]
-    [InlineData("a\r\nb\r\n", "line 1 ends with \\r\\n")]
-    [InlineData("a\rb\r", "use --crlf")]
-    [InlineData("\uFEFFa\n", "byte order mark")]
-    [InlineData("a\0b\0\n\0", "looks like UTF-16")]
-    public async Task Import_OfAFileAsOtherSystemsSaveIt_StoresItsBytesAndSaysWhatIsInThem(string text, string note)
+    [InlineData("a\r\nb\r\n")]
+    [InlineData("a\rb\r")]
+    [InlineData("\uFEFFa\n")]
+    [InlineData("a\0b\0\n\0")]
+    [InlineData("[\n1\n]\n")]
+    public async Task Import_AsRawLines_StoresTheBytes(string text)
     {
         using var directory = new TempDirectory();
         await using var broker = new FakeBroker();
+        var file = Write(directory, "in", Encoding.UTF8.GetBytes(text));
 
-        var (code, _, error) =
-            await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.UTF8.GetBytes(text)), "--topic", "logs");
+        var (code, _, error) = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--format", "raw");
 
         code.ShouldBe(0, error);
-        error.ShouldContain(note);
         string.Join('\n', broker.Entries("logs")).ShouldBe(text.TrimEnd('\n'));
     }
 
     [Fact]
-    public async Task Import_OfUtf16_NamesTheConversionThatWorks()
+    public async Task Import_OfUtf16WithoutAMark_NamesTheConversionThatWorks()
     {
         using var directory = new TempDirectory();
         await using var broker = new FakeBroker();
 
         var (code, _, error) =
-            await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.Unicode.GetBytes("\uFEFFa\r\n")), "--topic", "logs");
+            await OneShotTests.Run(broker, "import", Write(directory, "in", Encoding.Unicode.GetBytes("a\r\n")), "--topic", "logs");
 
         code.ShouldBe(1);
         error.ShouldContain("--encoding utf-16");
+    }
+
+    [Fact]
+    public async Task Resume_OfAGrowingWindowsFile_StoresEachLineOnceWithoutItsReturn()
+    {
+        using var directory = new TempDirectory();
+        await using var broker = new FakeBroker();
+        var file = Write(directory, "in", "\uFEFFa\r\n"u8.ToArray());
+
+        foreach (var more in new[] { "", "b\r\n", "c\r\n" })
+        {
+            await File.AppendAllTextAsync(file, more);
+            (await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume")).Code.ShouldBe(0);
+        }
+
+        broker.Entries("logs").ShouldBe(["a", "b", "c"]);
     }
 
     [Fact]
@@ -345,7 +362,7 @@ public sealed class ImportTests
         broker.Register("logs", 2);
         broker.Put("logs", "a", "b\nB", "c");
 
-        (await OneShotTests.Run(broker, "export", "logs")).Out.ShouldBe("a\nc\nb\nB\n");
+        (await OneShotTests.Run(broker, "export", "logs", "--values-only")).Out.ShouldBe("a\nc\nb\nB\n");
         (await OneShotTests.Run(broker, "export", "logs", "-", "--output", "json")).Out.ShouldBe(
             """
             {"partition":0,"segment":1,"index":0,"offset":0,"value":"a","key":null,"headers":[],"timestamp":null}

@@ -79,6 +79,92 @@ public sealed class InputFormTests(ConversionTests.Server server) : IClassFixtur
     public async Task Lines_ThatOnlyResembleAJsonDocument_StayLines(string text) =>
         (await ImportAsync(Encoding.UTF8.GetBytes(text))).ShouldBe(text.Replace('\n', '~'));
 
+    [Theory]
+    [InlineData("#TYPE System.IO.FileInfo\r\n\"a\",\"b\"\r\n\"1\",\"2\"\r\n")]
+    [InlineData("#TYPE Pair`2[[System.String, mscorlib]]\r\n\"a\";\"b\"\r\n\"1\";\"2\"\r\n")]
+    [InlineData("a|b\n1|2\n")]
+    [InlineData("a,b\na,b\n1,2\n")]
+    public async Task Csv_WithATypeLineOrBarsOrARepeatedHeader_GivesOnlyItsRow(string text) =>
+        (await ImportAsync(Encoding.UTF8.GetBytes(text), "--format=csv")).ShouldBe("""{"a":"1","b":"2"}~""");
+
+    [Theory]
+    [InlineData("a,b\n1\",\"2\"x\n", "line 2 has text after")]
+    [InlineData("a,b\n1,\"\"\"\n", "line 2 begins a row with a quote")]
+    [InlineData("a,b\n1,\"#", "line 2 begins a row that cannot be read")]
+    public async Task Csv_WithInvalidQuotes_NamesTheLine(string text, string error)
+    {
+        var input = Encoding.UTF8.GetBytes(text.Replace("#", new string('x', 3_000_000), StringComparison.Ordinal));
+
+        (await RunAsync(input, "import", "-", "-t", _topic, "--format=csv")).Error.ShouldContain(error);
+    }
+
+    [Theory]
+    [InlineData("[\n  {\n    \"a\":  [ 1.10 ]\n  },\n  {\"a\": \"\\u00e9 \\\" \\\\\" }\n]\n", "utf-8")]
+    [InlineData("[{\"a\": [1.10]}, {\"a\": \"\\u00e9 \\\" \\\\\"}]", "utf-8")]
+    [InlineData("\uFEFF\r\n[{\"a\":[1.10]}][{\"a\":\"\\u00e9 \\\" \\\\\"}]\r\n\r\n", "utf-8")]
+    [InlineData("\uFEFF{\r\n\"a\": [1.10]\r\n}\r\n{\r\n\"a\": \"\\u00e9 \\\" \\\\\"\r\n}", "utf-16")]
+    public async Task Json_AsAnArrayOrIndented_GivesOneRecordForEachValue(string text, string encoding) =>
+        (await ImportAsync(Encoding.GetEncoding(encoding).GetBytes(text))).ShouldBe("""{"a":[1.10]}~{"a":"\u00e9 \" \\"}~""");
+
+    [Fact]
+    public async Task Json_AsOneLineAboveTheRecordLimit_GivesItsElements()
+    {
+        string[] values = [.. Enumerable.Range(0, 3_000).Select(static number => $"\"{number,1000}\"")];
+
+        var records = await ImportAsync(Encoding.UTF8.GetBytes($"[{string.Join(',', values)}]"));
+
+        records.ShouldBe(string.Join('~', values) + '~');
+    }
+
+    [Theory]
+    [InlineData("[]", "--quiet", "")]
+    [InlineData("[1, 2]", "--skip=1", "2~")]
+    [InlineData("[1, 2]", "--format=lines", "[1, 2]~")]
+    [InlineData("[{\"id\": 1}]", "--key-field=id", "{\"id\":1}~")]
+    [InlineData("[\n{\"value\": \"v\"}\n]", "--format=json", "v~")]
+    public async Task JsonArray_WithAnOption_FollowsIt(string text, string option, string records) =>
+        (await ImportAsync(Encoding.UTF8.GetBytes(text), option)).ShouldBe(records);
+
+    [Theory]
+    [InlineData("[\n{},\n{oops}\n]", "line 3 is not valid JSON")]
+    [InlineData("[\n{},\n{\"a\":", "line 3 is not valid JSON")]
+    [InlineData("[\n{}", "line 2 is not valid JSON")]
+    [InlineData("[\n{},\n\"ü\"]", "line 3 is not UTF-8")]
+    public async Task JsonArray_ThatIsInvalidOrTruncated_FailsAndNamesTheLine(string text, string error)
+    {
+        var result = await RunAsync(Encoding.Latin1.GetBytes(text), "import", "-", "-t", _topic);
+
+        result.Code.ShouldBe(1);
+        result.Error.ShouldMention(error, "--skip 1");
+    }
+
+    [Theory]
+    [InlineData("\uFEFFa\r\nb\r\n", "utf-8")]
+    [InlineData("a\rb\r", "utf-8")]
+    [InlineData("\uFEFFa\r\nb\r\n", "utf-16")]
+    public async Task Lines_AsOtherSystemsSaveThem_NeedNoOption(string text, string encoding) =>
+        (await ImportAsync(Encoding.GetEncoding(encoding).GetBytes(text))).ShouldBe("a~b~");
+
+    [Theory]
+    [InlineData("--quiet", "a~b~")]
+    [InlineData("--raw", "\uFEFFa\r~b\r~")]
+    public async Task Produce_OfAWindowsFile_KeepsItsMarkAndReturnsOnlyOnRequest(string option, string records)
+    {
+        await RunAsync([], "register", _topic);
+
+        await RunAsync("\uFEFFa\r\nb\r\n"u8.ToArray(), "produce", _topic, option);
+
+        (await RunAsync([], "consume", _topic, "--format", "%v~")).Out.ShouldBe(records);
+    }
+
+    [Fact]
+    public async Task ExportedTime_WithoutAZone_IsUtc()
+    {
+        await ImportAsync("""{"value":"v","time":"2026-01-31T12:00:00"}"""u8.ToArray(), "--format=json");
+
+        (await RunAsync([], "consume", _topic, "--output", "json")).Out.ShouldContain("1769860800000");
+    }
+
     private async Task<string> ImportAsync(byte[] input, params string[] options)
     {
         var result = await RunAsync(input, ["import", "-", "-t", _topic, .. options]);

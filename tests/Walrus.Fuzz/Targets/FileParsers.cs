@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Text;
 using Walrus.Cli.Common;
 using Walrus.Cli.Import;
@@ -27,10 +28,11 @@ internal static class FileParsers
 
     public static Parser[] All =>
     [
-        Import("import-csv", static lines => new CsvRecords("id", null, LineBytesMax, Warnings()).ReadAsync(lines, default), static () =>
-            ["id,name\r\n1,\"a \"\"b\"\"\nc\"\r\n2,d\r\n", "\uFEFFid;name\n1;a\n"]),
-        Import("import-json", static lines => lines.Select(static line => JsonRecords.ReadExported(line, Warnings())), static () =>
-            [Exported]),
+        Convert("import-csv", static text => new CsvRecords("id", null, LineBytesMax, Warnings()).ReadAsync(text, default), static () =>
+            ["id,name\r\n1,\"a \"\"b\"\"\nc\"\r\n2,d\r\n", "\uFEFFid;name\n1;a\n", "#TYPE A\nsep=§\nid§name\n1§a\n"]),
+        Convert("import-document", static text => new JsonDocuments(LineBytesMax).ReadAsync(text, default), static () =>
+            ["[\n  {\"a\": [1, \"\\\" ]\"]},\n  2\n]\n{\n}\n"]),
+        Import("import-json", static lines => lines.Select(JsonRecords.ReadExported), static () => [Exported]),
         Import("import-keyed", static lines => lines.Select(static line => JsonRecords.ReadKeyed(line, "a.b")), static () =>
             ["""{"a":{"b":"key"},"c":1}"""]),
         Import("import-values", ReadValues, static () => ["{\n  \"a\": [1, \"}\"]\n}\n[2]\n"]),
@@ -55,17 +57,19 @@ internal static class FileParsers
         JsonValues.ReadAsync(lines, static line => new InputRecord(line, new BatchRecord(line.Bytes)), LineBytesMax);
 
     private static Parser Import(
-        string name, Func<IAsyncEnumerable<InputLine>, IAsyncEnumerable<InputRecord>> convert, Func<IEnumerable<string>> startInputs)
+        string name, Func<IAsyncEnumerable<InputLine>, IAsyncEnumerable<InputRecord>> convert, Func<IEnumerable<string>> startInputs) =>
+        Convert(name, text => convert(InputLines.ReadDecodedAsync(text.AsStream(), LineBytesMax, default)), startInputs);
+
+    private static Parser Convert<T>(string name, Func<PipeReader, IAsyncEnumerable<T>> convert, Func<IEnumerable<string>> startInputs)
     {
         return new Parser(name, Read, () => startInputs().Select(Encoding.UTF8.GetBytes));
 
         bool Read(byte[] input)
         {
-            using MemoryStream file = new(input);
+            using DecodedInput text = new(new MemoryStream(input), encoding: null);
             try
             {
-                IAsyncEnumerable<InputLine> lines = InputLines.ReadTextAsync(file, encoding: null, LineBytesMax, default);
-                return convert(lines).ToBlockingEnumerable().ToList() is [_, ..];
+                return convert(InputHead.OpenReader(text)).ToBlockingEnumerable().ToList() is [_, ..];
             }
             catch (CliException)
             {
