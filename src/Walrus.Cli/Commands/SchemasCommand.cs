@@ -109,7 +109,7 @@ internal static class SchemasCommand
                 session.NoteUnchanged("the registry already had these schemas");
             }
 
-            return ExitCode.Done;
+            return skipped.Count == 0 ? ExitCode.Done : ExitCode.Refused;
         });
         return import;
     }

@@ -117,14 +117,14 @@ internal static class TopicsCommand
             var (name, patch) = (result.GetRequiredValue(topic), Arguments.PatchOf(result.GetValue(settings)));
             if (SettingsParser.TryParse([name], out _, out _))
             {
-                session.Warn($"'{name}' is read as the topic's name: put the name before the settings");
+                throw new CliException(ExitCode.Usage, $"'{name}' is a setting: put the topic's name before the settings");
             }
 
             if (result.GetValue(replicas) is { } factor)
             {
                 if (patch is { ReplicationFactor.IsGiven: true } && patch.ReplicationFactor.Value != factor)
                 {
-                    session.Warn($"--replicas {factor} overrides the setting {SettingNames.ReplicationFactor}");
+                    throw new CliException(ExitCode.Usage, $"--replicas {factor} contradicts {SettingNames.ReplicationFactor}: omit one");
                 }
 
                 patch = (patch ?? new SettingsPatch()) with { ReplicationFactor = new SettingChange<int>((int)factor) };

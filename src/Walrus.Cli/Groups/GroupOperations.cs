@@ -121,6 +121,14 @@ internal sealed class GroupOperations(CommandSession session)
     /// <summary>Deletes the Kafka group, or the native group of the selected topic.</summary>
     public async Task<ExitCode> DeleteAsync(GroupSelection selection, CancellationToken cancellationToken)
     {
+        if (selection is { Kind: GroupKind.Kafka, Topic: { } topic })
+        {
+            throw new CliException(
+                ExitCode.Usage,
+                $"a Kafka group is deleted with its offsets in all topics: omit the topic, or run "
+                    + $"`groups delete-offsets {selection.Group} --topic {topic}`");
+        }
+
         var groups = await FindAsync(selection, cancellationToken);
         var orphans = groups.Any(static group => group.Queue is not null)
             ? await OpenLetterGuard.FindWarningsAsync(session.Client, selection.Topic, selection.Group, cancellationToken)
@@ -129,11 +137,6 @@ internal sealed class GroupOperations(CommandSession session)
             ? session.Client.DeleteKafkaGroupAsync(selection.Group, cancellationToken)
             : session.Client.ForgetGroupAsync(TopicsOf(selection, groups)[0], selection.Group, cancellationToken));
         Array.ForEach(orphans, session.Warn);
-        if (selection is { Kind: GroupKind.Kafka, Topic: { } topic })
-        {
-            session.Warn($"the Kafka group '{selection.Group}' was deleted with its offsets in all topics, not only in '{topic}'");
-        }
-
         session.Results.ClusterDone();
         return ExitCode.Done;
     }

@@ -46,12 +46,12 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
         }
 
         await using var session = new CommandSession(context, settings);
-        WarnOfUnknownOptions(session, result);
         ExitCode code;
         try
         {
             try
             {
+                RejectUnknownOptions(result);
                 code = await body(session, result, cancellationToken);
             }
             finally
@@ -82,7 +82,7 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
         session.Note(session.ErrorText.Markup($"[red]walrus-cli:[/] {message.EscapeMarkup()}"));
 
     /// <summary>The parser takes a misspelled option, as in <c>put t --nul</c>, for the value of a free argument.</summary>
-    private static void WarnOfUnknownOptions(CommandSession session, ParseResult result)
+    private static void RejectUnknownOptions(ParseResult result)
     {
         if (result.Tokens.Any(static token => token.Type == TokenType.DoubleDash))
         {
@@ -91,9 +91,11 @@ internal sealed class CommandRunner(CliContext context, GlobalOptions globals)
 
         foreach (var argument in result.CommandResult.Children.OfType<ArgumentResult>())
         {
-            foreach (var token in argument.Tokens.Where(static token => Arguments.LooksLikeOption(token.Value)))
+            if (argument.Tokens.FirstOrDefault(static token => Arguments.LooksLikeOption(token.Value)) is { } unknown)
             {
-                session.Warn($"'{token.Value}' is not an option of this command, and is read as {argument.Argument.Name}");
+                throw new CliException(
+                    ExitCode.Usage,
+                    $"'{unknown.Value}' is not an option of this command: to use it as {argument.Argument.Name}, put -- before it");
             }
         }
     }

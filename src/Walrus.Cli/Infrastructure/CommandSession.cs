@@ -67,11 +67,6 @@ internal sealed class CommandSession : IAsyncDisposable
         {
             Note(line);
         }
-
-        foreach (var conflict in change is null ? [] : SettingsEcho.FindConflicts(change))
-        {
-            Warn(conflict);
-        }
     }
 
     /// <summary>Replaces the client, so that its queued requests are never sent.</summary>

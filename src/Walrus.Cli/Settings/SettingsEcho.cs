@@ -35,19 +35,6 @@ internal static class SettingsEcho
         }
     }
 
-    /// <summary>Returns a warning for each setting that the change has under both its Walrus name and its Kafka name.</summary>
-    public static IEnumerable<string> FindConflicts(SettingsPatch patch)
-    {
-        (bool IsGiven, string Name, string KafkaName)[] synonyms =
-        [
-            (patch.RetentionAge.IsGiven, SettingNames.RetentionAge, "retention.ms"),
-            (patch.RetentionBytes.IsGiven, SettingNames.RetentionBytes, "retention.bytes"),
-            (patch.SegmentBytes.IsGiven, SettingNames.SegmentBytes, "segment.bytes"),
-        ];
-        return synonyms.Where(setting => setting.IsGiven && patch.Configs?.ContainsKey(setting.KafkaName) == true)
-            .Select(static setting => $"{setting.Name} and {setting.KafkaName} are the same setting, so only one of the values applies");
-    }
-
     private static string? OfKafkaSetting(string name, long number) => number switch
     {
         < 0 => name is "retention.ms" or "retention.bytes" ? Unlimited : null,

@@ -28,9 +28,23 @@ internal static class SettingsParser
             error ??= seen.Add(name) ? Add(word, name, value, ref patch) : $"{name} is specified twice";
         }
 
-        error ??= patch.Problem;
+        error ??= patch.Problem ?? FindSynonyms(patch);
         patch = error is null ? patch : null;
         return error is null;
+    }
+
+    /// <summary>Returns an error for a setting that the patch has under both its Walrus name and its Kafka name.</summary>
+    private static string? FindSynonyms(SettingsPatch patch)
+    {
+        (bool IsGiven, string Name, string KafkaName)[] synonyms =
+        [
+            (patch.RetentionAge.IsGiven, SettingNames.RetentionAge, "retention.ms"),
+            (patch.RetentionBytes.IsGiven, SettingNames.RetentionBytes, "retention.bytes"),
+            (patch.SegmentBytes.IsGiven, SettingNames.SegmentBytes, "segment.bytes"),
+        ];
+        return synonyms.Where(setting => setting.IsGiven && patch.Configs?.ContainsKey(setting.KafkaName) == true)
+            .Select(static setting => $"{setting.Name} and {setting.KafkaName} are the same setting: specify only one")
+            .FirstOrDefault();
     }
 
     private static (string Name, string Value) Split(string word)

@@ -86,9 +86,10 @@ internal sealed class ShellSession(CommandSession session, Func<string, CommandS
                 continue;
             }
 
-            if (ShellWarnings.Find(line, parsed.Command) is { } warning)
+            if (ShellAmbiguity.Find(line, parsed.Command) is { } ambiguity)
             {
-                session.Warn(warning);
+                Fail(ExitCode.Usage, ambiguity);
+                continue;
             }
 
             if (parsed.Command is not { } command)

@@ -46,7 +46,7 @@ public sealed class ForeignRegistryTests : IAsyncLifetime
 
         (int code, _, string notes) = await WalrusCli.EndAsync(default, ["schemas", "import", Url, "--addr", target.Address]);
 
-        code.ShouldBe(0, notes);
+        code.ShouldBe(1, notes);
         Subjects.Keys.Where(name => !notes.Contains($"subject {name} is not copied", StringComparison.Ordinal)).ShouldBe(["orders-value"]);
         (await AdministerAsync(target, "schemas get orders-value")).ShouldBe("\"string\"\n");
     }

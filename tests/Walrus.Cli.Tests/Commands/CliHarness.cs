@@ -30,6 +30,8 @@ internal sealed class CliHarness : IDisposable
 
     public SavedAddresses Addresses { get; set; } = new(path: null, fromEnvironment: null);
 
+    public Func<string, string?> Environment { get; set; } = static _ => null;
+
     public LineEditorOptions? EditorParts { get; private set; }
 
     public InterruptSignal Interrupts { get; } = new();
@@ -58,6 +60,7 @@ internal sealed class CliHarness : IDisposable
         })
         {
             Addresses = Addresses,
+            Environment = Environment,
             SilenceTimeout = SilenceTimeout,
         };
         var code = await RootCommands.RunAsync(args, context, Interrupts.Program);

@@ -25,6 +25,11 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("consume $ -k a --group g", "--record-key")]
     [InlineData("import - -t $ --delimiter |", "--format csv")]
     [InlineData("export $ --include-undecided", "--data-dir")]
+    [InlineData("topics configure $ retention.ms=1d retention_age=2d", "same setting")]
+    [InlineData("topics create acks=leader", "topic's name")]
+    [InlineData("topics create $2 -r 1 replication_factor=3", "contradicts")]
+    [InlineData("put $ -k a --nul", "'--nul' is not an option")]
+    [InlineData("groups delete $ $ --kind kafka", "all topics")]
     public async Task Command_WithAmbiguousInput_IsRejected(string command, string advice)
     {
         var result = await RunAsync(command);
@@ -39,25 +44,19 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("topics configure $ retention_age=7D", "7 days")]
     [InlineData("topics configure $ retention_bytes=0", "unlimited")]
     [InlineData("topics configure $ retention.bytes=10", "10 bytes")]
-    [InlineData("topics configure $ retention.ms=1d retention_age=2d", "same setting")]
-    [InlineData("topics create acks=leader", "topic's name")]
-    [InlineData("topics create $2 -r 1 replication_factor=3", "overrides")]
     [InlineData("register $ --partitions 9", "count of 3")]
     [InlineData("consume $ --from @1767225600000", "2026-01-01T00:00:00Z")]
     [InlineData("consume $ --from @0", "1970-01-01")]
     [InlineData("consume $ --from @2999-01-01", "future")]
     [InlineData("consume $ --from 99", "using offset 0")]
-    [InlineData("consume $ --group g --visibility 1m", "--ack")]
     [InlineData("groups reset $ -t $ --kind native --to 1767225600000", "using offset 0")]
     [InlineData("groups reset $ -t $ --kind kafka --to start; consume $ --group $", "is a Kafka group")]
-    [InlineData("groups reset $ -t $ --kind kafka --to start; groups delete $ $ --kind kafka", "all topics")]
     [InlineData("groups reset $ -t $ --kind kafka --to start -p 0; groups delete-offsets $ -t $ -p 1", "nothing changed")]
     [InlineData("groups seek $ misspelled start", "created")]
     [InlineData("groups seek $ $ start; groups seek $ $ start", "already")]
     [InlineData("groups seek $ $ start; groups reset $ --to start", "already")]
     [InlineData("put $ -k a --null", "crc32 for librdkafka")]
     [InlineData("put $ --null", "deletes nothing")]
-    [InlineData("put $ -k a --nul", "'--nul' is not an option")]
     [InlineData("produce $", "nothing changed")]
     [InlineData("node undrain 1", "nothing changed")]
     [InlineData("access open", "nothing changed")]
@@ -115,23 +114,43 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
 
     [Theory]
     [InlineData("produce $ -K : -Z", "a:\n", "crc32 for librdkafka")]
-    [InlineData("produce $ -K : -Z", "a:\r\n", "line 1 has a carriage return")]
-    [InlineData("produce $ -K :", "a:1\nb=2\n", "line 2 does not contain the key delimiter")]
+    [InlineData("import - -t $ --format csv", "a b\n1 2\n", "one column")]
+    [InlineData("import - -t $ --format csv", "1,Ann\n2,Bo\n", "read as the header")]
+    [InlineData("import - -t $ --format csv --key-field a", "a,b\n1 ,2\n", "white space")]
+    [InlineData("import - -t $ --format csv", "a, b\n1, 2\n", "begins with a space")]
+    public async Task Input_ThatIsDoubtful_IsReported(string command, string input, string warning) =>
+        (await SucceedAsync("topics create $ -p 3; " + command, input)).Error.ShouldContain(warning);
+
+    [Theory]
+    [InlineData("produce $ -K :", "a:1\nb=2\n", "line 2 was rejected: it has no key delimiter")]
     [InlineData("import - -t $ --format json", """{"value":"v","Key":"k"}""", "'Key'")]
     [InlineData("import - -t $ --format json", """{"value":"v","count":3}""", "'count'")]
     [InlineData("import - -t $ --format json", """{"value":"v","headers":[{"name":"a","val":"b"}]}""", "'val'")]
     [InlineData("import - -t $ --format json", """{"value":"v","value_base64":"AA=="}""", "two values")]
     [InlineData("import - -t $ --format json", """{"value":"v","timestamp":1767225600}""", "not seconds")]
-    [InlineData("import - -t $ --format json", """{"value":"v","time":"2026-01-31T12:00:00"}""", "zone")]
-    [InlineData("import - -t $ --format csv", "a|b\n1|2\n", "one column")]
-    [InlineData("import - -t $ --format csv", "1,Ann\n2,Bo\n", "read as the header")]
-    [InlineData("import - -t $ --format csv", "a,b\n1,2\na,b\n", "line 3 repeats the header")]
-    [InlineData("import - -t $ --format csv --key-field a", "a,b\n1 ,2\n", "white space")]
-    [InlineData("import - -t $ --format csv", "a, b\n1, 2\n", "begins with a space")]
-    [InlineData("", "\uFEFFput $ -k a --null\n", "including options")]
+    [InlineData("", "\uFEFFput $ -k a --null\n", "no options")]
     [InlineData("", "grants add $ produce 'orders*'\n", "single quotes")]
-    public async Task Input_ThatIsDoubtful_IsReported(string command, string input, string warning) =>
-        (await SucceedAsync("topics create $ -p 3; " + command, input)).Error.ShouldContain(warning);
+    [InlineData("produce $", "a\0b\0\n\0", "--raw")]
+    public async Task Input_ThatWouldBeMisread_IsRejected(string command, string input, string error)
+    {
+        await SucceedAsync("topics create $");
+
+        var result = await RunAsync(command, input);
+
+        result.Code.ShouldNotBe(0);
+        result.Error.ShouldContain(error);
+    }
+
+    [Fact]
+    public async Task TlsVariable_WithAnUnknownValue_DoesNotConnectWithoutTls()
+    {
+        using var harness = new CliHarness { Environment = static name => name == "WALRUS_TLS" ? "yes" : null };
+
+        var result = await harness.RunAsync("topics", "--addr", server.Broker.Address);
+
+        result.Code.ShouldBe(2);
+        result.Error.ShouldContain("WALRUS_TLS");
+    }
 
     [Theory]
     [InlineData("secret \n", "ends with white space")]

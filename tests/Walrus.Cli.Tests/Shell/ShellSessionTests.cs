@@ -60,15 +60,17 @@ public sealed class ShellSessionTests
     public async Task Pipe_CommandsOfTheProgram_WorkAsTheyDoThere()
     {
         await using var broker = new FakeBroker();
-        using var harness =
-            new CliHarness { Text = "register logs\nput logs 'hello world' --retry-for x\nexport logs\ntopics list\ntriim logs 1\n" };
+        using var harness = new CliHarness
+        {
+            Text = "register logs\nput logs a --null\nput logs 'hello world' -x\nexport logs\ntopics list\ntriim logs 1\n",
+        };
 
         var result = await harness.RunAsync("--addr", broker.Address);
 
         result.Out.ShouldBe(
-            "OK\nOK\n'hello world' --retry-for x\nTOPIC  PARTITIONS\nlogs   1\n", "PUT of the shell takes the rest of its line");
+            "OK\nOK\n'hello world' -x\nTOPIC  PARTITIONS\nlogs   1\n", "PUT of the shell takes the rest of its line");
         var errors = result.Error.Split('\n', 2);
-        errors[0].ShouldMention("PUT", "including options");
+        errors[0].ShouldMention("PUT", "no options");
         errors[1].ShouldBe("walrus-cli: unknown command 'triim': HELP lists the commands\n", "what deletes is never proposed");
     }
 
