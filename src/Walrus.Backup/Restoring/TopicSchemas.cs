@@ -6,6 +6,7 @@ namespace Walrus.Backup;
 /// <summary>Restores the schemas that single topics need. Without them, a record's schema ID is unknown or names another schema.</summary>
 internal static class TopicSchemas
 {
+    /// <summary>Imports the subjects of <paramref name="topics"/>, with their IDs.</summary>
     /// <exception cref="BackupException">The target rejects a schema, usually because its ID is in use.</exception>
     public static async Task RestoreAsync(
         RetryingClient target, RegistryCopy saved, IEnumerable<BackupTopic> topics, CancellationToken cancellationToken)

@@ -5,7 +5,7 @@ namespace Walrus.Cli.Common;
 /// <summary>An export as text has one value per line, and nothing else of a record.</summary>
 internal static class TextExport
 {
-    /// <exception cref="CliException">A line would lose a part of the record.</exception>
+    /// <summary>Throws if a line would lose a part of the record.</summary>
     public static void Check(string topic, int partition, long offset, EntryData record)
     {
         var part = record switch

@@ -108,7 +108,7 @@ internal sealed class GroupPrinter(
             try
             {
                 var settled = await session.Client.AckAsync(topic, group, ReceiptsOf(batch), cancellationToken);
-                if (batch.FindAll(delivery => settled.Late.Contains(delivery.Entry.Receipt)) is [_, ..] late)
+                if (batch.FindAll(delivery => settled.Late.Contains(delivery.Entry.Receipt, StringComparer.Ordinal)) is [_, ..] late)
                 {
                     session.Note($"{Describe(late)} {problem}");
                 }
