@@ -29,8 +29,7 @@ internal readonly record struct CsvDialect(int HeaderLine, char? Delimiter)
         row.Length >= columns && row.Skip(columns).All(static field => field.Length == 0);
 
     /// <summary>True for a blank line, and for the rows of empty fields that spreadsheets append.</summary>
-    public static bool IsEmpty(string[] row) =>
-        row.All(static field => field.Length == 0) || (row is [var only] && !only.AsSpan().ContainsAnyExcept(" \t"));
+    public static bool IsEmpty(InputLine line, string[] row) => line.IsBlank || row.All(static field => field.Length == 0);
 
     public static string[] ColumnsOf(string[] header) =>
         [.. header.Select(static name => name.Trim()).Reverse().SkipWhile(static name => name.Length == 0).Reverse()];
@@ -57,7 +56,7 @@ internal readonly record struct CsvDialect(int HeaderLine, char? Delimiter)
         Trial[] splitting = [.. trials.Where(static trial => trial.Columns > 1)];
         if (splitting is [])
         {
-            return Parse(text, '|', head) is { Columns: > 1, FirstMisfit: long.MaxValue } ? '|' : ',';
+            return Parse(text, '|', head) is { NamedColumns: > 1, FirstMisfit: long.MaxValue } ? '|' : ',';
         }
 
         var best = splitting.Max(static trial => trial.Rank);
@@ -66,33 +65,38 @@ internal readonly record struct CsvDialect(int HeaderLine, char? Delimiter)
 
     private static Trial Parse(string text, char delimiter, InputHead head)
     {
-        var isHeaderValid = true;
+        Dictionary<long, CsvMalformedReason> malformed = [];
         var options = new CsvReaderOptions
         {
             Separator = delimiter,
             HasHeader = false,
             TrackLineNumbers = true,
-            OnMalformedRecord = malformed => isHeaderValid &= malformed.LineNumber > 1,
+            OnMalformedRecord = row => malformed[row.LineNumber] = row.Reason,
         };
         using var reader = CsvReader.FromText(text, options);
-        List<(long Line, string[] Fields)> rows = [];
+        List<(InputLine Line, string[] Fields)> rows = [];
         while (reader.Read())
         {
-            rows.Add((reader.LineNumber, reader.Current.ToArray()));
+            rows.Add((new InputLine(reader.LineNumber, reader.RawRecord.ToArray()), reader.Current.ToArray()));
         }
 
         // The head can end inside a quoted field of its last row.
         if (rows.SkipLast(head.IsWhole ? 0 : 1).ToArray() is not [var header, .. var data])
         {
-            return new Trial(delimiter, Columns: 0, isHeaderValid, FirstMisfit: 0);
+            return default;
         }
 
-        var columns = ColumnsOf(header.Fields).Length;
-        var misfits = data.Where(row => !IsEmpty(row.Fields) && !Fits(row.Fields, columns)).Select(static row => row.Line);
-        return new Trial(delimiter, header.Fields.Length, isHeaderValid, misfits.FirstOrDefault(long.MaxValue));
+        var named = ColumnsOf(header.Fields).Length;
+        var misfits =
+            from row in data
+            let hasValidQuotes = !malformed.TryGetValue(row.Line.Number, out var reason) || reason == CsvMalformedReason.StrayQuote
+            where !IsEmpty(row.Line, row.Fields) && !(hasValidQuotes && Fits(row.Fields, named))
+            select row.Line.Number;
+        return new Trial(delimiter, header.Fields.Length, named, !malformed.ContainsKey(1), misfits.FirstOrDefault(long.MaxValue));
     }
 
-    private readonly record struct Trial(char Delimiter, int Columns, bool IsHeaderValid, long FirstMisfit)
+    /// <summary>The default value means that the header is incomplete.</summary>
+    private readonly record struct Trial(char Delimiter, int Columns, int NamedColumns, bool IsHeaderValid, long FirstMisfit)
     {
         public (bool, long) Rank => (IsHeaderValid, FirstMisfit);
     }

@@ -6,6 +6,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using CsvHelper;
+using Walrus.Cli.Common;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Import;
@@ -41,7 +42,7 @@ internal sealed class CsvRecords(string? keyColumn, char? chosenDelimiter, int r
             {
                 columns = ReadHeader(line, fields);
             }
-            else if (!CsvDialect.IsEmpty(fields) && !RepeatsHeader(fields, columns))
+            else if (!CsvDialect.IsEmpty(line, fields) && !RepeatsHeader(fields, columns))
             {
                 yield return ReadRow(line, columns, fields);
             }
@@ -93,7 +94,7 @@ internal sealed class CsvRecords(string? keyColumn, char? chosenDelimiter, int r
             TrackLineNumbers = true,
             MaxRecordSize = rowBytesMax,
         };
-        return char.IsAscii(delimiter)
+        return delimiter is '\t' or CsvSeparatorStream.DefaultReplacement or (>= ' ' and <= '~')
             ? CsvReader.Create(text, options with { Separator = delimiter })
             : CsvReader.Create(new CsvSeparatorStream(text, delimiter.ToString()), options);
     }
@@ -106,8 +107,11 @@ internal sealed class CsvRecords(string? keyColumn, char? chosenDelimiter, int r
         }
         catch (CsvFormatException fault)
         {
-            throw new InputLine(fault.LineNumber, default).Invalid(
-                $"begins a row that cannot be read: check for a missing closing quote, and for a row of more than {rowBytesMax} bytes");
+            // Only the stream that replaces the delimiter reports no line.
+            throw fault.LineNumber == 0
+                ? new CliException(ExitCode.Refused, "the input has the character U+001F outside quotes: quote that field", fault)
+                : new InputLine(fault.LineNumber, default).Invalid(
+                    $"begins a row of more than {rowBytesMax} bytes: check for a missing closing quote");
         }
     }
 

@@ -27,6 +27,10 @@ public sealed class InputFormTests(ConversionTests.Server server) : IClassFixtur
     [InlineData("#,name\n#1,x\n", """{"#":"#1","name":"x"}~""")]
     [InlineData("#TYPE,name\nx,y\n", """{"#TYPE":"x","name":"y"}~""")]
     [InlineData("name,2025\nx, 1\n", """{"name":"x","2025":" 1"}~""")]
+    [InlineData("a\n\" \"\n \n", """{"a":" "}~""")]
+    [InlineData("a|\nx|\n", """{"a|":"x|"}~""")]
+    [InlineData("a;b,c\n\"x\";\"1,5\"\n", """{"a":"x","b,c":"1,5"}~""")]
+    [InlineData("sep=\0\na\0b\n1\u00002\n", """{"a":"1","b":"2"}~""")]
     [InlineData("a,b\n", "")]
     [InlineData("", "")]
     public async Task Csv_InEachForm_GivesItsRows(string text, string records) =>
@@ -36,6 +40,7 @@ public sealed class InputFormTests(ConversionTests.Server server) : IClassFixtur
     [InlineData("|")]
     [InlineData(" ")]
     [InlineData("¦")]
+    [InlineData("\u0001")]
     [InlineData("\u001F")]
     public async Task Csv_WithAChosenDelimiter_GivesItsRows(string delimiter)
     {
@@ -90,7 +95,7 @@ public sealed class InputFormTests(ConversionTests.Server server) : IClassFixtur
     [Theory]
     [InlineData("a,b\n1\",\"2\"x\n", "line 2 has text after")]
     [InlineData("a,b\n1,\"\"\"\n", "line 2 begins a row with a quote")]
-    [InlineData("a,b\n1,\"#", "line 2 begins a row that cannot be read")]
+    [InlineData("a,b\n1,\"#", "line 2 begins a row of more than")]
     public async Task Csv_WithInvalidQuotes_NamesTheLine(string text, string error)
     {
         var input = Encoding.UTF8.GetBytes(text.Replace("#", new string('x', 3_000_000), StringComparison.Ordinal));
