@@ -8,7 +8,6 @@ LogOptions options = new()
 {
     Directory = "jobs-log",
     Fsync = FsyncSchedule.Every(TimeSpan.FromMilliseconds(200)),   // A power failure can lose the last 200 ms.
-    Consistency = ConsistencyMode.AtLeastOnce(persistEvery: 100),  // A crash redelivers at most 100 jobs.
 };
 await using LogEngine engine = await LogEngine.OpenAsync(options);
 PartitionLog jobs = (await engine.CreateTopicAsync(new TopicName("jobs"))).Partitions[0];

@@ -4,11 +4,7 @@ using System.Text;
 using Walrus;
 using Walrus.Storage;
 
-LogOptions options = new()
-{
-    Directory = "orders-log",
-    Consistency = ConsistencyMode.AtLeastOnce(persistEvery: 100),   // A crash redelivers at most 100 records.
-};
+LogOptions options = new() { Directory = "orders-log" };
 await using LogEngine engine = await LogEngine.OpenAsync(options);
 Topic topic = await engine.CreateTopicAsync(new TopicName("orders"));
 PartitionLog orders = topic.Partitions[0];

@@ -23,8 +23,8 @@ public sealed record ConsistencyMode
 
     /// <summary>
     /// At-least-once delivery returns entries first and persists the cursor's position later, so many reads share one journal record and
-    /// flush. After a crash, at most <c>persistEvery</c> entries are delivered again. An entry counts as read when the next entry is
-    /// requested. A single reader therefore misses nothing if it finishes each entry (or batch) before it requests the next.
+    /// flush. After a crash, at most <c>persistEvery</c> entries are delivered again. An entry or batch counts as processed when the
+    /// next one is requested, or at <see cref="Cursor.CommitAsync"/>. Closing the engine does not mark it as processed.
     /// </summary>
     public int PersistEvery { get; }
 

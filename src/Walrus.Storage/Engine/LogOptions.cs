@@ -24,8 +24,8 @@ public sealed partial record LogOptions
     /// <summary>When appends become durable. Default <see cref="FsyncSchedule.SyncEach"/>.</summary>
     public FsyncSchedule Fsync { get; init; } = FsyncSchedule.SyncEach;
 
-    /// <summary>When cursors record that entries were read. Default <see cref="ConsistencyMode.AtMostOnce"/>.</summary>
-    public ConsistencyMode Consistency { get; init; } = ConsistencyMode.AtMostOnce;
+    /// <summary>When cursors record that entries were read. Default <see cref="ConsistencyMode.AtLeastOnce"/> with 100.</summary>
+    public ConsistencyMode Consistency { get; init; } = ConsistencyMode.AtLeastOnce(persistEvery: 100);
 
     /// <summary>
     /// The size of a journal file in bytes, a multiple of 4096. Applies to newly created files. A file of another size is recreated when it

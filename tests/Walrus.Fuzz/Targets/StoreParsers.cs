@@ -111,7 +111,7 @@ internal static class StoreParsers
             await log.AppendAsync("kept"u8);
             await log.AppendAsync("truncated"u8);
             await log.CutAsync(new Offset(log.End.Value - 1));
-            await log.GetCursor(new CursorName("billing")).ReadNextAsync();
+            await log.GetCursor(new CursorName("billing")).MoveAsync(new Offset(1));
             await log.TrimAsync(new Offset(1));
         }
 

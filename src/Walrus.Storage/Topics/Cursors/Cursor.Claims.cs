@@ -50,6 +50,7 @@ public sealed partial class Cursor
         where T : class
     {
         ThrowIfDeleted();
+        BeginRead(loop: null, CancellationToken.None);
         if (!_consistency.IsStrict)
         {
             return TakeInTurn<TRead, T>(read);
@@ -142,7 +143,7 @@ public sealed partial class Cursor
                 (Offset at, Offset until, long cuts) = Allowance();
                 mustWait = until == at && at < _log.VisibleEnd(_visibility);
                 move = default;
-                if (mustWait && !TryRecordBefore((at, cuts), out move))
+                if (mustWait && !TryRecordProcessed(cuts, out move))
                 {
                     continue;
                 }
@@ -173,25 +174,30 @@ public sealed partial class Cursor
         lock (_gate)
         {
             Offset at = At;
-            return (at, _consistency.IsStrict ? Furthest : CursorCheckpointPolicy.Until(at, _confirmed, _consistency.PersistEvery), _cuts);
+            if (_consistency.IsStrict)
+            {
+                return (at, Furthest, _cuts);
+            }
+
+            return (at, CursorCheckpointPolicy.Until(at, Processed(at), _confirmed, _consistency.PersistEvery), _cuts);
         }
     }
 
     /// <summary>
-    /// Queues a journal write that persists the given cursor position. Returns false if the log was truncated concurrently.
+    /// Queues a journal write that persists the end of the processed entries. Returns false if the log was truncated concurrently.
     /// </summary>
-    private bool TryRecordBefore((Offset At, long Cuts) place, out ValueTask<AppendResult> move)
+    private bool TryRecordProcessed(long cuts, out ValueTask<AppendResult> move)
     {
         _log.ThrowIfNotWritable();
         lock (_gate)
         {
             move = default;
-            if (_cuts != place.Cuts)
+            if (_cuts != cuts)
             {
                 return false;
             }
 
-            move = StageAndWait(place.At, isSeek: false);
+            move = StageAndWait(Processed(At), isSeek: false);
         }
 
         _log.Kick();
@@ -227,12 +233,15 @@ public sealed partial class Cursor
                     return true;
                 }
 
-                if (!CursorCheckpointPolicy.IsMoveDue(place.At, _staged, _consistency.PersistEvery))
+                _requested = place.At;
+                read.Loop?.InFlight = place.At;
+                Offset processed = Processed(place.At);
+                if (!CursorCheckpointPolicy.IsMoveDue(processed, _staged, _consistency.PersistEvery))
                 {
                     return true;
                 }
 
-                Stage(place.At);
+                Stage(processed);
             }
 
             _log.Kick();

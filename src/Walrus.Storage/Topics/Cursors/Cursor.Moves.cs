@@ -33,14 +33,15 @@ public sealed partial class Cursor
     /// <summary>The cursor's position, or the log start offset if that is higher. The caller must hold <see cref="_gate"/>.</summary>
     private Offset At => Offset.Max(_position, _log.Start);
 
-    /// <summary>Queues the final position at shutdown. The caller must wake the committer.</summary>
+    /// <summary>Queues the end of the processed entries at shutdown. The caller must wake the committer.</summary>
     internal void RecordPosition()
     {
         lock (_gate)
         {
-            if (!_consistency.IsStrict && _position > _staged)
+            Offset processed = Processed(Offset.Min(_requested, _position));
+            if (!_consistency.IsStrict && processed > Offset.Max(_staged, _log.Start))
             {
-                Stage(_position);
+                Stage(processed);
             }
         }
     }
@@ -54,6 +55,7 @@ public sealed partial class Cursor
         lock (_gate)
         {
             _cuts++;
+            ForgetInFlight(end);
             _position = Offset.Min(_position, end);
             _staged = Offset.Min(_staged, end);
             _confirmed = Offset.Min(_confirmed, end);

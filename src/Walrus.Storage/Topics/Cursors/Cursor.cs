@@ -6,8 +6,9 @@ using Walrus.Storage.Topics.Cursors;
 namespace Walrus.Storage;
 
 /// <summary>
-/// A durable consumer position in one partition. Callers that share a cursor never receive the same entry. <see cref="ConsistencyMode"/>
-/// controls when the position is persisted.
+/// A durable consumer position in one partition. Callers that share a cursor receive different entries. <see cref="ConsistencyMode"/>
+/// controls when the position is persisted. Concurrent at-least-once readers must use <see cref="ConsumeAsync"/>, because the other reads
+/// cannot tell whose entry is finished.
 /// </summary>
 /// <remarks>
 /// If persisting fails, the waiting callers receive the error and the cursor reverts to its last persisted position. Under
@@ -73,10 +74,14 @@ public sealed partial class Cursor
     /// <exception cref="StorageException">The position update failed, or the entry could not be read.</exception>
     public ValueTask<Entry?> ReadNextAsync(bool checkpoint = true, CancellationToken cancellationToken = default)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        return checkpoint
-            ? TakeAsync<EntryRead, Entry>(new EntryRead(_log, _visibility), cancellationToken)
-            : new ValueTask<Entry?>(Peek());
+        if (!checkpoint)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return new ValueTask<Entry?>(Peek());
+        }
+
+        BeginRead(loop: null, cancellationToken);
+        return TakeAsync<EntryRead, Entry>(new EntryRead(_log, _visibility), cancellationToken);
     }
 
     /// <summary>The synchronous version of <see cref="ReadNextAsync"/>. It is the fastest choice for a single reader.</summary>
@@ -96,12 +101,13 @@ public sealed partial class Cursor
     public ValueTask<ReadResult> ReadBatchAsync(int bytesMax, bool checkpoint = true, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(bytesMax);
-        cancellationToken.ThrowIfCancellationRequested();
         if (!checkpoint)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             return new ValueTask<ReadResult>(PeekBatch(bytesMax));
         }
 
+        BeginRead(loop: null, cancellationToken);
         ValueTask<ReadResult?> take = TakeAsync<BatchRead, ReadResult>(new BatchRead(_log, _visibility, bytesMax), cancellationToken);
         return take.IsCompletedSuccessfully ? new ValueTask<ReadResult>(take.Result ?? Nothing()) : Finish(this, take);
 
@@ -124,31 +130,54 @@ public sealed partial class Cursor
     /// cancellation or an engine error. If cancellation occurs while an entry's position update is pending, that entry is still returned,
     /// so no entry is lost.
     /// </summary>
+    /// <remarks>
+    /// Under <see cref="ConsistencyMode.AtLeastOnce"/>, an entry is processed when its own loop requests the next one. If an exception or
+    /// <c>break</c> leaves the loop, the cursor returns to that entry. Call <see cref="CommitAsync"/> before a <c>break</c> to avoid it.
+    /// </remarks>
     /// <exception cref="EngineClosedException">The engine was disposed meanwhile.</exception>
     /// <exception cref="StorageException">A position update failed, or an entry could not be read.</exception>
     public async IAsyncEnumerable<Entry> ConsumeAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        while (true)
+        ConsumeLoop loop = AddLoop();
+        try
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            long cuts = _log.Index.Layout.Cuts.Count;
-#pragma warning disable CA2016, MA0040 // Cancelling would lose the entry that the cursor has passed. The wait is one flush at most.
-            Entry? next = await ReadNextAsync(checkpoint: true, CancellationToken.None);
-#pragma warning restore CA2016, MA0040
-            if (next is not null)
+            while (true)
             {
-                yield return next;
-                continue;
-            }
+                BeginRead(loop, cancellationToken);
+                long cuts = _log.Index.Layout.Cuts.Count;
+#pragma warning disable CA2016, MA0040 // Cancelling would lose the entry that the cursor has passed. The wait is one flush at most.
+                Entry? next = await TakeAsync<EntryRead, Entry>(new EntryRead(_log, _visibility, loop), CancellationToken.None);
+#pragma warning restore CA2016, MA0040
+                if (next is not null)
+                {
+                    yield return next;
+                    continue;
+                }
 
-            // Recheck after every wake-up, because truncation may have rewound the cursor.
-            await _log.WaitOnceAsync(Position, cuts, _visibility, cancellationToken);
+                // Recheck after every wake-up, because truncation may have rewound the cursor.
+                await _log.WaitOnceAsync(Position, cuts, _visibility, cancellationToken);
+            }
+        }
+        finally
+        {
+            RemoveLoop(loop);
         }
     }
 
     /// <summary>
+    /// Marks all delivered entries as processed, including those of other readers, and persists the position according to the fsync
+    /// schedule. Call it if you stop reading before the end of the log.
+    /// </summary>
+    /// <exception cref="StorageException">The position update failed.</exception>
+    public ValueTask CommitAsync(CancellationToken cancellationToken = default) => MoveAsync(Position, cancellationToken);
+
+    /// <summary>The synchronous version of <see cref="CommitAsync"/>.</summary>
+    /// <exception cref="StorageException">The position update failed.</exception>
+    public void Commit() => Move(Position);
+
+    /// <summary>
     /// Seeks to <paramref name="to"/>, which must be between the log start and the visible end, inclusive. Persists the position according
-    /// to the fsync schedule. Pass <see cref="Position"/> to commit the current position.
+    /// to the fsync schedule.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> is below the log start or beyond the visible end.</exception>
     /// <exception cref="StorageException">The position update failed.</exception>
@@ -211,6 +240,7 @@ public sealed partial class Cursor
         lock (_gate)
         {
             _position = to;
+            ForgetInFlight(Offset.Zero);
             return StageAndWait(to, isSeek: true);
         }
     }

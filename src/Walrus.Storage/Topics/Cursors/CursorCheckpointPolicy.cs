@@ -5,12 +5,13 @@ internal static class CursorCheckpointPolicy
 {
     /// <summary>
     /// Returns the exclusive offset up to which entries may be delivered. Returns <paramref name="at"/> if the reader must wait until a
-    /// newer cursor position is persisted.
+    /// newer cursor position is persisted. The entries from <paramref name="processed"/> to <paramref name="at"/> do not count against the
+    /// limit, so that one slow reader does not stop the others.
     /// </summary>
-    public static Offset Until(Offset at, Offset confirmed, int persistEvery)
+    public static Offset Until(Offset at, Offset processed, Offset confirmed, int persistEvery)
     {
-        Offset until = confirmed + persistEvery;
-        return at >= confirmed && at < until ? until : at;
+        long unsaved = processed - confirmed;
+        return unsaved >= 0 && unsaved < persistEvery ? at + (persistEvery - unsaved) : at;
     }
 
     /// <summary>

@@ -4,6 +4,9 @@ namespace Walrus.Storage.Topics.Cursors;
 internal interface ICursorRead<T>
     where T : class
 {
+    /// <summary>The enumeration that reads, or null for a single call.</summary>
+    ConsumeLoop? Loop { get; }
+
     /// <summary>
     /// Reads visible entries from <paramref name="at"/> to <paramref name="until"/> (exclusive), but at least one. Returns null if there
     /// are none.
@@ -17,8 +20,10 @@ internal interface ICursorRead<T>
 }
 
 /// <summary>Reads one entry at a time.</summary>
-internal readonly struct EntryRead(PartitionLog log, Visibility visibility) : ICursorRead<Entry>
+internal readonly struct EntryRead(PartitionLog log, Visibility visibility, ConsumeLoop? loop = null) : ICursorRead<Entry>
 {
+    public ConsumeLoop? Loop => loop;
+
     public Entry? Read(Offset at, Offset until) => log.ReadNext(at, visibility);
 
     public Offset Next(Entry taken) => taken.Offset.Next;
@@ -31,6 +36,8 @@ internal readonly struct EntryRead(PartitionLog log, Visibility visibility) : IC
 /// <summary>Reads as many entries as fit in a byte limit.</summary>
 internal readonly struct BatchRead(PartitionLog log, Visibility visibility, int bytesMax) : ICursorRead<ReadResult>
 {
+    public ConsumeLoop? Loop => null;
+
     public ReadResult? Read(Offset at, Offset until)
     {
         ReadResult read = log.Read(at, bytesMax, visibility);

@@ -99,6 +99,7 @@ internal sealed class CrashRun
     private LogOptions Options() => new()
     {
         Directory = Root,
+        Consistency = ConsistencyMode.AtMostOnce,
         Fsync = _random.Next(4) switch
         {
             0 => FsyncSchedule.NoFsync,

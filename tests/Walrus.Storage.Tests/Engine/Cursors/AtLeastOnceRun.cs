@@ -173,7 +173,8 @@ internal sealed class AtLeastOnceRun(int seed)
             long position = topic.Partitions[0].GetCursor(Name).Position.Value;
             if (ending == Ending.Close)
             {
-                position.ShouldBe(_deliveredEnd, "a clean shutdown records what was handed out");
+                long highest = _readers == 1 ? _askedEnd : _deliveredEnd;
+                position.ShouldBeInRange(_askedEnd, highest, "a clean shutdown records exactly what was processed");
                 return;
             }
 

@@ -75,7 +75,7 @@ public sealed class AtLeastOnceTests
 
     [Theory]
     [EveryPlace]
-    public async Task Position_AfterClose_IsWhereItStood(PlaceKind kind)
+    public async Task Position_AfterClose_IsAtTheEntryInFlight(PlaceKind kind)
     {
         using TestStore store = new(kind) { Consistency = ConsistencyMode.AtLeastOnce(100) };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
@@ -87,7 +87,7 @@ public sealed class AtLeastOnceTests
 
         using TestStore killed = store.AfterKill();
         await engine.DisposeAsync().Soon();
-        (await PositionIn(store)).ShouldBe(7);
+        (await PositionIn(store)).ShouldBe(6);
         (await PositionIn(killed)).ShouldBe(0, "nothing was recorded yet: seven come again, of a hundred that may");
     }
 

@@ -16,7 +16,7 @@ public sealed class CursorCheckpointPolicyTests
     [InlineData(12, 0, 10, 12)] // Far ahead, after a move that is not recorded yet.
     [InlineData(3, 7, 10, 3)]   // Behind, after a move back that is not recorded yet.
     public void Until_ByPlace_IsTheEndOfWhatMayBeHandedOut(long at, long confirmed, int persistEvery, long until) =>
-        CursorCheckpointPolicy.Until(new Offset(at), new Offset(confirmed), persistEvery).ShouldBe(new Offset(until));
+        CursorCheckpointPolicy.Until(new Offset(at), new Offset(at), new Offset(confirmed), persistEvery).ShouldBe(new Offset(until));
 
     [Theory]
     [InlineData(0, 0, 1, false)]
@@ -35,7 +35,7 @@ public sealed class CursorCheckpointPolicyTests
             {
                 Offset at = new(place.At.Get);
                 Offset confirmed = new(place.Confirmed.Get);
-                Offset until = CursorCheckpointPolicy.Until(at, confirmed, place.Every.Get);
+                Offset until = CursorCheckpointPolicy.Until(at, at, confirmed, place.Every.Get);
                 return until == at || (until > at && until - confirmed <= place.Every.Get && at >= confirmed);
             }).ShouldHold();
 }

@@ -55,6 +55,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
     private static LogOptions Options(bool syncsEach) => new()
     {
         Directory = Root,
+        Consistency = ConsistencyMode.AtMostOnce, // Each read then writes.
         Fsync = syncsEach ? FsyncSchedule.SyncEach : FsyncSchedule.NoFsync,
         JournalFileBytes = Limits.JournalFileBytesMin,
         JournalFilesMax = 2,

@@ -9,7 +9,8 @@ using Walrus.Storage;
 using Walrus.Storage.Tests.Releases;
 
 DateTimeOffset noon = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
-await using LogEngine engine = await LogEngine.OpenAsync(StoreText.Options(args[1]));
+await using LogEngine engine =
+    await LogEngine.OpenAsync(StoreText.Options(args[1]) with { Consistency = ConsistencyMode.StrictlyAtOnce });
 switch (args)
 {
     case ["tell", _]:
