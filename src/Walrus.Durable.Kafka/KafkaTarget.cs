@@ -38,14 +38,22 @@ internal sealed class KafkaTarget : IDurableTarget
     public string? Problem => _problem;
 
     /// <inheritdoc/>
-    public Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken) => Task.Run(
+    public Partitioner OriginalPartitioner => Partitioner.Murmur2;
+
+    /// <summary>The hash of keys. Kafka's protocol does not show a topic's.</summary>
+    public Partitioner Partitioner { get; init; } = Partitioner.Murmur2;
+
+    /// <inheritdoc/>
+    public Task<Route> FindRouteAsync(TopicName topic, CancellationToken cancellationToken) => Task.Run(
         () =>
         {
             try
             {
                 using IAdminClient admin = new DependentAdminClientBuilder(CurrentInstance().Producer.Handle).Build();
                 TopicMetadata found = admin.GetMetadata(topic.Value, AnswerMax).Topics.Single();
-                return found.Partitions.Count > 0 ? found.Partitions.Count : throw new TargetException($"{topic}: {found.Error.Reason}");
+                return found.Partitions.Count > 0
+                    ? new Route(found.Partitions.Count, Partitioner)
+                    : throw new TargetException($"{topic}: {found.Error.Reason}");
             }
             catch (KafkaException failure)
             {
@@ -58,10 +66,6 @@ internal sealed class KafkaTarget : IDurableTarget
             }
         },
         cancellationToken);
-
-    /// <inheritdoc/>
-    public int Choose(StoredEntry entry, int partitions) =>
-        (int)((entry.Data.Key is { } key ? Murmur2.Compute(key.Span) & int.MaxValue : entry.Turn) % (uint)partitions);
 
     /// <inheritdoc/>
     public async Task<LaneState> BeginAsync(

@@ -73,10 +73,20 @@ public sealed class DurableProducer : IAsyncDisposable
         PutAsync(topic, new EntryData(entry), null, cancellationToken);
 
     /// <summary>
-    /// Completes when all earlier entries are delivered to the broker or <see cref="Rejected"/>. During an outage, it keeps waiting unless
-    /// it is cancelled.
+    /// Completes when all earlier entries are delivered to the broker. During an outage, it keeps waiting unless it is cancelled.
     /// </summary>
-    public Task FlushAsync(CancellationToken cancellationToken = default) => _forwarder.WaitAsync(_store.End, cancellationToken);
+    /// <exception cref="EntriesRejectedException">
+    /// The broker rejected an earlier entry, in this run or a previous one. All others are delivered. Every flush fails until you call
+    /// <see cref="DeleteRejectedAsync"/>.
+    /// </exception>
+    /// <exception cref="Storage.StorageException">The disk failed.</exception>
+    public async Task FlushAsync(CancellationToken cancellationToken = default)
+    {
+        await _store.FlushAsync(cancellationToken).ConfigureAwait(false);
+        long end = _store.End;
+        await _forwarder.WaitAsync(end, cancellationToken).ConfigureAwait(false);
+        _store.Rejected.ThrowIfAnyBelow(end);
+    }
 
     /// <summary>
     /// Reads the entries that the broker rejected for their own fault, such as their size or a missing key, in the order of their

@@ -64,7 +64,7 @@ public sealed class DurableProducerTests : IDisposable
     }
 
     [Fact]
-    public async Task Key_OfATopicThatHasGotMorePartitions_StaysWhereItWas()
+    public async Task Key_PutRepeatedly_StaysInOnePartition()
     {
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 1);
         await using WalrusClient client = new(new WalrusClientOptions { Address = cluster.AddressOf(1) });

@@ -35,7 +35,7 @@ public sealed class KafkaTargetTests
         await using KafkaTarget target =
             new(config, Guid.Empty, KafkaTimeouts.Default with { LateMax = TimeSpan.Zero }, TimeProvider.System);
 
-        (await AnswerAsync(() => target.CountPartitionsAsync(new TopicName("logs"), CancellationToken.None))).ShouldBe(1);
+        (await AnswerAsync(() => target.FindRouteAsync(new TopicName("logs"), CancellationToken.None))).Partitions.ShouldBe(1);
         LaneState recovered = await AnswerAsync(
             () => target.BeginAsync(new(new TopicName("logs"), 0), new LaneState(0, 0), 0, needsRescan: true, CancellationToken.None));
 

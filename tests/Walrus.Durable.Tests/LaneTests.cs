@@ -50,9 +50,7 @@ public sealed class LaneTests
 
     private sealed class InstantTarget : IDurableTarget
     {
-        public Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken) => Task.FromResult(1);
-
-        public int Choose(StoredEntry entry, int partitions) => 0;
+        public Task<Route> FindRouteAsync(TopicName topic, CancellationToken cancellationToken) => Task.FromResult(new Route(1, default));
 
         public Task<LaneState> BeginAsync(
             TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken) =>

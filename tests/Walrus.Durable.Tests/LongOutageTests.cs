@@ -135,10 +135,8 @@ public sealed class LongOutageTests : IDisposable
     /// <summary>Sends its first batch, and never hears what became of it.</summary>
     private sealed class AnswerLosing(IDurableTarget inner) : IDurableTarget
     {
-        public Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken) =>
-            inner.CountPartitionsAsync(topic, cancellationToken);
-
-        public int Choose(StoredEntry entry, int partitions) => 0;
+        public Task<Route> FindRouteAsync(TopicName topic, CancellationToken cancellationToken) =>
+            inner.FindRouteAsync(topic, cancellationToken);
 
         public Task<LaneState> BeginAsync(
             TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken) =>
@@ -161,9 +159,7 @@ public sealed class LongOutageTests : IDisposable
 
         public List<long> Sent { get; } = [];
 
-        public Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken) => Task.FromResult(1);
-
-        public int Choose(StoredEntry entry, int partitions) => 0;
+        public Task<Route> FindRouteAsync(TopicName topic, CancellationToken cancellationToken) => Task.FromResult(new Route(1, default));
 
         public async Task<LaneState> BeginAsync(
             TargetPartition place, LaneState? state, long first, bool needsRescan, CancellationToken cancellationToken)

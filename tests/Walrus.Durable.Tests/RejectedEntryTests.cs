@@ -50,8 +50,9 @@ public sealed class RejectedEntryTests : IAsyncLifetime, IDisposable
         await WriteOfflineAsync(Enumerable.Range(0, Count).Select(number => Entry(number, invalid.Contains(number) ? fault : "none")));
 
         await using DurableProducer producer = await OpenAsync(protocol);
-        await producer.FlushAsync().Soon();
+        Exception? failure = await Record.ExceptionAsync(() => producer.FlushAsync().Soon());
 
+        (failure?.ShouldBeOfType<EntriesRejectedException>().Count ?? 0).ShouldBe(invalid.Length);
         (await ReadKeysAsync()).ShouldBe(Enumerable.Range(0, Count).Except(invalid).Select(static number => $"{number}"));
         (await producer.ReadRejectedAsync().ToListAsync()).Select(static entry => (int)entry.Number).ShouldBe(invalid);
         (producer.Waiting, producer.Rejected).ShouldBe((0, invalid.Length));
@@ -67,11 +68,12 @@ public sealed class RejectedEntryTests : IAsyncLifetime, IDisposable
             await first.PutAsync(Topic, large, partition: 0);
             await first.PutAsync(Topic, Entry(1, "none"));
             await first.PutAsync(Topic, Entry(2, "size"));
-            await first.FlushAsync().Soon();
+            await Should.ThrowAsync<EntriesRejectedException>(() => first.FlushAsync().Soon());
         }
 
         await using (DurableProducer second = await OpenAsync("walrus"))
         {
+            (await Should.ThrowAsync<EntriesRejectedException>(() => second.FlushAsync().Soon())).Count.ShouldBe(2);
             second.Problem.ShouldNotBeNull().ShouldMention("ReadRejectedAsync", "max.message.bytes");
             RejectedEntry kept = await second.ReadRejectedAsync().FirstAsync();
             (kept.Topic, kept.Partition, kept.Data.Text, kept.Data.FindHeader("by")).ShouldBe((Topic, 0, large.Text, "test"));
@@ -91,6 +93,19 @@ public sealed class RejectedEntryTests : IAsyncLifetime, IDisposable
         await third.FlushAsync().Soon();
         (await ReadKeysAsync()).ShouldBe(["1", "2"]);
         (third.Rejected, third.Problem).ShouldBe((0, null));
+    }
+
+    [Fact]
+    public async Task Flush_AfterPutsThatWereNotAwaited_CoversThem()
+    {
+        await CreateTopicAsync("max.message.bytes=20000");
+        await using DurableProducer producer = await OpenAsync("walrus");
+        Task[] puts = [producer.PutAsync(Topic, Entry(0, "none")).AsTask(), producer.PutAsync(Topic, Entry(1, "size")).AsTask()];
+
+        await Should.ThrowAsync<EntriesRejectedException>(() => producer.FlushAsync().Soon());
+
+        await Task.WhenAll(puts);
+        (await ReadKeysAsync()).ShouldBe(["0"]);
     }
 
     [Fact]

@@ -16,6 +16,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly EntryStore _store;
     private readonly IDurableTarget _target;
+    private readonly EntryRouter _router;
     private readonly ForwarderContext _context;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop = new();
@@ -36,6 +37,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
     {
         _store = store;
         _target = target;
+        _router = new EntryRouter(store, target, time);
         _first = _trimmed = store.Start;
         _arrived = new DeliveryTracker(_first);
         _log = logging.CreateLogger("Walrus.Durable");
@@ -112,8 +114,7 @@ internal sealed partial class Forwarder : IAsyncDisposable
         {
             await foreach (StoredEntry entry in _store.ReadAsync(_stop.Token).ConfigureAwait(false))
             {
-                TargetPartition place =
-                    new(entry.Topic, entry.Partition ?? _target.Choose(entry, await CountAsync(entry.Topic).ConfigureAwait(false)));
+                TargetPartition place = new(entry.Topic, await ChooseAsync(entry).ConfigureAwait(false));
                 if (entry.Number < _store.StateOf(place)?.Next || _store.Rejected.Contains(entry.Number))
                 {
                     Finish([entry]);
@@ -137,24 +138,26 @@ internal sealed partial class Forwarder : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Returns the topic's partition count as recorded in the local log. If none is recorded, queries the broker until it responds.
-    /// </summary>
-    private async Task<int> CountAsync(TopicName topic)
+    /// <summary>Returns the entry's partition. For a topic's first entry, queries the broker until it responds.</summary>
+    private async ValueTask<int> ChooseAsync(StoredEntry entry)
     {
+        if (entry.Partition is { } given)
+        {
+            return given;
+        }
+
         Backoff? backoff = null;
         while (true)
         {
-            if (_store.PartitionsOf(topic) is { } known)
-            {
-                return known;
-            }
-
             try
             {
-                await _store.SetPartitionsAsync(topic, await _target.CountPartitionsAsync(topic, _stop.Token).ConfigureAwait(false))
-                    .ConfigureAwait(false);
-                Say(null);
+                int partition = await _router.ChooseAsync(entry, _stop.Token).ConfigureAwait(false);
+                if (backoff is not null)
+                {
+                    Say(null);
+                }
+
+                return partition;
             }
             catch (TargetException failure)
             {

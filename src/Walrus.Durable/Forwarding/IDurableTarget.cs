@@ -8,12 +8,12 @@ internal interface IDurableTarget : IAsyncDisposable
     /// <summary>The connection error that the target is retrying internally, or null.</summary>
     string? Problem => null;
 
-    /// <summary>Returns the topic's partition count, creating the topic if needed.</summary>
-    /// <exception cref="TargetException">No broker is available.</exception>
-    Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken);
+    /// <summary>The hash of a local log's routes that were stored without one.</summary>
+    Partitioner OriginalPartitioner => Partitioner.Crc32C;
 
-    /// <summary>Selects a partition for an entry that does not specify one. Must be deterministic.</summary>
-    int Choose(StoredEntry entry, int partitions);
+    /// <summary>Returns the topic's partition count and partitioner, creating the topic if needed.</summary>
+    /// <exception cref="TargetException">No broker is available.</exception>
+    Task<Route> FindRouteAsync(TopicName topic, CancellationToken cancellationToken);
 
     /// <summary>
     /// Prepares to send to a partition, and returns the checkpoint to continue from. If the broker cannot deduplicate resent entries, first

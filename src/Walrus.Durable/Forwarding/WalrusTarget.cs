@@ -32,21 +32,18 @@ internal sealed class WalrusTarget : IDurableTarget
     }
 
     /// <inheritdoc/>
-    public async Task<int> CountPartitionsAsync(TopicName topic, CancellationToken cancellationToken)
+    public async Task<Route> FindRouteAsync(TopicName topic, CancellationToken cancellationToken)
     {
         try
         {
-            return Math.Max(1, (await _client.FindOrRegisterAsync(topic.Value, cancellationToken).ConfigureAwait(false)).Partitions.Count);
+            TopicState state = await _client.FindOrRegisterAsync(topic.Value, cancellationToken).ConfigureAwait(false);
+            return new Route(Math.Max(1, state.Partitions.Count), state.Partitioner);
         }
         catch (WalrusException failure)
         {
             throw new TargetException(failure.Message, innerException: failure);
         }
     }
-
-    /// <inheritdoc/>
-    public int Choose(StoredEntry entry, int partitions) =>
-        (int)((entry.Data.Key is { } key ? Crc32C.Compute(key.Span) : entry.Turn) % (uint)partitions);
 
     /// <inheritdoc/>
     public async Task<LaneState> BeginAsync(

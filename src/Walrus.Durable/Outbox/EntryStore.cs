@@ -88,16 +88,15 @@ internal sealed class EntryStore : IAsyncDisposable
     /// <summary>Deletes the delivered entries below <paramref name="number"/>.</summary>
     public async Task TrimAsync(long number) => _ = await _entries.TrimAsync(new Offset(number)).ConfigureAwait(false);
 
-    /// <summary>
-    /// Returns the partition count that was recorded when the topic was first sent to, or null. Routing always uses this count, even if the
-    /// topic gains partitions.
-    /// </summary>
-    public int? PartitionsOf(TopicName topic) =>
-        _known.TryGetValue(KeyOf(topic), out byte[]? text) ? int.Parse(Encoding.ASCII.GetString(text), CultureInfo.InvariantCulture) : null;
+    /// <summary>Completes when <see cref="End"/> includes all earlier appends, also those that nobody has awaited.</summary>
+    public ValueTask FlushAsync(CancellationToken cancellationToken) => _engine.FlushAsync(cancellationToken);
 
-    /// <summary>Durably records the partition count.</summary>
-    public Task SetPartitionsAsync(TopicName topic, int partitions) =>
-        NoteAsync(KeyOf(topic), Encoding.ASCII.GetBytes(partitions.ToString(CultureInfo.InvariantCulture)));
+    /// <inheritdoc cref="RouteHistory.Of"/>
+    public RouteHistory RoutesOf(TopicName topic, Partitioner original) =>
+        _known.TryGetValue(KeyOf(topic), out byte[]? text) ? RouteHistory.Of(text, original) : RouteHistory.Empty;
+
+    /// <summary>Durably records a topic's routes.</summary>
+    public Task SetRoutesAsync(TopicName topic, RouteHistory routes) => NoteAsync(KeyOf(topic), routes.ToBytes());
 
     /// <summary>The partition's checkpoint, or null if nothing was sent to it.</summary>
     public LaneState? StateOf(TargetPartition place) => _known.TryGetValue(KeyOf(place), out byte[]? text) ? LaneState.Of(text) : null;

@@ -37,9 +37,7 @@ internal sealed class RejectedLog(PartitionLog log) : IDisposable
         {
             lock (_gate)
             {
-                return _numbers.Count == 0
-                    ? null
-                    : $"Rejected entries: {_numbers.Count}. Read them with ReadRejectedAsync, then delete them. The last: {_lastReason}";
+                return _numbers.Count == 0 ? null : Describe(_numbers.Count);
             }
         }
     }
@@ -58,6 +56,18 @@ internal sealed class RejectedLog(PartitionLog log) : IDisposable
         lock (_gate)
         {
             return _numbers.Contains(number);
+        }
+    }
+
+    public void ThrowIfAnyBelow(long end)
+    {
+        lock (_gate)
+        {
+            int count = _numbers.Count(number => number < end);
+            if (count > 0)
+            {
+                throw new EntriesRejectedException(count, Describe(count));
+            }
         }
     }
 
@@ -138,6 +148,9 @@ internal sealed class RejectedLog(PartitionLog log) : IDisposable
             }
         }
     }
+
+    private string Describe(int count) =>
+        $"Rejected entries: {count}. Read them with ReadRejectedAsync, then call DeleteRejectedAsync. The last: {_lastReason}";
 
     private void Remember(long number, string reason, Offset end)
     {
