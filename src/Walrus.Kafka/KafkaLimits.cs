@@ -80,8 +80,8 @@ public static class KafkaLimits
     /// <summary>How long an idle transactional ID is kept: Kafka's <c>transactional.id.expiration.ms</c>.</summary>
     public static readonly TimeSpan TransactionalIdExpiration = TimeSpan.FromDays(7);
 
-    /// <summary>How long unused offsets are kept: Kafka's <c>offsets.retention.minutes</c>.</summary>
-    public static readonly TimeSpan OffsetsRetention = TimeSpan.FromDays(7);
+    /// <summary>How long unused offsets are kept unless memory is short: Kafka's <c>offsets.retention.minutes</c>.</summary>
+    public static readonly TimeSpan OffsetsRetention = TimeSpan.FromDays(365);
 
     /// <summary>The minimum session timeout: Kafka's <c>group.min.session.timeout.ms</c>.</summary>
     public static readonly TimeSpan SessionTimeoutMin = TimeSpan.FromSeconds(6);

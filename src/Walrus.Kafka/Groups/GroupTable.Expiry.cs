@@ -23,6 +23,9 @@ public sealed partial class GroupTable
     /// <summary>Whether the cluster's format level allows idle times in the log.</summary>
     public Func<bool> StoresIdleTimes { get; init; } = static () => false;
 
+    /// <summary>Returns the share of their memory limit that the groups of all the node's coordinators use.</summary>
+    public Func<double> MemoryUse { get; init; } = static () => 0;
+
     /// <inheritdoc/>
     public void LogTime(TimeSpan now, CoordinatorEffects effects)
     {
@@ -38,9 +41,11 @@ public sealed partial class GroupTable
         {
             _isRenewing = now >= _renewAt;
             _renewAt = _isRenewing || _renewAt is null ? now + RenewalInterval : _renewAt;
-            foreach (string name in _groups.Keys)
+
+            // Oldest first, because each expiry frees memory, and so lengthens the retention of the others.
+            foreach (GroupEntry group in _groups.Values.OrderBy(static entry => entry.ActiveAt))
             {
-                _unchecked.Enqueue(name);
+                _unchecked.Enqueue(group.Name);
             }
         }
 
@@ -82,7 +87,7 @@ public sealed partial class GroupTable
             }
         }
         else if (entry is { Members.NextDeadline: null, Transactions: null or { HasPending: false } }
-            && reading - entry.ActiveAt >= RetentionOf(entry))
+            && HasExpired(entry, reading - entry.ActiveAt))
         {
             Store(new GroupForgotten(entry.Name), now, effects);
             return;
@@ -92,8 +97,19 @@ public sealed partial class GroupTable
     }
 
     /// <summary>A group that stores nothing is kept only until no delayed TxnOffsetCommit needs to be rejected.</summary>
-    private static TimeSpan RetentionOf(GroupEntry entry) =>
-        entry.Positions.Count > 0 || entry.Settings != default ? KafkaLimits.OffsetsRetention : Limits.TransactionAbandonedAfter;
+    private bool HasExpired(GroupEntry entry, TimeSpan idle) =>
+        entry.Positions.Count > 0 || entry.Settings != default ? IsPastRetention(idle) : idle >= Limits.TransactionAbandonedAfter;
+
+    private bool IsPastRetention(TimeSpan idle)
+    {
+        if (idle < OffsetRetention.Min)
+        {
+            return false; // Avoids measuring the memory for every group.
+        }
+
+        double use = Math.Max(MemoryUse(), (double)_groups.Count / KafkaLimits.GroupsPerCoordinatorMax);
+        return idle >= OffsetRetention.For(use);
+    }
 
     /// <summary>
     /// Deletes the offsets of topics that have had no subscriber and no commit for the retention time. Returns true if the set of topics
@@ -115,8 +131,8 @@ public sealed partial class GroupTable
         Dictionary<TopicId, TimeSpan> after =
             names.Select(name => catalog.Find(name)!.Id).ToDictionary(static id => id, id => before.GetValueOrDefault(id, reading));
         entry.Unsubscribed = after.Count > 0 ? after : null;
-        PositionKey[] expired =
-            [.. entry.Positions.Keys.Where(key => reading - after.GetValueOrDefault(key.Topic, reading) >= KafkaLimits.OffsetsRetention)];
+        HashSet<TopicId> expiredTopics = [.. after.Keys.Where(topic => IsPastRetention(reading - after[topic]))];
+        PositionKey[] expired = [.. entry.Positions.Keys.Where(key => expiredTopics.Contains(key.Topic))];
         foreach (PositionKey[] keys in expired.Chunk(KafkaLimits.PositionsInRecordMax))
         {
             Store(new PositionsForgotten(entry.Name, keys), now, effects);

@@ -14,19 +14,56 @@ public sealed class GroupLimitTests
     private readonly TestCoordinator<GroupTable> _coordinator;
     private bool _isFull;
     private bool _isLevelThree = true;
+    private Func<double> _memoryUse = static () => 0;
 
     public GroupLimitTests() => _coordinator = new(() => new(default, Guid.NewGuid)
     {
         Topics = static () => Catalog,
         StoresIdleTimes = () => _isLevelThree,
         MayGrow = (_, _, _) => !_isFull,
+        MemoryUse = () => _memoryUse(),
     });
 
     private GroupTable Table => _coordinator.Table;
 
     [Fact]
-    public void Groups_WithDailyFailoversAndRollovers_EachExpireAfterSevenDays()
+    public void Offsets_OfAnIdleGroup_AreKeptForAYear()
     {
+        _memoryUse = static () => 0.5;
+        Commit("g", Orders);
+
+        _coordinator.Pass(200 * Day);
+        _coordinator.FailOver();
+        _coordinator.Pass(164 * Day);
+        Table.PositionsOf("g").ShouldHaveSingleItem();
+
+        _coordinator.Pass(2 * Day);
+        Table.Count.ShouldBe(0);
+    }
+
+    [Fact]
+    public void Groups_WhenMemoryBecomesShort_ExpireOldestFirstAndOnlyAsNeeded()
+    {
+        string[] groups = [.. Enumerable.Range(0, 10).Select(static number => $"{number}")];
+        Array.ForEach(groups, group => Commit(group, Orders));
+        foreach (string group in Enumerable.Reverse(groups))
+        {
+            Commit(group, Orders);
+            _coordinator.Pass(10 * Day);
+        }
+
+        long limit = Table.Bytes;
+        _memoryUse = () => (double)Table.Bytes / limit;
+        _coordinator.Pass(Day);
+        _coordinator.FailOver();
+
+        Table.List().Select(static group => group.Group).ShouldBe(groups[..5], ignoreOrder: true);
+    }
+
+    [Fact]
+    public void Groups_ShortOfMemoryWithDailyFailoversAndRollovers_EachExpireAfterSevenDays()
+    {
+        _memoryUse = static () => 0.6;
         for (int day = 0; day < 20; day++)
         {
             Commit($"{day}", Orders);
@@ -47,6 +84,7 @@ public sealed class GroupLimitTests
     public void Time_BeforeLevelThree_IsNeitherStoredNorCountedLater()
     {
         _isLevelThree = false;
+        _memoryUse = static () => 0.6;
         for (int day = 0; day < 10; day++)
         {
             _coordinator.Pass(Day);
@@ -68,6 +106,7 @@ public sealed class GroupLimitTests
     [InlineData(null, "ord.*")]
     public void Offsets_OfAnUnsubscribedTopic_ExpireWhileTheOthersStay(string? topic, string? pattern)
     {
+        _memoryUse = static () => 0.6;
         Commit("g", Orders);
         Commit("g", Audit);
         _coordinator.Request(static (table, now, effects) => table.TryConfigure("g", new(1_800_000, 0), now, effects));

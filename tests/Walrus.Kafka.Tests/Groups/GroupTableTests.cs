@@ -166,12 +166,12 @@ public sealed class GroupTableTests
     }
 
     [Fact]
-    public void Advance_AGroupWithoutMembers_IsForgottenAfterAWeek()
+    public void Advance_AGroupWithoutMembers_IsForgottenAfterAYear()
     {
         _bench.Table.Apply(new PositionsStored("billing", [new(new(TopicId.First, 0), new(1, 0, ""))]), _bench.Now);
         string alone = ((JoinGroupResponse)_bench.Join("a")["a"]).MemberId;
         _bench.Do((table, effects) => table.Leave(new LeaveGroupRequest("billing", [new LeavingMember(alone, null)]), _bench.Now, effects));
-        _bench.Pass(TimeSpan.FromDays(6.9).TotalSeconds);
+        _bench.Pass(TimeSpan.FromDays(364.9).TotalSeconds);
         _bench.Table.Count.ShouldBe(1);
         _bench.Pass(TimeSpan.FromDays(0.2).TotalSeconds);
         _bench.Table.Count.ShouldBe(0);

@@ -44,6 +44,7 @@ internal sealed class GroupHost : CoordinatorHost<GroupTable, GroupCoordinator>
         Topics = _catalogs.Current,
         HeartbeatInterval = _heartbeatInterval,
         MayGrow = MayGrow,
+        MemoryUse = () => (double)Bytes / Budget.Limit,
         StoresIdleTimes = StoresIdleTimes,
         HasShareOffsets = group => !_view.State.Queues.Of(group).ShareTopics.IsEmpty,
         ShareSettings = group => TimeoutsOf(_view.State.Queues.Of(group)),
