@@ -62,6 +62,7 @@ public sealed class CutReaderTests
         cursor.Position.Value.ShouldBeLessThanOrEqualTo(10);
         await CutTests.FillOtherAsync(log, 10, 1);
         (await cursor.ReadNextAsync().Soon())!.Offset.ShouldBe(new Offset(10));
+        (await cursor.ReadNextAsync().Soon()).ShouldBeNull();
         await engine.DisposeAsync().Soon();
         (engine, log) = await store.OpenLogAsync();
         log.GetCursor(CursorName.Shared).Position.ShouldBe(new Offset(11));
