@@ -14,8 +14,8 @@ public static partial class RequestWriter
     /// <param name="output">Receives the frame.</param>
     /// <param name="topic">The topic.</param>
     /// <param name="partition">
-    /// The partition number, or <see cref="Request.AnyPartition"/> to let the broker choose. The broker hashes the first record's key, or
-    /// uses round-robin if there is no key.
+    /// The partition number, or <see cref="Request.AnyPartition"/> to let the broker choose. The broker hashes the keys, which must
+    /// belong to one partition, or uses round-robin if there is no key.
     /// </param>
     /// <param name="batch">A record batch from <see cref="RecordBatchWriter"/>.</param>
     public static void WriteAppend(IBufferWriter<byte> output, TopicName topic, int partition, ReadOnlySpan<byte> batch)

@@ -69,6 +69,9 @@ public readonly record struct IntakeRules()
     /// <summary>Is called for each entry until it returns false. It lets the caller check more without decompressing again.</summary>
     public EntryPredicate? Visitor { get; init; }
 
+    /// <summary>An ASCII header name to look for in any letter case, without the cost of a <see cref="Visitor"/>.</summary>
+    public string? WatchedHeader { get; init; }
+
     /// <summary>The cluster's format level. Below level 5, compressed data that declares a size of 0 is rejected.</summary>
     public FormatLevel Level { get; init; }
 
@@ -83,7 +86,11 @@ public readonly record struct IntakeRules()
 /// <param name="Fault">The error, or <see cref="IntakeFault.None"/>.</param>
 /// <param name="Batch">The validated batch, on success.</param>
 /// <param name="Refused">The zero-based indexes of the rejected entries. Empty for batch-level errors.</param>
-public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, IReadOnlyList<int> Refused);
+public readonly record struct IntakeResult(IntakeFault Fault, ReadyBatch Batch, IReadOnlyList<int> Refused)
+{
+    /// <summary>True if the batch is valid, and an entry has <see cref="IntakeRules.WatchedHeader"/>.</summary>
+    public bool HasWatchedHeader { get; init; }
+}
 
 /// <summary>
 /// A record batch validator, like Kafka's LogValidator. Checks every entry of a produced batch before it is stored, because a malformed
@@ -165,8 +172,14 @@ public sealed class BatchIntake : IDisposable
         EntryTimestamp latest = new(long.MinValue);
         IntakeFault fault = IntakeFault.None;
         List<int>? rejected = null;
+        bool hasWatchedHeader = false;
         for (int index = 0; reader.MoveNext(); index++)
         {
+            if (rules.WatchedHeader is { } watched && reader.Current.HasHeader(watched))
+            {
+                hasWatchedHeader = true;
+            }
+
             EntryTimestamp time = reader.Current.Timestamp;
             latest = time > latest ? time : latest;
             bool isUntimely = rules.AppendTime is null && (time > rules.Newest || (time < rules.Oldest && time.UnixMilliseconds != -1));
@@ -209,7 +222,7 @@ public sealed class BatchIntake : IDisposable
         }
 
         return ReadyBatch.TryTrust(bytes, out ReadyBatch batch)
-            ? new IntakeResult(IntakeFault.None, batch, [])
+            ? new IntakeResult(IntakeFault.None, batch, []) { HasWatchedHeader = hasWatchedHeader }
             : new IntakeResult(IntakeFault.Entries, default, []);
     }
 

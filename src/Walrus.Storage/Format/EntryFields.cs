@@ -45,6 +45,23 @@ internal static class EntryFields
         return bytes.IsEmpty;
     }
 
+    /// <summary>True if validated headers include this ASCII name, in any letter case.</summary>
+    public static bool HasHeader(ReadOnlySpan<byte> bytes, int count, string name)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            TryReadField(ref bytes, out _, out ReadOnlySpan<byte> found);
+            if (Ascii.EqualsIgnoreCase(found, name))
+            {
+                return true;
+            }
+
+            TryReadField(ref bytes, out _, out _);
+        }
+
+        return false;
+    }
+
     /// <summary>Returns a copy of the field's bytes, or null if the field is null.</summary>
     public static ReadOnlyMemory<byte>? ToOptional(bool isPresent, ReadOnlySpan<byte> bytes) =>
         isPresent ? bytes.ToArray() : default(ReadOnlyMemory<byte>?);

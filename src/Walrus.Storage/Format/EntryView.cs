@@ -58,6 +58,8 @@ public readonly ref struct EntryView
     /// <summary>Copies the entry, including its headers, into an <see cref="Entry"/> that owns its memory.</summary>
     public Entry ToEntry() => With(Value.ToArray());
 
+    internal bool HasHeader(string name) => EntryFields.HasHeader(_headers, HeaderCount, name);
+
     /// <summary>Copies the entry, allocating its value from <paramref name="values"/>.</summary>
     internal Entry ToEntry(ref ValueBlocks values) => With(values.Copy(Value));
 

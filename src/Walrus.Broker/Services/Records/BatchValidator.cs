@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Walrus.Broker.Node.Schedules;
 using Walrus.Cluster;
 using Walrus.Protocol;
 using Walrus.Storage;
@@ -8,7 +7,7 @@ using Walrus.Storage;
 namespace Walrus.Broker.Services;
 
 /// <summary>Validates record batches against the batch format and the topic's settings, for all front ends.</summary>
-internal sealed class BatchValidator(BatchIntake intake, IClusterView view, TimeProvider time)
+internal sealed class BatchValidator(BatchIntake intake, IClusterView view, TimeProvider time, TimeProvider scheduleClock)
 {
     public const string TimestampType = "message.timestamp.type";
     public const string LogAppendTime = "LogAppendTime";
@@ -18,9 +17,11 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
     private const string BehindMax = "message.timestamp.before.max.ms";
     private const long AheadMillisecondsDefault = 3_600_000;
 
-    private static readonly string ScheduleSuffix = ScheduleNames.TopicFor("");
+    public BatchValidator WithClock(TimeProvider clock) => new(intake, view, clock, scheduleClock);
 
-    public BatchValidator WithClock(TimeProvider clock) => new(intake, view, clock);
+    /// <summary>Calls <paramref name="visitor"/> for each record until it returns false, unless the batch is malformed.</summary>
+    public void Visit(ReadOnlyMemory<byte> batch, EntryPredicate visitor) =>
+        _ = intake.Take(batch, new IntakeRules { Level = view.State.Level, AllowsTransactional = true, Visitor = visitor });
 
     /// <summary>Validates one batch. <paramref name="defaultBytesMax"/> applies if the topic does not set max.message.bytes.</summary>
     public BatchValidation Validate(
@@ -56,9 +57,9 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
             Visitor = schemaIds is null ? null : schemaIds.Add,
         };
         rules = schedule is null ? rules : WithSchedule(rules, RulesOf(target, now), schedule);
-        BatchValidation validation = schedule is null && metadata.Name.Value.EndsWith(ScheduleSuffix, StringComparison.Ordinal)
-            ? ValidateUnscheduled(metadata.Name, batch, rules, schemaIds)
-            : Validate(batch, rules, schemaIds);
+        BatchValidation validation = metadata.IsSchedule
+            ? Validate(batch, rules, schemaIds)
+            : ValidateUnscheduled(metadata.Name, batch, rules, schemaIds);
         if (schedule?.Problem is { } problem)
         {
             return new BatchValidation(IntakeFault.Entries, problem) { RejectedRecords = schedule.Rejected };
@@ -86,31 +87,29 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
     public BatchValidation ValidateCopy(TopicConfiguration topic, ReadOnlyMemory<byte> batch) =>
         Validate(batch, RulesOf(topic, time.GetUtcNow()), schemaIds: null);
 
-    private BatchValidation Validate(ReadOnlyMemory<byte> batch, in IntakeRules rules, SchemaIdCheck? schemaIds)
+    private BatchValidation Validate(ReadOnlyMemory<byte> batch, in IntakeRules rules, SchemaIdCheck? schemaIds) =>
+        ValidationOf(intake.Take(batch, rules), rules, schemaIds);
+
+    private BatchValidation ValidateUnscheduled(TopicName topic, ReadOnlyMemory<byte> batch, in IntakeRules rules, SchemaIdCheck? schemaIds)
     {
-        IntakeResult result = intake.Take(batch, rules);
-        return result.Fault == IntakeFault.None
+        IntakeResult result = intake.Take(batch, rules with { WatchedHeader = ScheduleNames.DeliverAtHeader });
+        if (result.HasWatchedHeader)
+        {
+            DeliveryTimeCheck check = new(topic, view.State, scheduleClock.GetUtcNow().ToUnixTimeMilliseconds());
+            Visit(batch, check.Add);
+            if (check.Problem is { } problem)
+            {
+                return new BatchValidation(IntakeFault.Entries, problem) { RejectedRecords = [check.Index] };
+            }
+        }
+
+        return ValidationOf(result, rules, schemaIds);
+    }
+
+    private static BatchValidation ValidationOf(in IntakeResult result, in IntakeRules rules, SchemaIdCheck? schemaIds) =>
+        result.Fault == IntakeFault.None
             ? new BatchValidation(IntakeFault.None, null) { Batch = result.Batch, AppendTime = rules.AppendTime, SchemaIds = schemaIds }
             : new BatchValidation(result.Fault, Describe(result.Fault)) { RejectedRecords = [.. result.Refused] };
-    }
-
-    /// <summary>A producer creates a missing schedule topic as an ordinary one, which would never deliver its records.</summary>
-    private BatchValidation ValidateUnscheduled(TopicName topic, ReadOnlyMemory<byte> batch, IntakeRules rules, SchemaIdCheck? schemaIds)
-    {
-        bool isScheduled = false;
-        BatchValidation validation = Validate(batch, rules with { Visitor = Visit }, schemaIds);
-        return !isScheduled ? validation : new(
-            IntakeFault.Entries,
-            $"a record has the header {ScheduleNames.DeliverAtHeader}, but {topic} is not a schedule topic: "
-                + $"run `walrus-cli topics schedule {topic.Value[..^ScheduleSuffix.Length]}`");
-
-        bool Visit(in EntryView record)
-        {
-            Entry entry = record.ToEntry();
-            isScheduled |= entry.FindHeader(ScheduleNames.DeliverAtHeader) is not null || entry.FindMiscasedHeader() is not null;
-            return !isScheduled && rules.Visitor?.Invoke(record) != false;
-        }
-    }
 
     private static IntakeRules WithSchedule(IntakeRules own, in IntakeRules ofTarget, ScheduleCheck schedule) => own with
     {

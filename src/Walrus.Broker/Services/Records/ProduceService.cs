@@ -33,7 +33,7 @@ internal sealed class ProduceService(
 
     private static readonly TimeSpan CutOffCheckInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly BatchValidator _validator = new(new BatchIntake(), view, time);
+    private readonly BatchValidator _validator = new(new BatchIntake(), view, time, scheduleClock);
     private readonly ProducerIds _ids = new(metadata);
     private readonly PendingLookupQueue _lookups = new();
     private readonly PartitionRotation _valueRotation = new();
@@ -171,6 +171,13 @@ internal sealed class ProduceService(
             batch = (byte[])[.. new byte[sizeof(long)], .. batch.Span[sizeof(long)..]];
         }
 
+        int? chosen = partition == Request.AnyPartition ? Choose(topic, batch) : partition;
+        if (chosen is null)
+        {
+            return BrokerError.Invalid(BatchTexts.Invalid(
+                $"its keys belong to different partitions of {topic.Name}; send one batch for each key, or name the partition"));
+        }
+
         // No default size limit is passed, because the front end has already enforced the frame size limit.
         bool isMirrored = condition?.IsMirrored == true;
         BatchValidation validation = condition switch
@@ -184,10 +191,9 @@ internal sealed class ProduceService(
             return BrokerError.Invalid(BatchTexts.Invalid(reason));
         }
 
-        int chosen = partition == Request.AnyPartition ? Choose(topic, validation.Batch.Bytes) : partition;
         BatchAppend append =
             new(validation.Batch with { Gap = gap, ExpectedEnd = condition?.End }, AckPolicy.Quorum) { IsMirrored = isMirrored };
-        return new PreparedBatch(topic.PartitionId(chosen), append, validation.SchemaIds, topic);
+        return new PreparedBatch(topic.PartitionId(chosen.Value), append, validation.SchemaIds, topic);
     }
 
     /// <summary>Validates a batch of records that the broker has read from its own log.</summary>
@@ -372,19 +378,21 @@ internal sealed class ProduceService(
         && last.Leader.Node == view.Own.Node && !view.ReachesAckQuorum(last)
         && view.State.FindTopic(partition.Topic) is { } topic && view.State.SettingsOf(topic).Acks == AckPolicy.Quorum;
 
-    /// <summary>Hashes the first record's key with the topic's partitioner. Without a key, uses round-robin.</summary>
-    private int Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch)
+    /// <summary>Hashes the keys with the topic's partitioner, and returns null if they disagree. Without a key, uses round-robin.</summary>
+    private int? Choose(TopicMetadata topic, ReadOnlyMemory<byte> batch)
     {
         if (topic.Partitions.Length == 1)
         {
             return 0;
         }
 
-        if (RecordBatchReader.TryRead(batch) is [{ Key: { } key }, ..])
+        KeyPartitions keys = new(view.State.SettingsOf(topic).Partitioner, topic.Partitions.Length);
+        _validator.Visit(batch, keys.Add);
+        if (keys.AreMixed)
         {
-            return (int)(Partitioners.Hash(view.State.SettingsOf(topic).Partitioner, key.Span) % (uint)topic.Partitions.Length);
+            return null;
         }
 
-        return _batchRotation.Next(topic);
+        return keys.First ?? _batchRotation.Next(topic);
     }
 }

@@ -36,14 +36,15 @@ internal sealed class SchemaIdCheck(TopicMetadata topic, SchemaTable table)
     /// <summary>The revision of the registry, if a later one could accept the first rejected record.</summary>
     public long? Revision { get; private set; }
 
+    /// <summary>A record must reach its dead-letter topic, and return from it, whatever it contains.</summary>
+    public static bool IsDeadLetter(IEnumerable<EntryHeader> headers) =>
+        headers.Any(static header => header.Name is "walrus-dead-topic" or "walrus-only-group");
+
     /// <summary>Checks the next record. Returns false once further records need no check.</summary>
     public bool Add(in EntryView record)
     {
         IReadOnlyList<EntryHeader> headers = record.HeaderCount == 0 ? [] : [.. record.ToEntry().Headers];
-
-        // A record must reach its dead-letter topic, and return from it, whatever it contains.
-        bool isDeadLetter = headers.Any(static header => header.Name is "walrus-dead-topic" or "walrus-only-group");
-        bool isValid = isDeadLetter
+        bool isValid = IsDeadLetter(headers)
             || ((!record.HasKey || Accepts(_key, IdOf(record.Key, headers, SchemaFrame.KeyHeader)))
                 && (record.IsTombstone || Accepts(_value, IdOf(record.Value, headers, SchemaFrame.ValueHeader))));
         if (!isValid)
