@@ -33,7 +33,7 @@ internal sealed class TestRecords(BrokerServices services)
             record.KeyBytes is null ? ChoiceOf(record.KeySubject) ?? record.Schemas.Key : null,
             record.ValueBytes is null ? ChoiceOf(record.ValueSubject) ?? record.Schemas.Value : null);
         return encoded.Then(one =>
-            services.Log.Produce.Prepare(topic, record.Partition ?? PartitionOf(topic, one.Key), RecordBatchWriter.Write([one])));
+            services.Log.Produce.Prepare(topic, record.Partition ?? Request.AnyPartition, RecordBatchWriter.Write([one])));
 
         static SchemaChoice? ChoiceOf(string? subject) => subject is null ? null : new(Subject: subject);
     }
@@ -65,10 +65,6 @@ internal sealed class TestRecords(BrokerServices services)
 
         return (records, read.Status == PartitionReadStatus.AtEnd ? Offset.Max(from, read.Next) : from);
     }
-
-    private static int PartitionOf(TopicMetadata topic, ReadOnlyMemory<byte>? key) => key is { } bytes
-        ? (int)(Partitioners.Hash(topic.Configuration.Extra.Partitioner ?? Partitioner.Crc32, bytes.Span) % (uint)topic.Partitions.Length)
-        : Request.AnyPartition;
 
     private static SchemaChoice? SchemaOf(DecodedBytes? part) =>
         part?.Json is null ? null : new(part.SchemaId, MessageType: part.MessageType);

@@ -32,7 +32,7 @@ public sealed record WalrusRecord(string? Key, string? Value)
     /// <summary>The headers as text. A repeated header has its last value.</summary>
     public IReadOnlyDictionary<string, string?> Headers { get; init; } = ImmutableDictionary<string, string?>.Empty;
 
-    /// <summary>The partition. When seeding, null hashes the key like Confluent.Kafka, unless the topic sets a partitioner.</summary>
+    /// <summary>The partition. When seeding, null hashes the key with the topic's partitioner.</summary>
     public int? Partition { get; init; }
 
     /// <summary>The offset of a stored record.</summary>

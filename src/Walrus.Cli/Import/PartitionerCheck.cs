@@ -3,7 +3,7 @@ using Walrus.Client;
 
 namespace Walrus.Cli.Import;
 
-/// <summary>Warns when keys are hashed with the default partitioner, which no Kafka client uses.</summary>
+/// <summary>Warns about an older release's topic without a partitioner. Choosing one for it would move some producer's keys.</summary>
 internal static class PartitionerCheck
 {
     /// <summary>Warns, unless the topic has one partition or has chosen its partitioner.</summary>
@@ -18,7 +18,7 @@ internal static class PartitionerCheck
         if (description?.OwnSettings.Partitioner is null)
         {
             session.Warn(
-                $"'{topic}' has the default partitioner, crc32c. Kafka clients put most keys in other partitions, where a tombstone or "
+                $"'{topic}' has no partitioner, so this CLI uses crc32c. Kafka clients put most keys in other partitions, where a tombstone or "
                     + $"a new value does not replace them. Match your producers with `topics configure {topic} partitioner=NAME`: "
                     + "murmur2 for Java, crc32 for librdkafka and IRecordProducer, or crc32c for WalrusProducer and this CLI");
         }

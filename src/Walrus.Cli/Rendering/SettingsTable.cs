@@ -42,7 +42,8 @@ internal static class SettingsTable
     public static string Of(SettingsDocument defaults, SpectreText render)
     {
         var table = render.Table("setting", "value");
-        foreach (var (name, value) in Values(defaults))
+        var ofNewTopics = defaults with { Partitioner = defaults.Partitioner ?? Partitioners.NameOf(Partitioner.Crc32) };
+        foreach (var (name, value) in Values(ofNewTopics))
         {
             table.AddRow(name, value);
         }

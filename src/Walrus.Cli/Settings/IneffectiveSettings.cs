@@ -28,10 +28,6 @@ internal static class IneffectiveSettings
             {
                 yield return $"{name} is stored for Kafka compatibility, but has no effect: see docs/kafka.md";
             }
-            else if (name == "min.insync.replicas")
-            {
-                yield return $"{name} has no effect: acks=quorum waits for a majority of the replicas, so set replication_factor instead";
-            }
             else if (isLocal && TieringOnly.Contains(name))
             {
                 yield return $"{name} has no effect without {Tiering}=true";

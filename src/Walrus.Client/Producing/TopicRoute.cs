@@ -27,7 +27,7 @@ internal sealed class TopicRoute
     {
         lock (_gate)
         {
-            _isKnown &= _lookup.MaxAge == TimeSpan.MaxValue || _context.Options.TimeProvider.GetElapsedTime(_foundAt) < _lookup.MaxAge;
+            _isKnown &= _context.Options.TimeProvider.GetElapsedTime(_foundAt) < _lookup.MaxAge;
             if (_isKnown)
             {
                 Dispatch(item);

@@ -32,7 +32,7 @@ public sealed class WalrusProducer : IAsyncDisposable
     /// <summary>Creates a producer. It connects when the first entry is sent.</summary>
     /// <exception cref="ArgumentException">A setting is out of its range.</exception>
     public WalrusProducer(WalrusProducerOptions options)
-        : this(options, TopicLookup.Once)
+        : this(options, TopicLookup.Default)
     {
     }
 

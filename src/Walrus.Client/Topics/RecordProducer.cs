@@ -12,7 +12,7 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
     // Keeps the order of calls while an earlier one awaits its serializer or buffer space.
     private readonly ConcurrentDictionary<TopicName, SemaphoreSlim> _turns = [];
 
-    /// <summary>Returns a topic's partitions. Unless a partitioner was chosen, keys are hashed as Confluent.Kafka does.</summary>
+    /// <summary>Returns a topic's partitions. In an older topic without a partitioner, this producer keeps its CRC-32.</summary>
     public static async Task<TopicState> FindTopicAsync(
         WalrusClient client, string topic, bool creates, CancellationToken cancellationToken)
     {

@@ -150,6 +150,23 @@ public sealed record ClusterMetadata
             : settings;
     }
 
+    /// <summary>
+    /// Gives a new topic a partitioner, so that all producers agree on it, and no later default moves its keys. A schedule topic uses its
+    /// target's. Returns null if the settings become too long.
+    /// </summary>
+    internal TopicConfiguration? WithPartitioner(TopicConfiguration topic)
+    {
+        if (topic.Extra.Partitioner is not null || topic.Extra.ScheduleTarget is not null || Level < FormatLevel.Two)
+        {
+            return topic;
+        }
+
+        // CRC-32C stands for a cluster without a default.
+        Partitioner chosen = Configuration.TopicDefaults.Partitioner;
+        ExtraTopicSettings? extra = topic.Extra.With(chosen == Partitioner.Crc32C ? Partitioner.Crc32 : chosen);
+        return extra is null ? null : topic with { Extra = extra };
+    }
+
     /// <summary>True if the topic's policy includes <c>compact</c>, and the format level supports log compaction.</summary>
     public bool Compacts(TopicMetadata topic) => Level >= FormatLevel.Two && topic.Configuration.Extra.IsCompacted;
 

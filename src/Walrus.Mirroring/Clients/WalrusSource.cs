@@ -20,18 +20,22 @@ internal sealed class WalrusSource(WalrusClient client)
         foreach (var topic in topics)
         {
             string? partitioner = null;
+            string? set = null;
             if (topic.Error is null && saved?.GetValueOrDefault(topic.Name) is { } own)
             {
-                partitioner = own.Partitioner ?? cluster!.Defaults.Partitioner;
+                set = own.Partitioner;
+                partitioner = set ?? cluster!.Defaults.Partitioner;
             }
             else if (topic.Error is null)
             {
                 var description = await client.DescribeAsync(topic.Name, cancellationToken);
+                set = description.OwnSettings.Partitioner;
                 partitioner = description.Settings.Partitioner;
             }
 
             var config = new SourceConfig(MirroredConfigs.Partitioner, partitioner ?? Partitioners.NameOf(default), IsOverride: false);
-            described.Add(topic with { Configs = [.. topic.Configs, config] });
+            SourceConfig[] marker = set == "crc32c" ? [new(SettingNames.OwnPartitioner, set, IsOverride: true)] : [];
+            described.Add(topic with { Configs = [.. topic.Configs, config, .. marker] });
         }
 
         return described;

@@ -24,6 +24,9 @@ public static class SettingNames
     /// <summary>The hash function that maps keys to partitions: <c>crc32c</c>, <c>murmur2</c> or <c>crc32</c>.</summary>
     public const string Partitioner = "partitioner";
 
+    /// <summary>A mirror's config for a source topic that sets <c>crc32c</c>, which a topic without a partitioner reports too.</summary>
+    internal const string OwnPartitioner = "partitioner.own";
+
     /// <summary>All setting names, in display order.</summary>
     public static IReadOnlyList<string> All { get; } =
         [ReplicationFactor, Acks, SegmentEntries, SegmentBytes, RetentionAge, RetentionBytes, Partitioner];

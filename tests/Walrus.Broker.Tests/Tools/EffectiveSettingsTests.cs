@@ -121,14 +121,32 @@ public sealed class EffectiveSettingsTests
     }
 
     [Fact]
-    public async Task DescribeConfigs_OfATopicThatAsksForMoreInSyncReplicas_ReportsWhatApplies()
+    public async Task MinInSyncReplicas_AboveWhatAcknowledgesAWrite_IsRejected()
     {
         await using Workbench bench = await Workbench.StartAsync(nodes: 3);
 
-        (await bench.CliAsync("topics create orders min.insync.replicas=3")).ShouldContain("majority");
+        await ShouldRejectAsync("topics create orders min.insync.replicas=3", "set min.insync.replicas=2");
+        await ShouldRejectAsync("topics create orders min.insync.replicas=2 acks=leader", "acks=quorum");
+        (await CreateAsync(replicas: 3)).ShouldBe(KafkaError.InvalidConfig);
+        (await CreateAsync(replicas: 1)).ShouldBe(KafkaError.None); // As in Kafka, the replica count caps it.
+        await ShouldRejectAsync("topics configure kafka replication_factor=3", "2 of 3 replicas");
+        await bench.CliAsync("topics create orders min.insync.replicas=2");
+        await ShouldRejectAsync("topics configure orders min.insync.replicas=3", "2 of 3 replicas");
+        string reassignment = "'mayChangeFactor':true,'topics':[{'name':'kafka','partitions':[{'index':0,'replicas':[1,2,3]}]}]";
+        (await bench.Cluster.CallAsync(1, "AlterPartitionReassignments", 1, reassignment)).Error()
+            .ShouldBe(KafkaError.InvalidReplicationFactor);
 
         (await ValueAsync("'type':2,'name':'orders','keys':['min.insync.replicas']")).ShouldBe("2");
         (await ValueAsync("'type':4,'name':'1','keys':['advertised.listeners']")).ShouldBe($"PLAINTEXT://{bench.Cluster.AddressOf(1)}");
+
+        async Task ShouldRejectAsync(string command, string fix) => (await bench.CliAsync(command, code: 1)).ShouldContain(fix);
+
+        async Task<KafkaError> CreateAsync(int replicas)
+        {
+            const string Configs = "'configs':[{'name':'min.insync.replicas','value':'3'}]";
+            string topic = $"{{'name':'kafka','partitions':1,'replicas':{replicas},{Configs}}}";
+            return (await bench.Cluster.CallAsync(1, "CreateTopics", 5, $"'timeout':30000,'topics':[{topic}]")).Error();
+        }
 
         async Task<string?> ValueAsync(string resource) =>
             (string?)(await bench.Cluster.CallAsync(1, "DescribeConfigs", 4, $"'resources':[{{{resource}}}]"))

@@ -223,7 +223,7 @@ public sealed class OperatorCommandTests
             segment_bytes       1000
             retention_age       none
             retention_bytes     1KiB
-            partitioner         crc32c
+            partitioner         crc32
 
             """.ReplaceLineEndings("\n"));
         (await Run(broker, "cluster", "defaults", "--output", "json")).Out.ShouldBe(Defaults + "\n");

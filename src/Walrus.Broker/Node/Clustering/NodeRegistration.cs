@@ -72,7 +72,7 @@ internal sealed partial class NodeRegistration(
         await ProposeAsync(new ActivateNode(view.Own), cancellationToken);
         if (record.Phase == NodePhase.Founding && context.Options.CreatesLogsTopic)
         {
-            await CreateAsync(FirstTopic, 1, TopicConfiguration.Default, cancellationToken);
+            await CreateAsync(FirstTopic, 1, view.State.WithPartitioner(TopicConfiguration.Default)!, cancellationToken);
         }
 
         await CreateAsync(CursorTopic.Name, Limits.CursorTopicPartitions, CursorTopic.Configuration, cancellationToken);

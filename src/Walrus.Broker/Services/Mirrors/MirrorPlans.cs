@@ -59,10 +59,12 @@ internal static class MirrorPlans
             {
                 patch = patch.WithConfig(config.Key, value == TopicConfig.All[config.Key].Default ? null : value);
             }
-            else if (PartitionerOf(config) is { } partitioner && partitioner != (before.Extra.Partitioner ?? defaults.Partitioner))
-            {
-                patch = patch with { Partitioner = new(partitioner) };
-            }
+        }
+
+        // A schedule topic uses its target's.
+        if (!request.Configs.ContainsKey(ScheduleNames.Target) && ChoosePartitioner(state, before, request) is { } partitioner)
+        {
+            patch = patch with { Partitioner = new(partitioner) };
         }
 
         MirrorState mirror = new(request.Source, Math.Max(before.Extra.Mirror?.CaughtUpMs ?? 0, request.CaughtUpMs))
@@ -72,8 +74,23 @@ internal static class MirrorPlans
         return SettingsMapper.Apply(patch, before, defaults).Then(after => With(after, mirror));
     }
 
+    /// <summary>Returns the partitioner to store, or null for no change.</summary>
+    private static Partitioner? ChoosePartitioner(ClusterMetadata state, TopicConfiguration before, MirrorSyncRequest request)
+    {
+        if (request.Configs.Select(PartitionerOf).FirstOrDefault(static one => one is not null) is not { } source)
+        {
+            // A Kafka source has none, so its copy gets that of a new topic.
+            return before.Extra.Mirror is null ? state.WithPartitioner(before)?.Extra.Partitioner : null;
+        }
+
+        // In an older topic without a partitioner, each producer has its own hash. Its copy must not have one either.
+        bool isUnset = source == Partitioner.Crc32C && !request.Configs.ContainsKey(SettingNames.OwnPartitioner);
+        Partitioner present = before.Extra.Partitioner ?? state.Configuration.TopicDefaults.Partitioner;
+        return isUnset && present == source ? null : source;
+    }
+
     private static Partitioner? PartitionerOf(KeyValuePair<string, string> config) =>
-        config.Key == ExtraTopicSettings.PartitionerName ? Partitioners.Find(config.Value) : null;
+        config.Key is ExtraTopicSettings.PartitionerName or SettingNames.OwnPartitioner ? Partitioners.Find(config.Value) : null;
 
     private static string? Normalize(KeyValuePair<string, string> config) =>
         config.Value is { } value ? TopicConfig.All.GetValueOrDefault(config.Key)?.Normalize(value) : null;

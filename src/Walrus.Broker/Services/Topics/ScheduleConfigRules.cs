@@ -21,12 +21,14 @@ internal static class ScheduleConfigRules
 
         bool expires = (after.Sets(RetentionLimits.Age) && after.Retention!.AgeMax is not null)
             || (after.Sets(RetentionLimits.Bytes) && after.Retention!.BytesMax is not null);
+        bool setsPartitioner =
+            after.Extra is { Partitioner: not null, Mirror: null } && after.Extra.Partitioner != before.Extra.Partitioner;
         return level < FormatLevel.Four ? ScheduleSettings.NeedsLevel
             : expires || after.Extra.IsCompacted
                 ? "retention and compaction would delete the pending records of a schedule topic: remove those settings, and limit the "
                     + $"delivered records with {ScheduleNames.Retention}"
             : after.Acks is not (null or AckPolicy.Quorum) ? "a schedule topic stores its own progress: set acks=quorum"
-            : after.Extra.ValidatesSchemaIds || (after.Extra is { Partitioner: not null, Mirror: null } && before.Extra.Partitioner is null)
+            : after.Extra.ValidatesSchemaIds || setsPartitioner
                 ? $"a schedule topic uses its target's schema validation and partitioner: set those on {settings.Target}"
             : settings.DelayMs > settings.DelayMaxMs ? $"{ScheduleNames.DelayMax} must be at least {ScheduleNames.Delay}"
             : null;

@@ -95,11 +95,22 @@ internal static class SettingsMapper
     }
 
     /// <summary>The cluster's defaults after a change. Null resets a setting to the value of a new cluster.</summary>
-    public static Result<TopicSettings> Apply(SettingsPatch patch, TopicSettings present) =>
-        patch.Configs?.Keys.FirstOrDefault(static name => !HasClusterDefault(name)) is { } other
-            ? Invalid(
-                TopicConfig.All.ContainsKey(other) ? $"{other} has no cluster default; set it on each topic" : $"unknown setting {other}")
-            : Apply(patch, present.AsOverrides(), TopicSettings.Default).Map(static all => all.OverDefaults(TopicSettings.Default));
+    public static Result<TopicSettings> Apply(SettingsPatch patch, TopicSettings present)
+    {
+        if (patch.Configs?.Keys.FirstOrDefault(static name => !HasClusterDefault(name)) is { } other)
+        {
+            return Invalid(
+                TopicConfig.All.ContainsKey(other) ? $"{other} has no cluster default; set it on each topic" : $"unknown setting {other}");
+        }
+
+        // It would be stored like no default, so new topics would still get CRC-32.
+        if (patch.Partitioner.Value == Partitioner.Crc32C)
+        {
+            return Invalid("crc32c cannot be the default partitioner; set it on each topic, or reset the default with partitioner=default");
+        }
+
+        return Apply(patch, present.AsOverrides(), TopicSettings.Default).Map(static all => all.OverDefaults(TopicSettings.Default));
+    }
 
     public static ConfigChange ChangeOf(KeyValuePair<string, string?> config) =>
         new(config.Key, config.Value is null ? ConfigOperation.Delete : ConfigOperation.Set, config.Value);

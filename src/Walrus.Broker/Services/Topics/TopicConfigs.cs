@@ -23,7 +23,7 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
     public static TopicConfigs Of(ClusterMetadata state, int messageBytesMax = Limits.FrameBytesDefault) =>
         new(state.Configuration.TopicDefaults, messageBytesMax) { Nodes = PartitionReplicas.MembersOf(state) };
 
-    /// <summary>The number of replicas that acknowledge a write, whatever the topic's <c>min.insync.replicas</c> asks for.</summary>
+    /// <summary>The number of replicas that acknowledge a write. <see cref="MinInSyncRule"/> rejects a topic that asks for more.</summary>
     public int MinInSyncOf(TopicConfiguration own) => own.OverDefaults(defaults).Acks == AckPolicy.Quorum
         ? (Math.Min(own.ReplicationFactor ?? defaults.ReplicationFactor, Nodes) / 2) + 1
         : 1;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -18,6 +17,9 @@ internal sealed partial class TopicService(
 {
     private static readonly BrokerError TooFewNodes =
         BrokerError.Unavailable("too few nodes are reachable to place the partitions; retry later");
+
+    private static readonly BrokerError SettingsTooLong =
+        InvalidConfig($"the topic's settings would exceed {Limits.KeptSettingsCharsMax} characters with its partitioner: shorten them");
 
     private readonly TopicPlacer _placer = new(view, time);
 
@@ -44,6 +46,11 @@ internal sealed partial class TopicService(
         if (after.Extra.IsCompacted && after.Extra.Find(QueueConfig.AcceptsDeadLetters) == "true")
         {
             return $"compaction would remove dead letters: set cleanup.policy=delete or {QueueConfig.AcceptsDeadLetters}=false";
+        }
+
+        if (MinInSyncRule.FindProblem(before, after, view.State) is { } unmet)
+        {
+            return unmet;
         }
 
         return ScheduleConfigRules.FindProblem(before, after, view.State.Level)
@@ -177,6 +184,13 @@ internal sealed partial class TopicService(
             return unfit;
         }
 
+        // A restored or mirrored topic keeps the hash of its original.
+        bool isNew = topic.Starts is null && !topic.Name.IsReserved;
+        if ((isNew ? view.State.WithPartitioner(topic.Configuration) : topic.Configuration) is not { } configuration)
+        {
+            return SettingsTooLong;
+        }
+
         ImmutableArray<SegmentAssignment>? placed = topic.Assignments;
         if (placed is null)
         {
@@ -209,14 +223,9 @@ internal sealed partial class TopicService(
                 Name = topic.Name,
                 Partitions = assignments,
                 AcceptsAnyCount = topic.AcceptsAnyCount,
-                Configuration = topic.Configuration,
+                Configuration = configuration,
             };
             Result<MetadataResult> result = await metadata.ProposeAsync(command with { Starts = topic.Starts ?? command.Starts });
-            if (result is { Error: null, Value.Outcome: MetadataOutcome.Done })
-            {
-                WarnOfMinInSync(topic.Name, topic.Configuration);
-            }
-
             return result.Error is { } error
                 ? error
                 : new TopicCreationResult(command.Uuid, assignments, result.Value.Outcome == MetadataOutcome.AlreadyApplied);
@@ -316,20 +325,22 @@ internal sealed partial class TopicService(
     }
 
     /// <summary>Replaces a topic's configuration. Fails if the configuration has changed since <paramref name="topic"/> was read.</summary>
-    public async ValueTask<BrokerError?> ConfigureAsync(TopicMetadata topic, TopicConfiguration configuration)
-    {
-        BrokerError? error = await metadata.ChangeAsync(new ConfigureTopic(topic.Id, topic.ConfigurationVersion, configuration));
-        if (error is null)
-        {
-            WarnOfMinInSync(topic.Name, configuration);
-        }
-
-        return error;
-    }
+    public ValueTask<BrokerError?> ConfigureAsync(TopicMetadata topic, TopicConfiguration configuration) =>
+        metadata.ChangeAsync(new ConfigureTopic(topic.Id, topic.ConfigurationVersion, configuration));
 
     /// <inheritdoc cref="ReassignPartitions"/>
-    public ValueTask<BrokerError?> ReassignAsync(TopicMetadata topic, ImmutableArray<PartitionReassignment> partitions, bool setsFactor) =>
-        metadata.ChangeAsync(new ReassignPartitions(topic.Id, partitions, setsFactor));
+    public async ValueTask<BrokerError?> ReassignAsync(
+        TopicMetadata topic, ImmutableArray<PartitionReassignment> partitions, bool setsFactor)
+    {
+        int factor = partitions.Max(static partition => partition.Nodes.Length);
+        TopicConfiguration after = topic.Configuration with { ReplicationFactor = factor };
+        if (setsFactor && factor > 0 && MinInSyncRule.FindProblem(topic.Configuration, after, view.State) is { } unmet)
+        {
+            return BrokerError.Invalid(unmet) with { KafkaCode = KafkaError.InvalidReplicationFactor };
+        }
+
+        return await metadata.ChangeAsync(new ReassignPartitions(topic.Id, partitions, setsFactor));
+    }
 
     public async ValueTask<BrokerError?> DeleteAsync(TopicName name)
     {
@@ -437,9 +448,27 @@ internal sealed partial class TopicService(
             : BrokerError.Invalid(problem) with { Rejection = MetadataError.TooManyTopics };
     }
 
-    private Result<TopicConfiguration> Apply(SettingsPatch patch, TopicConfiguration before) =>
-        SettingsMapper.Apply(patch, before, view.State.Configuration.TopicDefaults).Then<TopicConfiguration>(after =>
-            FindConfigProblem(before, after) is { } problem ? BrokerError.Invalid(ErrorTexts.InvalidSettings(problem)) : after);
+    private Result<TopicConfiguration> Apply(SettingsPatch patch, TopicConfiguration before)
+    {
+        Result<TopicConfiguration> after = SettingsMapper.Apply(patch, before, view.State.Configuration.TopicDefaults);
+        if (after.Error is { } error)
+        {
+            return error;
+        }
+
+        if (FindConfigProblem(before, after.Value) is { } problem)
+        {
+            return BrokerError.Invalid(ErrorTexts.InvalidSettings(problem));
+        }
+
+        if (before.Extra.Partitioner is null)
+        {
+            return after;
+        }
+
+        // Without a partitioner, the producers would disagree. Resetting it therefore selects that of a new topic.
+        return view.State.WithPartitioner(after.Value) is { } complete ? complete : SettingsTooLong;
+    }
 
     private static BrokerError InvalidConfig(string problem) =>
         BrokerError.Invalid(ErrorTexts.InvalidSettings(problem)) with { KafkaCode = KafkaError.InvalidConfig };
@@ -493,22 +522,6 @@ internal sealed partial class TopicService(
 
         return await DeleteRecordsAsync([new PartitionStart(partition, segment.Base + index)]);
     }
-
-    private void WarnOfMinInSync(TopicName topic, TopicConfiguration own)
-    {
-        int applied = TopicConfigs.Of(view.State).MinInSyncOf(own);
-        if (int.TryParse(own.Extra.Find(TopicConfig.MinInSync), CultureInfo.InvariantCulture, out int asked) && asked > applied)
-        {
-            LogMinInSyncUnmet(Log, topic, asked, applied);
-        }
-    }
-
-    [LoggerMessage(
-        2313,
-        LogLevel.Warning,
-        "Topic {Topic} sets min.insync.replicas={Asked}, but a write is acknowledged once {Applied} replicas have it. With acks=quorum, "
-            + "that is a majority of the replicas: raise the topic's replication factor for more")]
-    private static partial void LogMinInSyncUnmet(ILogger logger, TopicName topic, int asked, int applied);
 
     [LoggerMessage(
         2312,

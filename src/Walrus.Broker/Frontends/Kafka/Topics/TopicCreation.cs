@@ -48,8 +48,10 @@ internal sealed class TopicCreation(KafkaContext context)
             return Reject(topic, KafkaError.InvalidConfig, $"'{empty}' has no value");
         }
 
+        // The valid values of min.insync.replicas depend on the factor. An invalid factor is rejected later.
+        int factor = topic.Assignments.Count > 0 ? topic.Assignments[0].Nodes.Count : topic.Replicas;
         ConfigOutcome outcome = context.ChangeConfigs(
-            TopicConfiguration.Default,
+            TopicConfiguration.Default with { ReplicationFactor = factor > 0 ? factor : null },
             [.. topic.Configs.Select(static config => new ConfigChange(config.Name, ConfigOperation.Set, config.Value))],
             replacesAll: false);
         if (outcome.Configuration is not { } configuration)
