@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Net;
 using System.Text;
-using System.Text.Json;
 using Confluent.Kafka;
 using Walrus.Broker.Tests.Mirrors;
 using Walrus.Broker.Tests.Tools;
@@ -80,7 +79,7 @@ public sealed class NewTopicPartitionerTests
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync();
         await using WalrusConnection walrus = new(broker.Address);
-        await CreateOlderTopicAsync(broker);
+        await OlderTopic.CreateAsync(broker.Address, "older");
         await walrus.Admin.ConfigureAsync("older", new SettingsPatch().WithConfig("retention.ms", "-1"));
 
         foreach (string key in Keys)
@@ -103,7 +102,7 @@ public sealed class NewTopicPartitionerTests
         using TempDirectory backup = new();
         await using MirrorSites sites = await MirrorSites.StartAsync();
         await using WalrusBroker restored = await WalrusBroker.StartAsync();
-        await CreateOlderTopicAsync(sites.Source);
+        await OlderTopic.CreateAsync(sites.Source.Address, "older");
         await MirrorSites.AdministerAsync(sites.Source, "topics create pinned -p 3 partitioner=crc32c");
 
         await sites.CatchUpAsync();
@@ -131,14 +130,5 @@ public sealed class NewTopicPartitionerTests
         await connection.SendRawAsync(frame.WrittenSpan.ToArray());
 
         (await connection.ReceiveAsync()).ShouldNotBeNull().ShouldContain("different partitions");
-    }
-
-    /// <summary>Creates the topic <c>older</c> as the restore of an older release's backup does.</summary>
-    private static async Task CreateOlderTopicAsync(WalrusBroker broker)
-    {
-        using RawConnection connection = await RawConnection.ConnectAsync(IPEndPoint.Parse(broker.Address));
-        RestoredTopicDocument topic = new("older", [0, 0, 0], new OwnSettingsDocument(null, null, null, null, null, null), "");
-        string json = JsonSerializer.Serialize(new RestorePatch { Topic = topic }, ProtocolJson.Default.RestorePatch);
-        (await connection.AskAsync($"RESTORE {json}")).ShouldBe("OK");
     }
 }

@@ -1,6 +1,7 @@
 using Confluent.Kafka;
 using Walrus.Protocol;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 
 namespace Walrus.Console.Tests;
 
@@ -41,7 +42,7 @@ public sealed class WarningTests(Scene scene)
     public async Task Forms_WithDoubtfulInput_ReportIt()
     {
         Skip.If(Browser.Missing is not null, Browser.Missing);
-        await scene.Client.RegisterAsync("doubts", partitions: 2);
+        await OlderTopic.CreateAsync(scene.Cluster.AddressOf(1), "doubts");
         await using Visitor visitor = await scene.VisitAsync("/topics?name=doubts");
         await visitor.ClickAsync("button", "Settings");
         foreach ((string typed, string report) in new[] { ("3M", "not a unit"), ("7", "add a unit"), ("", "No setting was changed") })

@@ -18,7 +18,7 @@ internal static class PartitionerCheck
         if (description?.OwnSettings.Partitioner is null)
         {
             session.Warn(
-                $"'{topic}' has no partitioner, so this CLI uses crc32c. Kafka clients put most keys in other partitions, where a tombstone or "
+                $"'{topic}' has no partitioner, so crc32c applies. Kafka clients put most keys in other partitions, where a tombstone or "
                     + $"a new value does not replace them. Match your producers with `topics configure {topic} partitioner=NAME`: "
                     + "murmur2 for Java, crc32 for librdkafka and IRecordProducer, or crc32c for WalrusProducer and this CLI");
         }

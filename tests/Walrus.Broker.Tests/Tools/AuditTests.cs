@@ -42,11 +42,11 @@ public sealed class AuditTests
 
         bench.TakeAudit().ShouldBe(
         [
-            "ops created topic t: partitions=2, retention.ms=9000",
+            "ops created topic t: partitions=2, partitioner=crc32, retention.ms=9000",
             "admin configured topic t: retention.ms: 9000 -> 5000",
             "ops configured topic t: retention.ms: 5000 -> 1000",
             "ops added partitions to topic t: 2 -> 3",
-            "admin deleted topic t: partitions=3, retention.ms=1000",
+            "admin deleted topic t: partitions=3, partitioner=crc32, retention.ms=1000",
             "admin configured group g: consumer.session.timeout.ms: 45000 -> 9000",
             "ops changed access: added the grant app from * may write topic a*",
             "ops changed access: changed user app: password: old -> new",

@@ -104,7 +104,7 @@ public sealed class WarningTests(ConversionTests.Server server) : IClassFixture<
     [InlineData("topics create $; put $ -5; consume $ --group g")]
     [InlineData("topics create $ -p 3; topics configure $ partitioner=murmur2")]
     [InlineData("topics create $; put $ v; topics configure $ partitioner=murmur2")]
-    [InlineData("topics create $ -p 3; put $ v; topics configure $ partitioner=crc32")]
+    [InlineData("topics create $ -p 3; put $ v; topics configure $ partitioner=crc32 segment_entries=1000")]
     [InlineData("topics create $ -p 3; put $ -k a --null")]
     [InlineData("topics create $ cleanup.policy=compact; topics add-partitions $ --total 2")]
     [InlineData("topics create $ min.insync.replicas=2; topics configure $ min.insync.replicas=default")]
