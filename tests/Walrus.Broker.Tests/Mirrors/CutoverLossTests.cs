@@ -3,6 +3,7 @@ using Confluent.Kafka;
 using Walrus.Broker.Tests.Queues;
 using Walrus.Client;
 using Walrus.Testing;
+using Walrus.Testing.Network;
 using Walrus.Testing.Processes;
 using Walrus.Testing.Programs;
 using static Walrus.Broker.Tests.Mirrors.MirrorSites;
@@ -88,6 +89,8 @@ public sealed class CutoverLossTests
     {
         using TempDirectory backup = new();
         await using MirrorSites sites = await StartAsync();
+        await AdministerAsync(sites.Source, "topics delete orders");
+        await OlderTopic.CreateAsync(sites.Source.Address, Topic);
         await AdministerAsync(sites.Source, """
             cluster defaults partitioner=murmur2
             topics configure orders segment.ms=86400000 flush.ms=5

@@ -1,11 +1,14 @@
 using System.Net;
+using Shouldly;
 
 namespace Walrus.Testing.Network;
 
 /// <summary>Creates a topic without a partitioner, as the restore of an older release's backup does.</summary>
 public static class OlderTopic
 {
-    private const string Settings = """{"replication_factor":null,"acks":null,"segment_entries":null,"segment_bytes":null}""";
+    private const string Settings = """
+        {"replication_factor":null,"acks":null,"segment_entries":null,"segment_bytes":null,"retention_age":null,"retention_bytes":null}
+        """;
 
     /// <summary>The topic has three partitions.</summary>
     public static async Task CreateAsync(string address, string name)
