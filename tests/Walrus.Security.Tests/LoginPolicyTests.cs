@@ -6,11 +6,11 @@ public sealed class LoginPolicyTests
     private const string Subject = "CN=shop,O=Acme";
 
     [Theory]
-    [InlineData(LoginBy.Any, true, "", false, false)]
-    [InlineData(LoginBy.Any, false, "", false, false)]
-    [InlineData(LoginBy.Any, true, "rules", true, false)]
-    [InlineData(LoginBy.Any, false, "rules allow", true, false)]
-    [InlineData(LoginBy.Any, true, "chosen allow", false, true)]
+    [InlineData(LoginBy.Password, true, "", false, false)]
+    [InlineData(LoginBy.Password, false, "", false, false)]
+    [InlineData(LoginBy.Password, true, "rules", true, false)]
+    [InlineData(LoginBy.Password, false, "rules allow", true, false)]
+    [InlineData(LoginBy.Password, true, "chosen allow", false, true)]
     [InlineData(LoginBy.Certificate, true, "allow", true, false)]
     [InlineData(LoginBy.Certificate, false, "", true, false)]
     [InlineData(LoginBy.Token, false, "rules chosen", false, true)]

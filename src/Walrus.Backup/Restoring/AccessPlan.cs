@@ -54,7 +54,27 @@ internal sealed record AccessPlan(AccessPatch Access, IReadOnlyList<string> Note
                     + "everyone: run `users create NAME --role admin` first; nothing was changed");
         }
 
-        GrantDocument[] grants = [.. (saved.Grants ?? []).Where(grant => grant.IsDenied || grant.IsGroup || !deleted.Contains(grant.User))];
+        HashSet<string> strangers = [.. deleted];
+        foreach (var user in users.Where(user => user.LoginBy is not null && existing.ContainsKey(user.Name)))
+        {
+            var present = existing[user.Name].LoginBy;
+            if (present == user.LoginBy)
+            {
+                continue;
+            }
+
+            // A token and a certificate of one name can belong to different people.
+            var fix = $"if it is the backup's user, run `users login-by {user.Name} {user.LoginBy}`";
+            if (present is not null)
+            {
+                strangers.Add(user.Name);
+                fix = $"it does not get the backup's grants; {fix}, and add them";
+            }
+
+            notes.Add($"user {user.Name} logs in by {present ?? "password"} in this cluster: {fix}");
+        }
+
+        var grants = (saved.Grants ?? []).Where(grant => grant.IsDenied || grant.IsGroup || !strangers.Contains(grant.User)).ToArray();
         return new AccessPlan(saved with { Users = users, Grants = grants }, notes);
     }
 

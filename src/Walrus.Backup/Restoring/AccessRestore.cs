@@ -3,7 +3,7 @@ using Walrus.Protocol;
 
 namespace Walrus.Backup;
 
-/// <summary>Restores users, grants and the access mode. An existing user can only gain a limit on its logins.</summary>
+/// <summary>Restores users, grants and the access mode. An existing user keeps its password and its kind of login.</summary>
 internal static class AccessRestore
 {
     /// <summary>Small, because the broker spends milliseconds on the check of each new password.</summary>
@@ -31,7 +31,7 @@ internal static class AccessRestore
         var saved = plan.Access;
         var there = await client.AccessAsync(cancellationToken);
         var existing = there.Users.Select(static user => user.Name).ToHashSet(StringComparer.Ordinal);
-        var users = await FindMissingLimitsAsync(client, saved, there, note, cancellationToken);
+        List<UserPatch> users = [];
         foreach (var user in saved.Users ?? [])
         {
             if (existing.Contains(user.Name))
@@ -49,7 +49,7 @@ internal static class AccessRestore
             await client.ChangeAccessAsync(new AccessPatch { RevokedUsers = names }, cancellationToken);
         }
 
-        // Allow grants come after the denies and the users' limits, so that an interrupted restore allows no more than a complete one.
+        // Allow grants come after the denies and the users, so that an interrupted restore allows no more than a complete one.
         var grants = (saved.Grants ?? []).Except(there.Grants).ToLookup(static grant => grant.IsDenied);
         AccessPatch[] patches =
         [
@@ -75,34 +75,5 @@ internal static class AccessRestore
         {
             await client.ChangeAccessAsync(new AccessPatch { Mode = saved.Mode }, cancellationToken);
         }
-    }
-
-    /// <summary>Existing users get the backup's grants, so they need the limits that guarded those grants.</summary>
-    private static async Task<List<UserPatch>> FindMissingLimitsAsync(
-        WalrusClient client, AccessPatch saved, AccessDocument there, Action<string> note, CancellationToken cancellationToken)
-    {
-        var limits = there.Users.ToDictionary(static user => user.Name, static user => user.LoginBy, StringComparer.Ordinal);
-        List<UserPatch> patches = [];
-        foreach (var user in saved.Users ?? [])
-        {
-            if (user.LoginBy is not { } kind || !limits.TryGetValue(user.Name, out var present) || present == kind)
-            {
-                continue;
-            }
-
-            // A limit on the restore's own user could end its login.
-            var identity = await client.GetIdentityAsync(cancellationToken);
-            if (present is null && identity.User != user.Name)
-            {
-                note($"user {user.Name} gets the backup's limit, and logs in by {kind}");
-                patches.Add(new UserPatch(user.Name) { IsNew = false, LoginBy = kind });
-            }
-            else
-            {
-                note($"warning: user {user.Name} gets the backup's grants without its limit; run `users login-by {user.Name} {kind}`");
-            }
-        }
-
-        return patches;
     }
 }

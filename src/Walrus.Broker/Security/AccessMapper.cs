@@ -18,12 +18,8 @@ internal static class AccessMapper
     private static readonly FrozenDictionary<string, ResourceKind> Resources =
         Enum.GetValues<ResourceKind>().Where(resource => resource != ResourceKind.None).ToFrozenDictionary(Word, StringComparer.Ordinal);
 
-    private static readonly FrozenDictionary<string, LoginBy> LoginKinds = new Dictionary<string, LoginBy>(StringComparer.Ordinal)
-    {
-        ["certificate"] = LoginBy.Certificate,
-        ["token"] = LoginBy.Token,
-        ["password"] = LoginBy.Any,
-    }.ToFrozenDictionary(StringComparer.Ordinal);
+    private static readonly FrozenDictionary<string, LoginBy> LoginKinds =
+        Enum.GetValues<LoginBy>().ToFrozenDictionary(Word, StringComparer.Ordinal);
 
     /// <summary>Builds the ACCESS response, which contains no credentials.</summary>
     public static AccessDocument Of(AccessTable table, TokenOptions? tokens) => new(
@@ -61,7 +57,7 @@ internal static class AccessMapper
         RevokedUsers = table.Revocations.IsEmpty ? null : [.. table.Revocations.Keys.Where(table.IsRevoked)],
     };
 
-    public static string? LoginByOf(User user) => user.LoginBy == LoginBy.Any ? null : Word(user.LoginBy);
+    public static string? LoginByOf(User user) => user.LoginBy == LoginBy.Password ? null : Word(user.LoginBy);
 
     public static CredentialDocument[] CredentialsOf(User user) =>
     [
@@ -150,7 +146,7 @@ internal static class AccessMapper
             return $"user {patch.Name} has no password; give it one first";
         }
 
-        if (loginBy != LoginBy.Any && level < FormatLevel.Five)
+        if (loginBy != LoginBy.Password && level < FormatLevel.Five)
         {
             return $"limiting the logins of {patch.Name} needs format level 5; upgrade every node, and run `walrus-cli cluster level 5`";
         }

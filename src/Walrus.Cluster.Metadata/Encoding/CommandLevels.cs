@@ -9,7 +9,7 @@ public static class CommandLevels
         CompleteSeal { Loss: not null } => FormatLevel.Six,
         CompleteSeal { Origin.Bits: not 0 } => FormatLevel.Five,
         ChangeAccess access when access.Changes.Any(
-            static change => change is Security.SetUser { User.LoginBy: not Security.LoginBy.Any }) => FormatLevel.Five,
+            static change => change is Security.SetUser { User.LoginBy: not Security.LoginBy.Password }) => FormatLevel.Five,
         ReassignPartitions => FormatLevel.Four,
         ChangeAccess access when access.Changes.Any(
             static change => change is Security.AddGrant { Grant.IsGroup: true } or Security.DropGrant { Grant.IsGroup: true }) =>

@@ -29,7 +29,7 @@ public sealed record LoginPolicy
             return table.IsRevoked(user) || AdmitsUnstored(table, user, subject) ? null : CreateUser;
         }
 
-        if (stored.LoginBy == LoginBy.Certificate || (stored.LoginBy == LoginBy.Any && HasCertificateRules))
+        if (stored.LoginBy == LoginBy.Certificate || (stored.LoginBy == LoginBy.Password && HasCertificateRules))
         {
             return null;
         }

@@ -6,7 +6,7 @@ namespace Walrus.Security;
 public enum LoginBy : byte
 {
     /// <summary>Neither, unless a flag of the node allows it.</summary>
-    Any = 0,
+    Password = 0,
 
     /// <summary>A client certificate, but no token. Requires format level 5.</summary>
     Certificate = 1,

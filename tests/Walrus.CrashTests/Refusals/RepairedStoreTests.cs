@@ -61,7 +61,7 @@ public sealed class RepairedStoreTests
         string line = await Refusal.OfAsync(repaired);
 
         line.ShouldMention("no other node");
-        line.ShouldContain($"`walrus-cli export __seg.NUMBER FILE --data-dir {repaired.DataDirectory}`");
+        line.ShouldContain($"`walrus-cli export __seg.NUMBER FILE --output json --data-dir {repaired.DataDirectory}`");
         await using ChildProcess export = Cli(store, "export", "__seg.3", "--data-dir", repaired.DataDirectory);
         (await export.FinishAsync()).Output.Split('\n').ShouldBe(Enumerable.Range(0, DamagedStore.Entries).Select(DamagedStore.Payload));
     }

@@ -231,9 +231,9 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(null, false)]
-    [InlineData("token", true)]
-    public async Task Restore_OverAnExistingUser_AddsAMissingLimitAndKeepsAnother(string? present, bool admitsToken)
+    [InlineData(null)]
+    [InlineData("token")]
+    public async Task Restore_OverAnExistingUser_GivesItsTokenNoRightsOfTheCertificate(string? present)
     {
         using TempDirectory folder = new();
         await CliAsync(_node, "users", "create", Deployer, "--no-password", "--login-by", "certificate");
@@ -245,8 +245,8 @@ public sealed class LoginByTests : IAsyncLifetime, IDisposable
         string notes = await CliAsync(restored, "restore", folder.File("backup"));
 
         await using WalrusClient client = restored.ClientOf(ByToken);
-        (await IsAdministratorAsync(client)).ShouldBe(admitsToken);
-        notes.Contains($"users login-by {Deployer} certificate", StringComparison.Ordinal).ShouldBe(admitsToken);
+        (await IsAdministratorAsync(client)).ShouldBeFalse();
+        notes.ShouldMention($"users login-by {Deployer} certificate");
     }
 
     [Fact]

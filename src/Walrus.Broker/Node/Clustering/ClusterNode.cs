@@ -291,8 +291,8 @@ internal sealed partial class ClusterNode : IAsyncDisposable
             throw new NodeStartException(
                 $"This broker's topic metadata is corrupt, and no other node has a replica. {forgotten} No broker can start from "
                     + $"{_context.Directory}, but the records can be salvaged: `walrus-cli inspect {_context.Directory}` lists "
-                + $"the topics by number, and `walrus-cli export __seg.NUMBER FILE --data-dir {_context.Directory}` exports one topic. "
-                + $"Then start with an empty directory and import the files.");
+                + $"the topics by number, and `walrus-cli export __seg.NUMBER FILE --output json --data-dir {_context.Directory}` "
+                + "exports one topic. Then start with an empty directory, and import the files with `--format json`.");
         }
     }
 

@@ -5,7 +5,7 @@ namespace Walrus.Cluster.Tests.Metadata.Encoding;
 public sealed class LoginByTests
 {
     [Theory]
-    [InlineData(LoginBy.Any, "01", 1)]
+    [InlineData(LoginBy.Password, "01", 1)]
     [InlineData(LoginBy.Certificate, "03", 5)]
     [InlineData(LoginBy.Token, "05", 5)]
     public void Snapshot_WithAnAdministrator_EndsWithTheDocumentedBytes(LoginBy kind, string flags, int level)
