@@ -12,6 +12,7 @@ internal sealed class EntryRouter(EntryStore store, IDurableTarget target, TimeP
     /// <summary>An earlier run may have sent the entries below this number, so their routes must not change.</summary>
     private readonly long _firstNew = store.End;
 
+    /// <summary>Returns the entry's partition.</summary>
     /// <exception cref="TargetException">The topic has no route yet, and the broker cannot give one.</exception>
     public async ValueTask<int> ChooseAsync(StoredEntry entry, CancellationToken cancellationToken)
     {

@@ -9,15 +9,16 @@ public sealed class BrokenOutputTests(ConversionTests.Server server) : IClassFix
     private const int Jobs = 600;
 
     private readonly string _topic = $"t{Guid.NewGuid():N}";
-    private readonly WalrusClient _client = new(new WalrusClientOptions { Address = server.Broker.Address });
+
+    private WalrusClient Client { get; } = new(new WalrusClientOptions { Address = server.Broker.Address });
 
     public async Task InitializeAsync()
     {
-        await _client.CreateTopicAsync(_topic);
-        await Task.WhenAll(Enumerable.Range(0, Jobs).Select(job => _client.PutAsync(_topic, $"{job}").AsTask()));
+        await Client.CreateTopicAsync(_topic);
+        await Task.WhenAll(Enumerable.Range(0, Jobs).Select(job => Client.PutAsync(_topic, $"{job}").AsTask()));
     }
 
-    public async Task DisposeAsync() => await _client.DisposeAsync();
+    public async Task DisposeAsync() => await Client.DisposeAsync();
 
     [Theory]
     [InlineData("consume $ --group $", "", false, 0)]
@@ -27,7 +28,7 @@ public sealed class BrokenOutputTests(ConversionTests.Server server) : IClassFix
     [InlineData("", "TAKE $ $ 5\n", true, 1)]
     public async Task Group_WhoseOutputFails_KeepsEveryRecordAndItsAttempts(string command, string input, bool isDisk, int code)
     {
-        await _client.ConfigureGroupAsync(_topic, new Dictionary<string, string?> { ["share.delivery.count.limit"] = "2" });
+        await Client.ConfigureGroupAsync(_topic, new Dictionary<string, string?> { ["share.delivery.count.limit"] = "2" });
         for (var run = 0; run < 3; run++)
         {
             await using Stream output = isDisk ? new FullDisk() : new ClosedPipe();
