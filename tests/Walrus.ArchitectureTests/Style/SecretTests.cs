@@ -35,6 +35,7 @@ public sealed partial class SecretTests
         .. record.Members.OfType<PropertyDeclarationSyntax>().Select(static property => (property.Type, property.Identifier)),
     ];
 
-    [GeneratedRegex(@"(Password|Secret|Token|Credentials|ConnectionString|Options\.Address)$", RegexOptions.NonBacktracking)]
+    [GeneratedRegex(@"(Password|Secret|Token|Credentials|ConnectionString|Options\.Address)$",
+        RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretName();
 }
