@@ -1,11 +1,15 @@
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
+using Walrus.Cli.Terminal;
 using Walrus.Client;
 using Walrus.Protocol;
 
 namespace Walrus.Cli.Groups;
 
-/// <summary>Prints a native group's records in batches. A batch is acknowledged after it is flushed, and released if that fails.</summary>
+/// <summary>
+/// Prints a native group's records in batches. A batch is acknowledged after it is flushed, and released if that fails. A pipe gets one
+/// record at a time, because a reader such as <c>head</c> takes all that is there, and drops what it does not need.
+/// </summary>
 /// <param name="session">The session.</param>
 /// <param name="topic">The topic.</param>
 /// <param name="group">The group.</param>
@@ -59,34 +63,50 @@ internal sealed class GroupPrinter(
 
     private async Task PrintAsync(List<Delivery> batch, CancellationToken cancellationToken)
     {
+        var read = 0;
         try
+        {
+            await ExtendLocksUntilAsync(WriteAsync(), batch, cancellationToken);
+        }
+        catch
+        {
+            // If a request fails too, its records return after their visibility timeout.
+            using var timeout = new CancellationTokenSource(Limits.ClientLastEntryWait, session.Time);
+            List<Task> requests = [session.Client.ReleaseUnusedAsync(topic, group, ReceiptsOf(batch[read..]), timeout.Token)];
+            if (read > 0)
+            {
+                requests.Add(session.Client.AckAsync(topic, group, ReceiptsOf(batch[..read]), timeout.Token));
+            }
+
+            await Task.WhenAll(requests).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        async Task WriteAsync()
         {
             foreach (var delivery in batch)
             {
                 await print(delivery, cancellationToken);
+                if (session.Output.IsPipe)
+                {
+                    await session.Output.FlushAsync(CancellationToken.None);
+                    await OutputPipe.WaitUntilReadAsync(session.Time, cancellationToken);
+                    read++;
+                }
             }
 
-            await FlushAsync(batch, cancellationToken);
-        }
-        catch
-        {
-            // If the release fails too, the records return after their visibility timeout.
-            using var timeout = new CancellationTokenSource(Limits.ClientLastEntryWait, session.Time);
-            Task release = session.Client.ReleaseUnusedAsync(topic, group, ReceiptsOf(batch), timeout.Token);
-            await release.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
+            await session.Output.FlushAsync(CancellationToken.None);
         }
     }
 
     /// <summary>Extends the locks while a slow reader blocks the output, so that no other consumer gets the records too.</summary>
-    private async Task FlushAsync(List<Delivery> batch, CancellationToken cancellationToken)
+    private async Task ExtendLocksUntilAsync(Task writing, List<Delivery> batch, CancellationToken cancellationToken)
     {
-        var flush = session.Output.FlushAsync(CancellationToken.None);
         while (true)
         {
-            await flush.WaitAsync(options.Visibility / 3, session.Time, CancellationToken.None)
+            await writing.WaitAsync(options.Visibility / 3, session.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (flush.IsCompleted)
+            if (writing.IsCompleted)
             {
                 break;
             }
@@ -95,7 +115,7 @@ internal sealed class GroupPrinter(
             await extension.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await flush;
+        await writing;
     }
 
     /// <summary>Retries transient failures at least as long as a RECEIVE does, and then fails the command.</summary>

@@ -10,4 +10,6 @@ internal sealed class BrokenOutputException(IOException inner) : Exception(inner
 
     /// <summary>True when the reader of the output has closed it.</summary>
     public bool ReaderIsGone { get; } = inner.HResult is Epipe or WindowsBrokenPipe or WindowsPipeClosing or WindowsPipeNotConnected;
+
+    public static BrokenOutputException OfClosedPipe() => new(new IOException("Broken pipe", Epipe));
 }

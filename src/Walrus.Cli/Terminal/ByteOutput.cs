@@ -8,6 +8,9 @@ internal sealed class ByteOutput(Stream stream)
     private byte[] _buffer = new byte[Limits.OutputBufferBytes / 16];
     private int _used;
 
+    /// <summary>True if the stream is the <see cref="OutputPipe"/>.</summary>
+    public bool IsPipe { get; init; }
+
     public void Write(ReadOnlySpan<byte> bytes)
     {
         MakeRoom(bytes.Length);

@@ -21,7 +21,7 @@ internal static class StandardStreams
             ? WindowsConsole.OpenOutput(Console.OpenStandardError)
             : Console.OpenStandardError();
         var error = new StreamWriter(errorStream, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false)) { AutoFlush = true };
-        return new CliConsole(input, new ByteOutput(OpenOutput()), error, ReadFacts());
+        return new CliConsole(input, new ByteOutput(OpenOutput()) { IsPipe = OutputPipe.Exists() }, error, ReadFacts());
     }
 
     /// <summary>The shell's history file.</summary>
