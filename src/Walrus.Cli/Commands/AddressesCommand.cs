@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Terminal;
@@ -7,7 +8,7 @@ using Walrus.Client;
 namespace Walrus.Cli.Commands;
 
 /// <summary><c>addresses</c>, <c>addresses save</c>, <c>addresses delete</c></summary>
-internal static class AddressesCommand
+internal static partial class AddressesCommand
 {
     public static Command Create(CommandRunner runner)
     {
@@ -34,13 +35,17 @@ internal static class AddressesCommand
         {
             foreach (var (name, servers) in session.Context.Addresses.All)
             {
-                session.Output.WriteLine($"{name} {servers}");
+                session.Output.WriteLine($"{name} {Password().Replace(servers, "***")}");
             }
 
             return Task.FromResult(ExitCode.Done);
         });
         return list;
     }
+
+    /// <summary>Matches the password of a connection string.</summary>
+    [GeneratedRegex("(?<=://[^:@]*:).*(?=@)", RegexOptions.None, matchTimeoutMilliseconds: -1)]
+    private static partial Regex Password();
 
     private static Argument<string> Name()
     {

@@ -12,6 +12,14 @@ public sealed class AddressTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
+    public async Task List_WithAConnectionString_HidesItsPassword()
+    {
+        await RunAsync(null, "addresses", "save", "shop", "walrus://shop:herrings@127.0.0.1:1");
+
+        (await RunAsync(null, "addresses")).ShouldBe((0, "shop walrus://shop:***@127.0.0.1:1\n", ""));
+    }
+
+    [Fact]
     public async Task Address_SavedUnderAName_IsUsedByIt()
     {
         await using var broker = new FakeBroker();
