@@ -22,6 +22,21 @@ public sealed partial class Cursor
         cancellationToken.ThrowIfCancellationRequested();
     }
 
+    /// <summary>The cursor cannot tell which of several loops has called, so it finishes the entry of none.</summary>
+    private ValueTask<AppendResult> StageCommit()
+    {
+        lock (_gate)
+        {
+            if (_loops.Count == 1)
+            {
+                ForgetInFlight(Offset.Zero);
+            }
+
+            _requested = At;
+            return StageAndWait(Processed(At), isSeek: true);
+        }
+    }
+
     private ConsumeLoop AddLoop()
     {
         ConsumeLoop loop = new();

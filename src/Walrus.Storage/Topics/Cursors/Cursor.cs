@@ -165,15 +165,15 @@ public sealed partial class Cursor
     }
 
     /// <summary>
-    /// Marks all delivered entries as processed, including those of other readers, and persists the position according to the fsync
-    /// schedule. Call it if you stop reading before the end of the log.
+    /// Marks the delivered entries as processed, and persists the position according to the fsync schedule. Call it before you stop reading
+    /// early. While several <see cref="ConsumeAsync"/> loops run, it leaves their current entries unfinished.
     /// </summary>
     /// <exception cref="StorageException">The position update failed.</exception>
-    public ValueTask CommitAsync(CancellationToken cancellationToken = default) => MoveAsync(Position, cancellationToken);
+    public ValueTask CommitAsync(CancellationToken cancellationToken = default) => MoveCoreAsync(to: null, cancellationToken);
 
     /// <summary>The synchronous version of <see cref="CommitAsync"/>.</summary>
     /// <exception cref="StorageException">The position update failed.</exception>
-    public void Commit() => Move(Position);
+    public void Commit() => MoveCore(to: null);
 
     /// <summary>
     /// Seeks to <paramref name="to"/>, which must be between the log start and the visible end, inclusive. Persists the position according
@@ -181,23 +181,12 @@ public sealed partial class Cursor
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> is below the log start or beyond the visible end.</exception>
     /// <exception cref="StorageException">The position update failed.</exception>
-    public async ValueTask MoveAsync(Offset to, CancellationToken cancellationToken = default)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        ValueTask<AppendResult> move = Seek(to);
-        _log.Kick();
-        _ = await PartitionLog.Cancellable(move, cancellationToken);
-    }
+    public ValueTask MoveAsync(Offset to, CancellationToken cancellationToken = default) => MoveCoreAsync(to, cancellationToken);
 
     /// <summary>The synchronous version of <see cref="MoveAsync"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="to"/> is out of range.</exception>
     /// <exception cref="StorageException">The position update failed.</exception>
-    public void Move(Offset to)
-    {
-        ValueTask<AppendResult> move = Seek(to);
-        _log.Kick(mayRunHere: true);
-        _ = SyncWait.For(move);
-    }
+    public void Move(Offset to) => MoveCore(to);
 
     /// <summary>
     /// Seeks to the first visible entry with a timestamp at or after <paramref name="time"/>, or to the visible end. Returns the new
@@ -227,10 +216,30 @@ public sealed partial class Cursor
 
     private ReadResult Nothing() => ReadResult.Nothing(ReadOutcome.EndOfLog, Position, _log.Start, _log.VisibleEnd(_visibility));
 
-    private ValueTask<AppendResult> Seek(Offset to)
+    private async ValueTask MoveCoreAsync(Offset? to, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        ValueTask<AppendResult> move = SeekOrCommit(to);
+        _log.Kick();
+        _ = await PartitionLog.Cancellable(move, cancellationToken);
+    }
+
+    private void MoveCore(Offset? to)
+    {
+        ValueTask<AppendResult> move = SeekOrCommit(to);
+        _log.Kick(mayRunHere: true);
+        _ = SyncWait.For(move);
+    }
+
+    private ValueTask<AppendResult> SeekOrCommit(Offset? to)
     {
         _log.ThrowIfNotWritable();
         ThrowIfDeleted();
+        return to is { } target ? Seek(target) : StageCommit();
+    }
+
+    private ValueTask<AppendResult> Seek(Offset to)
+    {
         Offset end = _log.VisibleEnd(_visibility);
         if (to < _log.Start || to > end)
         {

@@ -98,6 +98,23 @@ public sealed class FailedJobTests : IDisposable
         await slow.DisposeAsync();
     }
 
+    [Fact]
+    public async Task Commit_OfOneOfTwoLoops_KeepsTheOthersJob()
+    {
+        await RunAsync(jobs: 5, async cursor =>
+        {
+            await using IAsyncEnumerator<Entry> failing = cursor.ConsumeAsync().GetAsyncEnumerator();
+            await using IAsyncEnumerator<Entry> committing = cursor.ConsumeAsync().GetAsyncEnumerator();
+            await committing.MoveNextAsync();
+            await failing.MoveNextAsync();
+            await committing.MoveNextAsync();
+
+            await cursor.CommitAsync();
+        });
+
+        (await SavedPositionAsync()).ShouldBe(1);
+    }
+
     private static async Task<long?> ReadAsync(Cursor cursor, string read)
     {
         switch (read)
