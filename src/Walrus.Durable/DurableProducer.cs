@@ -95,9 +95,10 @@ public sealed class DurableProducer : IAsyncDisposable
     public IAsyncEnumerable<RejectedEntry> ReadRejectedAsync(CancellationToken cancellationToken = default) =>
         _store.Rejected.ReadAsync(cancellationToken);
 
-    /// <summary>Deletes a rejected entry, and all that <see cref="ReadRejectedAsync"/> returns before it.</summary>
+    /// <summary>Deletes the oldest rejected entry.</summary>
     /// <param name="last">An entry that this producer's <see cref="ReadRejectedAsync"/> returned.</param>
-    /// <param name="cancellationToken">Stops the wait; the entries are still deleted.</param>
+    /// <param name="cancellationToken">Stops the wait; the entry is still deleted.</param>
+    /// <exception cref="InvalidOperationException">An older entry is still kept. Nothing was deleted.</exception>
     public Task DeleteRejectedAsync(RejectedEntry last, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(last);

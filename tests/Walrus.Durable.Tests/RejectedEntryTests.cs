@@ -78,6 +78,8 @@ public sealed class RejectedEntryTests : IAsyncLifetime, IDisposable
             RejectedEntry kept = await second.ReadRejectedAsync().FirstAsync();
             (kept.Topic, kept.Partition, kept.Data.Text, kept.Data.FindHeader("by")).ShouldBe((Topic, 0, large.Text, "test"));
             kept.Reason.ShouldMention("20000");
+            RejectedEntry newer = await second.ReadRejectedAsync().LastAsync();
+            await Should.ThrowAsync<InvalidOperationException>(() => second.DeleteRejectedAsync(newer));
             await second.DeleteRejectedAsync(kept);
             second.Rejected.ShouldBe(1);
         }

@@ -103,9 +103,18 @@ internal sealed class RejectedLog(PartitionLog log) : IDisposable
         }
     }
 
-    /// <summary>Deletes the entries below an offset of this log.</summary>
+    /// <summary>Deletes the oldest entry, which ends at <paramref name="end"/>. The log can only lose its start.</summary>
     public async Task TrimAsync(Offset end)
     {
+        lock (_gate)
+        {
+            if (_numbersByEnd.Count > 0 && _numbersByEnd.Keys.First() < end.Value)
+            {
+                throw new InvalidOperationException(
+                    "An older rejected entry is still kept. Delete the entries in the order in which ReadRejectedAsync returns them.");
+            }
+        }
+
         _ = await log.TrimAsync(end).ConfigureAwait(false);
         lock (_gate)
         {
