@@ -5,6 +5,13 @@ namespace Walrus.Backup;
 
 internal static class DefaultsChange
 {
+    /// <summary>Returns the change that sets only the retention of <paramref name="saved"/>.</summary>
+    public static SettingsPatch RetentionOf(OwnSettingsDocument saved) => new()
+    {
+        RetentionAge = new(TimeSpan.FromMilliseconds(saved.RetentionAge ?? 0)),
+        RetentionBytes = new(saved.RetentionBytes ?? 0),
+    };
+
     /// <summary>Changes the cluster's default topic settings. First reports each topic whose retention the change will shorten.</summary>
     public static async Task ApplyAsync(
         WalrusClient client, SettingsPatch change, Action<string> report, CancellationToken cancellationToken)

@@ -9,12 +9,16 @@ namespace Walrus.Backup;
 /// </summary>
 internal static class EmptyClusterCheck
 {
-    /// <summary>Throws if a topic of <paramref name="live"/> that the backup lacks has ever had a record.</summary>
+    /// <summary>Every new cluster has this topic.</summary>
+    private const string FirstTopic = "logs";
+
+    /// <summary>Throws if a topic that the backup lacks has ever had a record, or would get a shorter retention.</summary>
     public static async Task RunAsync(
         RetryingClient target, SavedClusterDocument live, BackupManifest backup, string fix, CancellationToken cancellationToken)
     {
         var saved = backup.Topics.Select(static topic => topic.Saved.Name);
-        foreach (var name in live.Topics.Select(static topic => topic.Name).Except(saved, StringComparer.Ordinal))
+        string[] others = [.. live.Topics.Select(static topic => topic.Name).Except(saved, StringComparer.Ordinal)];
+        foreach (var name in others)
         {
             var state = await target.RetryAsync(client => client.KnownStateAsync(name, cancellationToken), cancellationToken);
             if (state.Partitions.Any(static partition => partition.EndOffset != 0))
@@ -23,6 +27,21 @@ internal static class EmptyClusterCheck
                     $"this cluster is in use, because topic '{name}' has records, and the restored defaults and grants would apply to "
                         + $"it: {fix}; nothing was changed");
             }
+        }
+
+        string[] created = [.. others.Where(static name => name != FirstTopic)];
+        if (created.Length == 0 || backup.Cluster.Defaults is { RetentionAge: null or 0, RetentionBytes: null or 0 })
+        {
+            return;
+        }
+
+        var retention = DefaultsChange.RetentionOf(backup.Cluster.Defaults);
+        var shortened = await target.RetryAsync(client => client.PreviewDefaultsAsync(retention, cancellationToken), cancellationToken);
+        if (shortened.FirstOrDefault(created.Contains) is { } affected)
+        {
+            throw new BackupException(
+                $"the backup's default retention would shorten that of topic '{affected}': set its own retention.ms and retention.bytes, "
+                    + "or delete it; nothing was changed");
         }
     }
 }

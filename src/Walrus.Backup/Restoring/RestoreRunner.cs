@@ -347,6 +347,12 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
         var json = System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(cluster.Defaults, ProtocolJson.Default.OwnSettingsDocument);
         if (SettingsPatchJson.TryRead(new System.Buffers.ReadOnlySequence<byte>(json), out var defaults, out _))
         {
+            // A backup omits a partitioner that was not set. The target's own would move the keys of topics that have none.
+            if (cluster.Defaults.Partitioner is null && (await retrying.Client.DefaultsAsync(cancellationToken)).Partitioner is not null)
+            {
+                defaults = defaults with { Partitioner = new SettingChange<Partitioner>(null) };
+            }
+
             await DefaultsChange.ApplyAsync(retrying.Client, defaults, note, cancellationToken);
         }
 

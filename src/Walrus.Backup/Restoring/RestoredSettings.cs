@@ -17,15 +17,10 @@ internal sealed class RestoredSettings(RetryingClient target, RestoreRequest req
         RetryingClient target, RestoreRequest request, IReadOnlyList<BackupTopic> topics, Action<string> note,
         CancellationToken cancellationToken)
     {
-        var saved = request.Backup.Cluster.Defaults;
         if (request.Topics is null)
         {
             // The other defaults follow at the end. Until then, the target's own retention would apply to the restored records.
-            var retention = new SettingsPatch
-            {
-                RetentionAge = new(TimeSpan.FromMilliseconds(saved.RetentionAge ?? 0)),
-                RetentionBytes = new(saved.RetentionBytes ?? 0),
-            };
+            var retention = DefaultsChange.RetentionOf(request.Backup.Cluster.Defaults);
             await target.RetryAsync(client => DefaultsChange.ApplyAsync(client, retention, note, cancellationToken), cancellationToken);
         }
         else

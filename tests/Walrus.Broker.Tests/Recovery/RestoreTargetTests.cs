@@ -33,7 +33,7 @@ public sealed class RestoreTargetTests : IAsyncLifetime
     public async Task FullRestore_IntoAClusterInUse_ChangesNothing(string option)
     {
         await RunAsync(
-            _source, "cluster defaults retention_age=5s", "users create shop --no-password", "grants add shop all *",
+            _source, "cluster defaults retention_age=5s", "users create shop --no-password --login-by token", "grants add shop all *",
             "groups config mail share.delivery.count.limit=2", $"backup {Backups}");
         await RunAsync(_target, "topics create ledger", "put ledger paid");
         string before = await DescribeAsync(_target);
@@ -45,6 +45,27 @@ public sealed class RestoreTargetTests : IAsyncLifetime
         (await DescribeAsync(_target)).ShouldBe(before);
     }
 
+    [Fact]
+    public async Task FullRestore_ThatWouldShortenAnEmptyTopicsRetention_WaitsForThatTopicsOwnSetting()
+    {
+        await RunAsync(_source, "cluster defaults retention_age=1h", $"backup {Backups}");
+        await RunAsync(_target, "topics create ledger");
+
+        (await _target.CliAsync($"restore {Backups}", code: 1)).ShouldMention("'ledger'", "retention.ms", "nothing was changed");
+
+        await RunAsync(_target, "topics configure ledger retention.ms=-1", $"restore {Backups}");
+    }
+
+    [Fact]
+    public async Task FullRestore_OfABackupWithoutADefaultPartitioner_RemovesTheTargets()
+    {
+        await RunAsync(_source, $"backup {Backups}");
+
+        await RunAsync(_target, "cluster defaults partitioner=murmur2", $"restore {Backups}");
+
+        (await _target.Client.DefaultsAsync()).Partitioner.ShouldBe((await _source.Client.DefaultsAsync()).Partitioner);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -52,7 +73,8 @@ public sealed class RestoreTargetTests : IAsyncLifetime
     {
         await RunAsync(_source, "users create shop --new-password-file ~/old", "grants add shop all *", $"backup {Backups}");
         Workbench target = isSameCluster ? _source : _target;
-        await RunAsync(target, isSameCluster ? "topics delete clicks" : "users create shop --no-password", "users delete shop");
+        string first = isSameCluster ? "topics delete clicks" : "users create shop --no-password --login-by token";
+        await RunAsync(target, first, "users delete shop");
 
         await target.CliAsync($"restore {Backups}");
 
@@ -84,7 +106,7 @@ public sealed class RestoreTargetTests : IAsyncLifetime
         await RunAsync(
             _source, "users create admin --role admin --new-password-file ~/old", "access required",
             $"backup {Backups} --user admin --password-file ~/old");
-        await RunAsync(_target, "users create admin --no-password", "users delete admin");
+        await RunAsync(_target, "users create admin --no-password --login-by token", "users delete admin");
 
         (await _target.CliAsync($"restore {Backups}", code: 1)).ShouldMention("--role admin", "nothing was changed");
 
