@@ -68,6 +68,17 @@ public sealed class TrustedProxyTests
         }
     }
 
+    [Fact]
+    public async Task TcpForwarderOnTheLoopback_ThatABrowserReachesAtAnotherAddress_IsNotLocal()
+    {
+        await using NodeFixture node = await NodeFixture.StartAsync();
+        using HttpClient http = new() { DefaultRequestHeaders = { Host = "192.0.2.7:8081" } };
+
+        using HttpResponseMessage response = await http.GetAsync(new Uri($"http://{node.Host.Http}/api/v1/topics"));
+
+        response.StatusCode.ShouldBe(HttpStatusCode.Forbidden);
+    }
+
     [Theory]
     [InlineData("127.0.0.1", "https", true)]
     [InlineData("127.0.0.1", "http", false)]

@@ -46,5 +46,11 @@ internal sealed record ProxiedRequest(bool IsSecure)
 
     /// <summary>A bare <c>proxy_pass</c> of nginx adds no header, but uses HTTP/1.0, which no browser does.</summary>
     private static bool IsForwarded(HttpRequest request) =>
-        HttpProtocol.IsHttp10(request.Protocol) || ProxyHeaders.Any(request.Headers.ContainsKey);
+        HttpProtocol.IsHttp10(request.Protocol) || ProxyHeaders.Any(request.Headers.ContainsKey) || NamesAnotherAddress(request);
+
+    /// <summary>A TCP forwarder changes nothing, but the browser has then connected to another address than this request.</summary>
+    private static bool NamesAnotherAddress(HttpRequest request) =>
+        IPAddress.TryParse(request.Host.Host, out IPAddress? named)
+        && !IPAddress.IsLoopback(named) && !named.Equals(IPAddress.Any) && !named.Equals(IPAddress.IPv6Any)
+        && !named.MapToIPv6().Equals(request.HttpContext.Connection.LocalIpAddress?.MapToIPv6());
 }
