@@ -113,9 +113,14 @@ internal static class SettingSources
         from name in environment.Keys.Order(StringComparer.Ordinal)
         where name.StartsWith("WALRUS_", StringComparison.Ordinal)
         let flag = FlagOf(name["WALRUS_".Length..])
-        let nearest = flag.Length < 8 || flags.Contains(flag, StringComparer.Ordinal) ? null : NearestWord.Find(flag, flags)
+        where flag.Length >= 8 && !flags.Contains(flag, StringComparer.Ordinal)
+        let nearest = NearestWord.Find(flag, flags) ?? FindAbbreviated(flag)
         where nearest is not null
         select (name, nearest);
+
+    /// <summary>Recognizes names such as <c>WALRUS_ADMIN_PASS</c> and <c>WALRUS_ADMIN_PWD</c>.</summary>
+    private static string? FindAbbreviated(string flag) =>
+        flag != AdminPassword && flag.StartsWith("--admin-p", StringComparison.Ordinal) ? AdminPassword : null;
 
     private static string NotUtf8(string path) => $"{path}: the configuration file is not UTF-8; save it with that encoding.";
 

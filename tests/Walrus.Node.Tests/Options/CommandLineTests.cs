@@ -21,6 +21,7 @@ public sealed class CommandLineTests
 
     [Theory]
     [InlineData("WALRUS_ADMIN_PASWORD", "WALRUS_ADMIN_PASSWORD")]
+    [InlineData("WALRUS_ADMIN_PWD", "WALRUS_ADMIN_PASSWORD")]
     [InlineData("WALRUS_CERT_DIR", "WALRUS_CERTS_DIR")]
     public void Parse_WithAMisspeltSecurityVariable_Fails(string variable, string meant) =>
         CommandLine.Parse([], new Dictionary<string, string> { [variable] = "x" }, "1")
