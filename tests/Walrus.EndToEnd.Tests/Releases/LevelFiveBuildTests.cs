@@ -19,7 +19,8 @@ public sealed class LevelFiveBuildTests(LevelFiveBuild older) : MixedBuildsTests
     }
 
     [Fact]
-    public Task UnfinishedJobs_ThroughAnUpgradeARollbackAndAnotherUpgradeUnderLoad_AllRunAtTheNewLevel() => UpgradeWithUnfinishedJobsAsync();
+    public Task UnfinishedJobs_ThroughAnUpgradeARollbackAndAnotherUpgradeUnderLoad_AllRunAtTheNewLevel() =>
+        UpgradeWithUnfinishedJobsAsync();
 
     [Fact]
     public Task KafkaTraffic_ThroughRolloversInARollingUpgrade_LosesAndRepeatsNothing() => UpgradeUnderKafkaTrafficAsync();

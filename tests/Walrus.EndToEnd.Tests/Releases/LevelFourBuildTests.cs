@@ -24,7 +24,8 @@ public sealed class LevelFourBuildTests(LevelFourBuild older) : MixedBuildsTests
     }
 
     [Fact]
-    public Task UnfinishedJobs_ThroughAnUpgradeARollbackAndAnotherUpgradeUnderLoad_AllRunAtTheNewLevel() => UpgradeWithUnfinishedJobsAsync();
+    public Task UnfinishedJobs_ThroughAnUpgradeARollbackAndAnotherUpgradeUnderLoad_AllRunAtTheNewLevel() =>
+        UpgradeWithUnfinishedJobsAsync();
 
     [Fact]
     public async Task ChartProbe_OfAWipedNodeAmongReleasedOnes_PassesOnlyWithItsReplicas()

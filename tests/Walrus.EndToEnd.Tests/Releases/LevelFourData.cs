@@ -159,7 +159,13 @@ internal static class LevelFourData
         letter.Value.ShouldBe("b2");
         letter.Headers["__dlq.errors.message"].ShouldBe("out of stock");
 
-        // A restart ends the backoff of a1, and keeps its delivery count.
+        // Below level 5, a restart ends the backoff of a1. Its delivery count stays.
+        if ((await client.ClusterAsync()).Level >= FormatLevel.Five.Value
+            && (await client.DescribeQueueAsync(Orders, Billing)).Retries is [{ NextAttemptTime: not null } waiting])
+        {
+            await client.UnblockRecordAsync(new UnblockRecordRequest(Orders, Billing, waiting.Partition, waiting.Offset));
+        }
+
         IReadOnlyList<Delivery> deliveries = await ReceiveOrdersAsync(client, ("a1", 2), ("b3", 1));
         (await deliveries[1].ReleaseAsync()).ShouldBeTrue();
         (await client.ReceiveBatchAsync(Orders, Billing, 5)).ShouldBeEmpty("a2 waits for a1, and b3 is in its backoff");

@@ -26,12 +26,12 @@ public sealed class GroupTimerTests
             bench.TakeOver();
         }
 
-        bench.Pass(6 * Day);
+        bench.Pass(364 * Day);
         Commit(bench, "billing");
 
         bench.Pass(2 * Day);
         bench.Table.PositionsOf("billing").ShouldHaveSingleItem();
-        bench.Pass(5 * Day);
+        bench.Pass(363 * Day);
         bench.Table.Count.ShouldBe(0);
     }
 
@@ -46,7 +46,7 @@ public sealed class GroupTimerTests
             bench.Do((table, effects) => table.Delete("temporary", effects));
         }
 
-        bench.Pass(7 * Day);
+        bench.Pass(365 * Day);
 
         bench.Table.Count.ShouldBe(0);
     }

@@ -29,7 +29,10 @@ public sealed class TrimmedFeatureTests : IDisposable
         await using NodeProcess node = await NodeProcess.StartAsync(Settings with
         {
             AdminPassword = "a long password",
-            Flags = ["--token-issuer", issuer.Options.Issuer.OriginalString, "--token-audience", "walrus"],
+            Flags =
+            [
+                "--token-issuer", issuer.Options.Issuer.OriginalString, "--token-audience", "walrus", "--token-allow", "password-users",
+            ],
         });
 
         (await StatusAsync(issuer.Make("admin"))).ShouldBe(HttpStatusCode.OK);
