@@ -13,7 +13,7 @@ internal static class TextExport
             { Key: not null } => "a key",
             { Headers.Count: > 0 } => "headers",
             { Value: null } => "a null value",
-            { Value: { } value } when value.Span.Contains((byte)'\n') || value.Span.EndsWith((byte)'\r') => "a line break",
+            { Value: { } value } when value.Span.Contains((byte)'\n') => "a line break",
             _ => null,
         };
         if (part is not null)

@@ -8,7 +8,6 @@ public sealed class LossyExportTests
     [Theory]
     [InlineData("key", "value", "a key")]
     [InlineData(null, "two\nlines", "a line break")]
-    [InlineData(null, "windows\r", "a line break")]
     public async Task Export_AsTextThatCannotHoldTheRecord_FailsUnlessOnlyValuesAreWanted(string? key, string value, string part)
     {
         using TempDirectory folder = new();
