@@ -8,6 +8,7 @@ using Walrus.Broker.Node.Membership;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Peers;
+using Walrus.Protocol;
 
 namespace Walrus.Broker;
 
@@ -111,12 +112,22 @@ internal sealed class ClusterMember(int node, string directory, LinkSwitch links
     /// <summary>Whether this node sees <paramref name="other"/> as a Raft voter.</summary>
     public bool HasVote(int other) => Part is { } runtime && GroupMembers.HasVote(runtime.Group.Status.Members, new NodeId(other));
 
-    /// <summary>Whether this node sees at least <paramref name="running"/> live nodes and no under-replicated segment.</summary>
-    public async Task<bool> IsWholeAsync(int running) =>
-        _host is { } host
-        && await host.Services.GetRequiredService<Lazy<BrokerServices>>().Value.Status.DescribeAsync()
-            is { UnderReplicatedSegments: 0 } cluster
-        && cluster.Nodes.Count(static node => node is { IsLive: true, Status: "alive" }) >= running;
+    /// <summary>Whether this node sees at least <paramref name="running"/> live nodes and no replica that must catch up.</summary>
+    public async Task<bool> IsWholeAsync(int running)
+    {
+        if (_host is not { } host || Part?.View.State is not { } state)
+        {
+            return false;
+        }
+
+        ClusterDocument cluster = await host.Services.GetRequiredService<Lazy<BrokerServices>>().Value.Status.DescribeAsync();
+        int live = cluster.Nodes.Count(static node => node is { IsLive: true, Status: "alive" });
+
+        // With fewer nodes than a topic's factor, its segments stay under-replicated although every node has them.
+        bool isSmall = state.Topics.Values.Any(topic => state.SettingsOf(topic).ReplicationFactor > cluster.Nodes.Count);
+        bool hasNoBacklog = cluster.Unavailable is null && cluster.Nodes.All(static node => node is { IsLive: true, Backlog: null });
+        return live >= running && (cluster.UnderReplicatedSegments == 0 || (isSmall && hasNoBacklog));
+    }
 
     /// <summary>Returns a partition's leader from this node's metadata. Null if the node is down or the partition is unknown.</summary>
     public int? LeaderOf(TopicName topic, int partition) =>

@@ -110,7 +110,7 @@ public sealed class WalrusCluster : IAsyncDisposable
     public Task RestartAsync(int node, CancellationToken cancellationToken = default) => Member(node).StartAsync(null, cancellationToken);
 
     /// <summary>
-    /// Waits until no segment is under-replicated. Call it between killing nodes, so that a restarted node catches up before the next one
+    /// Waits until all replicas have caught up. Call it between killing nodes, so that a restarted node catches up before the next one
     /// fails.
     /// </summary>
     public async Task WaitForCopiesAsync(CancellationToken cancellationToken = default)
