@@ -71,6 +71,29 @@ public sealed class LostDiskTests
         (await ReadAsync(cluster)).ShouldBe(["new 1", "new 2", "new 3"]);
     }
 
+    [Fact]
+    public async Task Topic_AfterItsOnlyReplicaIsLostThreeTimes_IsReadableWithoutATrim()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await RunAsync(cluster, "topics", "create", Topic, "replication_factor=1");
+        await cluster.StrongAsync();
+
+        for (int loss = 1; loss <= 3; loss++)
+        {
+            string resumption = $"continue at offset {loss}000000000";
+            await WriteAsync(cluster, "lost");
+            int leader = await FindLeaderAsync(cluster);
+            await cluster.KillAsync(leader);
+            await cluster.ReplaceDiskAsync(leader);
+            await UntilAsync(cluster, status => Warns(status, resumption) && status.Raft.Voters.Count == 3);
+        }
+
+        await WriteAsync(cluster, "kept");
+
+        ConsumeInGroup(cluster, count: 1).ShouldBe([(3_000_000_000, "kept")]);
+        (await ReadAsync(cluster)).ShouldBe(["kept"]);
+    }
+
     private static bool Warns(ClusterDocument status, string text) =>
         status.Warnings?.Any(warning => warning.Contains(text, StringComparison.Ordinal)) == true;
 

@@ -51,6 +51,9 @@ internal sealed partial class SegmentLeader
     /// <summary>The lowest offset that a new record may get. Above the segment's base only after a loss.</summary>
     public Offset ResumeAt { get; init; }
 
+    /// <summary>The offset of the first entry. Skipped offsets do not fill a segment, or it would be sealed with no record in it.</summary>
+    private Offset FirstOffset => ResumeAt > Lease.Base ? ResumeAt + -1 : Lease.Base;
+
     public SegmentId Segment => _copy.Id;
 
     /// <summary>The local log, or null until it is created.</summary>
@@ -83,7 +86,7 @@ internal sealed partial class SegmentLeader
     /// </summary>
     public OpenSegmentFacts? Describe(ClusterMetadata now) => Log is not { End: var end } log
         ? null
-        : new OpenSegmentFacts(Lease.Partition, Lease.Segment, Lease.Epoch, end - Lease.Base, log.Statistics.Bytes)
+        : new OpenSegmentFacts(Lease.Partition, Lease.Segment, Lease.Epoch, end - FirstOffset, log.Statistics.Bytes)
         {
             IsStuck = IsStuck && Committed < end,
             FirstAppend = _copy.Times?.First,
