@@ -49,7 +49,7 @@ internal sealed class WeeksCheck(ClusterWorld world)
         // A node that restarts after idle days pauses retention for an hour.
         await SkipAsync(days: 1);
         await DemandIdleAsync();
-        Demand(!await HasGroupAsync(), GroupsExpire, "an unused group still has its offset.");
+        Demand(await HasGroupAsync(), NothingExpiresEarly, "a group has lost its offset after 19 days.");
         Demand(!await HasTransactionalIdAsync(), TransactionalIdsExpire, "an unused transactional ID still exists.");
         DemandOrSkip(rightClocks >= majority, Expiring.Partitions[0].Start > record, RecordsExpire, record);
         KafkaRequest stableEnd = KafkaMessages.LatestOffset(Kept.Name.Value);
@@ -58,6 +58,10 @@ internal sealed class WeeksCheck(ClusterWorld world)
             (await _connection.SendUntilFinalAsync(stableEnd)).Partition().Number("offset") > abandoned.Value,
             AbandonedTransactionsEnd,
             $"{nameof(AbandonedTransactions)} has left the transaction at offset {abandoned} open.");
+
+        await SkipAsync(days: 365);
+        await DemandIdleAsync();
+        Demand(!await HasGroupAsync(), GroupsExpire, "an unused group still has its offset after a year.");
     }
 
     private static void Demand(bool holds, string rule, string otherwise)
