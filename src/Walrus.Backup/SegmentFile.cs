@@ -24,7 +24,7 @@ internal static class SegmentFile
         }
 
         var run = new BackupRun(segment.Segment.Value, segment.Epoch.Value, segment.First.Value, trailer.End.Value, trailer.FileBytes);
-        return (segment.Partition.Value, run);
+        return (segment.Partition.Value, run with { Records = trailer.Entries });
     }
 
     /// <summary>Yields a partition's batches with their records, from the file that holds <paramref name="offset"/> on.</summary>

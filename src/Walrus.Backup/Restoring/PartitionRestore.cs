@@ -66,7 +66,7 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
         RetryingClient cluster, long? logEnd, TopicId? id, ICopyProgress progress, CancellationToken cancellationToken)
     {
         var from = logEnd ?? FirstOffset;
-        progress.Add(Math.Max(from - partition.Start, 0), 0);
+        progress.Add(partition.CountRecordsBefore(from), 0);
         var grant = await cluster.RetryAsync(client => client.NewProducerAsync(cancellationToken), cancellationToken);
         var batches = new BatchRegrouper(from, partition.End, new ProducerStamp(grant.Id, grant.Epoch, SequenceNumber.First), BatchBytes)
         {
@@ -154,7 +154,7 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
                     + $"producers of this topic, then delete the topic and restore it again");
             }
 
-            progress.Add(batch.End - Math.Max(batch.First - batch.Skipped, partition.Start), batch.Bytes.Length);
+            progress.Add(Math.Min(batch.Count, batch.End - partition.Start), batch.Bytes.Length);
         }
     }
 

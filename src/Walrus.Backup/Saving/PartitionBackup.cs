@@ -155,7 +155,7 @@ internal sealed class PartitionBackup(BackupContext context, SavedTopicDocument 
         }
 
         file.Add(builder.Complete());
-        run = run with { End = builder.End.Value, Bytes = file.Sum(static part => part.Length) };
+        run = run with { End = builder.End.Value, Bytes = file.Sum(static part => part.Length), Records = builder.Entries };
         await context.Store.PutAsync(topic.Uuid, number, run, file, cancellationToken);
         return run;
 

@@ -58,6 +58,7 @@ internal static class NodeCommand
         }
 
         WarnIfTooFewRemain(session, cluster, node);
+        var isDown = cluster?.Nodes.FirstOrDefault(one => one.Id == node)?.IsLive == false;
         long? lastLeft = null;
         try
         {
@@ -68,6 +69,12 @@ internal static class NodeCommand
                 {
                     session.Results.NodeDone(node);
                     return ExitCode.Done;
+                }
+
+                if (isDown && lastLeft is null)
+                {
+                    session.Note($"node {node} is down, so the removal cannot copy a segment that has no other replica: "
+                        + $"start the node, or give such segments up with `node remove {node} --force`");
                 }
 
                 if (progress.Left != lastLeft)

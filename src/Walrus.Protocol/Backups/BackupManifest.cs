@@ -46,9 +46,9 @@ internal sealed record BackupManifest(
 /// <summary>A topic's metadata and partitions in a backup.</summary>
 internal sealed record BackupTopic(SavedTopicDocument Saved, IReadOnlyList<BackupPartition> Partitions)
 {
-    /// <summary>The approximate number of records. Unused offsets, such as gaps left by compaction, are counted too.</summary>
+    /// <summary>The number of records, including transaction markers.</summary>
     [JsonIgnore]
-    public long Entries => Partitions.Sum(partition => partition.End - partition.Start);
+    public long Entries => Partitions.Sum(partition => partition.CountRecordsBefore(partition.End));
 
     /// <summary>The total size of the topic's backup files, in bytes.</summary>
     [JsonIgnore]
@@ -73,6 +73,19 @@ internal sealed record BackupPartition(int Partition, long Start, long End, IRea
         Runs.Aggregate(Start, (next, run) => run.First <= next ? Math.Max(next, run.End) : next) is var covered && covered < End
             ? covered
             : null;
+
+    /// <summary>Counts the records from <see cref="Start"/> on. A file that is only partly in the range gives an upper bound.</summary>
+    public long CountRecordsBefore(long end)
+    {
+        long count = 0;
+        foreach (BackupRun run in Runs)
+        {
+            long offsets = Math.Min(run.End, end) - Math.Max(run.First, Start);
+            count += Math.Clamp(offsets, 0, run.Records ?? long.MaxValue);
+        }
+
+        return count;
+    }
 }
 
 /// <summary>
@@ -81,6 +94,10 @@ internal sealed record BackupPartition(int Partition, long Start, long End, IRea
 /// </summary>
 internal sealed record BackupRun(int Segment, long Epoch, long First, long End, long Bytes)
 {
+    /// <summary>The number of records in the file. Null in tiered storage, and in backups of releases up to 0.3.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Records { get; init; }
+
     public PortableSegment Of(Guid topic, int partition) =>
         new(topic, new PartitionNumber(partition), new SegmentNumber(Segment), new SegmentEpoch(Epoch), new Offset(First));
 }

@@ -7,7 +7,7 @@ namespace Walrus.Protocol;
 /// A record batch for an APPEND request. Its records must get the offsets from <c>First</c> to <c>End</c> (exclusive). <c>Skipped</c> is
 /// the number of offsets to leave unused before the batch.
 /// </summary>
-internal readonly record struct RegroupedBatch(byte[] Bytes, long First, long End, long Skipped);
+internal readonly record struct RegroupedBatch(byte[] Bytes, long First, long End, long Skipped, int Count);
 
 /// <summary>
 /// Regroups the records of a backup into new batches. Appending the batches in order gives each record its original offset. Keys, values
@@ -136,7 +136,7 @@ internal sealed class BatchRegrouper(long next, long end, ProducerStamp producer
             batch.AsSpan(RecordBatchWriter.ChecksumFrom), _appendTime is null ? attributes : RecordBatchWriter.AppendTimeBit);
         RecordBatchWriter.WriteHeader(batch, _count, (int)(_next - _first - 1), _baseTime, _appendTime ?? _maxTime, _producer);
         BinaryPrimitives.WriteInt64BigEndian(batch, _skipped);
-        Completed.Enqueue(new RegroupedBatch(batch, _first, _next, _skipped));
+        Completed.Enqueue(new RegroupedBatch(batch, _first, _next, _skipped, _count));
         _producer = _producer with { First = _producer.First + _count };
         _records.ResetWrittenCount();
         _count = 0;

@@ -2,6 +2,7 @@ using Confluent.Kafka;
 using Walrus.Client;
 using Walrus.EndToEnd.Tests.Clusters;
 using Walrus.Protocol;
+using Walrus.Testing;
 using Walrus.Testing.Programs;
 
 namespace Walrus.EndToEnd.Tests.Membership;
@@ -92,6 +93,9 @@ public sealed class LostDiskTests
 
         ConsumeInGroup(cluster, count: 1).ShouldBe([(3_000_000_000, "kept")]);
         (await ReadAsync(cluster)).ShouldBe(["kept"]);
+        using TempDirectory backups = new();
+        (await RunAsync(cluster, "backup", backups.File("b"), "--json")).ShouldMatch("\"entries\":[1-4],");
+        (await RunAsync(cluster, "restore", backups.File("b"), Topic, "--as", "copy", "--json")).ShouldContain("\"entries\":1,");
     }
 
     private static bool Warns(ClusterDocument status, string text) =>
