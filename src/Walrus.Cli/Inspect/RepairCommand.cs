@@ -74,7 +74,7 @@ internal static class RepairCommand
         }
 
         var source = new InspectionOptions { Directory = options.Directory };
-        if (report.Damages.Count > 0 && await OfflineOptions.RunAsync(HasTransactions, cancellationToken))
+        if ((report.EntriesLost > 0 || report.MayHaveLostMore) && await OfflineOptions.RunAsync(HasTransactions, cancellationToken))
         {
             session.Warn(
                 "the store has transactions. One that lost records is now incomplete, and one that lost its marker takes the outcome of "

@@ -38,10 +38,15 @@ internal sealed class RepairText(SpectreText render)
         new InspectionText(render).AppendDamages(text, report.Damages);
         var lost = report.EntriesLost switch
         {
-            0 => "nothing is lost",
+            0 => report.MayHaveLostMore ? "no loss can be listed" : "nothing is lost",
             1 => "1 record is lost",
             var count => $"{Quantity.Count(count)} records are lost",
         };
+        if (report.MayHaveLostMore)
+        {
+            lost += ", but the journal is corrupt, so the newest records or changes of any topic may be missing";
+        }
+
         return text.AppendLine(
             $"{report.To} holds {Quantity.Count(report.Entries)} records ({Quantity.Bytes(report.Bytes)}) and was verified; {lost}")
                 .ToString();

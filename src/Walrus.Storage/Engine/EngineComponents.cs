@@ -21,7 +21,7 @@ internal sealed class EngineComponents : IDisposable
     public EngineComponents(EngineContext context, LogOptions options, IFileSystem files, PackEncoding encoding)
     {
         bool compresses = options.PackCompression != PackCompression.None;
-        var packer = new Packer(encoding, context.Catalog, context.Packs, context.Meter);
+        var packer = new Packer(encoding, context.Catalog, context.Packs, context.Meter, context.Log);
         var keeper = new JournalFileRetainer(files, context.Catalog, context.Packs, context.Flusher, context.Reads);
         var merger = new PackMerger(encoding, context.Catalog, context.Packs, context.Committer);
         Context = context;
@@ -51,6 +51,7 @@ internal sealed class EngineComponents : IDisposable
     {
         Context.Health.OnFailed = OnFailed;
         Context.AfterHistoryChanged = _maintenance.Notice;
+        Context.Packs.OnIndexRebuilt = OnIndexRebuilt;
         Context.AfterRetentionSet = _maintenance.RetentionChanged;
         Context.Committer.AfterGroup = _archiver.Notice;
         Context.Committer.Start();
@@ -168,6 +169,12 @@ internal sealed class EngineComponents : IDisposable
         }
 
         return written;
+    }
+
+    private void OnIndexRebuilt(StoreCorruptException cause)
+    {
+        Context.Log.IndexRebuilt(cause);
+        _maintenance.Notice();
     }
 
     /// <summary>Fails all pending readers and writers.</summary>

@@ -24,6 +24,8 @@ internal static class EngineGauges
         meter.CreateObservableGauge(
             "walrus.storage.packs", () => context.Catalog.PackCount, "{pack}", "Number of long-term data (pack) files in the store.");
         meter.CreateObservableGauge(
+            "walrus.storage.dead.bytes", () => context.Packs.WastedBytes, "By", "Disk space that deleted records still take.");
+        meter.CreateObservableGauge(
             "walrus.storage.state", () => (int)context.Health.State, null, "0: open; 1: failed, reads only; 2: closed.");
     }
 }

@@ -52,7 +52,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             EngineContext context = components.Context;
             try
             {
-                new StoreRestore(outcome.Store, _folders, context).Run();
+                new StoreRestore(outcome, _folders, context).Run();
                 Begin(outcome, context);
             }
             catch
@@ -67,6 +67,7 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             EngineGauges.Register(context.Meter.Instruments, context);
             context.Meter.Recovered(report);
             context.Log.Opened(_folders.Root, outcome.Store.Topics.Count, report);
+            LogCorruption(outcome, context);
             context.Log.BackendReplaced(context.Ring.Backend);
             if (context.Times.Clock is { IsDoubted: true } clock)
             {
@@ -90,8 +91,21 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
         long started = options.Time.GetTimestamp();
         RecoveryOutcome outcome = new StoreRecovery(files, _folders, newIdentity).Run();
         using EngineComponents components = Assemble(outcome, outcome.Scan);
-        new StoreRestore(outcome.Store, _folders, components.Context).Run();
+        new StoreRestore(outcome, _folders, components.Context).Run();
         return Report(outcome, options.Time.GetElapsedTime(started));
+    }
+
+    private static void LogCorruption(RecoveryOutcome outcome, EngineContext context)
+    {
+        foreach (StoreCorruptException batch in outcome.Replay?.CorruptBatches ?? [])
+        {
+            context.Log.BatchCorrupt(batch);
+        }
+
+        foreach (StoreCorruptException index in context.Packs.Packs.Select(pack => pack.Indexes.Corruption).OfType<StoreCorruptException>())
+        {
+            context.Log.IndexRebuilt(index);
+        }
     }
 
     private void CheckOptions()

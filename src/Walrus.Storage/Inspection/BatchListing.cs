@@ -1,6 +1,7 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Recovery;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Inspection;
 
@@ -16,16 +17,17 @@ internal sealed class BatchListing(IFileSystem files, StoreFolders folders, Topi
             yield break;
         }
 
+        HashSet<string?> replayed = [.. survey.Journals.Where(file => file.Walk is not null).Select(file => file.Path)];
         IEnumerable<BatchInspection> packed = survey.Packs
-            .Where(pack => pack.Length is not null && !pack.IsForeign)
+            .Where(pack => !pack.IsForeign && !replayed.Contains(pack.RetainedPath))
             .OrderBy(pack => pack.Id.Value)
             .SelectMany(pack =>
                 Walk(
                     survey,
-                    pack.Path,
+                    pack.RetainedPath ?? pack.Path,
                     pack.Check == HeaderCheck.Good ? pack.Header.Source : null,
                     long.MaxValue,
-                    FileChecksumSeed.OfPack(identity.Salt),
+                    new FileChecksumSeed(identity.Salt, IsByPlace: pack.RetainedPath is not null),
                     cancellation));
         IEnumerable<BatchInspection> journalled = survey.Journals
             .Where(file => file.Walk is not null)

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Walrus.Storage.Format;
 using Walrus.Storage.Recovery;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Inspection;
 

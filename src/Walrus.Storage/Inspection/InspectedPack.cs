@@ -21,6 +21,9 @@ internal sealed class InspectedPack(string path, PackId id)
     /// <summary>If this data file holds only an index, the path of the journal file that holds its record batches.</summary>
     public string? RetainedPath { get; set; }
 
+    /// <summary>The number in the name of <see cref="RetainedPath"/>.</summary>
+    public int RetainedNumber { get; set; }
+
     /// <summary>True if this file belongs to a different store than the other files in the directory.</summary>
     public bool IsForeign { get; set; }
 

@@ -2,6 +2,7 @@ using Walrus.Storage.Batches;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Recovery;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Inspection;
 
@@ -170,7 +171,7 @@ internal sealed class JournalScanner(
             if (step != ScanStep.Record)
             {
                 isWhole = false;
-                fold.Damaged(new JournalPosition(file.Generation!.Value, (int)scan.Position));
+                fold.Damaged(new JournalPosition(file.Generation!.Value, (int)scan.Position), scan.IsFrameGood ? scan.Owner : null);
                 Reach(file, scan);
                 continue;
             }

@@ -2,71 +2,86 @@ using Walrus.Storage.Batches;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Packs;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Inspection;
 
-/// <summary>Validates a pack's header, footer and trailer. Also scans its batches on request or if the footer is corrupt.</summary>
+/// <summary>
+/// Validates a pack's header, footer and trailer. Also scans its batches on request, or if the footer cannot be rebuilt. The batches of an
+/// index-only pack are in its retained journal file.
+/// </summary>
 internal sealed class PackScanner(
-    InspectedPack pack, ReadOnlyFiles files, TolerantReplay fold, List<FoundCorruption> damages, StoreIdentity identity, EntryCheck entries,
+    InspectedPack pack,
+    PackOpener opener,
+    StoreScanner survey,
+    List<FoundCorruption> damages,
+    EntryCheck entries,
     CancellationToken cancellation)
 {
+    private readonly TolerantReplay _state = survey.State;
+    private readonly StoreIdentity _identity = survey.Identity!.Value;
+
+    /// <summary>Where each partition's next batch should start. A gap before that batch is intentional, and not lost entries.</summary>
+    private readonly Dictionary<PartitionId, Offset> _expected = [];
+    private bool _hasInvalidBytes;
+
     private PieceRank Rank => pack.Published is null ? PieceRank.Unpublished : PieceRank.Published;
 
-    /// <summary>
-    /// Inspects a pack (an immutable data file). If the pack is only an index, also inspects the journal file that holds its batches. Reads
-    /// every batch if <paramref name="deep"/> is true.
-    /// </summary>
+    private bool IsRetained => pack.RetainedPath is not null;
+
+    private string BatchesPath => pack.RetainedPath ?? pack.Path;
+
+    private FileChecksumSeed Salts => new(_identity.Salt, IsByPlace: IsRetained);
+
+    /// <summary>Reads every batch if <paramref name="deep"/> is true.</summary>
     public void Look(bool deep)
     {
-        using IFile? file = pack.Length is null ? null : files.TryOpen(pack.Path, damages);
-        using PackReader? reader = file is null ? null : TryOpen(file);
-        pack.Runs = reader?.Runs;
-        if (deep || reader is null)
+        using IReadOnlyFile file = Open(pack.Path, isExpected: pack.Length is not null && !pack.IsForeign);
+        using IReadOnlyFile? retained = IsRetained ? Open(BatchesPath, isExpected: true) : null;
+        using PackReader? reader = TryOpen(file, retained);
+        pack.Runs = reader is { HasRebuiltFooter: false } ? reader.Runs : null;
+        if (reader is null)
         {
-            if (file is not null && reader is not { IsIndexOnly: true })
-            {
-                Scan(file, pack.Path, reader, pack.Check == HeaderCheck.Good ? pack.Header.Source : null);
-            }
-
-            if (pack.RetainedPath is { } retained && (reader is null || reader.IsIndexOnly))
-            {
-                ScanRetained(retained, reader);
-            }
-
+            ScanWhole(retained ?? file);
+            opener.ForgetEnds();
             return;
         }
 
+        pack.IsScanned = deep;
         foreach (PackRun run in reader.Runs)
         {
-            Offset limit = fold.LimitOf(run.Partition, reader.Source);
-            if (run.First >= limit)
+            CutOlderPacks(run.Partition, reader.Source, run.First);
+            if (deep)
             {
-                continue; // A log truncation removed all of the partition's entries in this file.
+                ScanRun(retained ?? file, reader, run);
             }
-
-            fold.PiecesOf(run.Partition).Add(new Piece(reader.BatchesPath, Rank, reader.Source, run.First, run.Position, Slots: null)
+            else
             {
-                Ranges = reader.IsIndexOnly ? RangesOf(reader, run) : null,
-                Next = Offset.Min(run.Next, limit),
-                End = run.End,
-                Bytes = run.Bytes,
-                Holes = run.Holes,
-            });
-            fold.Reach(run.Partition, Offset.Min(run.Next, limit));
+                AddRun(reader, run);
+            }
+        }
+
+        if (reader.Indexes.Corruption is { } index && pack.Length is not null)
+        {
+            NoteIfPublished(new FoundCorruption(index.Path, index.Position, $"{index.Reason}; a start rebuilds it from the records"));
         }
     }
 
+    private IReadOnlyFile Open(string path, bool isExpected) =>
+        (IReadOnlyFile?)(isExpected ? survey.Files.TryOpen(path, damages) : null) ?? new MissingFile(path);
+
     /// <summary>Opens the pack. On failure, records the corruption and returns null.</summary>
-    private PackReader? TryOpen(IFile file)
+    private PackReader? TryOpen(IReadOnlyFile file, IReadOnlyFile? retained)
     {
         try
         {
-            (long bytes, uint footerCrc) = pack.Published is { } published
-                ? (published.FileBytes, published.FooterCrc)
-                : (file.Length, StatedFooterCrc(file));
-            return PackReader.Open(
-                file, identity, pack.Id, bytes, footerCrc, _ => files.Open(pack.RetainedPath ?? pack.Path, FileOpening.ExistingReadOnly));
+            return pack.Published is { } published
+                ? opener.Open(published, file, retained is null ? null : new RetainedFile(retained, pack.RetainedNumber))
+                : PackReader.Open(file, _identity, pack.Id, file.Length, StatedFooterCrc(file), retained);
+        }
+        catch (StoreCorruptException) when (file is MissingFile)
+        {
+            // The missing file is already reported.
         }
         catch (StoreCorruptException damage)
         {
@@ -80,7 +95,7 @@ internal sealed class PackScanner(
         return null;
     }
 
-    private static uint StatedFooterCrc(IFile file)
+    private static uint StatedFooterCrc(IReadOnlyFile file)
     {
         Span<byte> end = stackalloc byte[PackTrailer.Bytes];
         return file.Length >= end.Length
@@ -90,162 +105,164 @@ internal sealed class PackScanner(
             : 0;
     }
 
-    /// <summary>
-    /// Scans the batches of each partition listed in the footer, or the whole file if there is no valid footer. If the source journal
-    /// file's generation (sequence number) is unknown, infers it from the records.
-    /// </summary>
-    private void Scan(IFile file, string path, PackReader? reader, Generation? generation)
+    /// <summary>Adds a partition's batches as the footer describes them.</summary>
+    private void AddRun(PackReader reader, PackRun run)
     {
-        FileChecksumSeed salts = path == pack.Path ? FileChecksumSeed.OfPack(identity.Salt) : FileChecksumSeed.OfJournal(identity.Salt);
+        Offset limit = _state.LimitOf(run.Partition, reader.Source);
+        if (run.First >= limit)
+        {
+            return; // A log truncation removed all of the partition's entries in this file.
+        }
+
+        List<(long From, long To)>? ranges = IsRetained ? RangesOf(reader, run) : null;
+        if (ranges is [] && FirstNeeded(run) is not null)
+        {
+            using IReadOnlyFile file = Open(BatchesPath, isExpected: true);
+            ScanRun(file, reader, run);
+            return;
+        }
+
+        _state.PiecesOf(run.Partition).Add(new Piece(BatchesPath, Rank, reader.Source, run.First, run.Position, Slots: null)
+        {
+            Ranges = ranges,
+            Next = Offset.Min(run.Next, limit),
+            End = run.End,
+            Bytes = run.Bytes,
+            Holes = run.Holes,
+        });
+        _state.Reach(run.Partition, Offset.Min(run.Next, limit));
+    }
+
+    /// <summary>Scans a file that has no usable footer. If its generation is unknown, infers it from the records.</summary>
+    private void ScanWhole(IReadOnlyFile file)
+    {
         using var window = new TolerantWindow(file, long.MaxValue, cancellation);
-        if ((generation ?? HeaderRecovery.FindGeneration(window, salts)) is not { } source)
+        Generation? stated = pack.Published?.Generation ?? (pack.Check == HeaderCheck.Good ? pack.Header.Source : null);
+        if (file is MissingFile || (stated ?? HeaderRecovery.FindGeneration(window, Salts)) is not { } source)
         {
             return;
         }
 
         pack.IsScanned = true;
-        if (reader is null)
-        {
-            _ = ScanRange(path, new RecordScan(window, HeaderBlock.Bytes, source, salts, entries), end: null, first: null);
-        }
-
-        long unreadable = window.UnreadableBytes;
-        foreach (PackRun run in reader?.Runs ?? [])
-        {
-            if (FirstNeeded(run) is not { } needed)
-            {
-                continue; // The entries are deleted, and their disk blocks may already be deallocated.
-            }
-
-            Offset? first = needed;
-            long from = QueryIndex(run, () => reader!.Seek(run, needed), otherwise: run.Position);
-            foreach ((long begin, long end) in RangesOf(reader!, run).Where(range => range.To > from))
-            {
-                using var part = new TolerantWindow(file, end, cancellation);
-                first = ScanRange(path, new RecordScan(part, Math.Max(begin, from), source, salts, entries), end, first);
-                unreadable += part.UnreadableBytes;
-            }
-        }
-
-        if (unreadable > 0)
-        {
-            damages.Add(new FoundCorruption(path, 0, $"{unreadable} bytes of this file are unreadable (I/O error)"));
-        }
+        ScanRange(new RecordScan(window, HeaderBlock.Bytes, source, Salts, entries), owner: null);
+        NoteUnreadable(window);
     }
 
-    /// <summary>
-    /// Scans the batches in a journal file that is kept as long-term storage. Such a file never contains entries that were truncated from
-    /// the log before it was archived.
-    /// </summary>
-    private void ScanRetained(string path, PackReader? reader)
+    private void ScanRun(IReadOnlyFile file, PackReader reader, PackRun run)
     {
-        using IFile? file = files.TryOpen(path, damages);
-        if (file is not null && (reader?.Source ?? pack.Published?.Generation) is { } source)
+        if (FirstNeeded(run) is not { } needed)
         {
-            Scan(file, path, reader, source);
+            return; // The entries are deleted, and their disk blocks may already be deallocated.
+        }
+
+        _expected[run.Partition] = needed;
+        long from = QueryIndex(run, () => reader.Seek(run, needed), otherwise: run.Position);
+        List<(long From, long To)> ranges = RangesOf(reader, run);
+        bool isIndexed = ranges.Count > 0;
+        foreach ((long begin, long end) in isIndexed ? ranges.Where(range => range.To > from) : [(run.Position, run.End)])
+        {
+            using var window = new TolerantWindow(file, end, cancellation);
+            RecordScan scan = new(window, Math.Max(begin, from), reader.Source, Salts, entries);
+            ScanRange(scan, run.Partition, mayHaveHoles: !isIndexed);
+            if (scan.Position < end)
+            {
+                _ = _expected.Remove(run.Partition);
+                NoteIfPublished(new FoundCorruption(BatchesPath, scan.Position, scan.Reason, run.Partition));
+            }
+
+            NoteUnreadable(window);
+        }
+
+        if (pack.Published is not null)
+        {
+            _state.Reach(run.Partition, Offset.Min(run.Next, _state.LimitOf(run.Partition, reader.Source)));
         }
     }
 
-    /// <summary>
-    /// Returns the byte ranges that hold one partition's batches in this pack file. If the index is corrupt, returns one range that spans
-    /// them all.
-    /// </summary>
+    /// <summary>Returns the byte ranges that hold one partition's batches, or none if the index is corrupt and cannot be rebuilt.</summary>
     private List<(long From, long To)> RangesOf(PackReader reader, PackRun run) =>
-        QueryIndex(
-            run,
-            () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(),
-            [(run.Position, run.End)]);
+        QueryIndex(run, () => reader.RangesOf(run).Select(range => (range.Position, range.Position + range.Bytes)).ToList(), []);
 
     /// <summary>
     /// Returns the partition's first offset in this pack file that is not below the log start offset. Returns null if all of the
     /// partition's entries in the file are deleted.
     /// </summary>
-    private Offset? FirstNeeded(in PackRun run)
-    {
-        if (fold.IsOrphan(run.Partition))
-        {
-            return run.First;
-        }
+    private Offset? FirstNeeded(in PackRun run) =>
+        _state.StartOf(run.Partition) is { } start && start < run.Next ? Offset.Max(start, run.First) : null;
 
-        return fold.Store.Find(run.Partition) is { } partition && partition.Start < run.Next
-            ? Offset.Max(partition.Start, run.First)
-            : null;
-    }
-
-    /// <summary>
-    /// Scans a byte range and adds its valid batches to their partitions. Returns the offset at which the next batch should start, or null
-    /// if corruption makes that offset unknown.
-    /// </summary>
-    private Offset? ScanRange(string path, RecordScan scan, long? end, Offset? first)
+    /// <summary>Adds the valid batches of a byte range to their partitions: those of <paramref name="owner"/>, or else all.</summary>
+    private void ScanRange(RecordScan scan, PartitionId? owner, bool mayHaveHoles = true)
     {
-        PartitionId partition = PartitionId.None;
         for (ScanStep step = scan.Step(); step != ScanStep.End; step = scan.Step())
         {
             if (step == ScanStep.Record)
             {
-                // Without a footer, one scan covers several partitions, so reset the expected offset when the partition changes.
-                first = scan.Frame.Partition == partition || end is not null ? first : null;
-                partition = scan.Frame.Partition;
-                first = TakeRecord(path, scan, first);
-                continue;
+                TakeRecord(scan, owner);
             }
-
-            first = null;
-            NoteIfPublished(new FoundCorruption(path, scan.Position, scan.Reason, scan.Owner, scan.Base));
+            else if (!mayHaveHoles || !scan.IsHole)
+            {
+                _expected.Clear();
+                _hasInvalidBytes = true;
+                NoteIfPublished(new FoundCorruption(BatchesPath, scan.Position, scan.Reason, owner ?? scan.Owner, scan.Base));
+            }
         }
-
-        if (end is { } wanted && scan.Position < wanted && pack.Published is not null)
-        {
-            damages.Add(new FoundCorruption(path, scan.Position, scan.Reason, scan.Owner));
-            return null;
-        }
-
-        return first;
     }
 
-    /// <summary>
-    /// Adds the current batch to its partition and returns the batch's end offset. Returns null if the record is not a batch but should be.
-    /// </summary>
-    private Offset? TakeRecord(string path, RecordScan scan, Offset? from)
+    private void TakeRecord(RecordScan scan, PartitionId? owner)
     {
         FrameHeader frame = scan.Frame;
-        bool isRetained = path != pack.Path;
-        if (isRetained && frame.Kind != RecordKind.Batch)
+        if (IsRetained && (frame.Kind != RecordKind.Batch || frame.Partition != (owner ?? frame.Partition)))
         {
-            return from; // A journal file also holds metadata records. Skip them.
+            return; // A journal file mixes the partitions, and also holds metadata records.
         }
 
-        if (frame.Kind != RecordKind.Batch || !BatchHeader.TryRead(scan.Body, out BatchHeader batch))
+        if (!scan.TryReadBatch(out BatchHeader batch))
         {
-            damages.Add(new FoundCorruption(path, scan.Position, $"unexpected {frame.Kind} record"));
-            return null;
+            damages.Add(new FoundCorruption(BatchesPath, scan.Position, $"unexpected {frame.Kind} record"));
+            return;
         }
 
         pack.ValidBatches++;
         pack.ValidEntries += batch.Count;
-        Offset limit = fold.LimitOf(frame.Partition, frame.Generation);
-        if (!fold.PiecesOf(frame.Partition).Add(path, Rank, batch, scan.Position, frame, limit, from, isRetained))
+        Offset limit = _state.LimitOf(frame.Partition, frame.Generation);
+        Offset? from = FindExpected(frame.Partition);
+        _expected[frame.Partition] = batch.NextOffset;
+        CutOlderPacks(frame.Partition, frame.Generation, batch.BaseOffset);
+        if (!_state.PiecesOf(frame.Partition).Add(BatchesPath, Rank, batch, scan.Position, frame, limit, from, IsRetained))
         {
-            damages.Add(
-                new FoundCorruption(path, scan.Position, "a batch is out of order in the pack file", frame.Partition, batch.BaseOffset));
+            damages.Add(Problem("a batch is out of order in the pack file"));
         }
         else if (!scan.IsPaddingZero)
         {
-            NoteIfPublished(
-                new FoundCorruption(
-                    path,
-                    scan.Position,
-                    "the pack file has corrupt padding: the padding after a batch is not zero",
-                    frame.Partition,
-                    batch.BaseOffset));
+            NoteIfPublished(Problem("the pack file has corrupt padding: the padding after a batch is not zero"));
         }
 
         if (pack.Published is not null && batch.BaseOffset < limit)
         {
-            fold.Reach(frame.Partition, Offset.Min(batch.NextOffset, limit));
+            _state.Reach(frame.Partition, Offset.Min(batch.NextOffset, limit));
         }
 
-        return batch.NextOffset;
+        FoundCorruption Problem(string reason) => new(BatchesPath, scan.Position, reason, frame.Partition, batch.BaseOffset);
+    }
+
+    private void CutOlderPacks(PartitionId partition, Generation source, Offset first)
+    {
+        if (pack.Published is not null)
+        {
+            _state.PiecesOf(partition).CutOlderPacks(source, first);
+        }
+    }
+
+    /// <summary>Returns null if corruption makes the offset unknown.</summary>
+    private Offset? FindExpected(PartitionId partition)
+    {
+        if (_expected.TryGetValue(partition, out Offset expected))
+        {
+            return expected;
+        }
+
+        bool followsOlderPacks = pack is { Published: not null, Runs: null } && !_hasInvalidBytes;
+        return followsOlderPacks ? opener.EndOf(partition) : null;
     }
 
     /// <summary>
@@ -264,6 +281,14 @@ internal sealed class PackScanner(
             NoteIfPublished(
                 new FoundCorruption(pack.Path, corrupt?.Position ?? run.IndexPosition, corrupt?.Reason ?? fault.Message, run.Partition));
             return otherwise;
+        }
+    }
+
+    private void NoteUnreadable(TolerantWindow window)
+    {
+        if (window.UnreadableBytes > 0)
+        {
+            damages.Add(new FoundCorruption(BatchesPath, 0, $"{window.UnreadableBytes} bytes of this file are unreadable (I/O error)"));
         }
     }
 

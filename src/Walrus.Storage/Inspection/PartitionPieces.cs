@@ -85,6 +85,22 @@ internal sealed class PartitionPieces(PartitionId id)
     }
 
     /// <summary>
+    /// Ends the data of pack files older than <paramref name="source"/> at that file's first offset. An overlap means that the log was
+    /// truncated, so the older entries must not replace corrupt ones. Pack files must be added from oldest to newest.
+    /// </summary>
+    public void CutOlderPacks(Generation source, Offset first)
+    {
+        while (_pieces is [.., { Rank: PieceRank.Published } last] && last.Generation < source && last.Next > first)
+        {
+            last.Next = first;
+            if (last.First >= first)
+            {
+                _pieces.RemoveAt(_pieces.Count - 1);
+            }
+        }
+    }
+
+    /// <summary>
     /// Chooses the file from which to read each of the partition's offsets, starting at <paramref name="start"/>, because several files may
     /// hold the same offset. Gaps between the returned ranges are lost entries.
     /// </summary>

@@ -2,6 +2,7 @@ using Walrus.Storage.Batches;
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Recovery;
+using Walrus.Storage.Scanning;
 using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Inspection;

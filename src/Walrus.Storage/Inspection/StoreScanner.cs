@@ -4,6 +4,7 @@ using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Packs;
 using Walrus.Storage.Recovery;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Inspection;
 
@@ -42,6 +43,9 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             Partition = owner?.Number,
             Offset = damage.Offset,
         };
+
+    /// <summary>True if records of the journal are lost that no later checkpoint or record accounts for.</summary>
+    public bool HasUnknownLosses { get; private set; }
 
     /// <summary>Files in the store directory that do not belong to the engine.</summary>
     public IReadOnlyList<string> Foreign => _foreign;
@@ -89,11 +93,35 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
         using Codecs codecs = new();
         var entries = new EntryCheck(codecs);
         new JournalScanner(Files, State, _damages, identity.Salt, deep ? entries : null, cancellation).Run(walked, keepsTorn);
-        MatchPacks();
-        foreach (InspectedPack pack in _packs.Where(pack => (pack.Length is not null || pack.RetainedPath is not null) && !pack.IsForeign))
+        PackOpener opener = new(identity, State.StartOf);
+        HasUnknownLosses = _damages.Exists(IsUnaccountedFor);
+        if (_damages.Count > 0)
         {
-            new PackScanner(pack, Files, State, _damages, identity, entries, cancellation).Look(deep);
+            opener.ForgetEnds();
         }
+
+        MatchPacks(identity);
+        foreach (InspectedPack pack in _packs.OrderBy(pack => pack.Published?.Generation.Value ?? ulong.MaxValue))
+        {
+            new PackScanner(pack, opener, this, _damages, entries, cancellation).Look(deep);
+        }
+    }
+
+    private bool IsUnaccountedFor(FoundCorruption damage)
+    {
+        if (!damage.Path.StartsWith(folders.Journal, StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        InspectedJournalFile? file = _journals.Find(file => file.Path == damage.Path);
+        if (file?.Generation is { } generation && generation < State.CheckpointGeneration)
+        {
+            return false;
+        }
+
+        // A batch with a valid frame names its partition and its first offset. The partition's next batch shows where it ended.
+        return damage is not { Owner: { } owner, Offset: { } first } || !(State.Store.Find(owner)?.End > first.Next);
     }
 
     private void ReadJournalHeaders()
@@ -223,7 +251,7 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
     }
 
     /// <summary>Matches the packs listed in the journal to the files on disk.</summary>
-    private void MatchPacks()
+    private void MatchPacks(StoreIdentity identity)
     {
         var byId = _packs.ToDictionary(pack => pack.Id);
         foreach (PackPublishedBody published in State.Store.Packs)
@@ -238,40 +266,33 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
             pack.Published = published;
         }
 
-        ILookup<Generation, InspectedJournalFile> byUse =
-            _journals.Where(file => file.Check == HeaderCheck.Good).ToLookup(file => file.Header.Generation);
+        RetainedFiles finder = new(_journals.Select(file => (file.Path, file.Check == HeaderCheck.Good ? file.Generation : null)));
+        var byPath = _journals.ToDictionary(file => file.Path, StringComparer.Ordinal);
         foreach (InspectedPack pack in _packs)
         {
-            FindRetained(pack, byUse);
-        }
+            if (pack.Check == HeaderCheck.Good && pack.Header.Store.Salt != identity.Salt)
+            {
+                pack.IsForeign = true;
+                _damages.Add(
+                    new FoundCorruption(pack.Path, 0, $"the pack file belongs to store {pack.Header.Store.Id}, not to {identity.Id}"));
+                continue;
+            }
 
-        foreach (InspectedPack pack in _packs.Where(pack =>
-            pack.Check == HeaderCheck.Good && Identity is { } identity && pack.Header.Store.Salt != identity.Salt))
-        {
-            pack.IsForeign = true;
-            _damages.Add(
-                new FoundCorruption(pack.Path, 0, $"the pack file belongs to store {pack.Header.Store.Id}, not to {Identity?.Id}"));
+            if (FindRetained(finder, pack, identity.Salt) is { } number)
+            {
+                pack.RetainedNumber = number;
+                pack.RetainedPath = Path.Combine(folders.Journal, JournalFileName.Of(number));
+                InspectedJournalFile journal = byPath[pack.RetainedPath];
+                journal.State = pack.Published is null ? journal.State : JournalFileState.Kept;
+            }
         }
     }
 
-    /// <summary>
-    /// Finds the journal file that holds the batches of an index-only pack file. If the pack's header is corrupt, matches by generation
-    /// (journal file sequence number) alone.
-    /// </summary>
-    private static void FindRetained(InspectedPack pack, ILookup<Generation, InspectedJournalFile> byUse)
+    private int? FindRetained(RetainedFiles finder, InspectedPack pack, ChecksumSeed salt)
     {
-        bool isGood = pack.Check == HeaderCheck.Good;
-        Generation source = isGood ? pack.Header.Source : pack.Published?.Generation ?? default;
-        if (byUse[source].FirstOrDefault() is not { } file
-            || (isGood && (pack.Header.RetainedFile is not { } number || Path.GetFileName(file.Path) != JournalFileName.Of(number))))
-        {
-            return;
-        }
-
-        pack.RetainedPath = file.Path;
-        if (isGood && pack.Published is not null)
-        {
-            file.State = JournalFileState.Kept;
-        }
+        // Opening the pack for its scan reports any error.
+        using IReadOnlyFile file = (IReadOnlyFile?)Files.TryOpen(pack.Path, damages: []) ?? new MissingFile(pack.Path);
+        PackHeader? header = pack.Check == HeaderCheck.Good ? pack.Header : null;
+        return pack.Published is { } published ? finder.Find(file, header, published, salt) : finder.Find(header);
     }
 }

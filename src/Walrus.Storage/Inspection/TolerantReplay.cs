@@ -11,11 +11,15 @@ internal sealed class TolerantReplay
     private readonly Dictionary<PartitionId, List<(Generation Since, Offset End)>> _ends = [];
     private CheckpointReader _checkpoint = new();
     private readonly Dictionary<PartitionId, JournalPosition> _seen = [];
+    private readonly Dictionary<PartitionId, JournalPosition> _damagedIn = [];
     private PartitionId _unknownFrom = new(1);
     private JournalPosition _restoredAt;
     private JournalPosition _damagedAt;
 
     public RecoveredStore Store { get; private set; } = new();
+
+    /// <summary>The journal file with the newest complete checkpoint.</summary>
+    public Generation CheckpointGeneration => _restoredAt.Generation;
 
     /// <summary>Partitions with entries but no known topic, ordered by id.</summary>
     public IEnumerable<PartitionPieces> Orphans => _pieces.Values.Where(pieces => IsOrphan(pieces.Id)).OrderBy(pieces => pieces.Id.Value);
@@ -29,6 +33,9 @@ internal sealed class TolerantReplay
     /// <summary>True if the partition's creation record is lost and it is not known to be deleted.</summary>
     public bool IsOrphan(PartitionId id) => Store.Find(id) is null && id >= _unknownFrom && !_known.Contains(id);
 
+    /// <summary>Returns a partition's log start offset, or null if the partition is deleted.</summary>
+    public Offset? StartOf(PartitionId id) => IsOrphan(id) ? Offset.Zero : Store.Find(id)?.Start;
+
     /// <summary>
     /// Returns the offset up to which a partition's data in a pack file is still valid, given the truncations and checkpoints written after
     /// the pack's source journal file <paramref name="source"/>.
@@ -38,8 +45,19 @@ internal sealed class TolerantReplay
 
     /// <summary>
     /// Records that the journal is corrupt at this position. An offset gap between batches before and after it may be lost entries.
+    /// <paramref name="owner"/> is the only partition that can be affected, if that is known.
     /// </summary>
-    public void Damaged(JournalPosition at) => _damagedAt = at;
+    public void Damaged(JournalPosition at, PartitionId? owner)
+    {
+        if (owner is { } partition)
+        {
+            _damagedIn[partition] = at;
+        }
+        else
+        {
+            _damagedAt = at;
+        }
+    }
 
     /// <summary>Resets checkpoint parsing for the next journal file.</summary>
     public void BeginGeneration() => _checkpoint = new CheckpointReader();
@@ -88,7 +106,8 @@ internal sealed class TolerantReplay
         }
 
         // An offset gap before this batch is intentional, unless corruption was found since the partition's previous batch.
-        bool isHole = _damagedAt <= _seen.GetValueOrDefault(frame.Partition, _restoredAt);
+        JournalPosition previous = _seen.GetValueOrDefault(frame.Partition, _restoredAt);
+        bool isHole = _damagedAt <= previous && _damagedIn.GetValueOrDefault(frame.Partition) <= previous;
         Offset? from = isHole ? Store.Find(frame.Partition)?.End : null;
         _seen[frame.Partition] = new JournalPosition(frame.Generation, (int)position);
         if (!PiecesOf(frame.Partition).Add(file.Path, PieceRank.Journal, batch, position, frame, new Offset(long.MaxValue), from))

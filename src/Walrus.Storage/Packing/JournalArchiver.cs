@@ -162,6 +162,11 @@ internal sealed class JournalArchiver : IDisposable
     private void CheckFreeSpace()
     {
         bool hasChanged = _context.Reserve.Look();
+        if (_context.Reserve.IsLow)
+        {
+            _context.AfterHistoryChanged?.Invoke(); // Maintenance tolerates less deleted data now.
+        }
+
         if (_context.Reserve.Rejection is { } rejection)
         {
             if (hasChanged)

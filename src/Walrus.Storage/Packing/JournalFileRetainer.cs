@@ -25,7 +25,8 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
         flusher.FlushFull(file);
         _ = JournalFileName.TryParse(Path.GetFileName(file.File.Path), out int number);
         var header = new PackHeader(packSet.Identity, catalog.TakePack(), file.Generation) { RetainedFile = number };
-        (PackPublishedBody body, PackReader reader) = packSet.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs));
+        (PackPublishedBody body, PackReader reader) =
+            packSet.Write(header.Id, header.Source, target => WriteIndexes(target, header, runs), number);
         KeepCached(reader, file.File.Length);
         return new WrittenPack(body, runs, reader);
     }
@@ -57,62 +58,19 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
     private static PackSummary WriteIndexes(IFile target, in PackHeader header, (PartitionLog Log, JournalRun Run)[] runs)
     {
         using var output = new PackOutput(target, header);
-        List<PackIndexItem> index = [];
-        List<PackRun> rows = [.. runs.Select(held => Describe(held.Log.Id, held.Run, index))];
-        return output.End(rows, index);
+        RunBuilder[] described = [.. runs.Select(static held => Describe(held.Log.Id, held.Run))];
+        return output.End([.. described.Select(static run => run.Run)], [.. described.SelectMany(static run => run.Index)]);
     }
 
-    /// <summary>
-    /// Indexes one partition's batches in a journal file, adding at least one item to <paramref name="index"/> per contiguous byte range.
-    /// Returns the partition's summary for the index file's footer.
-    /// </summary>
-    private static PackRun Describe(PartitionId partition, JournalRun run, List<PackIndexItem> index)
+    private static RunBuilder Describe(PartitionId partition, JournalRun run)
     {
-        ReadOnlySpan<BatchSlot> slots = run.Slots;
-        int itemsBefore = index.Count;
-        long bytes = 0;
-        EntryTimestamp min = slots[0].MaxTimestamp;
-        EntryTimestamp max = min;
-        foreach (ref readonly BatchSlot slot in slots)
+        RunBuilder builder = new(partition, run.First);
+        foreach (ref readonly BatchSlot slot in run.Slots)
         {
-            int padded = RecordFrame.PaddedBytes(slot.RecordBytes);
-            bytes += padded;
-            min = slot.MaxTimestamp < min ? slot.MaxTimestamp : min;
-            max = slot.MaxTimestamp > max ? slot.MaxTimestamp : max;
-            if (index.Count > itemsBefore && index[^1].End == slot.Position && index[^1].Bytes < Limits.PackIndexStrideBytes)
-            {
-                PackIndexItem item = index[^1];
-                index[^1] = item with
-                {
-                    Bytes = item.Bytes + (uint)padded,
-                    MaxTimestamp = slot.MaxTimestamp > item.MaxTimestamp ? slot.MaxTimestamp : item.MaxTimestamp,
-                };
-            }
-            else
-            {
-                index.Add(new PackIndexItem(slot.Base, slot.Position, slot.MaxTimestamp) { Bytes = (uint)padded });
-            }
+            builder.Add(new OffsetRange(slot.Base, slot.Next), slot.Position, RecordFrame.PaddedBytes(slot.RecordBytes), slot.MaxTimestamp);
         }
 
-        long position = slots[0].Position;
-        Offset next = slots[^1].Next;
-        int items = index.Count - itemsBefore;
-        return new PackRun(
-            partition,
-            run.First,
-            next,
-            position,
-            bytes,
-            PlainBytes: bytes,
-            slots.Length,
-            next - run.First - run.Holes,
-            min,
-            max,
-            IndexPosition: 0,
-            items,
-            IndexCrc: 0)
-        {
-            Between = (uint)(index[^1].End - position - bytes),
-        };
+        builder.Entries = builder.Next - run.First - run.Holes;
+        return builder;
     }
 }

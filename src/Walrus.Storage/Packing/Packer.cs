@@ -9,30 +9,24 @@ using Walrus.Storage.Topics;
 namespace Walrus.Storage.Packing;
 
 /// <summary>Rewrites a full journal file as a pack: an immutable file sorted by partition. Verifies every batch.</summary>
-internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSet packSet, StorageMeter meter)
+internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSet packSet, StorageMeter meter, StorageLog logger)
 {
     /// <summary>
     /// Durably writes a pack (an immutable data file) and opens it. The caller must then record it in the journal. Opening comes first
     /// because a failure after the pack is recorded could cause a duplicate pack. <paramref name="rest"/> is called after each chunk is
     /// written, and may block.
     /// </summary>
-    /// <exception cref="StorageException">The disk is full or failed, or the journal file is corrupt. Nothing is left behind.</exception>
+    /// <exception cref="StorageException">The disk is full or failed. Nothing is left behind.</exception>
     public WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
     {
-        using Activity? activity = meter.Activities.Pack();
         try
         {
-            PackId id = catalog.TakePack();
-            (PackPublishedBody body, PackReader reader) =
-                packSet.Write(id, file.Generation, target => WriteFile(target, id, file, runs, rest));
-            _ = activity?.SetTag("walrus.pack.bytes", body.FileBytes);
-            meter.Packed(body.FileBytes, reader.Runs.Sum(run => run.PlainBytes));
-            return new WrittenPack(body, runs, reader);
+            return Write(file, runs, rest, expectsCorruption: false);
         }
-        catch (StorageException fault)
+        catch (StoreCorruptException)
         {
-            _ = activity?.SetStatus(ActivityStatusCode.Error, fault.Message);
-            throw;
+            // A large batch is verified only after it was copied, so the file must be written again.
+            return Write(file, runs, rest, expectsCorruption: true);
         }
     }
 
@@ -44,7 +38,27 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
         orderby log.Id.Value
         select (log, run);
 
-    private PackSummary WriteFile(IFile target, PackId id, JournalFile source, (PartitionLog Log, JournalRun Run)[] runs, Action rest)
+    private WrittenPack Write(JournalFile file, (PartitionLog Log, JournalRun Run)[] runs, Action rest, bool expectsCorruption)
+    {
+        using Activity? activity = meter.Activities.Pack();
+        try
+        {
+            PackId id = catalog.TakePack();
+            (PackPublishedBody body, PackReader reader) =
+                packSet.Write(id, file.Generation, target => WriteFile(target, id, file, runs, rest, expectsCorruption));
+            _ = activity?.SetTag("walrus.pack.bytes", body.FileBytes);
+            meter.Packed(body.FileBytes, reader.Runs.Sum(run => run.PlainBytes));
+            return new WrittenPack(body, runs, reader);
+        }
+        catch (StorageException fault)
+        {
+            _ = activity?.SetStatus(ActivityStatusCode.Error, fault.Message);
+            throw;
+        }
+    }
+
+    private PackSummary WriteFile(
+        IFile target, PackId id, JournalFile source, (PartitionLog Log, JournalRun Run)[] runs, Action rest, bool expectsCorruption)
     {
         using PackWriter writer = new(target, packSet.Identity, id, source.Generation);
         using PackBatchWriter feed = new(writer, encoding);
@@ -55,7 +69,8 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
             feed.Begin(log.Id, run.First);
             foreach (BatchSlot slot in run.Slots)
             {
-                if (!TryCopyLarge(feed, source, slot, log))
+                bool isCopied = expectsCorruption ? TryCopyCorrupt(feed, room, source, slot, log) : TryCopyLarge(feed, source, slot, log);
+                if (!isCopied)
                 {
                     feed.Add(ReadBatch(room, source, slot, log));
                 }
@@ -86,6 +101,21 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
         return feed.TryCopy(head[RecordFrame.Bytes..], source.File, slot.Position + head.Length);
     }
 
+    /// <summary>Copies a corrupt record as it is. Failing instead would stop the whole store for one batch.</summary>
+    private bool TryCopyCorrupt(PackBatchWriter feed, RecordBuffer room, JournalFile source, in BatchSlot slot, PartitionLog log)
+    {
+        Span<byte> record = room.Reserve(slot.RecordBytes);
+        source.File.Read(slot.Position, record);
+        if (HasValidFrame(record, source, slot, log) && BatchCheck.Verify(record[RecordFrame.Bytes..]) == BatchFault.None)
+        {
+            return false;
+        }
+
+        logger.BatchCorrupt(Corrupt(source, slot, log));
+        feed.AddCorrupt(record, new OffsetRange(slot.Base, slot.Next), slot.MaxTimestamp);
+        return true;
+    }
+
     private ReadOnlySpan<byte> ReadBatch(RecordBuffer room, JournalFile source, BatchSlot slot, PartitionLog log)
     {
         Span<byte> record = room.Reserve(slot.RecordBytes);
@@ -101,13 +131,19 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 
     private void CheckFrame(ReadOnlySpan<byte> head, JournalFile source, in BatchSlot slot, PartitionLog log)
     {
-        if (RecordFrame.TryPeek(head, source.Generation, packSet.Identity.Salt.At(slot.Position), slot.RecordBytes, out FrameHeader frame)
-            != FrameCheck.Good
-            || frame.Partition != log.Id)
+        if (!HasValidFrame(head, source, slot, log))
         {
-            throw new StoreCorruptException(source.File.Path, slot.Position, "a record does not match its checksum", log.Topic, slot.Base);
+            throw Corrupt(source, slot, log);
         }
     }
+
+    private bool HasValidFrame(ReadOnlySpan<byte> head, JournalFile source, in BatchSlot slot, PartitionLog log) =>
+        RecordFrame.TryPeek(head, source.Generation, packSet.Identity.Salt.At(slot.Position), slot.RecordBytes, out FrameHeader frame)
+            == FrameCheck.Good
+        && frame.Partition == log.Id;
+
+    private static StoreCorruptException Corrupt(JournalFile source, in BatchSlot slot, PartitionLog log) =>
+        new(source.File.Path, slot.Position, "a record does not match its checksum", log.Topic, slot.Base);
 }
 
 /// <summary>A pack (an immutable data file) that is written and open, but not yet recorded in the journal.</summary>

@@ -80,6 +80,13 @@ internal sealed class PackBatchWriter(PackWriter writer, PackEncoding encoding) 
         return true;
     }
 
+    /// <inheritdoc cref="PackWriter.AddCorrupt"/>
+    public void AddCorrupt(ReadOnlySpan<byte> record, OffsetRange offsets, EntryTimestamp latest)
+    {
+        Flush();
+        writer.AddCorrupt(_partition, record, offsets, latest);
+    }
+
     /// <summary>Writes any buffered batch. Call after the last batch.</summary>
     public void Flush()
     {

@@ -1,4 +1,6 @@
+using Walrus.Storage.Files;
 using Walrus.Storage.Format;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Packs;
 
@@ -21,7 +23,17 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
     /// </summary>
     public int? RetainedFile { get; init; }
 
+    /// <summary>The checksum seeds of the file that holds the batches.</summary>
+    public FileChecksumSeed Salts => new(Store.Salt, IsByPlace: RetainedFile is not null);
+
     private static ReadOnlySpan<byte> Magic => "WALRUSP1"u8;
+
+    /// <summary>Reads a file's header. Returns null if it is not valid.</summary>
+    public static PackHeader? Read(IReadOnlyFile file)
+    {
+        Span<byte> block = stackalloc byte[Bytes];
+        return TryRead(block[..file.Read(0, block)], out PackHeader header) == HeaderCheck.Good ? header : null;
+    }
 
     /// <summary>Parses the header without throwing. The output is valid only on success.</summary>
     public static HeaderCheck TryRead(ReadOnlySpan<byte> from, out PackHeader header)
@@ -49,7 +61,7 @@ internal readonly record struct PackHeader(StoreIdentity Store, PackId Id, Gener
     /// Returns the initial CRC value for the record at a file position. The value is constant, except in a journal file that is kept as
     /// long-term storage, where it depends on the position.
     /// </summary>
-    public ChecksumSeed SaltAt(long position) => RetainedFile is null ? Store.Salt : Store.Salt.At((int)position);
+    public ChecksumSeed SaltAt(long position) => Salts.At(position);
 
     /// <summary>Writes the block to the first <see cref="Bytes"/> of <paramref name="into"/>.</summary>
     public void Write(Span<byte> into)

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Packs;
 
 /// <summary>
 /// Reads a pack: an immutable data file in which each partition's batches form one section, called a run. Thread-safe. Verifies the header,
-/// footer and trailer at open, and other data on read. Corruption throws <see cref="StoreCorruptException"/>.
+/// footer and trailer at open, and other data on read. A corrupt batch throws <see cref="StoreCorruptException"/>.
 /// </summary>
 /// <remarks>For an index-only pack, batch positions refer to the retained journal file (<see cref="RetainedFileReader"/>).</remarks>
 internal sealed class PackReader : IDisposable
@@ -25,8 +25,14 @@ internal sealed class PackReader : IDisposable
         _file = file;
         _header = header;
         _runs = runs;
-        _retained = retained is null ? null : new RetainedFileReader(file, retained, runs.Length, cache);
+        Indexes = new PackIndexes(file, retained ?? file, header);
+        _retained = retained is null ? null : new RetainedFileReader(file, retained, Indexes, runs.Length, cache);
     }
+
+    public PackIndexes Indexes { get; }
+
+    /// <summary>True if <see cref="Runs"/> were derived from the batches, because the header or the footer is corrupt.</summary>
+    public bool HasRebuiltFooter { get; private init; }
 
     public string Path => _file.Path;
 
@@ -51,8 +57,7 @@ internal sealed class PackReader : IDisposable
 
     /// <summary>
     /// Opens a pack (an immutable data file) and checks its size and footer CRC against the values recorded in the journal. Takes ownership
-    /// of <paramref name="file"/> only on success. If the pack is only an index, <paramref name="openRetained"/> opens the journal file
-    /// with its batches, by number.
+    /// of the files only on success. If the pack is only an index, <paramref name="retained"/> is the journal file with its batches.
     /// </summary>
     /// <exception cref="StoreCorruptException">The file is corrupt or is a different pack.</exception>
     public static PackReader Open(
@@ -61,7 +66,7 @@ internal sealed class PackReader : IDisposable
         PackId id,
         long expectedBytes,
         uint expectedFooterCrc,
-        Func<int, IReadOnlyFile>? openRetained = null,
+        IReadOnlyFile? retained = null,
         BlockCache? cache = null)
     {
         if (file.Length != expectedBytes || expectedBytes < PackHeader.Bytes + PackFooter.HeadBytes + PackTrailer.Bytes)
@@ -70,23 +75,31 @@ internal sealed class PackReader : IDisposable
         }
 
         PackHeader header = ReadHeader(file, identity, id);
-        IReadOnlyFile? retained = header.RetainedFile is not { } number ? null
-            : openRetained?.Invoke(number)
-                ?? throw file.Corrupt(0, $"this pack file refers to records in journal file {number}, which is missing or unreadable");
-        try
+        if (header.RetainedFile is { } number && retained is null)
         {
-            if (retained is not null)
-            {
-                RetainedFileReader.CheckHeader(retained, header);
-            }
+            throw file.Corrupt(0, $"this pack file refers to records in journal file {number}, which is missing or unreadable");
+        }
 
-            return new PackReader(file, retained, header, ReadFooter(file, expectedBytes, expectedFooterCrc, retained?.Length), cache);
-        }
-        catch
+        if (retained is not null)
         {
-            retained?.Dispose();
-            throw;
+            RetainedFileReader.CheckHeader(retained, header);
         }
+
+        return new PackReader(file, retained, header, ReadFooter(file, expectedBytes, expectedFooterCrc, retained?.Length), cache);
+    }
+
+    /// <summary>Opens a pack with the rows and indexes that <see cref="FooterRebuild"/> has found. Takes ownership of the files.</summary>
+    public static PackReader Rebuilt(
+        IReadOnlyFile file,
+        IReadOnlyFile? retained,
+        in PackHeader header,
+        RunBuilder[] runs,
+        StoreCorruptException cause,
+        BlockCache? cache)
+    {
+        PackReader reader = new(file, retained, header, [.. runs.Select(static run => run.Run)], cache) { HasRebuiltFooter = true };
+        reader.Indexes.Replace(runs, cause);
+        return reader;
     }
 
     /// <summary>Tells whether the retained journal file is still in the page cache from being written.</summary>
@@ -352,7 +365,7 @@ internal sealed class PackReader : IDisposable
         return run.End;
     }
 
-    private PackRunIndex IndexOf(in PackRun run) => PackRunIndex.Read(_file, run, IsIndexOnly);
+    private PackRunIndex IndexOf(in PackRun run) => Indexes.Read(run);
 
     private int RowOf(in PackRun run) =>
         FindRow(run.Partition)

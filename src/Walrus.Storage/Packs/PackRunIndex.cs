@@ -4,12 +4,34 @@ using Walrus.Storage.Files;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// A single-use enumerator over one partition's verified sparse index in a pack file. Disposal returns its pooled buffer.
+/// A single-use enumerator over one partition's sparse index, as read from a pack file or as rebuilt. Disposal returns its pooled buffer.
 /// </summary>
-internal ref struct PackRunIndex(byte[] rented, int items, bool isRetained)
+internal ref struct PackRunIndex
 {
-    private SpanReader _reader = new(rented);
-    private int _left = items;
+    private readonly byte[]? _rented;
+    private readonly PackIndexItem[]? _rebuilt;
+    private readonly bool _isRetained;
+    private SpanReader _reader;
+    private int _next;
+
+    public PackRunIndex(PackIndexItem[] rebuilt)
+    {
+        _rebuilt = rebuilt;
+        Count = rebuilt.Length;
+    }
+
+    private PackRunIndex(byte[] rented, int count, bool isRetained)
+    {
+        _rented = rented;
+        _reader = new SpanReader(rented);
+        _isRetained = isRetained;
+        Count = count;
+    }
+
+    public int Count { get; }
+
+    /// <summary>A rebuilt index lacks the batches whose space was freed.</summary>
+    public readonly bool IsRebuilt => _rebuilt is not null;
 
     public PackIndexItem Current { get; private set; }
 
@@ -32,15 +54,21 @@ internal ref struct PackRunIndex(byte[] rented, int items, bool isRetained)
 
     public bool MoveNext()
     {
-        if (_left == 0)
+        if (_next == Count)
         {
             return false;
         }
 
-        _left--;
-        Current = PackIndexItem.Read(ref _reader, isRetained);
+        Current = _rebuilt?[_next] ?? PackIndexItem.Read(ref _reader, _isRetained);
+        _next++;
         return true;
     }
 
-    public readonly void Dispose() => ArrayPool<byte>.Shared.Return(rented);
+    public readonly void Dispose()
+    {
+        if (_rented is not null)
+        {
+            ArrayPool<byte>.Shared.Return(_rented);
+        }
+    }
 }

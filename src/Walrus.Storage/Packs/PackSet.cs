@@ -10,6 +10,7 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
 {
     private readonly PackHandleCache _handles = new(files);
     private ImmutableList<PackReader> _packs = [];
+    private long _wastedBytes;
 
     /// <summary>Serves the reads of batches, if set. Disposed with this set.</summary>
     public BlockCache? Cache { get; init; }
@@ -19,11 +20,22 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
 
     public StoreIdentity Identity => identity;
 
+    /// <summary>The deleted data that still takes disk space, as of the last maintenance step.</summary>
+    public long WastedBytes
+    {
+        get => Volatile.Read(ref _wastedBytes);
+        set => Volatile.Write(ref _wastedBytes, value);
+    }
+
+    /// <inheritdoc cref="PackIndexes.OnRebuilt"/>
+    public Action<StoreCorruptException>? OnIndexRebuilt { get; set; }
+
     /// <summary>
     /// Durably writes and opens a pack (an immutable data file) that the journal does not reference yet. On failure, the file is deleted
-    /// here or by the next recovery.
+    /// here or by the next recovery. <paramref name="retained"/> is the number of the journal file that an index-only pack indexes.
     /// </summary>
-    public (PackPublishedBody Body, PackReader Reader) Write(PackId id, Generation source, Func<IFile, PackSummary> write)
+    public (PackPublishedBody Body, PackReader Reader) Write(
+        PackId id, Generation source, Func<IFile, PackSummary> write, int? retained = null)
     {
         string path = Path.Combine(directory, PackFile.Name(id));
         IFile target = files.Open(path, FileOpening.NewOutput);
@@ -37,7 +49,11 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
 
             files.FlushDirectory(directory);
             var body = new PackPublishedBody(id, source, summary.FileBytes, summary.FooterCrc);
-            return (body, Open(body));
+            PackReader reader = Open(
+                _handles.Of(path),
+                retained,
+                (file, journal) => PackReader.Open(file, identity, id, body.FileBytes, body.FooterCrc, journal?.File, Cache));
+            return (body, reader);
         }
         catch
         {
@@ -46,21 +62,12 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         }
     }
 
-    /// <summary>Opens a pack (an immutable data file) for reading. The caller then registers it with <see cref="Add"/>.</summary>
-    /// <exception cref="StoreCorruptException">The file does not match the ID, size or footer CRC in <paramref name="pack"/>.</exception>
-    public PackReader Open(in PackPublishedBody pack)
+    /// <summary>Opens a pack that recovery has found. The caller then registers it with <see cref="Add"/>.</summary>
+    /// <exception cref="StoreCorruptException">The pack is corrupt, and cannot be rebuilt.</exception>
+    public PackReader Open(PackOpener opener, PackPublishedBody pack, bool exists, int? retained)
     {
-        IReadOnlyFile file = _handles.Of(Path.Combine(directory, PackFile.Name(pack.Pack)));
-        try
-        {
-            return PackReader.Open(
-                file, identity, pack.Pack, pack.FileBytes, pack.FooterCrc, number => _handles.Of(retainedPath(number)), Cache);
-        }
-        catch
-        {
-            file.Dispose();
-            throw;
-        }
+        string path = Path.Combine(directory, PackFile.Name(pack.Pack));
+        return Open(exists ? _handles.Of(path) : new MissingFile(path), retained, (file, journal) => opener.Open(pack, file, journal));
     }
 
     /// <summary>
@@ -80,6 +87,24 @@ internal sealed class PackSet(IFileSystem files, string directory, StoreIdentity
         {
             pack.Dispose();
             DeleteOrLeave(pack, reclaimer);
+        }
+    }
+
+    private PackReader Open(IReadOnlyFile file, int? retained, Func<IReadOnlyFile, RetainedFile?, PackReader> open)
+    {
+        RetainedFile? journal = null;
+        try
+        {
+            journal = retained is { } number ? new RetainedFile(_handles.Of(retainedPath(number)), number) : null;
+            PackReader reader = open(file, journal);
+            reader.Indexes.OnRebuilt = corruption => OnIndexRebuilt?.Invoke(corruption);
+            return reader;
+        }
+        catch
+        {
+            file.Dispose();
+            journal?.File.Dispose();
+            throw;
         }
     }
 

@@ -106,6 +106,18 @@ internal sealed class PackWriter : IDisposable
         _output.Align();
     }
 
+    /// <summary>
+    /// Adds a corrupt journal record with its old frame, whose checksum is valid only in the journal. Reads of its offsets thus still fail.
+    /// </summary>
+    public void AddCorrupt(PartitionId partition, ReadOnlySpan<byte> record, OffsetRange offsets, EntryTimestamp latest)
+    {
+        BatchHeader header = new() { BaseOffset = offsets.From, LastOffsetDelta = (int)offsets.Count - 1, Count = (int)offsets.Count };
+        int bytes = record.Length - RecordFrame.Bytes;
+        Index(partition, header, bytes, bytes, latest, latest);
+        _output.Add(record);
+        _output.Align();
+    }
+
     /// <summary>Writes indexes, footer and trailer, and makes the file durable.</summary>
     public PackSummary Finish()
     {
@@ -148,6 +160,16 @@ internal sealed class PackWriter : IDisposable
         EntryTimestamp min,
         EntryTimestamp max)
     {
+        Index(partition, header, stored.Length + restBytes, plainBytes, min, max);
+        Span<byte> frame = stackalloc byte[RecordFrame.Bytes];
+        RecordFrame.Write(frame, stored, RecordKind.Batch, partition, _header.Source, flushedTo: default, _header.Store.Salt, restBytes);
+        _output.Add(frame);
+        _output.Add(stored);
+    }
+
+    private void Index(
+        PartitionId partition, in BatchHeader header, int storedBytes, int plainBytes, EntryTimestamp min, EntryTimestamp max)
+    {
         if (_isFinished)
         {
             throw new InvalidOperationException("The pack is already finished.");
@@ -170,11 +192,7 @@ internal sealed class PackWriter : IDisposable
                     + $"{_runs[^1].Next}.");
         }
 
-        _runs[^1] = Count(_runs[^1], header, stored.Length + restBytes, plainBytes, min, max);
-        Span<byte> frame = stackalloc byte[RecordFrame.Bytes];
-        RecordFrame.Write(frame, stored, RecordKind.Batch, partition, _header.Source, flushedTo: default, _header.Store.Salt, restBytes);
-        _output.Add(frame);
-        _output.Add(stored);
+        _runs[^1] = Count(_runs[^1], header, storedBytes, plainBytes, min, max);
     }
 
     /// <summary>Updates the current partition's sparse index and statistics for the next batch.</summary>

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Packs;
 /// Reads one partition's batches from a journal file that is kept as long-term storage, where they are mixed with other partitions'
 /// batches. A separate index file (the pack) locates them. Thread-safe. Does not own the files.
 /// </summary>
-internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile retained, int rows, BlockCache? cache)
+internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile retained, PackIndexes indexes, int rows, BlockCache? cache)
 {
     private const int PageBytes = 4096;
 
@@ -32,8 +32,7 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile retai
         Span<byte> block = stackalloc byte[JournalFileHeader.Bytes];
         retained.ReadExactly(0, block);
         HeaderCheck check = JournalFileHeader.TryRead(block, out JournalFileHeader header);
-        if (check != HeaderCheck.Good || header.Store != pack.Store || header.Generation != pack.Source
-            || header.FileBytes > retained.Length)
+        if (check != HeaderCheck.Good || !Matches(header, retained.Length, pack))
         {
             throw retained.Corrupt(0, check == HeaderCheck.Good
                 ? $"this journal file does not match the pack file that indexes it: its header has sequence number {header.Generation} and "
@@ -41,6 +40,9 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile retai
                 : $"the journal file that this pack file refers to has a corrupt header ({check})");
         }
     }
+
+    public static bool Matches(in JournalFileHeader header, long fileBytes, in PackHeader pack) =>
+        header.Store == pack.Store && header.Generation == pack.Source && header.FileBytes <= fileBytes;
 
     /// <summary>Returns the size of a partition's batches before an offset. See <see cref="PackReader.BytesBefore"/>.</summary>
     public long BytesBefore(in PackRun run, int row, Offset offset)
@@ -283,12 +285,14 @@ internal sealed class RetainedFileReader(IReadOnlyFile pack, IReadOnlyFile retai
             return stretches;
         }
 
-        stretches = new PackIndexItem[run.IndexItems];
+        PackRunIndex index = indexes.Read(run);
+        stretches = new PackIndexItem[index.Count];
         int count = 0;
         long end = run.Position;
-        foreach (PackIndexItem item in PackRunIndex.Read(pack, run, isRetained: true))
+        foreach (PackIndexItem item in index)
         {
-            if (item.Position < end || item.Bytes == 0 || item.End > run.End || (count == 0 && item.Position != run.Position))
+            bool startsLate = count == 0 && item.Position != run.Position && !index.IsRebuilt;
+            if (item.Position < end || item.Bytes == 0 || item.End > run.End || startsLate)
             {
                 throw pack.Corrupt(
                     run.IndexPosition, $"the pack file is corrupt: partition {run.Partition}'s index points outside its data range");

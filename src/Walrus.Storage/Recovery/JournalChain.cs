@@ -4,7 +4,11 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Recovery;
 
 /// <summary>A journal file and its parsed header.</summary>
-internal readonly record struct ScannedFile(IJournalFile File, HeaderCheck Check, JournalFileHeader Header);
+internal readonly record struct ScannedFile(IJournalFile File, HeaderCheck Check, JournalFileHeader Header)
+{
+    /// <summary>Null if the header is not valid.</summary>
+    public Generation? Generation => Check == HeaderCheck.Good ? Header.Generation : null;
+}
 
 /// <summary>A journal file to replay. <paramref name="EndMax"/> is the byte position at which its valid data ends at the latest.</summary>
 internal readonly record struct ChainLink(ScannedFile Scanned, int EndMax);

@@ -1,5 +1,6 @@
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
+using Walrus.Storage.Scanning;
 using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Recovery;
@@ -11,12 +12,14 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
 {
     private readonly RecoveredStore _store = new();
     private readonly List<JournalFile> _files = [];
+    private readonly List<StoreCorruptException> _corruptBatches = [];
     private CheckpointReader _checkpoint = new();
     private long _records;
     private long _bytes;
     private long _entries;
     private RecordKind _lastKind;
     private JournalPosition _flushedTo;
+    private JournalPosition _flushedAhead;
     private bool _mayHaveHoles;
     private StoreInstant? _begun;
 
@@ -66,7 +69,8 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             }
 
             FrameHeader frame = record.Frame;
-            string? reason = record.IsGood ? Apply(file, position, frame, record.Body, isFirst: link == 0) : ReasonOf(record);
+            bool isIndexed = record.IsGood || TryKeepCorrupt(link, position, record);
+            string? reason = isIndexed ? Apply(file, position, frame, record.Body, isFirst: link == 0) : ReasonOf(record);
             if (reason is not null)
             {
                 file.EndAt(position);
@@ -88,6 +92,33 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
                     ? "the journal is corrupt: the newest file ends inside its checkpoint"
                     : "the journal is corrupt: this file's last record extends past the end position recorded in the next file's header",
                 WasBegun: true);
+    }
+
+    /// <summary>
+    /// Accepts a flushed batch whose frame is valid and whose body is not. Only reads of that batch then fail, as in a pack, so a cluster
+    /// can replace the one replica. The frame's checksum covers the base offset, and the count confirms the last offset.
+    /// </summary>
+    private bool TryKeepCorrupt(int link, int position, in FoundRecord record)
+    {
+        if (record.Fault != BatchFault.BadCrc || !BatchHeader.TryRead(record.Body, out BatchHeader header) || header.HasHoles)
+        {
+            return false;
+        }
+
+        JournalPosition at = new(chain[link].Scanned.Header.Generation, position);
+        if (_flushedAhead <= at)
+        {
+            _flushedAhead = SearchFrom(link, position).FlushedTo;
+        }
+
+        if (_flushedAhead <= at)
+        {
+            return false;
+        }
+
+        TopicName? topic = _store.Find(record.Frame.Partition)?.Topic;
+        _corruptBatches.Add(new StoreCorruptException(chain[link].Scanned.File.Path, position, record.Reason, topic, header.BaseOffset));
+        return true;
     }
 
     /// <summary>
@@ -162,17 +193,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
     {
         ScannedFile scanned = chain[link].Scanned;
         var position = new JournalPosition(scanned.Header.Generation, failure.Position);
-        JournalPosition flushedTo = default;
-        long cut = 0;
-        for (int i = link; i < chain.Count; i++)
-        {
-            int from = i == link ? failure.Position : JournalFileHeader.Bytes;
-            using var window = new JournalWindow(chain[i].Scanned.File, chain[i].EndMax);
-            TailEvidence evidence = TailEvidence.Search(window, from, chain[i].Scanned.Header.Generation, identity.Salt);
-            flushedTo = evidence.FlushedTo > flushedTo ? evidence.FlushedTo : flushedTo;
-            cut += evidence.TraceEnd - from;
-        }
-
+        (JournalPosition flushedTo, long cut) = SearchFrom(link, failure.Position);
         bool hasTrace = failure.WasBegun || cut > 0 || link < chain.Count - 1;
         switch (TailPolicy.Judge(position, flushedTo, hasTrace))
         {
@@ -184,6 +205,23 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
             default:
                 return Result(position, Math.Max(cut, 1), (scanned.File.Path, failure.Position)) with { CutReason = failure.Reason };
         }
+    }
+
+    /// <summary>Returns how far the valid records from a position on prove the journal flushed, and how many bytes they span.</summary>
+    private (JournalPosition FlushedTo, long Bytes) SearchFrom(int link, int position)
+    {
+        JournalPosition flushedTo = default;
+        long bytes = 0;
+        for (int i = link; i < chain.Count; i++)
+        {
+            int from = i == link ? position : JournalFileHeader.Bytes;
+            using var window = new JournalWindow(chain[i].Scanned.File, chain[i].EndMax);
+            TailEvidence evidence = TailEvidence.Search(window, from, chain[i].Scanned.Header.Generation, identity.Salt);
+            flushedTo = evidence.FlushedTo > flushedTo ? evidence.FlushedTo : flushedTo;
+            bytes += evidence.TraceEnd - from;
+        }
+
+        return (flushedTo, bytes);
     }
 
     /// <summary>Guesses the partition of a corrupt record from its unverified frame header.</summary>
@@ -211,6 +249,7 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
         JournalPosition previous = isCheckpointTorn ? chain[_files.Count - 1].Scanned.Header.Previous : end;
         return new ReplayResult(_store, _files, previous, bytesCut, cutAt)
         {
+            CorruptBatches = _corruptBatches,
             Records = _records,
             Bytes = _bytes,
             Entries = _entries,
@@ -231,6 +270,9 @@ internal sealed class JournalReplay(IReadOnlyList<ChainLink> chain, StoreIdentit
 internal sealed record ReplayResult(
     RecoveredStore Store, IReadOnlyList<JournalFile> Files, JournalPosition End, long BytesCut, (string Path, long Position)? CutAt)
 {
+    /// <summary>The batches that were indexed although they are corrupt.</summary>
+    public IReadOnlyList<StoreCorruptException> CorruptBatches { get; init; } = [];
+
     public long Records { get; init; }
 
     public long Bytes { get; init; }

@@ -1,5 +1,6 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
+using Walrus.Storage.Journal;
 using Walrus.Storage.Packs;
 
 namespace Walrus.Storage.Recovery;
@@ -40,12 +41,15 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         Generation next = CheckSuspects(scan.JournalFiles, chain[^1].Scanned.Header.Generation.Next, identity.Salt);
         ReplayResult replay = new JournalReplay(chain, identity, scan.Tail).Run();
         UnflushedTail.Save(replay);
-        CheckPublished(scan, replay.Store);
+        RetainedFiles finder = new(scan.JournalFiles.Select(static file => (file.File.Path, file.Generation)));
+        Dictionary<PackId, int> retained = FindRetained(scan, finder, replay.Store, identity.Salt);
         var published = replay.Store.Packs.Select(pack => pack.Pack).ToHashSet();
         PackId[] unpublished = [.. scan.PackFiles.Where(id => !published.Contains(id))];
-        IReadOnlyList<string> givenUp = SetRetainedApart(scan, ref replay, unpublished);
+        int[] unreferenced = [.. unpublished.Select(id => FindRetained(finder, id)).OfType<int>()];
+        IReadOnlyList<string> givenUp = SetRetainedApart(scan, ref replay, retained.Values, unreferenced);
         return new RecoveryOutcome(identity, replay, next, scan)
         {
+            Retained = retained,
             Unpublished = unpublished,
             GivenUp = givenUp,
             Level = chain[^1].Scanned.Header.Level,
@@ -69,8 +73,7 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
 
         if (scan.PackFiles.Count > 0)
         {
-            throw new StoreCorruptException(
-                Path.Combine(folders.Packs, PackFile.Name(scan.PackFiles.First())), 0, "pack files exist but the journal is missing");
+            throw new StoreCorruptException(PathOf(scan.PackFiles.First()), 0, "pack files exist but the journal is missing");
         }
 
         return new RecoveryOutcome(newIdentity(), null, Generation.First, scan);
@@ -105,15 +108,15 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
     /// Prevents the reuse of journal files that were kept as long-term storage, because they hold data or have deallocated blocks. Returns
     /// the paths of those that the store no longer references, for deletion.
     /// </summary>
-    private string[] SetRetainedApart(DirectoryScan scan, ref ReplayResult replay, PackId[] unpublished)
+    private static string[] SetRetainedApart(DirectoryScan scan, ref ReplayResult replay, IEnumerable<int> retained, int[] unreferenced)
     {
-        var retained = new RetainedFiles(files, folders, scan.JournalFiles);
-        ScannedFile[] history = [.. replay.Store.Packs.Select(pack => retained.Find(pack.Pack, pack.Generation)).OfType<ScannedFile>()];
+        var byName = scan.JournalFiles.ToDictionary(static file => Path.GetFileName(file.File.Path), StringComparer.Ordinal);
+        ScannedFile[] history = [.. retained.Select(number => byName[JournalFileName.Of(number)])];
 
         // If the journal never recorded a file as archived, that file is still needed and must not be deleted.
-        var walked = replay.Files.Select(file => file.File).ToHashSet();
+        var needed = replay.Files.Select(file => file.File).Concat(history.Select(file => file.File)).ToHashSet();
         ScannedFile[] givenUp =
-            [.. unpublished.Select(id => retained.Find(id)).OfType<ScannedFile>().Where(file => !walked.Contains(file.File))];
+            [.. unreferenced.Select(number => byName[JournalFileName.Of(number)]).Where(file => !needed.Contains(file.File))];
         var apart = history.Select(file => file.File).ToHashSet();
         replay = replay with { Files = [.. replay.Files.Where(file => !apart.Contains(file.File))] };
         scan.TakeOut([.. history, .. givenUp]);
@@ -121,17 +124,35 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
         return [.. givenUp.Select(file => file.File.Path)];
     }
 
-    private void CheckPublished(DirectoryScan scan, RecoveredStore store)
+    /// <summary>Returns the number of the journal file of each published pack that is only an index. Such a pack may be missing.</summary>
+    private Dictionary<PackId, int> FindRetained(DirectoryScan scan, RetainedFiles finder, RecoveredStore store, ChecksumSeed salt)
     {
+        Dictionary<PackId, int> retained = [];
         foreach (PackPublishedBody pack in store.Packs)
         {
-            if (!scan.PackFiles.Contains(pack.Pack))
+            bool exists = scan.PackFiles.Contains(pack.Pack);
+            string path = PathOf(pack.Pack);
+            using IReadOnlyFile file = exists ? files.Open(path, FileOpening.ExistingReadOnly) : new MissingFile(path);
+            if (finder.Find(file, PackHeader.Read(file), pack, salt) is { } number)
             {
-                throw new StoreCorruptException(
-                    Path.Combine(folders.Packs, PackFile.Name(pack.Pack)), 0, "a pack file referenced by the journal is missing");
+                retained.Add(pack.Pack, number);
+            }
+            else if (!exists)
+            {
+                throw new StoreCorruptException(path, 0, "a pack file referenced by the journal is missing");
             }
         }
+
+        return retained;
     }
+
+    private int? FindRetained(RetainedFiles finder, PackId unpublished)
+    {
+        using IFile file = files.Open(PathOf(unpublished), FileOpening.ExistingReadOnly);
+        return finder.Find(PackHeader.Read(file));
+    }
+
+    private string PathOf(PackId pack) => Path.Combine(folders.Packs, PackFile.Name(pack));
 }
 
 /// <summary>
@@ -140,6 +161,9 @@ internal sealed class StoreRecovery(IFileSystem files, StoreFolders folders, Fun
 /// </summary>
 internal sealed record RecoveryOutcome(StoreIdentity Identity, ReplayResult? Replay, Generation Next, DirectoryScan Scan)
 {
+    /// <summary>The number of the journal file that holds the batches of each index-only pack.</summary>
+    public Dictionary<PackId, int> Retained { get; init; } = [];
+
     /// <summary>
     /// The packs (immutable data files) on disk that the journal does not reference. They are deleted after recovery succeeds.
     /// </summary>

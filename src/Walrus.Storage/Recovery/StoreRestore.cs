@@ -7,8 +7,10 @@ namespace Walrus.Storage.Recovery;
 /// <summary>
 /// Builds topics from the recovered state. Detects missing files by checking that each partition's offsets are fully covered.
 /// </summary>
-internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, EngineContext context)
+internal sealed class StoreRestore(RecoveryOutcome outcome, StoreFolders folders, EngineContext context)
 {
+    private readonly RecoveredStore _store = outcome.Store;
+
     /// <summary>
     /// Loads the recovered topics, consumer positions, key-value pairs and data files into the engine's in-memory metadata.
     /// </summary>
@@ -16,18 +18,19 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
     /// <exception cref="CheckpointTooLargeException">The journal files are configured too small for this store.</exception>
     public void Run()
     {
-        context.Catalog.RestoreCounters(store.NextPartition, store.NextPack);
-        foreach ((ValueName name, ReadOnlyMemory<byte> value) in store.Values)
+        context.Catalog.RestoreCounters(_store.NextPartition, _store.NextPack);
+        foreach ((ValueName name, ReadOnlyMemory<byte> value) in _store.Values)
         {
             context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfValue(name, value.Length));
             context.Catalog.Values.Set(name, value);
         }
 
-        PackReader[] packs = [.. store.Packs.Select(OpenPack)];
+        PackOpener opener = new(outcome.Identity, partition => _store.Find(partition)?.Start, context.Packs.Cache);
+        PackReader[] packs = [.. _store.Packs.OrderBy(pack => pack.Generation.Value).Select(pack => OpenPack(opener, pack))];
         ILookup<PartitionId, PackedRun> packed = packs
             .SelectMany(pack => Enumerable.Range(0, pack.Runs.Count).Select(row => new PackedRun(pack, row)))
             .ToLookup(run => run.Run.Partition);
-        foreach (TopicCreatedBody created in store.Topics)
+        foreach (TopicCreatedBody created in _store.Topics)
         {
             context.Catalog.Add(Restore(created, packed));
         }
@@ -35,9 +38,10 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         context.Catalog.CheckCheckpointSize();
     }
 
-    private PackReader OpenPack(PackPublishedBody pack)
+    private PackReader OpenPack(PackOpener opener, PackPublishedBody pack)
     {
-        PackReader reader = context.Packs.Open(pack);
+        int? retained = outcome.Retained.TryGetValue(pack.Pack, out int number) ? number : null;
+        PackReader reader = context.Packs.Open(opener, pack, exists: outcome.Scan.PackFiles.Contains(pack.Pack), retained);
         context.Packs.Add(reader);
         context.Catalog.Add(pack);
         context.Catalog.ReserveCheckpointSpace(CheckpointSize.OfPack);
@@ -51,7 +55,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         for (int number = 0; number < partitions.Length; number++)
         {
             PartitionId id = created.IdOf(number);
-            RecoveredPartition recovered = store[id];
+            RecoveredPartition recovered = _store[id];
             var index = new PartitionIndex(id, recovered.Start, recovered.End, Layout(recovered, [.. packed[id]]))
             {
                 Times = recovered.Start == recovered.End
@@ -74,7 +78,7 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
             }
         }
 
-        return new Topic(created.Name, partitions) { IsDurable = true, Retention = store.RetentionOf(created) };
+        return new Topic(created.Name, partitions) { IsDurable = true, Retention = _store.RetentionOf(created) };
     }
 
     /// <summary>
@@ -147,6 +151,11 @@ internal sealed class StoreRestore(RecoveredStore store, StoreFolders folders, E
         return new PartitionLayout([.. packed], [.. journaled]);
     }
 
+    /// <summary>A pack whose footer had to be rebuilt is the likely cause, so the error names it.</summary>
     private StoreCorruptException Missing(RecoveredPartition partition, Offset from, Offset to) => new(
-        folders.Root, 0, $"entries from {from} to {to} (exclusive) are missing from all pack and journal files", partition.Topic, from);
+        context.Packs.Packs.FirstOrDefault(static pack => pack.HasRebuiltFooter)?.Path ?? folders.Root,
+        0,
+        $"entries from {from} to {to} (exclusive) are missing from all pack and journal files",
+        partition.Topic,
+        from);
 }

@@ -1,4 +1,5 @@
 using Walrus.Storage.Format;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Recovery;
 

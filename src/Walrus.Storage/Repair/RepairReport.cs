@@ -26,6 +26,12 @@ public sealed record RepairReport
     /// <summary>The total size of the salvaged batches.</summary>
     public required long Bytes { get; init; }
 
+    /// <summary>
+    /// True if the journal is corrupt where nothing else records its content. The last entries of any partition, and changes such as a
+    /// topic's creation or deletion, may then be lost without being listed.
+    /// </summary>
+    public bool MayHaveLostMore { get; init; }
+
     /// <summary>The number of offsets that could not be recovered.</summary>
     public long EntriesLost => Topics.Sum(topic => topic.Partitions.Sum(partition => partition.Lost.Sum(range => range.Count)));
 }

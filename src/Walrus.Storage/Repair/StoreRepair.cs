@@ -58,6 +58,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
             Keep = options.Keep,
             Topics = plan.Report,
             Damages = [.. survey.Damages.Distinct()],
+            MayHaveLostMore = survey.HasUnknownLosses,
             Entries = entries,
             Bytes = writer.Bytes,
         };
@@ -69,10 +70,9 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
     private StoreIdentity IdentityAfter(StoreIdentity old, RepairPlan plan) =>
         old.Id != Guid.Empty && options.KeepsId(plan.Values) ? newIdentity() with { Id = old.Id } : newIdentity();
 
-    /// <summary>A corrupt journal record that names no topic may have been any partition's last one.</summary>
-    private bool MayHaveLostAnEnd(StoreScanner survey, RepairPlan plan) =>
+    private static bool MayHaveLostAnEnd(StoreScanner survey, RepairPlan plan) =>
         plan.Report.SelectMany(topic => topic.Partitions).Any(partition => partition.Kept.To < partition.Before.To)
-        || survey.Damages.Any(damage => damage.Topic is null && damage.Path.StartsWith(_from.Journal, StringComparison.Ordinal));
+        || survey.HasUnknownLosses;
 
     /// <summary>Normalizes the path for comparison.</summary>
     private static StoreFolders FoldersAt(string directory) => new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)));

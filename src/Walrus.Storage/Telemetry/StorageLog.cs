@@ -66,6 +66,24 @@ internal sealed partial class StorageLog(ILogger logger)
     [LoggerMessage(7, LogLevel.Warning, "Pack file maintenance failed and will be retried: {Reason}")]
     public partial void TendingFailed(string reason);
 
+    [LoggerMessage(
+        21,
+        LogLevel.Warning,
+        "{Path} is corrupt at byte {Position}: {Reason}. The index was rebuilt from the records, and the file will be replaced. "
+            + "Check the disk")]
+    private partial void LogIndexRebuilt(string path, long position, string reason);
+
+    [LoggerMessage(
+        22,
+        LogLevel.Error,
+        "{Path} has a corrupt batch at byte {Position} (topic {Topic}, offset {Offset}). Reads of it fail. A cluster replaces the replica. "
+            + "Otherwise, salvage the other records with `walrus-cli repair`")]
+    private partial void LogBatchCorrupt(string path, long position, TopicName? topic, Offset? offset);
+
+    public void IndexRebuilt(StoreCorruptException cause) => LogIndexRebuilt(cause.Path, cause.Position, cause.Reason);
+
+    public void BatchCorrupt(StoreCorruptException batch) => LogBatchCorrupt(batch.Path, batch.Position, batch.Topic, batch.Offset);
+
     public void Opened(string directory, int topics, RecoveryReport report)
     {
         LogOpened(directory, topics, report.RecordsValid, report.PacksOpened, report.Duration.TotalMilliseconds, report.WasClean);

@@ -264,7 +264,8 @@ internal sealed partial class PartitionReader(
                 intactTo = next;
             }
         }
-        catch (Exception fault) when (fault is StorageException or ObjectDisposedException && !IsPresent(packed))
+        catch (Exception fault)
+            when (fault is StorageException or ObjectDisposedException && (!IsPresent(packed) || from < index.Start))
         {
             // The data was merged into another file or deleted during the read, so this error does not mean corruption.
             return null;

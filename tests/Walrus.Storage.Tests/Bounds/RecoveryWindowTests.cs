@@ -1,6 +1,7 @@
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 using Walrus.Storage.Recovery;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Tests.Bounds;
 

@@ -1,5 +1,6 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Inspection;
+using Walrus.Storage.Scanning;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Corruption;
 using Walrus.Testing;
@@ -43,11 +44,14 @@ public sealed class InspectionTests
 
         StoreDamage damage = found.Damages.Single(damage => damage.Path == path); // Where the journal ends nothing is damaged.
         (damage.Topic, damage.Partition, damage.Offset).ShouldBe((TestStore.Topic, 0, new Offset(7)));
-        found.Opening.Refusal.ShouldNotBeNull().ShouldContain($"walrus-cli repair {Path.GetFullPath("/store")} --to NEW");
+        found.Opening.Opens.ShouldBeTrue("only reads of the batch fail");
         JournalFileInspection file = found.Journal.Single(file => file.Path == path);
         (file.Verdict, file.StopsAt).ShouldBe((JournalVerdict.Corrupt, damage.Position));
         file.Evidence.ShouldNotBeNull().ShouldContain("later record");
         found.Topics[0].Partitions[0].Missing.ShouldBe([new OffsetRange(new Offset(7), new Offset(8))]);
+
+        disk.Corrupt(path, damage.Position, 1);
+        Inspect(disk).Opening.Refusal.ShouldNotBeNull().ShouldContain($"walrus-cli repair {Path.GetFullPath("/store")} --to NEW");
     }
 
     [Fact]

@@ -74,5 +74,10 @@ internal static class PackSamples
             reader.SeekTime(run, run.MaxTimestamp);
             ReadRun(reader, run, 64 * 1024);
         }
+
+        if (reader.Indexes.Corruption is { } rebuilt)
+        {
+            throw rebuilt;
+        }
     }
 }

@@ -3,6 +3,7 @@ using Walrus.Storage.Packing.Merging;
 using Walrus.Storage.Packs;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Merging;
+using Walrus.Storage.Topics;
 using Walrus.Storage.Tests.Inspection;
 using Walrus.Testing;
 
@@ -48,13 +49,15 @@ public sealed class KeptReadAheadTests
     }
 
     [Fact]
-    public async Task Read_BeforeARunWhoseIndexIsDamaged_GivesAllEntriesUpToIt()
+    public async Task Read_BeforeARunWhoseIndexAndBatchAreDamaged_GivesAllEntriesUpToIt()
     {
         const int EntryBytes = 20_000;
         TendedStore store = await FillAsync(EntryBytes);
         string second = Path.GetFullPath($"{TendedStore.Root}/packs/{store.Packs[1]}");
         store.Disk.Corrupt(second, PackHeader.Bytes, 1);
         await using LogEngine engine = store.Open();
+        PackedRun run = engine.Topics[0].Partitions[0].Index.Layout.Packed[1];
+        store.Disk.Corrupt(run.Pack.BatchesPath, run.Run.Position + 1_000, 1);
 
         StoreCorruptException damage = Should.Throw<StoreCorruptException>(() => engine.Topics[0].Partitions[0].ReadAll(bytesMax: 1));
 

@@ -3,8 +3,9 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packing.Merging;
 
 /// <summary>
-/// Selects packs to replace: first fully deleted packs, then mostly deleted packs, then adjacent packs of similar size (size-tiered
-/// merging). Merging only adjacent packs keeps each partition's offsets contiguous.
+/// Selects packs to replace: first fully deleted packs, then mostly deleted or corrupt ones, then the most wasteful one while the store has
+/// too much deleted data, then adjacent packs of similar size (size-tiered merging). Merging only adjacent packs keeps each partition's
+/// offsets contiguous.
 /// </summary>
 internal static class MergePlan
 {
@@ -19,15 +20,19 @@ internal static class MergePlan
     /// </summary>
     public static IReadOnlyList<PackId> Next(IReadOnlyList<PackStats> packs, MergeThresholds bounds)
     {
-        foreach (PackStats pack in packs)
+        PackStats[] rewritable = [.. packs.Where(pack => !pack.IsSetAside && pack.LiveBytes <= bounds.RewrittenBytesMax)];
+        foreach (PackStats pack in rewritable)
         {
-            if (!pack.IsSetAside && bounds.IsMostlyDead(pack) && pack.LiveBytes <= bounds.RewrittenBytesMax)
+            if (pack.HasCorruptIndex || bounds.IsMostlyDead(pack))
             {
                 return [pack.Id];
             }
         }
 
-        return CheapestMerge(packs, bounds);
+        PackStats[] wasteful = bounds.AreWasteful(packs) ? [.. rewritable.Where(pack => bounds.IsWasteful(pack))] : [];
+        return wasteful.Length > 0
+            ? [wasteful.MaxBy(static pack => (double)pack.WastedBytes / pack.AllocatedBytes).Id]
+            : CheapestMerge(packs, bounds);
     }
 
     private static IReadOnlyList<PackId> CheapestMerge(IReadOnlyList<PackStats> packs, MergeThresholds bounds)

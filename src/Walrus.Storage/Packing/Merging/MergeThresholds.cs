@@ -12,6 +12,14 @@ internal sealed record MergeThresholds(int PacksMin = Limits.PacksMergedMin, lon
     /// </summary>
     public const int LongRunBytesMin = 64 * 1024;
 
+    /// <summary>The percentage of the packs' disk space that deleted data may take.</summary>
+    public const int WastedPercentDefault = 10;
+
+    /// <summary>Replaces <see cref="WastedPercentDefault"/> while the disk is nearly full.</summary>
+    public const int WastedPercentWhenLow = 2;
+
+    public int WastedPercentMax { get; init; } = WastedPercentDefault;
+
     /// <summary>The smallest range to deallocate. It covers the runs and extents that are long enough to stay unmerged.</summary>
     public long PunchedBytesMin => Math.Min(HoleBytesMin, Limits.KeptStretchBytesMin);
 
@@ -27,4 +35,12 @@ internal sealed record MergeThresholds(int PacksMin = Limits.PacksMergedMin, lon
     /// <summary>True if so much of a pack (an immutable data file) is deleted data that rewriting the rest is worthwhile.</summary>
     public bool IsMostlyDead(in PackStats pack) =>
         pack.DeadBytes >= HoleBytesMin && pack.DeadBytes * 100 >= pack.Bytes * Limits.PackDeadPercentMax;
+
+    /// <summary>True if deleted data takes too much of the disk space of all packs.</summary>
+    public bool AreWasteful(IReadOnlyList<PackStats> packs) =>
+        packs.Sum(static pack => pack.WastedBytes) * 100 > packs.Sum(static pack => pack.AllocatedBytes) * WastedPercentMax;
+
+    /// <summary>True if a pack has more than its share of deleted data. That limits what a rewrite copies for each byte it frees.</summary>
+    public bool IsWasteful(in PackStats pack) =>
+        pack.WastedBytes >= HoleBytesMin && pack.WastedBytes * 100 > pack.AllocatedBytes * WastedPercentMax;
 }

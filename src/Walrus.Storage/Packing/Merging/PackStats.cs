@@ -12,6 +12,18 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
     /// <summary>True if the pack had a read error. It is excluded from merges.</summary>
     public bool IsSetAside { get; init; }
 
+    /// <summary>True if the pack's index had to be rebuilt. Rewriting the pack stores it again.</summary>
+    public bool HasCorruptIndex { get; init; }
+
+    /// <summary>The part of the deleted data whose disk space holes have freed.</summary>
+    public long FreedBytes { get; init; }
+
+    /// <summary>The disk space that the pack takes.</summary>
+    public long AllocatedBytes => Bytes - FreedBytes;
+
+    /// <summary>The deleted data that still takes disk space.</summary>
+    public long WastedBytes => Math.Max(DeadBytes - FreedBytes, 0);
+
     /// <summary>
     /// The total size of the partitions in this file whose data is already so large and contiguous that merging files would not help.
     /// </summary>
@@ -39,7 +51,7 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
     private static PackStats Count(
         PackReader pack, Func<PackReader, PackRun, OffsetRange?> aliveIn, Func<PackReader, PackRun, OffsetRange, long> deadBeside)
     {
-        long dead = 0;
+        long dead = UnlistedBytes(pack);
         long inLongRuns = 0;
         bool isAnyAlive = false;
         for (int row = 0; row < pack.Runs.Count; row++)
@@ -54,7 +66,27 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
             inLongRuns += alive is not null && isLong ? run.Bytes : 0;
         }
 
-        return new PackStats(pack.Id, pack.FileBytes, isAnyAlive ? dead : pack.FileBytes) { LongRunBytes = inLongRuns };
+        return new PackStats(pack.Id, pack.FileBytes, isAnyAlive ? dead : pack.FileBytes)
+        {
+            LongRunBytes = inLongRuns,
+            HasCorruptIndex = pack.Indexes.Corruption is not null,
+        };
+    }
+
+    /// <summary>
+    /// A retained journal file still has the batches that were deleted before its index was written. A small remainder is only the
+    /// journal's own records.
+    /// </summary>
+    private static long UnlistedBytes(PackReader pack)
+    {
+        const int MetadataShare = 32;
+        if (pack is not { IsIndexOnly: true, Runs: { Count: > 0 } runs })
+        {
+            return 0;
+        }
+
+        long bytes = runs.Max(static run => run.End) - runs.Min(static run => run.Position) - runs.Sum(static run => run.Bytes);
+        return bytes > pack.FileBytes / MetadataShare ? bytes : 0;
     }
 
     /// <summary>

@@ -138,7 +138,7 @@ internal sealed class StoreMaintenance : IDisposable
             }
 
             Attempt(DropDead);
-            Attempt(Punch);
+            Punch();
         }
         while (MergeNext());
     }
@@ -163,7 +163,7 @@ internal sealed class StoreMaintenance : IDisposable
 
     private void DropDead()
     {
-        while (Choose(MergePlan.Dead([.. _context.Packs.Packs.Where(HasNoLiveRun).Select(FactsOf)])) is { Count: > 0 } dead)
+        while (Choose(MergePlan.Dead([.. _context.Packs.Packs.Where(HasNoLiveRun).Select(Estimate)])) is { Count: > 0 } dead)
         {
             Replace(dead);
             Rest(0);
@@ -175,24 +175,23 @@ internal sealed class StoreMaintenance : IDisposable
         // Skip any journal file that is kept as long-term storage but that recovery may still replay. Hole punching would corrupt it.
         foreach (PackReader pack in _context.Packs.Packs.Where(pack => !pack.IsIndexOnly || pack.Source < _context.Writer.OldestReplayable))
         {
-            Rest(_puncher.Punch(pack, StartOf) / BytesPunchedPerByteMoved);
+            // Isolate failures, so that one corrupt or unwritable file does not keep the space of the later ones.
+            Attempt(() => Rest(_puncher.Punch(pack, StartOf) / BytesPunchedPerByteMoved));
         }
     }
 
     /// <summary>Runs one merge or rewrite. Returns false if there is no work or merging is backing off.</summary>
     private bool MergeNext()
     {
-        if (Now < _mergesAgainAt)
-        {
-            return false;
-        }
-
         MergeThresholds room = _options.Bounds with
         {
             MergedBytesMax = _context.Reserve.SpareBytes,
             RewrittenBytesMax = _context.Reserve.SpareBytesToFreeMore,
+            WastedPercentMax = _context.Reserve.IsLow ? MergeThresholds.WastedPercentWhenLow : _options.Bounds.WastedPercentMax,
         };
-        if (Choose(MergePlan.Next(Facts(), room)) is not { Count: > 0 } next)
+        List<PackStats> facts = Facts(room);
+        _context.Packs.WastedBytes = facts.Sum(static pack => pack.WastedBytes);
+        if (Now < _mergesAgainAt || Choose(MergePlan.Next(facts, room)) is not { Count: > 0 } next)
         {
             return false;
         }
@@ -207,9 +206,11 @@ internal sealed class StoreMaintenance : IDisposable
             // Exclude an unreadable pack from future merges. Retry other errors, such as a full disk, after a delay.
             _context.Log.TendingFailed(fault.Message);
             PackReader? unreadable = next.Find(pack => PathOf(fault) is { } path && (pack.Path == path || pack.BatchesPath == path));
-            if (unreadable is not null)
+            if (unreadable is not null || fault is StoreCorruptException)
             {
-                return _setAside.Add(unreadable.Id);
+                // The output's name is all that the error has if a batch has a valid checksum and malformed entries.
+                _setAside.UnionWith(unreadable is null ? next.Select(static pack => pack.Id) : [unreadable.Id]);
+                return true;
             }
 
             _mergesAgainAt = Now + Limits.MergeRetryDelay;
@@ -230,33 +231,47 @@ internal sealed class StoreMaintenance : IDisposable
         _context.Events.Watched?.Raise(new EngineEvent.PacksReplaced(merged.Packs, merged.BytesBefore, merged.BytesAfter));
     }
 
-    private List<PackStats> Facts() => [.. _context.Packs.Packs.Select(FactsOf)];
+    /// <summary>Estimates the deleted data, and reads the indexes of the packs that might be rewritten for it.</summary>
+    private List<PackStats> Facts(MergeThresholds bounds)
+    {
+        IReadOnlyList<PackReader> packs = _context.Packs.Packs;
+        List<PackStats> facts = [.. packs.Select(Estimate)];
+        bool isOverLimit = bounds.AreWasteful(facts);
+        for (int index = 0; index < facts.Count; index++)
+        {
+            PackStats pack = facts[index];
+            if (pack is { IsSetAside: false, LiveBytes: > 0 } && (bounds.IsMostlyDead(pack) || (isOverLimit && bounds.IsWasteful(pack))))
+            {
+                facts[index] = Measure(packs[index], pack);
+            }
+        }
 
-    /// <summary>Stops at the first live run, whereas <see cref="FactsOf"/> looks up every partition of the pack.</summary>
+        return facts;
+    }
+
+    /// <summary>Stops at the first live run, whereas <see cref="Estimate"/> looks up every partition of the pack.</summary>
     private bool HasNoLiveRun(PackReader pack) => pack.Runs.All(run => AliveIn(pack, run) is null);
 
-    private PackStats FactsOf(PackReader pack)
+    private PackStats Estimate(PackReader pack)
     {
-        PackStats facts = PackStats.Of(pack, AliveIn) with { IsSetAside = _setAside.Contains(pack.Id) };
-        if (pack.IsIndexOnly && _options.Compresses)
-        {
-            facts = facts with { LongRunBytes = 0 }; // Count the file as fragmented, because merging it would also compress its data.
-        }
+        PackStats facts =
+            PackStats.Of(pack, AliveIn) with { IsSetAside = _setAside.Contains(pack.Id), FreedBytes = _puncher.FreedIn(pack.Id) };
 
-        if (facts.IsSetAside || facts.LiveBytes <= 0 || !_options.Bounds.IsMostlyDead(facts))
-        {
-            return facts;
-        }
+        // Count a retained file as fragmented if merging it would also compress its data.
+        return pack.IsIndexOnly && _options.Compresses ? facts with { LongRunBytes = 0 } : facts;
+    }
 
+    private PackStats Measure(PackReader pack, PackStats estimate)
+    {
         try
         {
-            return PackStats.ExactlyOf(pack, AliveIn);
+            return estimate with { DeadBytes = PackStats.ExactlyOf(pack, AliveIn).DeadBytes };
         }
         catch (StorageException fault) when (!IsFinal(fault) && !fault.IsTransient)
         {
             _context.Log.TendingFailed(fault.Message);
             _ = _setAside.Add(pack.Id);
-            return facts with { IsSetAside = true };
+            return estimate with { IsSetAside = true };
         }
     }
 

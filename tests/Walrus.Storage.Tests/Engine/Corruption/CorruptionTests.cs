@@ -68,8 +68,15 @@ public sealed class CorruptionTests
             {
                 SimFileSystem disk = store.Copy();
                 Replace(disk, path, bytes.AsSpan(0, length));
+                SimFileSystem found = disk.Kill();
                 StorageException? refusal = DamagedStore.Judge(disk, $"{path} cut to {length} bytes");
-                refusal.ShouldNotBeNull($"{path} cut to {length} bytes");
+                if (refusal is null)
+                {
+                    path.ShouldEndWith(".pack", customMessage: $"only a pack can be rebuilt; cut to {length} bytes");
+                    Inspection.RandomStore.Inspect(found).Damages.ShouldContain(damage => damage.Path == path);
+                    continue;
+                }
+
                 refusal.Message.ShouldContain(Path.GetFileName(path));
             }
         }
@@ -105,12 +112,15 @@ public sealed class CorruptionTests
     }
 
     [Fact]
-    public async Task Deletion_OfAPack_NamesIt()
+    public async Task Deletion_OfAPack_NamesItUnlessTheJournalHasItsBatches()
     {
         DamagedStore store = await DamagedStore.MakeAsync(isPacked: true);
         string pack = store.Files.Single(path => path.EndsWith(".pack", StringComparison.Ordinal));
         SimFileSystem disk = store.Copy();
         disk.Delete(pack);
+        DamagedStore.Judge(disk.Kill(), pack).ShouldBeNull("the journal file that was packed still has the batches");
+
+        disk.Delete(store.Files.Single(path => GenerationOf(store.Bytes(path)) == 1));
         DamagedStore.Judge(disk, pack).ShouldBeOfType<StoreCorruptException>().Path.ShouldBe(pack);
     }
 
@@ -163,7 +173,8 @@ public sealed class CorruptionTests
         if (!hasStage)
         {
             left.Delete("/store/journal/stage");
-            Should.Throw<StoreCorruptException>(() => new EngineOpener(options, left, TestStore.CreateStoreIdentity).Open());
+            await using LogEngine damaged = new EngineOpener(options, left, TestStore.CreateStoreIdentity).Open();
+            Should.Throw<StoreCorruptException>(() => damaged.Topics[0].Partitions[0].ReadAll()).Path.ShouldBe(Path.GetFullPath(path));
             return;
         }
 

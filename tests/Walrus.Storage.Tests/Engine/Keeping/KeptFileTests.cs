@@ -273,7 +273,7 @@ public sealed class KeptFileTests
 
         disk = store.Disk.Kill();
         disk.Delete($"{TendedStore.Root}/packs/{pack}");
-        Should.Throw<StoreCorruptException>(() => Store(disk).Open());
+        RandomInspection(disk).Damages.ShouldHaveSingleItem().Path.ShouldEndWith(pack);
         RepairReport report = new StoreRepair(
             disk,
             new RepairOptions { Directory = TendedStore.Root, To = "/new" },

@@ -24,10 +24,29 @@ public sealed class MergePlanTests
     public void Next_AtTheBoundsOfDeadShare_RewritesFromThereOn()
     {
         PackStats half = new(new PackId(1), 2 * Limits.PackHoleBytesMin, Limits.PackHoleBytesMin * 2 * Limits.PackDeadPercentMax / 100);
-        MergePlan.Next([half], Bounds).ShouldBe([half.Id]);
-        MergePlan.Next([half with { DeadBytes = half.DeadBytes - 1 }], Bounds).ShouldBeEmpty();
+        PackStats large = new(new PackId(2), 1000 * MiB, 0);
+        MergePlan.Next([half, large], Bounds).ShouldBe([half.Id]);
+        MergePlan.Next([half with { DeadBytes = half.DeadBytes - 1 }, large], Bounds).ShouldBeEmpty();
         MergePlan.Next([half with { Bytes = Limits.PackHoleBytesMin, DeadBytes = Limits.PackHoleBytesMin - 1 }], Bounds).ShouldBeEmpty();
         MergePlan.Next([half with { IsSetAside = true }], Bounds).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void Next_WithOverATenthOfTheStoreDead_RewritesTheMostWastefulPack()
+    {
+        PackStats[] packs = [Pack(1, dead: 0), Pack(2, dead: 11), Pack(3, dead: 20), Pack(4, dead: 9)];
+        MergePlan.Next(packs, Bounds).ShouldBeEmpty("a tenth is allowed");
+        MergePlan.Next(packs, Bounds with { WastedPercentMax = MergeThresholds.WastedPercentWhenLow }).ShouldBe([new PackId(3)]);
+
+        packs[0] = Pack(1, dead: 1);
+        MergePlan.Next(packs, Bounds).ShouldBe([new PackId(3)]);
+        MergePlan.Next([.. packs.Select(pack => pack with { FreedBytes = pack.DeadBytes / 2 })], Bounds).ShouldBeEmpty("holes count");
+
+        packs[1] = packs[1] with { IsSetAside = true };
+        packs[2] = packs[2] with { IsSetAside = true };
+        MergePlan.Next(packs, Bounds).ShouldBeEmpty("the other packs would be copied for little");
+
+        static PackStats Pack(ulong id, int dead) => new(new PackId(id), 100 * MiB, dead * MiB);
     }
 
     [Fact]

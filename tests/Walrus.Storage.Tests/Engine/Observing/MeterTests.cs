@@ -56,6 +56,7 @@ public sealed class MeterTests
             seen["walrus.storage.state"].ShouldBe((int)EngineState.Open);
             seen["walrus.storage.staged.bytes"].ShouldBe(0);
             seen.Keys.ShouldContain("walrus.storage.packs");
+            seen["walrus.storage.dead.bytes"].ShouldBe(0);
             seen.Keys.ShouldContain("walrus.storage.journal.files.waiting");
             seen.Keys.ShouldContain("walrus.storage.unflushed.bytes");
         }

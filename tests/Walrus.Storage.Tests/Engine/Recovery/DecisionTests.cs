@@ -2,6 +2,7 @@ using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Recovery;
+using Walrus.Storage.Scanning;
 using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Tests.Engine.Recovery;

@@ -1,6 +1,6 @@
 using Walrus.Storage.Format;
 
-namespace Walrus.Storage.Recovery;
+namespace Walrus.Storage.Scanning;
 
 /// <summary>A file's checksum seed: position-dependent in journal files and constant in packs.</summary>
 internal readonly record struct FileChecksumSeed(ChecksumSeed Store, bool IsByPlace)

@@ -1,7 +1,7 @@
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
 
-namespace Walrus.Storage.Recovery;
+namespace Walrus.Storage.Scanning;
 
 /// <summary>
 /// Locates and validates a file's records without throwing on corrupt data. Accepts only records with the given generation (sequence

@@ -2,7 +2,7 @@ using System.Buffers;
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 
-namespace Walrus.Storage.Recovery;
+namespace Walrus.Storage.Scanning;
 
 /// <summary>A sliding read buffer over a file. Not thread-safe. Does not own the file.</summary>
 internal abstract class ByteWindow(long end) : IDisposable

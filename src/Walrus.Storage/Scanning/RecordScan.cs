@@ -1,9 +1,8 @@
 using System.Buffers.Binary;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
-using Walrus.Storage.Recovery;
 
-namespace Walrus.Storage.Inspection;
+namespace Walrus.Storage.Scanning;
 
 internal enum ScanStep
 {
@@ -23,6 +22,8 @@ internal enum ScanStep
 /// </summary>
 internal sealed class RecordScan(ByteWindow window, long from, Generation generation, FileChecksumSeed salt, EntryCheck? entries = null)
 {
+    private const int BlockBytes = 4096;
+
     private readonly RecordReader _reader = new(window, generation, salt, entries);
 
     /// <summary>The byte position of the current record or invalid range.</summary>
@@ -64,16 +65,50 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
         }
     }
 
+    /// <summary>True if the invalid bytes at the current position are deleted batches whose space was freed.</summary>
+    public bool IsHole => IsHoleUntil(Next);
+
+    /// <summary>
+    /// True if the bytes from the current position to <paramref name="end"/> are a punched hole. A hole covers whole records, whereas a
+    /// disk loses whole blocks.
+    /// </summary>
+    public bool IsHoleUntil(long end) => FindNonZero(end) == end && (Position % BlockBytes != 0 || end % BlockBytes != 0);
+
+    /// <summary>Returns the position of the first byte from the current position on that is not zero, or <paramref name="end"/>.</summary>
+    public long FindNonZero(long end)
+    {
+        long position = Position;
+        while (position < end && window.From(position, 1) is { IsEmpty: false } bytes)
+        {
+            int index = bytes.IndexOfAnyExcept((byte)0);
+            if (index >= 0)
+            {
+                return Math.Min(position + index, end);
+            }
+
+            position += bytes.Length;
+        }
+
+        return Math.Min(position, end);
+    }
+
     /// <summary>Yields each valid batch header, with the scan positioned on that batch.</summary>
     public IEnumerable<BatchHeader> Batches()
     {
         for (ScanStep step = Step(); step != ScanStep.End; step = Step())
         {
-            if (step == ScanStep.Record && Frame.Kind == RecordKind.Batch && BatchHeader.TryRead(Body, out BatchHeader header))
+            if (step == ScanStep.Record && TryReadBatch(out BatchHeader header))
             {
                 yield return header;
             }
         }
+    }
+
+    /// <summary>Returns false if the current valid record is not a batch.</summary>
+    public bool TryReadBatch(out BatchHeader header)
+    {
+        header = default;
+        return Frame.Kind == RecordKind.Batch && BatchHeader.TryRead(Body, out header);
     }
 
     public ScanStep Step()
@@ -115,6 +150,3 @@ internal sealed class RecordScan(ByteWindow window, long from, Generation genera
         return ScanStep.Damage;
     }
 }
-
-/// <summary>A <see cref="StoreDamage"/> whose partition id is not yet resolved to a topic.</summary>
-internal sealed record FoundCorruption(string Path, long Position, string Reason, PartitionId? Owner = null, Offset? Offset = null);

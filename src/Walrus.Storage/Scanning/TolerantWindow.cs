@@ -1,10 +1,9 @@
 using Walrus.Storage.Files;
-using Walrus.Storage.Recovery;
 
-namespace Walrus.Storage.Inspection;
+namespace Walrus.Storage.Scanning;
 
 /// <summary>A buffered file reader that substitutes zeros for unreadable pages and counts them.</summary>
-internal sealed class TolerantWindow(IFile file, long end, CancellationToken cancellation) : ByteWindow(Math.Min(end, file.Length))
+internal sealed class TolerantWindow(IReadOnlyFile file, long end, CancellationToken cancellation) : ByteWindow(Math.Min(end, file.Length))
 {
     /// <summary>The number of bytes that failed with I/O errors.</summary>
     public long UnreadableBytes { get; private set; }
