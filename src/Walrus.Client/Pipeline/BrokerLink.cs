@@ -128,7 +128,7 @@ internal sealed class BrokerLink : IAsyncDisposable
             await _stop.CancelAsync().ConfigureAwait(false);
         }
 
-        connection?.Dispose();
+        connection?.Stop();
         _work.Raise();
         await loop.ConfigureAwait(false);
         _stop.Dispose();

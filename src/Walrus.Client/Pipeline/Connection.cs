@@ -51,8 +51,9 @@ internal sealed class Connection : IWatchedConnection, IDisposable
         using SilenceWatch watch = new(_options, _wire, this);
         Task<Exception> writing = WriteRequestsAsync(watch);
         Task<Exception> ended = await Task.WhenAny(reading, writing).ConfigureAwait(false);
-        Dispose();
+        Stop();
         Exception[] causes = await Task.WhenAll(reading, writing).ConfigureAwait(false);
+        await _wire.CloseAsync().ConfigureAwait(false);
         Replacement = await watch.StopAsync().ConfigureAwait(false);
         // Prefer the reader's error, because the broker may have sent a reason before closing.
         return _abortCause ?? causes[0] as WalrusException ?? await ended.ConfigureAwait(false);
@@ -63,6 +64,14 @@ internal sealed class Connection : IWatchedConnection, IDisposable
     {
         _abortCause ??= cause;
         Dispose();
+    }
+
+    /// <summary>Ends both loops. <see cref="RunAsync"/> then closes the connection in an orderly way.</summary>
+    public void Stop()
+    {
+        _isClosed = true;
+        _wire.Interrupt();
+        _work.Raise();
     }
 
     /// <summary>Closes the socket, which ends both loops.</summary>
@@ -103,12 +112,12 @@ internal sealed class Connection : IWatchedConnection, IDisposable
                 ReadOnlyMemory<byte> rest = output.WrittenMemory;
                 while (!rest.IsEmpty)
                 {
-                    rest = rest[await _wire.SendAsync(rest).ConfigureAwait(false)..];
+                    rest = rest[await _wire.SendAsync(rest, _wire.Interrupted).ConfigureAwait(false)..];
                 }
 
                 while (!borrowed.IsEmpty)
                 {
-                    borrowed = borrowed[await _wire.SendAsync(borrowed).ConfigureAwait(false)..];
+                    borrowed = borrowed[await _wire.SendAsync(borrowed, _wire.Interrupted).ConfigureAwait(false)..];
                 }
             }
 
@@ -128,7 +137,7 @@ internal sealed class Connection : IWatchedConnection, IDisposable
         {
             while (true)
             {
-                int received = await _wire.ReceiveAsync(input.Room()).ConfigureAwait(false);
+                int received = await _wire.ReceiveAsync(input.Room(), _wire.Interrupted).ConfigureAwait(false);
                 if (received == 0)
                 {
                     return new IOException(

@@ -9,6 +9,9 @@ namespace Walrus.Client;
 internal sealed class Wire(ServerAddress address, IPEndPoint endpoint) : IDisposable
 {
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+#pragma warning disable CA2213 // It has no timer, and another thread may still cancel it after disposal.
+    private readonly CancellationTokenSource _interrupted = new();
+#pragma warning restore CA2213
     private SslStream? _tls;
     private volatile bool _isEstablished;
     private volatile int _receives;
@@ -20,6 +23,9 @@ internal sealed class Wire(ServerAddress address, IPEndPoint endpoint) : IDispos
 
     /// <summary>True once the TCP handshake is complete.</summary>
     public bool IsEstablished => _isEstablished;
+
+    /// <summary>Cancelled by <see cref="Interrupt"/>, where closing the socket does not end the pending operations.</summary>
+    public CancellationToken Interrupted => _tls is null ? CancellationToken.None : _interrupted.Token;
 
     /// <summary>The number of receives that were started. Each but the first follows the arrival of bytes.</summary>
     public int Receives => _receives;
@@ -66,6 +72,27 @@ internal sealed class Wire(ServerAddress address, IPEndPoint endpoint) : IDispos
     /// <summary>Returns the number of bytes sent, which may be fewer than given.</summary>
     public ValueTask<int> SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken = default) =>
         _tls is { } tls ? SendAsync(tls, bytes, cancellationToken) : _socket.SendAsync(bytes, cancellationToken);
+
+    /// <summary>Ends the operations that use <see cref="Interrupted"/>. A TLS connection stays open for <see cref="CloseAsync"/>.</summary>
+    public void Interrupt()
+    {
+        if (_tls is null)
+        {
+            _socket.Dispose();
+            return;
+        }
+
+        _ = _interrupted.CancelAsync();
+    }
+
+    /// <summary>Sends TLS's close_notify if the socket's buffer has room, and closes. No operation may be pending.</summary>
+    public async Task CloseAsync()
+    {
+        Task notifying = TlsClosing.NotifyAsync(_tls);
+        _socket.Dispose();
+        await notifying.ConfigureAwait(false);
+        Dispose();
+    }
 
     public void Dispose()
     {

@@ -73,6 +73,9 @@ public sealed class ConnectionStream : AsyncStream
         return _tls;
     }
 
+    /// <inheritdoc cref="TlsClosing.NotifyAsync"/>
+    internal Task EndTlsAsync() => TlsClosing.NotifyAsync(_tls);
+
     /// <summary>Call only after the socket is closed and all reads and writes have ended.</summary>
     protected override void Dispose(bool disposing)
     {

@@ -22,6 +22,7 @@ internal sealed class PolledStream : NetworkStream
 
     /// <summary>The socket's SO_RCVLOWAT: fewer available bytes cause no event.</summary>
     private int _lowWaterMark = 1;
+    private bool _isMarkRejected;
 
     /// <summary>Takes ownership of a connected socket.</summary>
     public PolledStream(Socket socket, SocketPoller? poller)
@@ -34,6 +35,10 @@ internal sealed class PolledStream : NetworkStream
             _id = poller.TryAdd(this);
         }
     }
+
+    /// <summary>Sets SO_RCVLOWAT. Tests replace it with a system that rejects the option.</summary>
+    public Action<Socket, int> SetMarkOption { get; init; } =
+        static (socket, bytes) => socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReceiveLowWater, bytes);
 
     /// <summary>True if <see cref="OnReadable"/> would resume a read now.</summary>
     public bool IsReadWaiting => _readable.HasWaiter;
@@ -93,7 +98,7 @@ internal sealed class PolledStream : NetworkStream
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, int expected, CancellationToken cancellationToken)
     {
         TimeSpan began = expected > 1 ? _poller!.Now : default;
-        int mark = _marks.MarkFor(expected, began);
+        int mark = _isMarkRejected ? 1 : _marks.MarkFor(expected, began);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -109,6 +114,7 @@ internal sealed class PolledStream : NetworkStream
 
             bool isLowered = mark < _lowWaterMark;
             SetLowWaterMark(mark);
+            mark = _lowWaterMark;
             if (isLowered)
             {
                 continue; // Before Linux 4.18, the input that has arrived since the read above causes no event.
@@ -156,15 +162,20 @@ internal sealed class PolledStream : NetworkStream
 
         try
         {
-            Socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReceiveLowWater, bytes);
+            SetMarkOption(Socket, bytes);
             _lowWaterMark = bytes;
         }
         catch (ObjectDisposedException)
         {
             throw Failure(SocketError.OperationAborted);
         }
+        catch (SocketException) when (bytes > _lowWaterMark)
+        {
+            _isMarkRejected = true; // A lower mark only costs wake-ups.
+        }
         catch (SocketException rejected)
         {
+            // A mark that cannot be lowered would hide input.
             throw Failure(rejected.SocketErrorCode);
         }
     }

@@ -32,6 +32,8 @@ public readonly record struct SecuredTransport : IAsyncDisposable
     /// <summary>Disposes the TLS stream, ignoring errors of a broken connection.</summary>
     public async ValueTask DisposeAsync()
     {
+        // The write only fills the connection's pipe. A full one belongs to a remote side that does not read.
+        _ = TlsClosing.NotifyAsync(_owned);
         try
         {
             await (_owned?.DisposeAsync() ?? default);

@@ -66,7 +66,7 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     /// </summary>
     public override IDuplexPipe Transport
     {
-        get => _transport ??= _pipes = new SocketPipes(Stream, _readAheadBytes, () => Cancel(_closing));
+        get => _transport ??= _pipes = new SocketPipes(Stream, _readAheadBytes, () => Cancel(_closing), Aborted);
         set => _transport = value;
     }
 
@@ -83,11 +83,15 @@ public sealed class SocketConnection : ConnectionContext, IConnectionSocketFeatu
     public override async ValueTask DisposeAsync()
     {
         await (_pipes?.CompleteAsync() ?? default);
-        await _socket.DisposeAsync();
+        Cancel(_aborting);
         await (_pipes?.Receiving ?? Task.CompletedTask);
+
+        // The alert goes into the socket's buffer at once. If that is full, closing the socket ends the write.
+        Task notifying = Stream.EndTlsAsync();
+        await _socket.DisposeAsync();
+        await notifying;
         await Stream.DisposeAsync();
         Cancel(_closing);
-        Cancel(_aborting);
         _closing.Dispose();
         _aborting.Dispose();
         await base.DisposeAsync();

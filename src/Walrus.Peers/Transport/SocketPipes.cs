@@ -17,9 +17,9 @@ internal sealed class SocketPipes : IDuplexPipe
 
     /// <summary>
     /// Starts receiving, up to <paramref name="readAheadBytes"/> plus one buffer ahead of the reader. Calls <paramref name="onEnd"/> at the
-    /// end of input.
+    /// end of input, and when <paramref name="stop"/> is cancelled.
     /// </summary>
-    public SocketPipes(Stream stream, int readAheadBytes, Action onEnd)
+    public SocketPipes(Stream stream, int readAheadBytes, Action onEnd, CancellationToken stop)
     {
         Pipe received = new(new PipeOptions(
             readerScheduler: new ReaderScheduler(),
@@ -28,7 +28,7 @@ internal sealed class SocketPipes : IDuplexPipe
             useSynchronizationContext: false));
         Input = received.Reader;
         Output = WriteBufferPool.CreateWriter(stream, LargePieceBytes);
-        Receiving = ReceiveAsync(stream, received.Writer, onEnd);
+        Receiving = ReceiveAsync(stream, received.Writer, onEnd, stop);
     }
 
     public PipeReader Input { get; }
@@ -52,7 +52,7 @@ internal sealed class SocketPipes : IDuplexPipe
         }
     }
 
-    private static async Task ReceiveAsync(Stream stream, PipeWriter into, Action onEnd)
+    private static async Task ReceiveAsync(Stream stream, PipeWriter into, Action onEnd, CancellationToken stop)
     {
         IOException? failure = null;
         try
@@ -63,21 +63,22 @@ internal sealed class SocketPipes : IDuplexPipe
             {
                 if (!isMoreWaiting)
                 {
-                    _ = await stream.ReadAsync(Memory<byte>.Empty);
+                    _ = await stream.ReadAsync(Memory<byte>.Empty, stop);
                 }
 
                 Memory<byte> room = into.GetMemory(isMoreWaiting || isBulk ? LargePieceBytes : SmallPieceBytes);
-                int bytes = await stream.ReadAsync(room);
+                int bytes = await stream.ReadAsync(room, stop);
                 into.Advance(bytes);
                 isMoreWaiting = bytes == room.Length;
                 isBulk = bytes >= BulkReadBytes;
-                if (bytes == 0 || (await into.FlushAsync()).IsCompleted)
+                if (bytes == 0 || (await into.FlushAsync(CancellationToken.None)).IsCompleted)
                 {
                     break;
                 }
             }
         }
-        catch (Exception broken) when (broken is IOException or ObjectDisposedException or AuthenticationException)
+        catch (Exception broken)
+            when (broken is IOException or ObjectDisposedException or AuthenticationException or OperationCanceledException)
         {
             failure = new IOException(broken.Message, broken);
         }

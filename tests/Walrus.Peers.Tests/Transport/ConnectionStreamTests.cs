@@ -97,6 +97,45 @@ public sealed class ConnectionStreamTests : IAsyncLifetime
         received.SequenceEqual(sent).ShouldBeTrue();
     }
 
+    /// <summary>TLS 1.3 encrypts the alert, so it shows as one short record before the end of the input.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Dispose_OfATlsConnection_SendsCloseNotify(bool hasPipes)
+    {
+        (SocketConnection server, SocketConnection client) = await ConnectAsync(isEncrypted: true);
+        _ = hasPipes ? server.Transport : null; // The pipes keep a read pending.
+        await server.Stream.WriteAsync(new byte[1]);
+        (await ReadMessageAsync(client.Stream, 1).Soon()).Length.ShouldBe(1);
+
+        await server.DisposeAsync().Soon();
+
+        client.Socket.Blocking = true;
+        byte[] record = new byte[100];
+        client.Socket.Receive(record, SocketFlags.Peek).ShouldBeInRange(7, 40);
+        (await client.Stream.ReadAsync(record).Soon()).ShouldBe(0);
+    }
+
+    [Fact]
+    public async Task Read_OnASystemThatRejectsTheLowWaterMark_StillReturnsTheBytes()
+    {
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        using TcpClient client = new();
+        await client.ConnectAsync((IPEndPoint)listener.LocalEndpoint);
+        SocketPoller? poller = SocketPoller.TryStart(TimeProvider.System);
+        await using PolledStream server = new(await listener.AcceptSocketAsync(), poller)
+        {
+            SetMarkOption = static (_, _) => throw new SocketException((int)SocketError.ProtocolOption),
+        };
+
+        Task<int> reading = server.ReadAsync(new byte[10_000], expected: 10_000, default).AsTask();
+        await client.GetStream().WriteAsync(new byte[10]);
+
+        (await reading.Soon()).ShouldBe(10);
+        poller?.Complete();
+    }
+
     [Fact]
     public void RecordPosition_AfterAnyPieces_CountsTheBytesOfTheIncompleteRecord()
     {
