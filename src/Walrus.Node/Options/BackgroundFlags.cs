@@ -29,7 +29,7 @@ internal sealed class BackgroundFlags
         NodeOptions.CompactionMemoryBytesMax);
 
     private readonly Option<long> _scrubRate = FlagFactory.Number(
-        "--scrub-rate", "BYTES", "Rate of background checksum verification of sealed segments, in bytes per second. 0 disables it.",
+        "--scrub-rate", "BYTES", "Rate of background checksum verification of replicas, in bytes per second. 0 disables it.",
         Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
 
     private readonly Option<TimeSpan> _scrubEvery = FlagFactory.Flag(

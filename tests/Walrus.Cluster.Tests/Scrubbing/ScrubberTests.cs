@@ -54,7 +54,7 @@ public sealed class ScrubberTests
 
         public TaskCompletionSource ReadWhole { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public IReadOnlyList<SegmentId> Sealed => [Sound, Broken];
+        public IReadOnlyList<SegmentId> ToScrub => [Sound, Broken];
 
         public SealedPiece Check(SegmentId segment, Offset? from, int bytesMax)
         {

@@ -60,7 +60,7 @@ internal sealed class FakeReplicas : ISegmentReplicas, ISealedReplicas, IAsyncDi
     /// <summary>Copies that are to take the place of damaged ones.</summary>
     public ConcurrentDictionary<SegmentId, Copy> Replacements { get; } = new();
 
-    public IReadOnlyList<SegmentId> Sealed => [];
+    public IReadOnlyList<SegmentId> ToScrub => [];
 
     /// <summary>What was condemned, with why.</summary>
     public ConcurrentDictionary<SegmentId, StorageException> Condemned { get; } = new();

@@ -59,6 +59,57 @@ public sealed class DamagedCopyTests
         files.DamagesOf(damaged + ".1").ShouldBe(0);
     }
 
+    [Fact]
+    public async Task Bit_FlippedInTheLeadersOpenSegment_KeepsNoFollowerBehind()
+    {
+        string[] values = [.. Enumerable.Range(0, 50).Select(static number => $"record {number} of the open segment")];
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await using WalrusClient client = cluster[1].Connect();
+        await cluster.RegisterAsync(client, Topic);
+        await cluster.StrongAsync();
+        int leader = (int)(await client.StateAsync(Topic)).Partitions[0].LeaderNode;
+        int late = (leader % 3) + 1;
+        int intact = (late % 3) + 1;
+        await cluster.KillAsync(late);
+        await using WalrusConnection walrus = new(cluster.ClientAddress(leader));
+        foreach (string value in values)
+        {
+            _ = await walrus.Producer.ProduceAsync(Topic, key: null, value);
+        }
+
+        FlipBit(cluster.SettingsOf(leader).DataDirectory, "record 20 of"u8);
+        await cluster.RestartAsync(late);
+
+        using HttpClient http = new();
+        Uri metrics = new($"http://{cluster[leader].Http}/metrics");
+        await Wait.UntilAsync(
+            async () => ValueOf(await http.GetStringAsync(metrics), "walrus_scrub_healed_total") == 1, "the repair", () => cluster.Logs);
+        await cluster.StrongAsync();
+        await cluster.KillAsync(leader, intact);
+        await cluster.RestartAsync(leader);
+        _ = await walrus.Producer.ProduceAsync(Topic, key: null, "last");
+        (await walrus.Reader.ReadAsync<string>(Topic).Select(static record => record.Value).ToListAsync()).ShouldBe([.. values, "last"]);
+    }
+
+    private static void FlipBit(string directory, ReadOnlySpan<byte> value)
+    {
+        foreach (string path in Directory.GetFiles(directory, "*.wal", SearchOption.AllDirectories))
+        {
+            using FileStream file = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            byte[] bytes = new byte[file.Length];
+            file.ReadExactly(bytes);
+            int position = bytes.AsSpan().IndexOf(value);
+            if (position >= 0)
+            {
+                file.Position = position;
+                file.WriteByte((byte)(bytes[position] ^ 1));
+                return;
+            }
+        }
+
+        throw new InvalidOperationException($"No journal file in {directory} has the record.");
+    }
+
     /// <summary>The name of the copy, as the engine calls it.</summary>
     private static async Task<string> StopAndDamageAsync(TestCluster cluster, int node)
     {

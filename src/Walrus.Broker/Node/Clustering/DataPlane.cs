@@ -41,6 +41,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             BootId = hooks.ReadBootId(),
             ReplacesStore = replacesStore,
             HasSuccessor = partition => RolloverPolicy.HasSuccessor(view, partition),
+            CheckpointGrowthMin = hooks.CheckpointGrowthMin,
             StoreDirectory = context.Directory,
             Time = time,
             Logging = context.Logging,
@@ -259,6 +260,8 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
         health.Changed += (_, _) => Rollover.Trigger();
         group.RoleChanged += (_, _) => _maintenance.Trigger();
         _maintenance.RunIn(loops);
+        loops.Run("replication", Segments.WatchInvariantsAsync);
+        loops.Run("saving producer checkpoints", Segments.SaveProducersAsync);
         loops.Run("health reporting", health.RunAsync);
         loops.Run("disk-full reporting", health.FullDisks.RunAsync);
         loops.Run("transferring the metadata leadership", transfer.RunAsync);

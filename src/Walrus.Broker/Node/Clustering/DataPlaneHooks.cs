@@ -17,6 +17,8 @@ internal class DataPlaneHooks
 
     public virtual TimeSpan RetentionInterval => Limits.ClusterRetentionInterval;
 
+    public virtual int CheckpointGrowthMin => SegmentHostOptions.CheckpointGrowthDefault;
+
     public virtual string ReadBootId() => BootId.Read();
 
     public virtual Random CreateRandom() => new(RandomNumberGenerator.GetInt32(int.MaxValue));

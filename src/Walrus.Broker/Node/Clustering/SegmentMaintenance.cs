@@ -8,6 +8,7 @@ internal sealed class SegmentMaintenance : IDisposable
 {
     private readonly FailoverController _failover;
     private readonly GapFiller _gaps;
+    private readonly CorruptSegmentSealer _sealer;
     private readonly ReplicaRepair _repair;
     private readonly ClusterRetention _retention;
     private readonly Scrubber _scrubber;
@@ -25,6 +26,7 @@ internal sealed class SegmentMaintenance : IDisposable
         ISealedReplicas sealedReplicas = hooks.ForMaintenance(copies.Own.SealedReplicas);
         _failover = new FailoverController(view, proposer, peers, leads, context.Time, context.Logging);
         _gaps = new GapFiller(view, copies.Own, sealedReplicas, copies.Others.Fill, context.Time, context.Logging);
+        _sealer = new CorruptSegmentSealer(view, proposer, copies.Own, context.Time);
         _repair = new ReplicaRepair(view, proposer, peers, leads, context.Time, context.Logging) { Progress = copies.Others.Progress };
         _scrubber = new Scrubber(view.Meters, sealedReplicas, context.Options.Scrub, context.Time, hooks.CreateRandom(), context.Logging);
         _retention = new ClusterRetention(view, proposer, peers, leads, context.Time, context.Logging)
@@ -47,6 +49,7 @@ internal sealed class SegmentMaintenance : IDisposable
     {
         loops.Run("segment failover", _failover.RunAsync);
         loops.Run("filling gaps", _gaps.RunAsync);
+        loops.Run("sealing corrupt segments", _sealer.RunAsync);
         loops.Run("repairing replicas", _repair.RunAsync);
         loops.Run("scrubbing", _scrubber.RunAsync);
         loops.Run("retention", _retention.RunAsync);

@@ -43,7 +43,7 @@ internal sealed class GapFiller(
             fill.Progress.Rested();
         }
 
-        foreach (SegmentId segment in damaged)
+        foreach (SegmentId segment in damaged.Where(IsSealed))
         {
             runs.TryBegin(segment, stop => fill.Progress.CountAsync(() => HealAsync(segment, stop)));
         }
@@ -90,6 +90,9 @@ internal sealed class GapFiller(
 
         return retryReason is null;
     }
+
+    private bool IsSealed(SegmentId segment) =>
+        view.State.FindPartition(segment.Partition)?.FindStored(segment.Number) is { IsSealed: true };
 
     /// <summary>Until a starting node has applied its own registration, its metadata can list segments that are long deleted.</summary>
     private bool IsKnownToExist(SegmentId segment) =>

@@ -2,11 +2,11 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster;
 
-/// <summary>Verifies and replaces this node's replicas of sealed segments. Thread-safe.</summary>
+/// <summary>Verifies this node's replicas, and replaces the corrupt ones of sealed segments. Thread-safe.</summary>
 public interface ISealedReplicas
 {
-    /// <summary>An unordered snapshot of the non-empty sealed replicas that are not known to be corrupt.</summary>
-    IReadOnlyList<SegmentId> Sealed { get; }
+    /// <summary>An unordered snapshot of the non-empty replicas that are not known to be corrupt.</summary>
+    IReadOnlyList<SegmentId> ToScrub { get; }
 
     /// <summary>
     /// Verifies the checksums of about <paramref name="bytesMax"/> bytes, starting at <paramref name="from"/> or the replica's start.

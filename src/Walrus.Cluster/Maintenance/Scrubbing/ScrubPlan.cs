@@ -1,7 +1,7 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Schedules scrub rounds, which verify the checksums of all local sealed replicas and start <paramref name="every"/> apart. Each round
+/// Schedules scrub rounds, which verify the checksums of all local replicas and start <paramref name="every"/> apart. Each round
 /// begins at a random replica, so that a frequently restarted node still covers all of them.
 /// </summary>
 internal sealed class ScrubPlan(TimeSpan every)

@@ -5,7 +5,7 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Periodically verifies the checksums of this node's sealed replicas, at a limited rate. Marks corrupt replicas, which
+/// Periodically verifies the checksums of this node's replicas, at a limited rate. Marks corrupt replicas, which
 /// <see cref="GapFiller"/> then replaces.
 /// </summary>
 internal sealed partial class Scrubber(
@@ -40,7 +40,7 @@ internal sealed partial class Scrubber(
                     LogRound();
                 }
             }
-            else if (wait == TimeSpan.Zero && copies.Sealed is { Count: > 0 } round)
+            else if (wait == TimeSpan.Zero && copies.ToScrub is { Count: > 0 } round)
             {
                 _plan.Begin(round, chance.NextDouble(), time.GetElapsedTime(start));
             }
@@ -75,7 +75,7 @@ internal sealed partial class Scrubber(
         }
     }
 
-    [LoggerMessage(2240, LogLevel.Debug, "All sealed replicas were verified against their checksums")]
+    [LoggerMessage(2240, LogLevel.Debug, "All replicas were verified against their checksums")]
     private partial void LogRound();
 
     [LoggerMessage(2241, LogLevel.Warning, "The replica of segment {Segment} could not be scrubbed: {Reason}")]
@@ -87,10 +87,10 @@ internal sealed partial class Scrubber(
     private sealed record Counters(Meter Meter)
     {
         public Counter<long> Bytes { get; } =
-            Meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of sealed replicas that were verified against their checksums.");
+            Meter.CreateCounter<long>("walrus.scrub.bytes", "By", "Bytes of replicas that were verified against their checksums.");
 
         public Counter<long> Rounds { get; } =
-            Meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all sealed replicas.");
+            Meter.CreateCounter<long>("walrus.scrub.rounds", "{round}", "Completed scrub rounds over all replicas.");
     }
 }
 

@@ -15,7 +15,9 @@ internal readonly record struct SequenceContext(
 internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy, ProducerMeter meter, TimeProvider time)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<ProducerBatch, Task<AppendOutcome>> _inFlight = [];
+
+    /// <summary>Each batch's pending result, and a lower bound for its offset.</summary>
+    private readonly Dictionary<ProducerBatch, (Task<AppendOutcome> Result, Offset From)> _inFlight = [];
 
     /// <summary>
     /// Producers that have a failed batch and other batches still in flight. Their next sequence number is unknown until all those batches
@@ -61,7 +63,8 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         {
             // Check for a retry here first: the producer table does not track commits, and drops in-flight batches after a failure. After a
             // failure, the producer's batches must wait, because a later batch may still be stored and would then be out of order.
-            if (_inFlight.TryGetValue(batch, out end) || _unsettled.Contains(batch.Stamp.Id) || _ending.Contains(batch.Stamp.Id))
+            end = _inFlight.GetValueOrDefault(batch).Result;
+            if (end is not null || _unsettled.Contains(batch.Stamp.Id) || _ending.Contains(batch.Stamp.Id))
             {
                 return new SequenceDecision(SequenceVerdict.UnderWay);
             }
@@ -80,7 +83,7 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
                 }
 
                 own = new TaskCompletionSource<AppendOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-                _inFlight[batch] = own.Task;
+                _inFlight[batch] = (own.Task, context.LogEnd);
             }
 
             return decision;
@@ -134,6 +137,15 @@ internal sealed class LeaderSequences(ProducerTable table, ReplicaProducers copy
         lock (_gate)
         {
             return _unplaced.Values.Aggregate(Offset.Min(table.FindStableEnd(highWatermark), _uncertainFrom), Offset.Min);
+        }
+    }
+
+    /// <summary>Lowers the high watermark to the oldest batch that the replica's index may not have yet.</summary>
+    public Offset FindIndexedEnd(Offset highWatermark)
+    {
+        lock (_gate)
+        {
+            return _inFlight.Values.Aggregate(highWatermark, static (end, batch) => Offset.Min(end, batch.From));
         }
     }
 

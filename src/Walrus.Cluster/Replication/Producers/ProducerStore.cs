@@ -14,7 +14,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     private readonly ConcurrentDictionary<PartitionId, StoredSnapshot> _snapshots = new();
     private readonly AsyncFifoLock[] _turns = [.. Enumerable.Range(0, 4096).Select(_ => new AsyncFifoLock())];
 
-    /// <summary>Loads all snapshots. An undecodable snapshot counts as missing, and recovery then queries peers.</summary>
+    /// <summary>Loads all snapshots. A corrupt or undecodable snapshot counts as missing, and recovery then queries peers.</summary>
     public void Load()
     {
         foreach (Topic topic in engine.EnumerateTopics().OrderBy(topic => topic.Name.Value, StringComparer.Ordinal))
@@ -112,9 +112,16 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
     private StoredSnapshot? Read(PartitionLog log)
     {
         ProducerSnapshotChunks pieces = new();
-        for (Offset at = log.Start; at < log.End; at += 1)
+        try
         {
-            pieces.Add(log.ReadEntry(at, Visibility.Written) is { } entry ? entry.Value.Span : default);
+            for (Offset at = log.Start; at < log.End; at += 1)
+            {
+                pieces.Add(log.ReadEntry(at, Visibility.Written) is { } entry ? entry.Value.Span : default);
+            }
+        }
+        catch (StoreCorruptException)
+        {
+            return null;
         }
 
         TimeSpan now = ProducerClock.ElapsedOf(time);

@@ -62,10 +62,24 @@ internal sealed class ReplicaProducers(TimeProvider time)
         }
     }
 
-    /// <summary>
-    /// Records that the producer sequence numbers of all batches stored before this node started have been read from the log.
-    /// </summary>
-    public void SetScanned() => Volatile.Write(ref _isScanned, true);
+    /// <summary>Adds a table of the same replica.</summary>
+    public void Merge(ProducerTable table)
+    {
+        lock (_gate)
+        {
+            _table.Merge(table);
+        }
+    }
+
+    /// <summary>Adds the index of the batches that were stored before this node started. Nothing else may use that index.</summary>
+    public void AddScanned(ReplicaProducers scanned, bool isComplete)
+    {
+        Merge(scanned._table);
+        if (isComplete)
+        {
+            Volatile.Write(ref _isScanned, true);
+        }
+    }
 
     /// <summary>Whether more than <paramref name="count"/> expired producers remain, which only a rollover can free.</summary>
     public bool HasMoreExpiredThan(int count)

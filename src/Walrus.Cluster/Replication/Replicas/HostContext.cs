@@ -26,7 +26,14 @@ internal sealed record HostContext(
     /// </summary>
     public required Func<NodeId, SegmentId, bool> MayDeferWatermark { get; init; }
 
+    /// <inheritdoc cref="ISegmentReplicas.MarkDamaged"/>
+    public required Action<SegmentId, StorageException> OnUnreadable { get; init; }
+
+    public required ReplicationInvariants Invariants { get; init; }
+
     public ActiveLeaders Active { get; } = new();
+
+    public WrittenReplicas Written { get; } = new();
 
     public TimeProvider Time => Options.Time;
 

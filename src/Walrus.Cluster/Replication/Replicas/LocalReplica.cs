@@ -1,4 +1,3 @@
-using Walrus.Cluster.Replication.Producers;
 using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
@@ -12,7 +11,6 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
 
     private readonly byte[] _response = new byte[ReplicationCodec.AnswerBytes];
     private AsyncFifoLock? _sealing;
-    private ReplicaProducers? _producers;
     private PartitionLog? _log;
     private SegmentLeader? _leader;
     private long _sealedEnd = Unsealed;
@@ -73,8 +71,8 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     /// <summary>True if this corrupt replica still serves its readable records, because no intact replica is available.</summary>
     public bool IsLastResort { get; set; }
 
-    /// <summary>True if the replica must not be read or reported as complete.</summary>
-    public bool IsOutOfService => Damage is not null && !IsLastResort;
+    /// <summary>True if the replica must not be read or reported as complete. The seal of its segment still needs a corrupt one.</summary>
+    public bool IsOutOfService => Damage is not null && !IsLastResort && SealedEnd is not null;
 
     /// <summary>Raised when the high watermark advances, or the replica is sealed or deleted.</summary>
     public ChangeSignal Moved { get; } = new();
@@ -94,12 +92,6 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
 
     /// <summary>Completes when the former local leader has no writes in flight.</summary>
     public Task LeaderEnded { get; private set; } = Task.CompletedTask;
-
-    /// <summary>
-    /// The idempotent producers' sequence numbers in this replica, used to detect duplicate batches. Null until first needed after startup,
-    /// and once a later segment's producer snapshot has superseded them.
-    /// </summary>
-    public ReplicaProducers? Producers => Volatile.Read(ref _producers);
 
     /// <summary>The log end offset (exclusive), capped at the sealed end.</summary>
     public Offset End
@@ -157,44 +149,11 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     {
         long now = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
         Volatile.Write(ref _lastAt, now);
+        NoteWritten();
         if (!wasLoaded && Volatile.Read(ref _firstAt) == 0)
         {
             _ = Interlocked.CompareExchange(ref _firstAt, now, 0);
         }
-    }
-
-    /// <summary>Gets or creates the in-memory index of the idempotent producers' sequence numbers in this replica.</summary>
-    public ReplicaProducers MakeProducers() =>
-        Producers ?? Interlocked.CompareExchange(ref _producers, new ReplicaProducers(context.Time), null) ?? _producers;
-
-    /// <summary>
-    /// Frees this replica's index of producer sequence numbers. Called once a later segment's producer snapshot supersedes it.
-    /// </summary>
-    public void ForgetProducers() => Volatile.Write(ref _producers, null);
-
-    /// <summary>
-    /// Indexes the producer sequence numbers of the idempotent batches, for duplicate detection. Returns the record count of all the
-    /// batches. The caller holds <see cref="Gate"/>, or passes the sealed end as <paramref name="committed"/>.
-    /// </summary>
-    public int Note(ReadOnlySpan<byte> batches, Offset? committed = null)
-    {
-        int entries = 0;
-        while (RecordBatches.TryTake(ref batches, out BatchSummary batch))
-        {
-            if (ProducerBatch.Of(batch) is { } sequenced)
-            {
-                MakeProducers().Add(sequenced, batch.First, batch.Time);
-            }
-
-            if (Producers is { NeedsCompaction: true } producers)
-            {
-                _ = producers.RemoveIdle(committed ?? SealedEnd ?? Follower?.Committed ?? start);
-            }
-
-            entries += batch.Count;
-        }
-
-        return entries;
     }
 
     /// <summary>
@@ -263,7 +222,7 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
         {
             if (Follower is null && Log is { } log)
             {
-                Follower = new FollowerReplica(leader, epoch, start, log.End);
+                Follower = new FollowerReplica(leader, epoch, start, log.End, context.Invariants);
                 if (Promised.Value > 0)
                 {
                     Follower.Seal(Promised);
@@ -295,6 +254,7 @@ internal sealed partial class LocalReplica(SegmentId id, Offset start, bool wasL
     {
         lock (Gate)
         {
+            context.Invariants.Require(end >= start && (SealedEnd ?? end) == end, "a sealed segment's length never changes");
             Volatile.Write(ref _sealedEnd, end.Value);
             Follower?.Seal(Promised);
         }

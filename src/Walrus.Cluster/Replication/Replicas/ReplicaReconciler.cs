@@ -194,6 +194,7 @@ internal sealed class ReplicaReconciler(
     private void LearnSeal(RunningHost running, SegmentId id, Offset end, bool isHeld, string? obsolete)
     {
         LocalReplica? copy = running.Copies.Find(id);
+        running.Context.Invariants.Require((copy?.SealedEnd ?? end) == end, "a sealed segment's length never changes");
         if (copy is not null && copy.SealedEnd is null)
         {
             copy.SealAt(end);

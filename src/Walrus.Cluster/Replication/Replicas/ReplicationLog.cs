@@ -130,6 +130,15 @@ internal sealed partial class ReplicationLog(ILogger logger)
             + "reads of the corrupt part fail: {Reason}")]
     public partial void OnlyCopyDamaged(SegmentId segment, string reason);
 
+    [LoggerMessage(
+        2018,
+        LogLevel.Error,
+        "The local replica of the open segment {Segment} is corrupt, so the segment is sealed and the replica is replaced: {Reason}")]
+    public partial void OpenReplicaDamaged(SegmentId segment, string reason);
+
+    [LoggerMessage(2019, LogLevel.Debug, "A producer checkpoint was not saved, so a restart reads more: {Reason}")]
+    public partial void NoCheckpoint(string reason);
+
     [LoggerMessage(2001, LogLevel.Warning, "Node {From} sent an invalid replication message ({Count} so far)")]
     private static partial void LogUnreadable(ILogger logger, NodeId from, long count);
 

@@ -3,7 +3,10 @@ using Walrus.Storage;
 
 namespace Walrus.Cluster.Replication;
 
-/// <summary>Tracks this node's incomplete and corrupt replicas of sealed segments, and stores their repairs. Thread-safe.</summary>
+/// <summary>
+/// Tracks this node's corrupt replicas, and its incomplete ones of sealed segments. Stores their repairs, which need a sealed segment.
+/// Thread-safe.
+/// </summary>
 internal sealed class SealedReplicas(
     ReplicaCatalog catalog,
     UnassignedReplicas unassigned,
@@ -32,11 +35,11 @@ internal sealed class SealedReplicas(
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<SegmentId> Sealed =>
-        [
-            .. catalog.All.Where(static copy => copy is { SealedEnd: { } end, Damage: null, IsGone: false } && end > copy.Base)
+    public IReadOnlyList<SegmentId> ToScrub =>
+    [
+        .. catalog.All.Where(static copy => copy is { Damage: null, IsGone: false } && (copy.SealedEnd ?? copy.End) > copy.Base)
             .Select(static copy => copy.Id),
-        ];
+    ];
 
     /// <inheritdoc cref="ISegmentReplicas.EnumerateGaps"/>
     public IEnumerable<ReplicaGap> EnumerateGaps()
@@ -108,8 +111,7 @@ internal sealed class SealedReplicas(
     /// <inheritdoc/>
     public void MarkDamaged(SegmentId segment, StorageException damage)
     {
-        if (damage is not StoreCorruptException || catalog.FindReplica(segment) is not { SealedEnd: not null } copy
-            || !copy.TryMarkDamaged(damage))
+        if (damage is not StoreCorruptException || catalog.FindReplica(segment) is not { } copy || !copy.TryMarkDamaged(damage))
         {
             return;
         }
@@ -121,6 +123,10 @@ internal sealed class SealedReplicas(
         {
             logger.OnlyCopyDamaged(segment, damage.Message);
         }
+        else if (copy.SealedEnd is null)
+        {
+            logger.OpenReplicaDamaged(segment, damage.Message);
+        }
         else
         {
             logger.Damaged(segment, damage.Message);
@@ -130,18 +136,20 @@ internal sealed class SealedReplicas(
     /// <inheritdoc/>
     public SealedPiece Check(SegmentId segment, Offset? from, int bytesMax)
     {
-        if (catalog.FindReplica(segment) is not { SealedEnd: { } end, Log: { } log, Damage: null })
+        if (catalog.FindReplica(segment) is not { Log: { } log, Damage: null } copy)
         {
             return SealedPiece.Gone;
         }
 
-        if (from is null && log.End == end)
+        Offset? sealedEnd = copy.SealedEnd;
+        Offset end = sealedEnd ?? log.End;
+        if (from is null && log.End == sealedEnd)
         {
             CheckRecordCount(segment, log);
         }
 
-        Offset at = from ?? log.Start;
-        if (log.End < end)
+        Offset at = Offset.Max(from ?? log.Start, log.Start);
+        if (log.End < sealedEnd)
         {
             ScheduleRepair(segment, end);
             return SealedPiece.Gone;
@@ -199,7 +207,7 @@ internal sealed class SealedReplicas(
     /// <inheritdoc/>
     public bool ServeDamaged(SegmentId segment)
     {
-        if (catalog.FindReplica(segment) is not { Damage: not null, IsLastResort: false } copy)
+        if (catalog.FindReplica(segment) is not { IsOutOfService: true } copy)
         {
             return false;
         }

@@ -21,6 +21,9 @@ public sealed partial class SegmentHost
     /// <inheritdoc/>
     public void MarkDamaged(SegmentId segment, StorageException damage) => _sealed.MarkDamaged(segment, damage);
 
+    /// <summary>Returns the followers that have every committed record of a segment, or none unless this node leads it.</summary>
+    internal NodeId[] FindUpToDate(SegmentId segment) => _reconciler.FindLeader(segment)?.FindUpToDate() ?? [];
+
     internal StartupCatchUp CreateCatchUp(IClusterView view, ISegmentPeers peers) => new(_catalog, view, peers, _options.Time);
 
     /// <summary>

@@ -19,7 +19,7 @@ public sealed partial class SegmentHost
 
     /// <summary>
     /// Merges a sealed segment's producer state into <paramref name="table"/>. Returns false if the local replica is missing or incomplete.
-    /// A replica that was loaded from disk at startup is scanned on first use.
+    /// A replica that was loaded from disk at startup is scanned from its last checkpoint on first use.
     /// </summary>
     /// <exception cref="StorageException">The replica cannot be read.</exception>
     internal async Task<bool> AddProducersAsync(SegmentId segment, Offset end, ProducerTable table, CancellationToken cancellationToken)
@@ -31,16 +31,7 @@ public sealed partial class SegmentHost
         }
 
         await copy.LeaderEnded.WaitAsync(cancellationToken);
-
-        if (copy.WasLoaded && !copy.MakeProducers().IsScanned)
-        {
-            await Task.Factory.StartNew(
-                () => Scan(copy, log, end, cancellationToken),
-                cancellationToken,
-                TaskCreationOptions.DenyChildAttach,
-                TaskScheduler.Current);
-        }
-
+        await _indexer.CompleteAsync(copy, end, cancellationToken);
         lock (copy.Gate)
         {
             // Appends update the log and the producer index under this lock, so the index includes every batch in the log.
@@ -48,6 +39,9 @@ public sealed partial class SegmentHost
             return log.End >= end;
         }
     }
+
+    /// <inheritdoc cref="ProducerIndexer.RunAsync"/>
+    internal Task SaveProducersAsync(CancellationToken cancellationToken) => _indexer.RunAsync(cancellationToken);
 
     /// <inheritdoc/>
     public Offset? FindStableEnd(SegmentId segment) => _reconciler.FindLeader(segment)?.FindStableEnd();
@@ -103,27 +97,6 @@ public sealed partial class SegmentHost
         for (int number = segment.Number.Value - 1; number >= first; number--)
         {
             _catalog.FindReplica(new SegmentId(segment.Partition, new SegmentNumber(number)))?.ForgetProducers();
-        }
-    }
-
-    private static void Scan(LocalReplica copy, PartitionLog log, Offset end, CancellationToken cancellationToken)
-    {
-        for (Offset at = Offset.Max(log.Start, copy.Base); at < Offset.Min(log.End, end);)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            using BatchReadResult read = log.ReadStoredBatches(at, Limits.ProducerScanReadBytes, Visibility.Written);
-            if (read.Outcome != ReadOutcome.Entries)
-            {
-                return; // The log was truncated concurrently.
-            }
-
-            _ = copy.Note(read.Batches.Span, committed: end);
-            at = read.Next;
-        }
-
-        if (log.End >= end)
-        {
-            copy.MakeProducers().SetScanned();
         }
     }
 }

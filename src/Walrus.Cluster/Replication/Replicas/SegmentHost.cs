@@ -28,6 +28,8 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     private readonly CopiedBatchWriter _writer;
     private readonly UnassignedReplicas _unassigned;
     private readonly SealedReplicas _sealed;
+    private readonly ProducerIndexer _indexer;
+    private readonly ReplicationInvariants _invariants = new();
     private readonly DiskReplacement _diskReplacement;
     private readonly ReplicaReconciler _reconciler;
     private readonly CancellationTokenSource _stop = new();
@@ -52,13 +54,14 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         _writer = new CopiedBatchWriter(engine, options);
         _unassigned = new UnassignedReplicas(_catalog, options.Time);
         _sealed = new SealedReplicas(_catalog, _unassigned, engine, _writer, _scrub, _log);
+        _indexer = new ProducerIndexer(_catalog, _sealed, engine, options, _log);
         _diskReplacement = new DiskReplacement(_catalog, engine, options);
         _reconciler = new ReplicaReconciler(_catalog, _sealed, _unassigned, _diskReplacement, _log);
         _meter = new ReplicationMeter(meters, Lags, () => _reconciler.Leaders.Count, () => _catalog.Running?.Copies.Count ?? 0);
         Handler = new ReplicationHandler(_catalog, _reconciler, engine, _meter, _log);
     }
 
-    /// <summary>Verifies and replaces the replicas of sealed segments.</summary>
+    /// <summary>Verifies replicas, and replaces the corrupt ones of sealed segments.</summary>
     public ISealedReplicas SealedReplicas => _sealed;
 
     /// <summary>
@@ -110,6 +113,8 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         HostContext context = new(_engine, _options, _meter, _log, new PeerSenders(network, _log, stop), _ticks, Preparer)
         {
             OnMoved = segment => _observers?.Invoke(segment),
+            OnUnreadable = _sealed.MarkDamaged,
+            Invariants = _invariants,
 
             // Below format level 2, followers do not report which segments their readers wait for, so high watermark updates are never
             // delayed.
@@ -125,6 +130,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
             copies.MarkAllPossiblyTruncated();
         }
 
+        _indexer.Load();
         _unassigned.Start();
         _catalog.Start(new RunningHost(context, copies, work));
         _ticking = BackgroundWork.Start(() => TickAsync(stop), CancellationToken.None);
@@ -185,6 +191,9 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     /// segment's end offset could still commit, because later appends would be truncated.
     /// </summary>
     public void Reopen(SegmentId segment) => _reconciler.FindLeader(segment)?.Reopen();
+
+    /// <summary>Runs until cancelled, and fails if an invariant of replication is broken. The node must then stop.</summary>
+    internal Task WatchInvariantsAsync(CancellationToken cancellationToken) => _invariants.Broken.WaitAsync(cancellationToken);
 
     /// <summary>Ends all leaderships and waits for background work. Keeps the replicas on disk. Idempotent.</summary>
     public async ValueTask DisposeAsync()

@@ -7,6 +7,9 @@ namespace Walrus.Cluster;
 /// <summary>Options for a <see cref="SegmentHost"/>.</summary>
 public sealed record SegmentHostOptions
 {
+    /// <summary>Reading less takes no less time, because that is the stride of a pack's index.</summary>
+    internal const int CheckpointGrowthDefault = Limits.PackIndexStrideBytes;
+
     /// <summary>The engine's fsync policy, which defines when this node acknowledges a record as durable.</summary>
     public required FsyncSchedule Fsync { get; init; }
 
@@ -32,6 +35,9 @@ public sealed record SegmentHostOptions
     /// The commit timeout. After it, pending appends complete as <see cref="AppendStatus.Unknown"/> and new appends are rejected.
     /// </summary>
     internal TimeSpan AppendWaitMax { get; init; } = Limits.RouteWaitMax;
+
+    /// <summary>How much a replica must grow before its producer index is saved again.</summary>
+    internal int CheckpointGrowthMin { get; init; } = CheckpointGrowthDefault;
 
     /// <summary>The directory that the host's meters are tagged with.</summary>
     internal string? StoreDirectory { get; init; }

@@ -76,12 +76,12 @@ public interface ISegmentReplicas
     /// <summary>False until the node has applied metadata after startup. <see cref="Gaps"/> is unreliable until then.</summary>
     bool IsSettled { get; }
 
-    /// <summary>The corrupt sealed replicas that are not replaced yet. Unordered.</summary>
+    /// <summary>The corrupt replicas that are not replaced yet. Unordered.</summary>
     IReadOnlyList<SegmentId> Damaged { get; }
 
     /// <summary>
-    /// Stops reads from a corrupt sealed replica until it is replaced. Reads continue if no other replica is available. Ignores unsealed
-    /// replicas. Thread-safe and non-blocking.
+    /// Stops reads from a corrupt sealed replica until it is replaced. Reads continue if no other replica is available. An open
+    /// segment is sealed first. Ignores other errors than corruption. Thread-safe and non-blocking.
     /// </summary>
     void MarkDamaged(SegmentId segment, StorageException damage);
 

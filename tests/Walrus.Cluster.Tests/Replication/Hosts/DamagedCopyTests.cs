@@ -14,14 +14,14 @@ public sealed class DamagedCopyTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         SegmentId segment = await SealedAsync(cluster);
         SegmentHost host = cluster[3].Host;
-        host.SealedReplicas.Sealed.ShouldBe([segment]);
+        host.SealedReplicas.ToScrub.ShouldBe([segment]);
 
         host.MarkDamaged(segment, Damage);
 
         host.Find(segment).ShouldBeNull();
         host.Read(segment, Offset.Zero, new Offset(6), 1 << 20).ShouldBeNull();
         host.Damaged.ShouldBe([segment]);
-        host.SealedReplicas.Sealed.ShouldBeEmpty();
+        host.SealedReplicas.ToScrub.ShouldBeEmpty();
         host.SealedReplicas.Check(segment, null, 1024).ShouldBe(SealedPiece.Gone);
         (await cluster.EndAsync(host.SealedReplicas.ReplaceAsync(segment, CancellationToken.None), "no replacement")).ShouldBeFalse();
         await HealAsync(cluster, segment);
@@ -92,14 +92,51 @@ public sealed class DamagedCopyTests
     }
 
     [Fact]
-    public async Task Copy_OfAnOpenSegmentOrWithAnotherFault_IsNotCondemned()
+    public async Task Copy_WithAnotherFault_IsNotCondemned()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
         SegmentId segment = await SealedAsync(cluster);
-        SegmentId open = segment with { Number = segment.Number.Next };
-        cluster[3].Host.MarkDamaged(open, Damage);
         cluster[3].Host.MarkDamaged(segment, new TopicDeletedException(new TopicName("gone")));
         cluster[3].Host.Damaged.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Copy_OfAnOpenSegment_IsScrubbedAndServesUntilItsSeal()
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync();
+        PartitionId partition = cluster.Create("orders", 1, 2, 3);
+        SegmentId segment = new(partition, SegmentNumber.First);
+        await cluster.FillAsync(1, partition, 6);
+        await cluster.UntilAsync(() => cluster.Extent(3, segment).End == new Offset(6), "the follower to have all");
+        SegmentHost host = cluster[3].Host;
+        host.SealedReplicas.ToScrub.ShouldBe([segment]);
+        host.SealedReplicas.Check(segment, null, 1 << 20).Next.ShouldBe(new Offset(6));
+
+        host.MarkDamaged(segment, Damage);
+
+        host.Damaged.ShouldBe([segment]);
+        host.Find(segment).ShouldNotBeNull();
+        cluster.Scene.Does(Complete(partition, 1, 1, Life(1), 6, On(1, 2, 3)));
+        cluster.Publish();
+        host.Find(segment).ShouldBeNull();
+        await HealAsync(cluster, segment);
+        host.Damaged.ShouldBeEmpty();
+    }
+
+    [Theory]
+    [InlineData(1, new[] { 2 }, new[] { 2 }, true)]
+    [InlineData(1, new[] { 2 }, new[] { 3 }, false)] // The only intact replica is down.
+    [InlineData(1, new int[0], new[] { 2, 3 }, false)]
+    [InlineData(3, new int[0], new[] { 1 }, true)]
+    [InlineData(3, new int[0], new[] { 2 }, false)] // The leader's failure starts a seal anyway.
+    public void Seal_OfACorruptOpenSegment_StartsOnlyIfAnIntactReplicaIsReachable(int own, int[] upToDate, int[] live, bool expected)
+    {
+        Scene scene = Of(3);
+        scene.Does(Create("orders", On(1, 2, 3)));
+        NodeId[] followers = [.. upToDate.Select(node => new NodeId(node))];
+
+        CorruptSegmentSealer.ShouldSeal(scene.Chain(1).Last, new NodeId(own), followers, node => live.Contains((int)node.Value))
+            .ShouldBe(expected);
     }
 
     /// <summary>A sealed segment with six entries on all nodes.</summary>

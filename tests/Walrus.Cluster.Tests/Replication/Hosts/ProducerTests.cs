@@ -1,4 +1,6 @@
 using Walrus.Storage;
+using Walrus.Storage.Files;
+using Walrus.Testing.Disks;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Replication.Hosts;
@@ -278,6 +280,36 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 1, partition, 6, "y")).ShouldBe(Stored(6));
     }
 
+    /// <summary>A scan of the first batch would fail, so the restart can know its producer only from the checkpoint.</summary>
+    [Fact]
+    public async Task Batches_BelowACheckpoint_AreKnownAfterARestartWithoutBeingRead()
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync(1, level: 6);
+        PartitionId partition = cluster.Create("orders", 1);
+        string large = new('x', SegmentHostOptions.CheckpointGrowthDefault);
+        (await ProduceAsync(cluster, 1, partition, Batch(2, 0, "the first batch"))).ShouldBe(Stored(0));
+        (await ProduceAsync(cluster, 1, partition, 0, large)).ShouldBe(Stored(1));
+        using (CancellationTokenSource stop = new())
+        {
+            Task saving = cluster[1].Host.SaveProducersAsync(stop.Token);
+            await cluster.UntilAsync(
+                () => cluster[1].Engine.FindTopic(new TopicName("__seg.producers"))?.Partitions[0].End.Value > 0, "a checkpoint");
+            await stop.CancelAsync();
+            await Should.ThrowAsync<OperationCanceledException>(saving);
+        }
+
+        (await ProduceAsync(cluster, 1, partition, 1, "after the checkpoint")).ShouldBe(Stored(2));
+        Corrupt(cluster[1].Disk, "the first batch"u8);
+
+        await cluster.RestartAllAsync();
+        await FailOverAsync(cluster, partition, 1, new SegmentAssignment(Life(1, 2), Nodes(1)), 1);
+
+        (await ProduceAsync(cluster, 1, partition, Batch(2, 0, "the first batch"))).ShouldBe(Stored(0));
+        (await ProduceAsync(cluster, 1, partition, 0, large)).ShouldBe(Stored(1));
+        (await ProduceAsync(cluster, 1, partition, 1, "after the checkpoint")).ShouldBe(Stored(2));
+        (await ProduceAsync(cluster, 1, partition, 2, "new")).ShouldBe(Stored(3));
+    }
+
     /// <summary>More than the formats of level 0 take along.</summary>
     [Fact]
     public async Task Batches_OfThousandsOfProducers_AreKnownToTheNextLeader()
@@ -335,6 +367,17 @@ public sealed class ProducerTests
     }
 
     private static AppendOutcome Stored(long offset) => new(AppendStatus.Acknowledged, new Offset(offset));
+
+    private static void Corrupt(SimFileSystem disk, ReadOnlySpan<byte> value)
+    {
+        string path = "/data/journal/" + disk.List("/data/journal").Order(StringComparer.Ordinal).First();
+        using IFile file = disk.Open(path, FileOpening.ExistingReadOnly);
+        byte[] bytes = new byte[file.Length];
+        _ = file.Read(0, bytes);
+        int position = bytes.AsSpan().IndexOf(value);
+        position.ShouldBePositive();
+        disk.Corrupt(path, position, 1);
+    }
 
     private static SequencedEntries Batch(int producer, int first, params string[] values) => Batch(producer, first, 0, values);
 

@@ -30,7 +30,7 @@ internal sealed class DiskFaults(ClusterWorld world, IReadOnlyDictionary<int, Ma
                 machine.FailOnce(InjectedFault.InputOutput, IoKind.Write, fault.Dice % CallsMax);
                 break;
             case FaultKind.BitFlips:
-                // Some nodes have no sealed replica.
+                // Some nodes have no suitable replica.
                 _ = FlipBits(fault, node) || world.Up.Keys.Order().Any(other => FlipBits(fault, other));
                 break;
             case FaultKind.DiskLost when casualties.MayStrike(node):

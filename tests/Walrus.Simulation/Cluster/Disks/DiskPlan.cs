@@ -94,7 +94,7 @@ internal sealed record DiskPlan
         int end = (int)lasts.TotalMilliseconds;
         return new Fault(
             0,
-            // A bit flip needs a sealed segment, so it comes late.
+            // A bit flip needs stored records, so it comes late.
             TimeSpan.FromMilliseconds(kind == FaultKind.BitFlips ? random.Between(end / 2, end) : random.Below(end)),
             kind,
             random.Chance(500) ? new Aim(AimKind.PartitionLeader, random.Below(3)) : new Aim(AimKind.Node, random.Between(1, nodes)),

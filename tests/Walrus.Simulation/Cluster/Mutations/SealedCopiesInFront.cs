@@ -6,7 +6,7 @@ namespace Walrus.Simulation.Cluster;
 /// <summary>Wraps the sealed replicas for scrubbing and repair, and forwards every call that an injected bug does not override.</summary>
 internal class SealedCopiesInFront(ISealedReplicas right) : ISealedReplicas
 {
-    public IReadOnlyList<SegmentId> Sealed => right.Sealed;
+    public IReadOnlyList<SegmentId> ToScrub => right.ToScrub;
 
     public virtual SealedPiece Check(SegmentId segment, Offset? from, int bytesMax) => right.Check(segment, from, bytesMax);
 

@@ -15,6 +15,9 @@ internal sealed class SimHooks(NodeSetting node, SimClock clock) : DataPlaneHook
 
     public override TimeSpan RetentionInterval => _plan.Disks.RetentionInterval;
 
+    /// <summary>The segments of a run are tiny.</summary>
+    public override int CheckpointGrowthMin => 1;
+
     public override string ReadBootId() => node.BootId;
 
     public override Random CreateRandom() => new(node.Draw());

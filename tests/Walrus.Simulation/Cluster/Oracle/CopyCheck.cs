@@ -40,15 +40,17 @@ internal sealed class CopyCheck(ClusterWorld world)
         }
     }
 
-    /// <summary>Checks that each replica of a sealed segment has exactly the records that readers receive.</summary>
+    /// <summary>Checks that each replica has exactly the records that readers receive.</summary>
     /// <exception cref="ClusterViolationException">A replica differs.</exception>
     public void Compare(PartitionId partition, PartitionMetadata whole, PartitionText log)
     {
-        foreach (SegmentMetadata segment in whole.Segments.Where(segment => segment.SealedEnd > segment.Base))
+        foreach (SegmentMetadata segment in whole.Segments.Where(segment => !segment.IsSlot))
         {
-            foreach (NodeId node in segment.Replicas.Nodes)
+            SegmentId id = new(partition, segment.Number);
+            Offset end = segment.SealedEnd ?? Offset.Min(CommittedEnd(id, segment), log.End);
+            foreach (NodeId node in segment.Replicas.Nodes.Where(_ => end > segment.Base))
             {
-                Compare(new SegmentId(partition, segment.Number), segment, node, log);
+                Compare(id, segment, end, node, log);
             }
         }
     }
@@ -64,12 +66,13 @@ internal sealed class CopyCheck(ClusterWorld world)
 
         foreach ((PartitionId id, _, PartitionMetadata partition) in world.Oracle.Metadata.Newest.Partitions())
         {
-            foreach (SegmentMetadata segment in partition.Segments.Where(segment => segment.SealedEnd > segment.Base))
+            foreach (SegmentMetadata segment in partition.Segments.Where(segment => !segment.IsSlot))
             {
+                SegmentId segmentId = new(id, segment.Number);
+                Offset end = segment.SealedEnd ?? CommittedEnd(segmentId, segment);
                 foreach (NodeId node in segment.Replicas.Nodes)
                 {
-                    if (FindDamage(
-                        new SegmentId(id, segment.Number), Offset.Max(segment.Base, partition.Start), segment, node) is { } damage)
+                    if (FindDamage(segmentId, Offset.Max(segment.Base, partition.Start), end, node) is { } damage)
                     {
                         return damage;
                     }
@@ -80,14 +83,18 @@ internal sealed class CopyCheck(ClusterWorld world)
         return null;
     }
 
-    private string? FindDamage(SegmentId id, Offset start, SegmentMetadata segment, NodeId node)
+    /// <summary>Returns an open segment's high watermark, as far as every replica has records. A follower may lag by a moment.</summary>
+    private Offset CommittedEnd(SegmentId id, SegmentMetadata segment) =>
+        segment.Replicas.Nodes.Min(node => world.Up.GetValueOrDefault((int)node.Value)?.Data.Segments.Find(id)?.Committed ?? segment.Base);
+
+    private string? FindDamage(SegmentId id, Offset start, Offset end, NodeId node)
     {
         try
         {
             Offset at = start;
-            while (at < segment.SealedEnd)
+            while (at < end)
             {
-                using BatchReadResult? read = Copies(node).Read(id, at, segment.SealedEnd.Value, 1 << 20);
+                using BatchReadResult? read = Copies(node).Read(id, at, end, 1 << 20);
                 if (read is null)
                 {
                     return $"{id} ends at {at} on node {node}";
@@ -104,9 +111,8 @@ internal sealed class CopyCheck(ClusterWorld world)
         }
     }
 
-    private void Compare(SegmentId id, SegmentMetadata segment, NodeId node, PartitionText log)
+    private void Compare(SegmentId id, SegmentMetadata segment, Offset end, NodeId node, PartitionText log)
     {
-        Offset end = segment.SealedEnd!.Value;
         for (Offset at = Offset.Max(segment.Base, log.Start); at < end;)
         {
             using BatchReadResult? read = Copies(node).Read(id, at, end, 1 << 20);

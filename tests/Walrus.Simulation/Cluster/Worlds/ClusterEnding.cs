@@ -73,8 +73,7 @@ internal sealed class ClusterEnding(
 
         if (world.Plan.Disks.AreDisksStruck)
         {
-            // A store whose packer has found a flipped bit serves reads until its node is killed. That node may have restarted with an
-            // empty disk since the last check.
+            // A node whose corrupt journal prevents a start may have restarted with an empty disk since the last check.
             await world.UntilAsync(() => world.AreAllUp && _copies.AreWhole(partition), "all replicas to be repaired", StepTimeout);
         }
 

@@ -71,7 +71,7 @@ internal enum FaultKind
     /// <summary>A write fails after it has written a part of its data.</summary>
     WriteFails,
 
-    /// <summary>A bit flips in the node's replica of a sealed segment.</summary>
+    /// <summary>A bit flips in the node's replica of a sealed or an open segment.</summary>
     BitFlips,
 
     /// <summary>The node stops and loses its disk. It rejoins under the same ID with an empty disk.</summary>

@@ -19,6 +19,7 @@ internal sealed partial class SegmentLeader
         {
             hasMoved = _step!.Grow(_storage!.End, Offset.Max(durable, _context.DurableEnd(_storage)));
             isOver = _isOver;
+            _context.Invariants.Require(isOver || _step.Committed <= _storage.End, "the high watermark never passes the stored log");
             ScheduleTick();
             if (added is { IsForQuorum: true } && !isOver)
             {

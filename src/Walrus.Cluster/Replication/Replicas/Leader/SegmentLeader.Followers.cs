@@ -143,6 +143,15 @@ internal sealed partial class SegmentLeader
     public IEnumerable<(NodeId Node, long Entries)> Lags() =>
         _step?.Followers.Select(follower => (follower.Node, Math.Max(0, _step.Written - follower.Durable))) ?? [];
 
+    /// <summary>Returns the followers that have every committed record.</summary>
+    public NodeId[] FindUpToDate()
+    {
+        lock (_gate)
+        {
+            return [.. _step?.Followers.Where(follower => follower.Durable >= _step.Committed).Select(follower => follower.Node) ?? []];
+        }
+    }
+
     /// <summary>Adds the followers that lag, or that <paramref name="cannotFollow"/> identifies, to <paramref name="found"/>.</summary>
     public void FindLagging(Func<NodeId, bool> cannotFollow, List<LaggingReplica> found)
     {
@@ -261,6 +270,7 @@ internal sealed partial class SegmentLeader
         catch (StorageException fault)
         {
             reason = fault.Message;
+            _context.OnUnreadable(Segment, fault);
         }
 
         read?.Dispose();

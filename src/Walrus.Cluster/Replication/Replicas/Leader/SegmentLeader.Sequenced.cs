@@ -69,6 +69,13 @@ internal sealed partial class SegmentLeader
         return null;
     }
 
+    /// <inheritdoc cref="LocalReplica.FindIndexedEnd"/>
+    public Offset FindIndexedEnd()
+    {
+        Offset committed = Committed;
+        return Volatile.Read(ref _sequences)?.FindIndexedEnd(committed) ?? committed;
+    }
+
     /// <summary>Describes the partition's producers. Returns null while their state is being recovered.</summary>
     public ProducerSummary[]? DescribeProducers(bool onlyOpen)
     {

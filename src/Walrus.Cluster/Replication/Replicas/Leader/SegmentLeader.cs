@@ -38,7 +38,7 @@ internal sealed partial class SegmentLeader
         _commitTimeout = new CommitTimeoutTracker(context.Options.AppendWaitMax);
         _policy = policy;
         Lease = lease;
-        _step = lease.Replicas.Count > 1 ? new LeaderReplica(own, lease.Replicas, lease.Base) : null;
+        _step = lease.Replicas.Count > 1 ? new LeaderReplica(own, lease.Replicas, lease.Base, context.Invariants) : null;
         _watch = _step is null ? null : new CancellationTokenSource();
         _lanes = _step is null ? [] : [.. _step.Followers.Select((follower, index) => new FollowerLane(this, index, follower.Node))];
     }

@@ -26,8 +26,10 @@ internal readonly record struct LeaderMessage(
 /// The follower's replication state machine. Accepts the leader's batches in order until a failover fences it, and reports its log end. The
 /// existing records, up to <paramref name="end"/>, must already be durable. No I/O; not thread-safe.
 /// </summary>
-internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch, Offset start, Offset end)
+internal sealed class FollowerReplica(
+    NodeIncarnation leader, SegmentEpoch epoch, Offset start, Offset end, ReplicationInvariants? invariants = null)
 {
+    private readonly ReplicationInvariants _invariants = invariants ?? new();
     private int _inFlight;
     private bool _isBroken;
     private FollowerResponseStatus _status;
@@ -41,10 +43,27 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
     public Offset Expected { get; private set; } = end;
 
     /// <summary>The durable end offset (exclusive).</summary>
-    public Offset Durable { get; private set; } = end;
+    public Offset Durable
+    {
+        get;
+        private set
+        {
+            _invariants.Require(value >= field, "a follower never takes back an acknowledgement");
+            _invariants.Require(value <= Expected, "a follower acknowledges only what it has accepted");
+            field = value;
+        }
+    } = end;
 
     /// <summary>The leader's high watermark. May exceed the local log end.</summary>
-    public Offset Committed { get; private set; } = start;
+    public Offset Committed
+    {
+        get;
+        private set
+        {
+            _invariants.Require(value >= field, "the high watermark never falls");
+            field = value;
+        }
+    } = start;
 
     /// <summary>The highest epoch at which a failover fenced this replica (made it reject the old leader), or 0.</summary>
     public SegmentEpoch Promised { get; private set; }
@@ -110,7 +129,7 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
     /// <summary>Records a successful local write: the records up to <paramref name="end"/> are now durable.</summary>
     public void Stored(Offset end)
     {
-        _inFlight--;
+        EndWrite();
         Durable = Offset.Max(Durable, end);
         if (_isBroken)
         {
@@ -128,7 +147,7 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
     /// </summary>
     public void Failed()
     {
-        _inFlight--;
+        EndWrite();
         _isBroken = true;
         ResetAfterFailure();
     }
@@ -140,6 +159,12 @@ internal sealed class FollowerReplica(NodeIncarnation leader, SegmentEpoch epoch
         FollowerResponse response = new(_status, _attempt, Durable, Expected, Promised);
         _status = FollowerResponseStatus.Taken;
         return response;
+    }
+
+    private void EndWrite()
+    {
+        _invariants.Require(_inFlight > 0, "each local write of a follower ends once");
+        _inFlight--;
     }
 
     private void ResetAfterFailure()

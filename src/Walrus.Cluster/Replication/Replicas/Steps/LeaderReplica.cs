@@ -27,8 +27,9 @@ internal enum FollowerResponseOutcome
 /// The high watermark is the highest offset that is durable on an ack quorum, counting the leader. A follower's progress is reset when it
 /// restarts.
 /// </remarks>
-internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset start)
+internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset start, ReplicationInvariants? invariants = null)
 {
+    private readonly ReplicationInvariants _invariants = invariants ?? new();
     private readonly Offset _start = start;
     private readonly int _ackQuorum = replicas.AckQuorum;
 
@@ -43,7 +44,16 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     public Offset Durable { get; private set; } = start;
 
     /// <summary>The high watermark. Never decreases.</summary>
-    public Offset Committed { get; private set; } = start;
+    public Offset Committed
+    {
+        get;
+        private set
+        {
+            _invariants.Require(value >= field, "the high watermark never falls");
+            _invariants.Require(value <= Written, "the high watermark never passes the log end");
+            field = value;
+        }
+    } = start;
 
     /// <summary>True if too few followers can store records to form an ack quorum. Clears when a retransmission succeeds.</summary>
     public bool IsStuck
@@ -167,6 +177,8 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
             return false;
         }
 
+        _invariants.Require(next >= plan.From, "a message never ends before its start");
+        _invariants.Require(plan.Committed <= Committed, "a follower never learns a high watermark that the leader does not have");
         Written = Offset.Max(Written, next); // Records may have been read from the log before Grow was called with the new log end.
         progress.Sent(next, bytes, plan.Committed, now);
         return true;
