@@ -5,7 +5,7 @@ using Walrus.Storage;
 
 namespace Walrus.Cli.Inspect;
 
-/// <summary><c>repair DIR --to NEW [--keep oldest|newest] [--json]</c></summary>
+/// <summary><c>repair DIR --to NEW [--keep all|oldest|newest] [--json]</c></summary>
 internal static class RepairCommand
 {
     /// <summary>Without it, a broker does not trust the ends of its open segments (docs/internals/formats/replication.md).</summary>
@@ -23,18 +23,20 @@ internal static class RepairCommand
         var keep = new Option<RepairKeep>("--keep")
         {
             Description =
-                "If lost records split a topic, the part that keeps its name. Other parts become separate topics (default: oldest)",
-            HelpName = "oldest|newest",
+                "If lost records split a topic, the parts that stay in it. Other parts become separate topics (default: all)",
+            HelpName = "all|oldest|newest",
             CustomParser = result =>
             {
                 switch (result.Tokens[0].Value)
                 {
+                    case "all":
+                        return RepairKeep.All;
                     case "oldest":
                         return RepairKeep.Oldest;
                     case "newest":
                         return RepairKeep.Newest;
                     default:
-                        result.AddError($"--keep: '{result.Tokens[0].Value}' must be 'oldest' or 'newest'");
+                        result.AddError($"--keep: '{result.Tokens[0].Value}' must be 'all', 'oldest' or 'newest'");
                         return RepairKeep.Oldest;
                 }
             },
@@ -52,6 +54,7 @@ internal static class RepairCommand
                 Directory = result.GetRequiredValue(directory),
                 To = result.GetRequiredValue(to),
                 Keep = result.GetValue(keep),
+                MustBeContiguous = IsNodeState,
                 KeepsId = SingleNodeCheck.Owns,
                 OmitsAfterLoss = BootMarker,
             },
@@ -59,6 +62,12 @@ internal static class RepairCommand
             cancellationToken));
         return command;
     }
+
+    /// <summary>True for a broker's engine topics other than its segments, such as the Raft log.</summary>
+    private static bool IsNodeState(TopicName topic) =>
+        topic.Value.StartsWith("__", StringComparison.Ordinal) && !IsSegment(topic);
+
+    private static bool IsSegment(TopicName topic) => topic.Value.Split('.') is ["__seg", _, _, _, ..];
 
     private static async Task<ExitCode> RunAsync(
         CommandSession session, RepairOptions options, bool json, CancellationToken cancellationToken)
@@ -79,6 +88,13 @@ internal static class RepairCommand
             session.Warn(
                 "the store has transactions. One that lost records is now incomplete, and one that lost its marker takes the outcome of "
                     + "its producer's next transaction. `export --data-dir` of the original directory lists those without a marker");
+        }
+
+        if (report.Topics.Any(static topic => IsSegment(topic.Name) && topic.Partitions.Any(static one => one.Kept.To < one.Before.To)))
+        {
+            session.Warn(
+                "a segment has lost its end. If it was sealed, consumers wait there: after the start, run `cluster status`, and see "
+                    + "\"Consumers wait for a lost segment\" in docs/troubleshooting.md");
         }
 
         return ExitCode.Done;

@@ -42,6 +42,12 @@ internal sealed class RepairText(SpectreText render)
             1 => "1 record is lost",
             var count => $"{Quantity.Count(count)} records are lost",
         };
+        long moved = report.Topics.SelectMany(topic => topic.Partitions).SelectMany(one => one.Saved).Sum(saved => saved.Offsets.Count);
+        if (moved > 0)
+        {
+            lost += $", and {Quantity.Count(moved)} offsets moved to the topics under \"saved in\"";
+        }
+
         if (report.MayHaveLostMore)
         {
             lost += ", but the journal is corrupt, so the newest records or changes of any topic may be missing";

@@ -38,7 +38,8 @@ internal static class UnavailableText
     private static string Advice(UnavailableRangeDocument range) => range switch
     {
         { DownNodes.Count: > 0 } => $"start node {string.Join(" or ", range.DownNodes)}, which may have them",
-        { NextSegment: { } next } => string.Create(CultureInfo.InvariantCulture, $"lost; the next segment is {next}"),
-        _ => "lost",
+        { NextSegment: { } next } =>
+            string.Create(CultureInfo.InvariantCulture, $"some or all are lost; the next segment is {next}"),
+        _ => "some or all are lost",
     };
 }

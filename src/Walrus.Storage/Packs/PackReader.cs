@@ -1,6 +1,7 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Files.Caching;
 using Walrus.Storage.Format;
+using Walrus.Storage.Scanning;
 
 namespace Walrus.Storage.Packs;
 
@@ -272,6 +273,22 @@ internal sealed class PackReader : IDisposable
 
         int needed = batches == 0 ? walk.PeekPaddedBytes(read) : 0;
         return new PackBatches(read[..used], batches, position + used, needed);
+    }
+
+    /// <summary>Returns a partition's first valid batch after a corrupt one, or null if this file has none.</summary>
+    public (Offset First, long Position)? FindAfter(PackRun run, long corrupt)
+    {
+        using TolerantWindow window = new(Batches, run.End, CancellationToken.None);
+        RecordScan scan = new(window, corrupt, Source, _header.Salts);
+        foreach (BatchHeader batch in scan.Batches())
+        {
+            if (scan.Position > corrupt && scan.Frame.Partition == run.Partition)
+            {
+                return (batch.BaseOffset, scan.Position);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>

@@ -1,11 +1,11 @@
 namespace Walrus.Storage;
 
-/// <summary>
-/// Selects which offset range of a partition keeps the topic name if entries are lost in the middle of the partition. The other ranges
-/// become new topics.
-/// </summary>
+/// <summary>Selects what stays in a partition that has lost entries in its middle. Any other intact ranges become new topics.</summary>
 public enum RepairKeep
 {
+    /// <summary>Every intact entry. Readers skip the lost offsets.</summary>
+    All,
+
     /// <summary>The entries before the first gap. New entries reuse the offsets from the gap on.</summary>
     Oldest,
 
@@ -22,11 +22,14 @@ public sealed record RepairOptions
     /// <summary>The output directory. Must be empty or missing, and outside the corrupt store.</summary>
     public required string To { get; init; }
 
+    /// <summary>What stays in a partition that has lost entries in its middle.</summary>
+    public RepairKeep Keep { get; init; } = RepairKeep.All;
+
     /// <summary>
-    /// If entries are lost in the middle of a partition, selects whether its oldest or newest intact range keeps the topic name. The other
-    /// ranges become new topics.
+    /// Identifies the topics whose readers cannot skip offsets. For them, <see cref="RepairKeep.All"/> means
+    /// <see cref="RepairKeep.Oldest"/>.
     /// </summary>
-    public RepairKeep Keep { get; init; } = RepairKeep.Oldest;
+    public Func<TopicName, bool> MustBeContiguous { get; init; } = static _ => false;
 
     /// <summary>
     /// Receives the recovered key-value pairs, and returns true if the new store should keep the old <see cref="LogEngine.StoreId"/>.

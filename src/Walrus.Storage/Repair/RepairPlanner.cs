@@ -5,15 +5,16 @@ using Walrus.Storage.Recovery;
 namespace Walrus.Storage.Repair;
 
 /// <summary>
-/// Plans a repair. All valid entries keep their offsets. If entries are lost in the middle of a partition, one range keeps the topic name
-/// and the others become new topics:
+/// Plans a repair. All valid entries keep their offsets. If entries are lost in the middle of a partition, they become an offset gap, or
+/// one range keeps the topic name and the others become new topics:
 /// <code>
 ///   before   logs     [0 ...... 80) gap [83 ...... 200)
+///   all      logs     [0 ...... 80)     [83 ...... 200)
 ///   oldest   logs     [0 ...... 80)        logs.salvaged-83 [83 ...... 200)
 ///   newest   logs     [83 ..... 200)       logs.salvaged-0  [0 ...... 80)
 /// </code>
 /// </summary>
-internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<Take, Offset, Take> tighten)
+internal sealed class RepairPlanner(TolerantReplay state, Func<TopicName, RepairKeep> keepOf, Func<Take, Offset, Take> tighten)
 {
     private readonly SalvageNames _names = new(state.Store.Topics.Select(topic => topic.Name));
     private readonly List<CheckpointTopic> _salvaged = [];
@@ -40,11 +41,23 @@ internal sealed class RepairPlanner(TolerantReplay state, RepairKeep keep, Func<
     private (CheckpointPartition New, RepairedPartition Report) PlanPartition(RecoveredPartition old, TopicCreatedBody topic)
     {
         PartitionSequence sequence = state.SequenceOf(old, tighten);
-        Stretch? kept = sequence.Stretches.ElementAtOrDefault(keep == RepairKeep.Oldest ? 0 : ^1);
+        RepairKeep keep = keepOf(topic.Name);
+        IReadOnlyList<Stretch> stretches = sequence.Stretches;
+        if (keep == RepairKeep.All && stretches.Count > 0)
+        {
+            stretches = [new Stretch([.. stretches.SelectMany(static stretch => stretch.Takes)])];
+        }
+
+        Stretch? kept = stretches.ElementAtOrDefault(keep == RepairKeep.Newest ? ^1 : 0);
 
         // An emptied partition resumes at its old end, so offsets are not reused.
         OffsetRange offsets = kept?.Offsets ?? new OffsetRange(sequence.End, sequence.End);
-        SavedRange[] saved = [.. sequence.Stretches
+        if (keep == RepairKeep.All && kept is not null)
+        {
+            offsets = offsets with { From = old.Start };
+        }
+
+        SavedRange[] saved = [.. stretches
             .Where(stretch => stretch != kept)
             .Select(stretch => Salvage(_names.For(topic.Name, topic.Partitions > 1 ? old.Number : null, stretch.Offsets.From), stretch))];
         List<CursorMovedBody> cursors = [];

@@ -26,7 +26,8 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         using Codecs codecs = new();
         var decompressor = new BatchDecompressor(codecs);
         using var reader = new PieceReader(survey.Files, identity.Salt, decompressor, cancellation);
-        RepairPlan plan = new RepairPlanner(survey.State, options.Keep, reader.Tighten).Plan();
+        FormatLevel level = LevelOf(survey);
+        RepairPlan plan = new RepairPlanner(survey.State, topic => KeepOf(topic, level), reader.Tighten).Plan();
         if (MayHaveLostAnEnd(survey, plan))
         {
             plan = plan with { Values = plan.Values.Where(value => value.Key != options.OmitsAfterLoss).ToDictionary() };
@@ -37,7 +38,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
         CheckEmpty();
         files.CreateDirectory(_to.Journal);
         files.CreateDirectory(_to.Packs);
-        using var writer = new StoreWriter(files, _to, IdentityAfter(identity, plan), LevelOf(survey), decompressor);
+        using var writer = new StoreWriter(files, _to, IdentityAfter(identity, plan), level, decompressor);
         long entries;
         try
         {
@@ -69,6 +70,12 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
     /// </summary>
     private StoreIdentity IdentityAfter(StoreIdentity old, RepairPlan plan) =>
         old.Id != Guid.Empty && options.KeepsId(plan.Values) ? newIdentity() with { Id = old.Id } : newIdentity();
+
+    /// <summary>A store at the first level cannot have offset gaps.</summary>
+    private RepairKeep KeepOf(TopicName topic, FormatLevel level) =>
+        options.Keep == RepairKeep.All && (level == FormatLevel.First || options.MustBeContiguous(topic))
+            ? RepairKeep.Oldest
+            : options.Keep;
 
     private static bool MayHaveLostAnEnd(StoreScanner survey, RepairPlan plan) =>
         plan.Report.SelectMany(topic => topic.Partitions).Any(partition => partition.Kept.To < partition.Before.To)

@@ -152,7 +152,10 @@ internal sealed partial class PartitionReader(
         return index.Layout.FindRun(run.File) is null
             ? null
             : throw new StoreCorruptException(
-                run.File.File.Path, slots[first].Position, "a batch does not match its checksum", topic, slots[first].Base);
+                run.File.File.Path, slots[first].Position, "a batch does not match its checksum", topic, slots[first].Base)
+            {
+                Next = slots[first].Next,
+            };
     }
 
     /// <summary>Returns the first batches that are adjacent in the journal file, up to a total size that fits in the CPU cache.</summary>
@@ -235,7 +238,7 @@ internal sealed partial class PartitionReader(
             long position = FindPlace(packed, from);
             while (true)
             {
-                PackBatches read = packed.Pack.ReadBatches(packed.Run, position, buffer.AsSpan());
+                PackBatches read = ReadBatches(packed, ref position, from, intactTo, buffer);
                 if (read.BytesNeeded > 0)
                 {
                     PooledBytes.Grow(ref buffer, read.BytesNeeded);
@@ -277,6 +280,28 @@ internal sealed partial class PartitionReader(
         finally
         {
             PooledBytes.Return(ref buffer);
+        }
+    }
+
+    /// <summary>A sparse index can lead to a position before <paramref name="from"/>, so this skips the corrupt batches there.</summary>
+    private PackBatches ReadBatches(PackedRun packed, scoped ref long position, Offset from, Offset intactTo, byte[] buffer)
+    {
+        while (true)
+        {
+            try
+            {
+                return packed.Pack.ReadBatches(packed.Run, position, buffer.AsSpan());
+            }
+            catch (StoreCorruptException damage)
+            {
+                (Offset first, long after) = packed.Pack.FindAfter(packed.Run, position) ?? (packed.Next, packed.Run.End);
+                if (first > from)
+                {
+                    throw damage.Of(topic, intactTo, Offset.Min(first, packed.Next));
+                }
+
+                position = after;
+            }
         }
     }
 

@@ -104,7 +104,8 @@ public sealed class OfflineCommandTests : IDisposable
         Harm();
         var result = await CliHarness.RunOnceAsync("repair", Root, "--to", To);
         result.Code.ShouldBe(0, result.Error);
-        result.Out.ShouldContain("logs.salvaged-8: 8 to 20 (exclusive)");
+        result.Out.ShouldNotContain("salvaged");
+        result.Out.ShouldContain("7 to 8 (exclusive)");
         result.Out.ShouldMention("1 record", "lost");
 
         var after = await CliHarness.RunOnceAsync("inspect", To, "--verify");
@@ -125,7 +126,7 @@ public sealed class OfflineCommandTests : IDisposable
         using var report = JsonDocument.Parse(result.Out);
         var root = report.RootElement;
         root.EnumerateObject().Select(field => field.Name)
-            .ShouldBe(["directory", "to", "keep", "topics", "damages", "entries", "bytes", "entries_lost"]);
+            .ShouldBe(["directory", "to", "keep", "topics", "damages", "entries", "bytes", "entries_lost", "may_have_lost_more"]);
         root.GetProperty("keep").GetString().ShouldBe("newest");
         var partition = root.GetProperty("topics")[0].GetProperty("partitions")[0];
         partition.GetProperty("kept").GetProperty("from").GetInt64().ShouldBe(8);

@@ -12,15 +12,19 @@ public sealed class DamageTests
     private const int Damaged = 17;
 
     [Fact]
-    public async Task Start_FlippedBitInTheJournal_OneLineNamesFilePositionTopicAndOffset()
+    public async Task Read_FlippedBitInTheJournal_AnErrorNamesFilePositionTopicAndOffset()
     {
         using DamagedStore store = await DamagedStore.JournaledAsync();
         (string path, long position) = store.Find("journal", DamagedStore.Payload(Damaged));
         DamagedStore.FlipBit(path, position + 3);
 
-        string line = await Refusal.OfAsync(store.Settings);
+        await using NodeProcess node = await NodeProcess.StartAsync(store.Settings);
+        await using WalrusClient client = node.Connect();
 
-        CheckDamage(line, path, position);
+        ServerErrorException refused =
+            await Should.ThrowAsync<ServerErrorException>(async () => await client.FetchAsync(DamagedStore.Topic, 1, Damaged));
+        refused.Message.ShouldMention(store.Settings.DataDirectory, "corrupt at byte", $"offset {Damaged}", "topic __seg.");
+        await CheckIntactAsync(client, Damaged);
     }
 
     [Fact]
@@ -81,16 +85,16 @@ public sealed class DamageTests
     [InlineData(100)]
     [InlineData(-1)]
     [Trait("Run", "long")]
-    public async Task Start_TruncatedPack_OneLineNamesIt(long length)
+    public async Task Start_TruncatedPackWhoseJournalFileIsLeft_RebuildsIt(long length)
     {
         using DamagedStore store = await DamagedStore.PackedAsync();
         string path = store.Find("packs", DamagedStore.Payload(Damaged)).Path;
         DamagedStore.Truncate(path, length < 0 ? new FileInfo(path).Length + length : length);
 
-        string line = await Refusal.OfAsync(store.Settings);
+        await using NodeProcess node = await NodeProcess.StartAsync(store.Settings);
 
-        line.ShouldContain(path);
-        line.ShouldContain("corrupt");
+        await using WalrusClient client = node.Connect();
+        await CheckIntactAsync(client, DamagedStore.Entries);
     }
 
     [Fact]
@@ -99,6 +103,7 @@ public sealed class DamageTests
         using DamagedStore store = await DamagedStore.PackedAsync();
         string path = store.Find("packs", DamagedStore.Payload(Damaged)).Path;
         File.Delete(path);
+        File.Delete(store.Find("journal", DamagedStore.Payload(Damaged)).Path); // Until it is recycled, it could replace the pack.
 
         string line = await Refusal.OfAsync(store.Settings);
 
@@ -111,9 +116,10 @@ public sealed class DamageTests
     {
         using DamagedStore store = await DamagedStore.JournaledAsync();
         (string path, long position) = store.Find("journal", DamagedStore.Payload(Damaged));
-        DamagedStore.FlipBit(path, position);
+        byte[] intact = await File.ReadAllBytesAsync(path);
+        DamagedStore.Truncate(path, position);
         await Refusal.OfAsync(store.Settings);
-        DamagedStore.FlipBit(path, position);
+        await File.WriteAllBytesAsync(path, intact);
 
         await using NodeProcess node = await NodeProcess.StartAsync(store.Settings);
 

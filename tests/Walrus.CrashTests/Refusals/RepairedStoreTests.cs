@@ -19,7 +19,7 @@ public sealed class RepairedStoreTests
         using DamagedStore store = await DamagedStore.ConsumedAsync();
         (string path, long position) = store.Find("journal", DamagedStore.Payload(Damaged));
         DamagedStore.FlipBit(path, position);
-        NodeSettings repaired = await RepairAsync(store);
+        NodeSettings repaired = await RepairAsync(store, "--keep", "oldest");
 
         // Twice: what it remembers of itself is of the new store then.
         for (int start = 0; start < 2; start++)
@@ -49,6 +49,23 @@ public sealed class RepairedStoreTests
         }
     }
 
+    [Fact]
+    public async Task Start_StoreRepairedWithTheDefaults_ServesEveryIntactRecordAtItsOffset()
+    {
+        using DamagedStore store = await DamagedStore.JournaledAsync();
+        (string path, long position) = store.Find("journal", DamagedStore.Payload(Damaged));
+        DamagedStore.FlipBit(path, position);
+
+        await using NodeProcess node = await NodeProcess.StartAsync(await RepairAsync(store));
+        await using WalrusClient client = node.Connect();
+        await client.PutAsync(DamagedStore.Topic, "new");
+
+        List<LogEntry> read = await client.ReadAsync(DamagedStore.Topic, ReadFrom.Start).ToListAsync();
+        int[] intact = [.. Enumerable.Range(0, DamagedStore.Entries).Where(static number => number != Damaged)];
+        read.Select(static entry => entry.Data.Text).ShouldBe([.. intact.Select(DamagedStore.Payload), "new"]);
+        read.Select(static entry => (int)entry.Offset).ShouldBe([.. intact, DamagedStore.Entries]);
+    }
+
     /// <summary>Nobody else can tell which topics there were, and the node waited for somebody who does.</summary>
     [Fact]
     public async Task Start_RepairedStoreWithoutAllOfItsMetadata_SaysHowToGetTheEntries()
@@ -66,11 +83,12 @@ public sealed class RepairedStoreTests
         (await export.FinishAsync()).Output.Split('\n').ShouldBe(Enumerable.Range(0, DamagedStore.Entries).Select(DamagedStore.Payload));
     }
 
-    private static async Task<NodeSettings> RepairAsync(DamagedStore store)
+    private static async Task<NodeSettings> RepairAsync(DamagedStore store, params string[] options)
     {
         NodeSettings repaired =
             store.Settings with { DataDirectory = Path.Combine(Path.GetDirectoryName(store.Settings.DataDirectory)!, "repaired") };
-        await using ChildProcess repair = Cli(store, "repair", store.Settings.DataDirectory, "--to", repaired.DataDirectory);
+        await using ChildProcess repair =
+            Cli(store, ["repair", store.Settings.DataDirectory, "--to", repaired.DataDirectory, .. options]);
         Finished finished = await repair.FinishAsync();
         finished.ExitCode.ShouldBe(0, finished.Errors);
         return repaired;

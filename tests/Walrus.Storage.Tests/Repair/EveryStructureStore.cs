@@ -75,7 +75,7 @@ internal sealed class EveryStructureStore
         await using LogEngine engine = Open(merges: false, retains: true);
         await TruncateAsync(Log(engine, "truncated"));
         PartitionLog trimmed = Log(engine, "trimmed");
-        while (trimmed.Index.Layout.Packed.Count(run => run.Pack.IsIndexOnly) < 2)
+        while (trimmed.Index.Layout.Packed.Count(run => run.Pack.IsIndexOnly) < 3)
         {
             await WriteAsync(engine, rounds: 20);
             await TendedStore.UntilAsync(() => trimmed.Index.Layout is { Journaled.Length: <= 1 }, "the full files are retained");

@@ -124,14 +124,9 @@ public sealed class SingleFaultTests
             foreach (IGrouping<TopicName, StoredRecord> topic in fault.Live.GroupBy(record => record.Topic))
             {
                 PartitionLog log = engine.FindTopic(topic.Key).ShouldNotBeNull(fault.What).Partitions[0];
-                try
-                {
-                    ReadAll(log).ShouldBe(topic.OrderBy(record => record.Offset), ignoreOrder: false, fault.What);
-                }
-                catch (StoreCorruptException unreadable)
-                {
-                    fault.HitTopics.ShouldContain(topic.Key, $"{fault.What}: {unreadable.Message}");
-                }
+                List<StoredRecord> read = ReadAll(log, skipsCorrupt: fault.HitTopics.Contains(topic.Key));
+                IEnumerable<StoredRecord> expected = topic.OrderBy(record => record.Offset);
+                read.Except(fault.Unreadable).ShouldBe(expected.Except(fault.Unreadable), ignoreOrder: false, fault.What);
             }
 
             engine.Failure.ShouldBeNull(fault.What);
@@ -141,14 +136,21 @@ public sealed class SingleFaultTests
     /// <summary>A repair may move records to a topic with another name.</summary>
     private static (long Offset, int Number) Nameless(StoredRecord record) => (record.Offset, record.Number);
 
-    private static List<StoredRecord> ReadAll(PartitionLog log)
+    private static List<StoredRecord> ReadAll(PartitionLog log, bool skipsCorrupt = false)
     {
         List<StoredRecord> records = [];
         for (Offset at = log.Start; at < log.End;)
         {
-            using ReadResult read = log.Read(at, 64 * 1024, Visibility.Written);
-            records.AddRange(read.ToEntries().Select(entry => Identify(log.Topic, entry)));
-            at = read.Next;
+            try
+            {
+                using ReadResult read = log.Read(at, 64 * 1024, Visibility.Written);
+                records.AddRange(read.ToEntries().Select(entry => Identify(log.Topic, entry)));
+                at = read.Next;
+            }
+            catch (StoreCorruptException corrupt) when (skipsCorrupt)
+            {
+                at = corrupt.Next.ShouldNotBeNull(corrupt.Message);
+            }
         }
 
         return records;
@@ -242,6 +244,7 @@ public sealed class SingleFaultTests
 
             // A journal file may hold a second copy of a record.
             Lost = [.. live.Except(batches.Where(one => !Hits(one.Batch, padding: 0)).SelectMany(one => one.Records))];
+            Unreadable = [.. batches.Where(one => Hits(one.Batch, padding: 7)).SelectMany(one => one.Records)];
             HitTopics = [.. batches.Where(one => Hits(one.Batch, padding: 7)).Select(one => one.Batch.Topic).OfType<TopicName>()];
 
             bool Hits(BatchInspection batch, int padding) => batch.Path == damage.Path
@@ -262,6 +265,9 @@ public sealed class SingleFaultTests
         public bool HidesTheLastBatch { get; }
 
         public HashSet<StoredRecord> Lost { get; }
+
+        /// <summary>A read also rejects a batch with corrupt padding, which a repair keeps.</summary>
+        public HashSet<StoredRecord> Unreadable { get; }
 
         public HashSet<TopicName> HitTopics { get; }
     }

@@ -154,21 +154,41 @@ internal sealed class ProducerIndexer(
         while (at < end)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            using BatchReadResult read = log.ReadStoredBatches(at, Limits.ProducerScanReadBytes, Visibility.Written);
-            if (read.Outcome != ReadOutcome.Entries)
+            if (IndexFrom(copy, log, at, index) is not { } next)
             {
                 break; // The log was truncated or trimmed concurrently.
             }
 
-            Index(index, read.Batches.Span);
             if (index.NeedsCompaction)
             {
                 _ = index.RemoveIdle(committed);
             }
 
-            at = read.Next;
+            at = next;
         }
 
         copy.MakeProducers().AddScanned(index, isComplete: at >= end);
+    }
+
+    /// <summary>Indexes some batches, and returns the offset after them.</summary>
+    private Offset? IndexFrom(LocalReplica copy, PartitionLog log, Offset at, ReplicaProducers index)
+    {
+        try
+        {
+            using BatchReadResult read = log.ReadStoredBatches(at, Limits.ProducerScanReadBytes, Visibility.Written);
+            if (read.Outcome != ReadOutcome.Entries)
+            {
+                return null;
+            }
+
+            Index(index, read.Batches.Span);
+            return read.Next;
+        }
+        catch (StoreCorruptException damage) when (damage.Next > at && catalog.FindSegment(copy.Id) is { Replicas.Count: 1 })
+        {
+            // No other node knows this batch, and nobody can read it. Its producer may store it again, or gets a sequence error.
+            sealedReplicas.MarkDamaged(copy.Id, damage);
+            return damage.Next;
+        }
     }
 }

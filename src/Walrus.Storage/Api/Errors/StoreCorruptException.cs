@@ -42,10 +42,14 @@ public sealed class StoreCorruptException : StorageException
     /// <summary>The problem description, without the file, position and topic.</summary>
     internal string Reason { get; }
 
+    /// <summary>Set by a failed read: the first offset after the corrupt batches.</summary>
+    public Offset? Next { get; internal init; }
+
     /// <summary>
     /// Returns a copy of this exception with the topic name and offset added. The code that reads data files has neither.
     /// </summary>
-    internal StoreCorruptException Of(TopicName topic, Offset offset) => new(Path, Position, Reason, topic, Offset ?? offset);
+    internal StoreCorruptException Of(TopicName topic, Offset offset, Offset? next = null) =>
+        new(Path, Position, Reason, topic, Offset ?? offset) { Next = next };
 
     private static string Describe(string path, long position, string reason, TopicName? topic, Offset? offset)
     {

@@ -310,6 +310,22 @@ public sealed class ProducerTests
         (await ProduceAsync(cluster, 1, partition, 2, "new")).ShouldBe(Stored(3));
     }
 
+    [Fact]
+    public async Task Producers_OfAnOnlyReplicaWithACorruptBatch_ContinueAfterARestart()
+    {
+        await using HostCluster cluster = await HostCluster.StartAsync(1, level: 6);
+        PartitionId partition = cluster.Create("orders", 1);
+        (await ProduceAsync(cluster, 1, partition, Batch(2, 0, "the first batch"))).ShouldBe(Stored(0));
+        (await ProduceAsync(cluster, 1, partition, 0, "intact")).ShouldBe(Stored(1));
+        Corrupt(cluster[1].Disk, "the first batch"u8);
+
+        await cluster.RestartAllAsync();
+        await FailOverAsync(cluster, partition, 1, new SegmentAssignment(Life(1, 2), Nodes(1)), 1);
+
+        (await ProduceAsync(cluster, 1, partition, 0, "intact")).ShouldBe(Stored(1));
+        (await ProduceAsync(cluster, 1, partition, 1, "new")).ShouldBe(Stored(2));
+    }
+
     /// <summary>More than the formats of level 0 take along.</summary>
     [Fact]
     public async Task Batches_OfThousandsOfProducers_AreKnownToTheNextLeader()

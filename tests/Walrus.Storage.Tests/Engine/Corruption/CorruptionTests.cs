@@ -174,7 +174,7 @@ public sealed class CorruptionTests
         {
             left.Delete("/store/journal/stage");
             await using LogEngine damaged = new EngineOpener(options, left, TestStore.CreateStoreIdentity).Open();
-            Should.Throw<StoreCorruptException>(() => damaged.Topics[0].Partitions[0].ReadAll()).Path.ShouldBe(Path.GetFullPath(path));
+            Should.Throw<StoreCorruptException>(() => damaged.Topics[0].Partitions[0].ReadAll()).Topic.ShouldBe(TestStore.Topic);
             return;
         }
 
