@@ -25,8 +25,8 @@ public sealed class ClusterMistakeTests
     [Fact]
     public async Task Mistake_WhenFound_IsToldReadably_WithNoMoreFaultsThanItTakes()
     {
-        string story = await ClusterProgram.Fleet().AskAsync("cluster-shorten", "1", nameof(RollsOverUndrained));
-        story.ShouldContain($"seed 1, {nameof(RollsOverUndrained)}: ");
+        string story = await ClusterProgram.Fleet().AskAsync("cluster-shorten", "2", nameof(RollsOverUndrained));
+        story.ShouldContain($"seed 2, {nameof(RollsOverUndrained)}: ");
         story.ShouldNotContain("#1 at ", Case.Sensitive, "it needs no fault");
         story.ShouldContain("rolled over at");
         story.ShouldContain("SealedLengthCoversCommitted: ");

@@ -29,7 +29,6 @@ internal readonly record struct LeaderMessage(
 internal sealed class FollowerReplica(
     NodeIncarnation leader, SegmentEpoch epoch, Offset start, Offset end, ReplicationInvariants? invariants = null)
 {
-    private readonly ReplicationInvariants _invariants = invariants ?? new();
     private int _inFlight;
     private bool _isBroken;
     private FollowerResponseStatus _status;
@@ -48,8 +47,8 @@ internal sealed class FollowerReplica(
         get;
         private set
         {
-            _invariants.Require(value >= field, "a follower never takes back an acknowledgement");
-            _invariants.Require(value <= Expected, "a follower acknowledges only what it has accepted");
+            Require(value >= field, "a follower never takes back an acknowledgement");
+            Require(value <= Expected, "a follower acknowledges only what it has accepted");
             field = value;
         }
     } = end;
@@ -60,7 +59,7 @@ internal sealed class FollowerReplica(
         get;
         private set
         {
-            _invariants.Require(value >= field, "the high watermark never falls");
+            Require(value >= field, "the high watermark never falls");
             field = value;
         }
     } = start;
@@ -163,7 +162,7 @@ internal sealed class FollowerReplica(
 
     private void EndWrite()
     {
-        _invariants.Require(_inFlight > 0, "each local write of a follower ends once");
+        Require(_inFlight > 0, "each local write of a follower ends once");
         _inFlight--;
     }
 
@@ -197,4 +196,6 @@ internal sealed class FollowerReplica(
         HasPendingResponse = true;
         return TakeOutcome.Answer;
     }
+
+    private void Require(bool condition, string invariant) => ReplicationInvariants.Require(invariants, condition, invariant);
 }

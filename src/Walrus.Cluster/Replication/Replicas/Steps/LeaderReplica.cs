@@ -29,7 +29,6 @@ internal enum FollowerResponseOutcome
 /// </remarks>
 internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset start, ReplicationInvariants? invariants = null)
 {
-    private readonly ReplicationInvariants _invariants = invariants ?? new();
     private readonly Offset _start = start;
     private readonly int _ackQuorum = replicas.AckQuorum;
 
@@ -49,8 +48,8 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         get;
         private set
         {
-            _invariants.Require(value >= field, "the high watermark never falls");
-            _invariants.Require(value <= Written, "the high watermark never passes the log end");
+            Require(value >= field, "the high watermark never falls");
+            Require(value <= Written, "the high watermark never passes the log end");
             field = value;
         }
     } = start;
@@ -177,8 +176,8 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
             return false;
         }
 
-        _invariants.Require(next >= plan.From, "a message never ends before its start");
-        _invariants.Require(plan.Committed <= Committed, "a follower never learns a high watermark that the leader does not have");
+        Require(next >= plan.From, "a message never ends before its start");
+        Require(plan.Committed <= Committed, "a follower never learns a high watermark that the leader does not have");
         Written = Offset.Max(Written, next); // Records may have been read from the log before Grow was called with the new log end.
         progress.Sent(next, bytes, plan.Committed, now);
         return true;
@@ -248,4 +247,6 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
         Committed = reached;
         return true;
     }
+
+    private void Require(bool condition, string invariant) => ReplicationInvariants.Require(invariants, condition, invariant);
 }

@@ -15,12 +15,15 @@ internal sealed class ReplicationInvariants
 
     /// <summary>Fails the node unless the condition holds.</summary>
     /// <exception cref="UnreachableException">The condition is false.</exception>
-    public void Require(bool condition, string invariant)
+    public void Require(bool condition, string invariant) => Require(this, condition, invariant);
+
+    /// <summary>Like the other overload. Without a <paramref name="node"/>, as in a model checker, it only throws.</summary>
+    public static void Require(ReplicationInvariants? node, bool condition, string invariant)
     {
         if (!condition)
         {
             UnreachableException violation = new($"Broken invariant: {invariant}.");
-            _ = _broken.TrySetException(violation);
+            _ = node?._broken.TrySetException(violation);
             throw violation;
         }
     }
