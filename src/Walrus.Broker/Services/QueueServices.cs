@@ -19,7 +19,7 @@ internal sealed class QueueServices
         Admin = new GroupAdminService(log.Lookup, Groups, data.Ends, data.Committed) { Configs = Configs, Shares = Shares };
         Setup = new QueueSetupService(view, log.Topics, Configs, Admin);
         ClosedLetterStore closed = new(data.Cursors, Groups);
-        Letters = new DeadLetterService(view, offsets, Groups, closed, NewMover, time) { FindSettings = Configs.FindAsync };
+        Letters = new DeadLetterService(view, offsets, closed, NewMover, time) { FindSettings = Configs.FindAsync };
         OldestRecords oldest = new(view, data.Committed, time);
         OpenLetterCounter counter = new(view, data.Ends, closed, NewMover, time);
         Operations = new QueueOperations(view, log.Lookup, Groups, counter, oldest, time);

@@ -26,8 +26,7 @@ internal static class DeletionWarning
     }
 
     /// <summary>Returns null for any other topic, or if the topic cannot be described. The deletion then reports its own result.</summary>
-    public static async Task<string?> FindAsync(
-        WalrusClient client, string topic, DescriptionDocument? described, CancellationToken token)
+    public static string? Find(string topic, DescriptionDocument? described)
     {
         if (described?.Schedule is { Pending: > 0 and var pending })
         {
@@ -46,14 +45,9 @@ internal static class DeletionWarning
             return null;
         }
 
-        if (!topic.EndsWith(".dead", StringComparison.Ordinal) || described?.Partitions.Any(static at => at.End > at.Start) != true)
-        {
-            return null;
-        }
-
-        var retried = await client.GroupAsync(topic, DeadLetter.ReturningGroup, token).OrUnknownAsync();
-        return retried?.Partitions.All(static at => at.Lag == 0) == true
-            ? null
-            : $"'{topic}' has the name of a hosted consumer's dead-letter topic, and had records that were not retried";
+        bool hasRecords = described?.Partitions.Any(static at => at.End > at.Start) == true;
+        return hasRecords && topic.EndsWith(".dead", StringComparison.Ordinal)
+            ? $"'{topic}' has the name of a dead-letter topic, and its records can no longer be retried"
+            : null;
     }
 }

@@ -38,7 +38,7 @@ internal static class LetterCommands
         var (topic, group, filter, dryRun) = (Arguments.Topic(), Arguments.Group(), new LetterFilterOptions(), DryRunOption());
         var from = new Option<string?>("--from")
         {
-            Description = "A hosted consumer's dead-letter topic (default: the group's configured one, or TOPIC.GROUP.dead)",
+            Description = "The topic that has the letters (default: the group's dead-letter topic, and TOPIC.GROUP.dead)",
             HelpName = "TOPIC",
         };
         var value = new Option<string?>("--value") { Description = "A new value for one --letter (default: unchanged)", HelpName = "TEXT" };
@@ -54,15 +54,14 @@ internal static class LetterCommands
             {
                 Filter = filter.Read(result, session),
                 Value = await ReadValueAsync(result.GetValue(value), result.GetValue(file), token),
+                From = result.GetValue(from),
             };
             if (request is { Filter: null, Value: null } && !result.GetValue(dryRun))
             {
-                return await RetryCommand.RunAsync(session, request.Topic, request.Group, result.GetValue(from), token);
+                return await RetryCommand.RunAsync(session, request, token);
             }
 
-            return result.GetValue(from) is null
-                ? await RetrySelectionAsync(session, request, result.GetValue(dryRun), token)
-                : throw new CliException(ExitCode.Usage, "--from republishes a whole topic: omit it, or omit the other options");
+            return await RetrySelectionAsync(session, request, result.GetValue(dryRun), token);
         });
         return retry;
     }
@@ -141,7 +140,7 @@ internal static class LetterCommands
             RequireOneLetter(request.Filter, "a new value");
         }
 
-        ListDeadLettersRequest selection = new(request.Topic, request.Group, request.Filter, Limit: 20);
+        ListDeadLettersRequest selection = new(request.Topic, request.Group, request.Filter, Limit: 20) { From = request.From };
         if (isDryRun)
         {
             return await ListAsync(session, selection, token);

@@ -70,7 +70,7 @@ internal static class TopicsCommand
                 ExitCode.Refused, $"'{topic}' has {pending}: to lose them, run `walrus-cli topics delete {topic} --force`");
         }
 
-        var warning = await DeletionWarning.FindAsync(session.Client, topic, described, cancellationToken);
+        var warning = DeletionWarning.Find(topic, described);
         var orphans = described is null ? [] : await OpenLetterGuard.FindWarningsAsync(session.Client, topic, null, cancellationToken);
         await session.Client.DeleteAsync(topic, cancellationToken);
         session.Results.Done(topic);

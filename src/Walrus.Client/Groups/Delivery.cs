@@ -59,28 +59,22 @@ public sealed class Delivery
     /// <summary>True if the broker accepts a delay and a reason in a release.</summary>
     internal bool IsFromLevelFive { get; init; }
 
-    /// <summary>Set while a hosted consumer's handler has the entry.</summary>
-    internal HandlerDecision? Decision { get; private init; }
-
     /// <summary>Acknowledges the entry, so that it is not redelivered. Returns false if it has already been redelivered.</summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
     /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public async Task<bool> AckAsync(CancellationToken cancellationToken = default) =>
-        (Decision is null || Decision.TryMake(DeliveryOutcome.Accept) || Decision.Made?.Outcome == DeliveryOutcome.Accept)
-        && (await _client.AckAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
+        (await _client.AckAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
     /// <summary>
-    /// Releases the entry for redelivery after the group's backoff. Returns false if this consumer no longer holds it. A hosted consumer
-    /// counts this as a failed attempt when its handler returns.
+    /// Releases the entry for redelivery after the group's backoff. Returns false if this consumer no longer holds it.
     /// </summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
     /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
-    public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default) => Decision?.TryMake(DeliveryOutcome.Release)
-        ?? (await _client.ReleaseAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
+    public async Task<bool> ReleaseAsync(CancellationToken cancellationToken = default) =>
+        (await _client.ReleaseAsync(_topic, _group, [Receipt], cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
     /// <summary>
     /// Sends the entry to the group's dead-letter topic, or drops it if there is none. Returns false if it has already been redelivered.
-    /// A hosted consumer does this when its handler returns, and never drops the entry.
     /// </summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
     /// <exception cref="WalrusException">The request failed, or the cluster is below format level 3. A retry is safe.</exception>
@@ -90,17 +84,13 @@ public sealed class Delivery
     /// <param name="reason">The dead letter's message. The broker stores up to 512 bytes of it, from format level 4.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public async Task<bool> RejectAsync(string? reason, CancellationToken cancellationToken) =>
-        Decision?.TryMake(DeliveryOutcome.Reject, reason)
-        ?? (await _client.RejectAsync(_topic, _group, [Receipt], reason, cancellationToken).ConfigureAwait(false)).Late.Count == 0;
+        (await _client.RejectAsync(_topic, _group, [Receipt], reason, cancellationToken).ConfigureAwait(false)).Late.Count == 0;
 
     /// <summary>Resets the visibility timeout to <paramref name="visibility"/> from now. Returns false if it has already expired.</summary>
     /// <exception cref="InvalidOperationException">The entry came from TAKE.</exception>
     /// <exception cref="WalrusException">The request failed. A retry is safe.</exception>
     public async Task<bool> ExtendAsync(TimeSpan visibility, CancellationToken cancellationToken = default) =>
         (await _client.ExtendAsync(_topic, _group, [Receipt], visibility, cancellationToken).ConfigureAwait(false)).Late.Count == 0;
-
-    /// <summary>Returns a delivery whose release or reject is only noted in <paramref name="decision"/>.</summary>
-    internal Delivery Deferring(HandlerDecision decision) => new(_client, _topic, _group, Entry, Data) { Decision = decision };
 
     private string Receipt => IsToBeAcknowledged
         ? Entry.Receipt

@@ -1,12 +1,11 @@
 namespace Walrus.Client;
 
-/// <summary>The validated settings of a <see cref="QueueSession"/>, for both typed and untyped handlers.</summary>
+/// <summary>The validated settings of a <see cref="QueueSession"/>.</summary>
 internal sealed record ConsumerSettings(string Topic, string Group, int Concurrency, TimeSpan LockDuration)
 {
     public int MaxPrefetch { get; init; }
 
-    /// <summary>Null cancels the handlers at once, and counts their attempts.</summary>
-    public TimeSpan? ShutdownTimeout { get; init; }
+    public TimeSpan ShutdownTimeout { get; init; }
 
     /// <summary>Cancels the handlers before <see cref="ShutdownTimeout"/> has passed, because the host's own timeout is shorter.</summary>
     public CancellationToken HostTimeout { get; init; }
@@ -20,15 +19,6 @@ internal sealed record ConsumerSettings(string Topic, string Group, int Concurre
     public bool IsKnownUnordered { get; init; }
 
     public bool SkipsUnhandledTypes { get; init; }
-
-    /// <summary>Lowers the group's delivery limit.</summary>
-    public int? TriesMax { get; init; }
-
-    /// <summary>The retry delay in a group without a backoff. Null leaves retries to the broker.</summary>
-    public TimeSpan? RetryAfter { get; init; }
-
-    /// <summary>Where the consumer writes letters while the group has no dead-letter topic.</summary>
-    public string? FallbackTopic { get; init; }
 
     public bool DropsFailedRecords { get; init; }
 

@@ -4,13 +4,14 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>
-/// Retries or dead-letters the deliveries that a handler did not accept. The broker writes the letter if the group has a dead-letter topic.
-/// Otherwise it would drop the record, so the consumer writes the letter to its own topic.
+/// Ends the deliveries that a handler did not accept. The broker would drop a rejected record if the group had lost its dead-letter topic,
+/// so such a record stays locked until the group has one again.
 /// </summary>
 internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSettings settings, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
+    private static readonly Func<Task> LetLockExpire = static () => Task.CompletedTask;
 
     /// <summary>True if the entry has used up its attempts without a result, for example because it crashes the application.</summary>
     public async Task<bool> IsExhaustedAsync(Delivery delivery)
@@ -29,111 +30,92 @@ internal sealed partial class FailedDeliveries(WalrusClient client, ConsumerSett
         }
     }
 
-    /// <summary>
-    /// Writes the consumer's own letter if one is due, while the caller renews the lock. Returns the request that ends the delivery. After
-    /// an error, the broker redelivers the entry. If it might drop the entry instead, this method retries until shutdown.
-    /// </summary>
+    /// <summary>Returns the request that ends the delivery. The caller renews the lock meanwhile.</summary>
     public async Task<Func<Task>> PrepareAsync(Delivery delivery, HandlerResult result, CancellationToken stopping)
     {
-        if (settings.RetryAfter is null && result.Outcome != DeliveryOutcome.Reject && delivery.Count < QueuePolicy.DeliveryLimitMin)
+        bool isRejected = result.Outcome == DeliveryOutcome.Reject;
+        if (!isRejected && delivery.Count < QueuePolicy.DeliveryLimitMin)
         {
             return () => ReleaseAsync(delivery, result); // No policy makes this the last attempt.
         }
 
-        PollDelay pause = new(time, PauseMin, PauseMax);
-        while (true)
+        try
         {
-            bool mayBeDropped = delivery is { IsKept: false, Count: >= QueuePolicy.DeliveryLimitMin };
-            try
+            QueuePolicy policy = await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false);
+            if (!isRejected && delivery.Count < (policy.DeliveryLimit ?? QueuePolicy.DeliveryLimitDefault))
             {
-                QueuePolicy policy = await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false);
-                mayBeDropped &= !policy.HasDeadLetterTopic && delivery.Count >= policy.DeliveryLimit;
-                return await PrepareAsync(delivery, result, policy, mayBeDropped).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (failure is WalrusException or ArgumentException or ObjectDisposedException)
-            {
-                LogUnsettled(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset, failure.Message);
-                if (!mayBeDropped || stopping.IsCancellationRequested)
-                {
-                    return static () => Task.CompletedTask;
-                }
+                return () => ReleaseAsync(delivery, result);
             }
 
-            await pause.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!policy.HasDeadLetterTopic && settings.DropsFailedRecords)
+            {
+                LogDropped(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
+                return () => delivery.RejectAsync();
+            }
+
+            bool canReject = policy.HasDeadLetterTopic || await AwaitDeadLetterTopicAsync(delivery, stopping).ConfigureAwait(false);
+            return canReject ? () => RejectAsync(delivery, result) : LetLockExpire;
+        }
+        catch (Exception failure) when (failure is WalrusException or ObjectDisposedException)
+        {
+            LogUnsettled(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset, failure.Message);
+            return LetLockExpire;
         }
     }
 
-    private async Task<Func<Task>> PrepareAsync(Delivery delivery, HandlerResult result, QueuePolicy policy, bool mayBeDropped)
+    /// <summary>Returns false if the consumer stops first.</summary>
+    private async Task<bool> AwaitDeadLetterTopicAsync(Delivery delivery, CancellationToken stopping)
     {
-        bool isLast = result.Outcome == DeliveryOutcome.Reject
-            || delivery.Count >= policy.DeliveryLimit
-            || (result.Outcome != DeliveryOutcome.Cancel
-                && delivery.Count >= (settings.TriesMax ?? policy.DeliveryLimit ?? QueuePolicy.DeliveryLimitDefault));
-        if (!isLast)
-        {
-            return result.Outcome == DeliveryOutcome.Cancel || policy.HasBackoff || settings.RetryAfter is not { } delay
-                ? () => ReleaseAsync(delivery, result)
-                : () => delivery.ExtendAsync(delay);
-        }
-
-        string message = result.Message
-            ?? (result.Outcome == DeliveryOutcome.Reject ? "rejected by a consumer" : "the delivery limit was reached");
-        if (policy.HasDeadLetterTopic)
-        {
-            return () => RejectAsync(delivery, result.Error is null ? message : $"{result.Error}: {message}");
-        }
-
-        if (settings.DropsFailedRecords)
-        {
-            LogDropped(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
-            return () => delivery.RejectAsync();
-        }
-
-        // Without the lock, another consumer may have accepted the entry.
-        if (!await delivery.ExtendAsync(settings.LockDuration).ConfigureAwait(false) && !mayBeDropped)
-        {
-            return static () => Task.CompletedTask;
-        }
-
-        string dead = settings.FallbackTopic ?? $"{delivery.Topic}.{delivery.Group}.dead";
-        _ = await client.FindOrRegisterAsync(dead, CancellationToken.None).ConfigureAwait(false);
+        string problem = $"Group {delivery.Group} has no dead-letter topic, so its failed records stay locked. "
+            + $"Run `walrus-cli groups create-queue {delivery.Topic} {delivery.Group}`, or restart the application";
+        LogUnsettled(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset, problem);
+        PollDelay pause = new(time, PauseMin, PauseMax);
         try
         {
-            _ = await client.PutAsync(dead, DeadLetter.Of(delivery, result.Error ?? "", message)).ConfigureAwait(false);
-        }
-        catch (BrokerTooOldException)
-        {
-            // This broker supports only text values, so store the value without the failure headers. The failure is still logged.
-            await client.PutAsync(dead, delivery.Payload).ConfigureAwait(false);
-        }
+            while (!stopping.IsCancellationRequested)
+            {
+                settings.Health?.ReportLetters(problem);
+                await pause.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                QueuePolicy policy = await QueuePolicy.FindAsync(client, delivery.Topic, delivery.Group).ConfigureAwait(false);
+                if (policy.HasDeadLetterTopic)
+                {
+                    return true;
+                }
+            }
 
-        LogDead(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset, dead);
-        return () => delivery.AckAsync();
+            return false;
+        }
+        finally
+        {
+            settings.Health?.ReportLetters(null);
+        }
     }
 
     private Task<SettledReceipts> ReleaseAsync(Delivery delivery, HandlerResult result) =>
         client.ReleaseFailedAsync(delivery, result.Delay, result.Error is null ? null : $"{result.Error}: {result.Message}");
 
-    private async Task RejectAsync(Delivery delivery, string reason)
+    private async Task RejectAsync(Delivery delivery, HandlerResult result)
     {
+        string message = result.Message
+            ?? (result.Outcome == DeliveryOutcome.Reject ? "rejected by a consumer" : "the delivery limit was reached");
+        string reason = result.Error is null ? message : $"{result.Error}: {message}";
         if (await delivery.RejectAsync(reason, CancellationToken.None).ConfigureAwait(false))
         {
-            LogDead(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset, "of the group");
+            LogDead(delivery.Topic, delivery.Group, delivery.Partition, delivery.Offset);
         }
     }
 
     [LoggerMessage(
         22,
         LogLevel.Error,
-        "The record at partition {Partition}, offset {Offset} of topic {Topic} failed in group {Group} and goes to the "
-            + "dead-letter topic {DeadLetters}")]
-    private partial void LogDead(string topic, string group, int partition, long offset, string deadLetters);
+        "The record at partition {Partition}, offset {Offset} of topic {Topic} failed in group {Group} and goes to the group's "
+            + "dead-letter topic")]
+    private partial void LogDead(string topic, string group, int partition, long offset);
 
     [LoggerMessage(
         23,
         LogLevel.Error,
-        "The failed record at partition {Partition}, offset {Offset} of topic {Topic} stays in group {Group}: {Reason}. If this persists, "
-            + "set the group's errors.deadletterqueue.topic.name")]
+        "The failed record at partition {Partition}, offset {Offset} of topic {Topic} stays in group {Group}: {Reason}")]
     private partial void LogUnsettled(string topic, string group, int partition, long offset, string reason);
 
     [LoggerMessage(

@@ -153,7 +153,9 @@ internal sealed class QueueConsumer(WalrusClient client, RecordSerializers seria
         Delivery delivery, HandlerDecision decision, ConsumerSettings settings, CancellationToken cancellationToken)
     {
         RecordContext context = new(delivery.Topic, new(delivery.Data.Headers));
-        _ = context.Headers.Remove(DeadLetter.OnlyGroupHeader); // Copied to another topic, it would make that topic's groups skip a record.
+
+        // Copied to another topic, this header would make that topic's groups skip a record.
+        _ = context.Headers.Remove(RetriedRecords.OnlyGroupHeader);
         RecordPosition at = new(delivery.Partition, delivery.Offset);
         try
         {

@@ -4,14 +4,14 @@ using Walrus.Protocol;
 namespace Walrus.Client;
 
 /// <summary>What the broker does with a group's failed records. <paramref name="DeliveryLimit"/> is null if there is no limit.</summary>
-internal sealed record QueuePolicy(int? DeliveryLimit, bool HasDeadLetterTopic, bool HasBackoff)
+internal sealed record QueuePolicy(int? DeliveryLimit, bool HasDeadLetterTopic)
 {
     /// <summary>The lowest delivery limit that a group can have.</summary>
     public const int DeliveryLimitMin = 2;
 
     public const int DeliveryLimitDefault = 5;
 
-    private static readonly QueuePolicy None = new(null, HasDeadLetterTopic: false, HasBackoff: false);
+    private static readonly QueuePolicy None = new(null, HasDeadLetterTopic: false);
 
     /// <summary>Needs only the grants of a consumer.</summary>
     /// <exception cref="WalrusException">The request failed.</exception>
@@ -31,7 +31,7 @@ internal sealed record QueuePolicy(int? DeliveryLimit, bool HasDeadLetterTopic, 
         return queue switch
         {
             null => None,
-            { DeliveryLimit: { } limit } => new(limit == 0 ? null : limit, queue.HasDeadLetterTopic, queue.BackoffMs > 0),
+            { DeliveryLimit: { } limit } => new(limit == 0 ? null : limit, queue.HasDeadLetterTopic),
             _ => await EstimateAsync(client, group, queue.HasDeadLetterTopic).ConfigureAwait(false),
         };
     }
@@ -42,14 +42,12 @@ internal sealed record QueuePolicy(int? DeliveryLimit, bool HasDeadLetterTopic, 
         try
         {
             IReadOnlyDictionary<string, string> configs = await client.GetGroupConfigsAsync(group).ConfigureAwait(false);
-            return new(
-                Number("share.delivery.count.limit") ?? DeliveryLimitDefault, hasDeadLetterTopic, Number("walrus.share.backoff.ms") > 0);
-
-            int? Number(string name) => configs.TryGetValue(name, out string? text) ? int.Parse(text, CultureInfo.InvariantCulture) : null;
+            string? limit = configs.GetValueOrDefault("share.delivery.count.limit");
+            return new(limit is null ? DeliveryLimitDefault : int.Parse(limit, CultureInfo.InvariantCulture), hasDeadLetterTopic);
         }
         catch (ServerErrorException denied) when (denied.Code == ServerErrorCode.AccessDenied)
         {
-            return new(hasDeadLetterTopic ? DeliveryLimitDefault : DeliveryLimitMin, hasDeadLetterTopic, HasBackoff: false);
+            return new(hasDeadLetterTopic ? DeliveryLimitDefault : DeliveryLimitMin, hasDeadLetterTopic);
         }
     }
 }

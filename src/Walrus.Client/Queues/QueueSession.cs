@@ -101,7 +101,7 @@ internal sealed class QueueSession : IAsyncDisposable
         {
             Accept(record);
         }
-        else if (result.Outcome == DeliveryOutcome.Cancel && _settings.ShutdownTimeout is not null)
+        else if (result.Outcome == DeliveryOutcome.Cancel)
         {
             _outcomes.Return([record]);
         }
@@ -130,7 +130,7 @@ internal sealed class QueueSession : IAsyncDisposable
     private async ValueTask<DeliveryOutcome?> AdmitAsync(HeldRecord record)
     {
         Delivery delivery = record.Delivery;
-        if (delivery.Data.FindHeader(DeadLetter.OnlyGroupHeader) is { } only && only != _settings.Group)
+        if (delivery.Data.FindHeader(RetriedRecords.OnlyGroupHeader) is { } only && only != _settings.Group)
         {
             return DeliveryOutcome.Accept;
         }

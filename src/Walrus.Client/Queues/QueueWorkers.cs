@@ -36,7 +36,7 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
     public async Task RunAsync(CancellationToken stopping)
     {
         using CancellationTokenSource abort = new(Timeout.InfiniteTimeSpan, client.Time);
-        using CancellationTokenRegistration deadline = stopping.Register(() => abort.CancelAfter(settings.ShutdownTimeout ?? default));
+        using CancellationTokenRegistration deadline = stopping.Register(() => abort.CancelAfter(settings.ShutdownTimeout));
         using CancellationTokenRegistration hostDeadline = settings.HostTimeout.Register(() => abort.CancelAfter(TimeSpan.Zero));
         QueueSession session = new(client, settings, log, stopping);
         await using var closing = session.ConfigureAwait(false);
@@ -158,7 +158,7 @@ internal sealed class QueueWorkers(WalrusClient client, ConsumerSettings setting
         catch (Exception failure)
         {
             // Some libraries report a cancellation with an exception of their own.
-            if (abort.IsCancellationRequested && settings.ShutdownTimeout is not null)
+            if (abort.IsCancellationRequested)
             {
                 record.Decision.TryMake(DeliveryOutcome.Cancel);
             }

@@ -129,7 +129,7 @@ internal sealed class RecordProducer(WalrusProducer producer, RecordSerializers 
         IRecordSerializer<T> serializer = serializers.For<T>();
         ReadOnlyMemory<byte>? key = RecordCopy.Of(record.KeyBytes);
         RecordHeaders headers = new(RecordCopy.Of(record.Headers));
-        _ = headers.Remove(DeadLetter.OnlyGroupHeader); // A copy of a retried record is for every group.
+        _ = headers.Remove(RetriedRecords.OnlyGroupHeader); // A copy of a retried record is for every group.
         if (record.DeliverAt is { } due)
         {
             headers[ScheduleNames.DeliverAtHeader] = ScheduleNames.FormatTime(due);

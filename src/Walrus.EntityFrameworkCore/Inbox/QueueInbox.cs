@@ -105,7 +105,7 @@ internal sealed class QueueInbox(IServiceProvider services, Type contextType, Ti
             return true;
         }
 
-        bool isRetriedLetter = delivery.Data.FindHeader(DeadLetter.OnlyGroupHeader) is not null;
+        bool isRetriedLetter = delivery.Data.FindHeader(RetriedRecords.OnlyGroupHeader) is not null;
         string? ownCopy = isRetriedLetter ? null : RecordCopies.PositionOf(delivery);
         if (await TryTakeOverAsync(db, row, ownCopy, cancellationToken))
         {

@@ -34,7 +34,11 @@ public sealed record DeadLetterFilter
 /// <param name="Limit">The most letters to list, from 0 to 1,000. All are counted.</param>
 /// <param name="Until">The value in the previous response, or null in the first request.</param>
 public sealed record ListDeadLettersRequest(
-    string Topic, string Group, DeadLetterFilter? Filter = null, int Limit = 100, IReadOnlyList<long>? Until = null) : AdminRequest;
+    string Topic, string Group, DeadLetterFilter? Filter = null, int Limit = 100, IReadOnlyList<long>? Until = null) : AdminRequest
+{
+    /// <inheritdoc cref="RetryDeadLettersRequest.From"/>
+    public string? From { get; init; }
+}
 
 /// <summary>The response to LIST-DEAD-LETTERS.</summary>
 /// <param name="Topic">The dead-letter topic.</param>

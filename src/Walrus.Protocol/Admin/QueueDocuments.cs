@@ -26,6 +26,9 @@ public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOn
 
     /// <summary>Replaces the record's value, up to 512 KiB. <see cref="Filter"/> must name one letter.</summary>
     public ReadOnlyMemory<byte>? Value { get; init; }
+
+    /// <summary>The topic that has the letters. Null means the group's dead-letter topic.</summary>
+    public string? From { get; init; }
 }
 
 /// <summary>The response to RETRY-DEAD-LETTERS.</summary>
@@ -34,7 +37,7 @@ public sealed record RetryDeadLettersRequest(string Topic, string Group, IReadOn
 /// <param name="Until">Null when finished. Otherwise the next request continues with this value.</param>
 public sealed record DeadLetterRetryDocument(long Republished, long Missing, IReadOnlyList<long>? Until = null)
 {
-    /// <summary>The topic of the group's hosted consumers, if it has further letters. <c>DeadLetter.ReturnAsync</c> retries them.</summary>
+    /// <summary>A topic with further open letters, which a client before 0.4 has written. Pass it as <c>From</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? HostedTopic { get; init; }
 }

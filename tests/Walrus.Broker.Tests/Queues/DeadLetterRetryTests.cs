@@ -34,7 +34,7 @@ public sealed class DeadLetterRetryTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Retry_OfAMisspeltGroup_NamesTheGroup() =>
         (await WalrusCli.FailAsync("groups", "retry", Topic, "wrokers", "--addr", _broker.Address))
-            .ShouldMention("no dead-letter topic", "'wrokers'");
+            .ShouldMention("no dead-letter topic", "group wrokers");
 
     [Fact]
     public async Task Retry_OfADeletedGroup_Republishes()

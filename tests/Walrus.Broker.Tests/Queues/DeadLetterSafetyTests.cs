@@ -124,7 +124,7 @@ public sealed class DeadLetterSafetyTests
         await using WalrusClient client = Connect(broker.Address);
         await client.PutAsync("jobs.workers.dead", "failed");
 
-        (await WalrusCli.NotesAsync("topics", "delete", "jobs.workers.dead", "--addr", broker.Address)).ShouldContain("not retried");
+        (await WalrusCli.NotesAsync("topics", "delete", "jobs.workers.dead", "--addr", broker.Address)).ShouldContain("be retried");
     }
 
     [Fact]

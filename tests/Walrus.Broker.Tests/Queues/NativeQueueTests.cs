@@ -45,7 +45,6 @@ public sealed class NativeQueueTests
         await client.DeleteRecordsAsync(new(Topic, new LogPosition(LogPositionKind.End)));
 
         (await WalrusCli.FailAsync("groups", "retry", Topic, Group, "--addr", broker.Address)).ShouldContain("no longer has the records");
-        (await WalrusCli.FailAsync("groups", "retry", Topic, Group, "--from", Dead, "--addr", broker.Address)).ShouldContain("omit --from");
     }
 
     [Fact]

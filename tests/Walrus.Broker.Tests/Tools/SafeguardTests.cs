@@ -48,8 +48,8 @@ public sealed class SafeguardTests
         await producer.ProduceAsync("orders", new() { Key = "compressed", Value = [.. Own, .. new byte[9_000]] });
         await producer.ProduceAsync("orders", new() { Key = "tombstone" });
         await producer.ProduceAsync("orders", new() { Key = "header", Value = [2], Headers = new() { { "__value_schema_id", Own[..5] } } });
-        await producer.ProduceAsync("orders", new() { Key = "dead", Value = [], Headers = new() { { DeadLetter.TopicHeader, [] } } });
-        await producer.ProduceAsync("orders", new() { Key = "back", Value = [], Headers = new() { { DeadLetter.OnlyGroupHeader, [] } } });
+        await producer.ProduceAsync("orders", new() { Key = "dead", Value = [], Headers = new() { { "walrus-dead-topic", [] } } });
+        await producer.ProduceAsync("orders", new() { Key = "back", Value = [], Headers = new() { { "walrus-only-group", [] } } });
         (await bench.Kit.WaitForRecordsAsync("orders")).Select(record => record.Key)
             .ShouldBe(["compressed", "tombstone", "header", "dead", "back"]);
     }

@@ -29,7 +29,7 @@ public sealed class DeadLetterSetupTests : TypedClientFixture
 
         await Connection.Producer.ProduceAsync("shipments", new ProducerRecord<string>(null, read.Value) { Headers = read.Headers });
 
-        received.Headers[DeadLetter.OnlyGroupHeader].ShouldBeNull();
+        received.Headers[RetriedRecords.OnlyGroupHeader].ShouldBeNull();
         (await Connection.Consumer.ReceiveAsync<string>("shipments", "shipping").FirstAsync().Soon()).Value.ShouldBe("order");
     }
 

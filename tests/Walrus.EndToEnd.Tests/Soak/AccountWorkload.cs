@@ -58,7 +58,7 @@ internal sealed class AccountWorkload(Site site, SoakLog log) : ISoakWorkload
         {
             await using WalrusConnection walrus = target.ConnectAsGroupMember();
             List<int> numbers = await walrus.Reader.ReadAsync<AccountEvent>(Topic)
-                .Where(static record => record.Headers[DeadLetter.OnlyGroupHeader] is null)
+                .Where(static record => record.Headers[RetriedRecords.OnlyGroupHeader] is null)
                 .Select(static record => record.Value.Number).ToListAsync();
             RecordAudit.None(Topic, "lost", delivered.Except(numbers));
             RecordAudit.InOrder(Topic, numbers.Distinct().Select(static number => (number % Accounts, (long)number)));

@@ -116,20 +116,21 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
     /// <summary>The broker cannot write a hosted consumer's letters again, so a rebuild only reports those that await a retry.</summary>
     private async Task<List<string>> FindHostedLettersAsync(ClusterMetadata state, PositionsDocument positions)
     {
-        ILookup<(string, int), long> retried = positions.Groups.Where(static one => one.Group == HostedLetters.RetryGroup.Value)
-            .ToLookup(static one => (one.Topic, one.Partition), static one => one.Position);
+        ILookup<(string, string, int), long> closed =
+            positions.Groups.ToLookup(static one => (one.Topic, one.Group, one.Partition), static one => one.Position);
         List<string> warnings = [];
         foreach ((string source, string group) in positions.Groups.Select(static one => (one.Topic, one.Group)).Distinct())
         {
-            if (HostedLetters.FindTopic(state, source, group) is not { } topic)
+            if (HostedLetters.FindTopic(state, source, group) is not { } topic || state.FindTopic(new TopicName(source)) is not { } queue)
             {
                 continue;
             }
 
+            CursorName[] closers = [HostedLetters.RetryGroup, new LetterQueue(queue, group, topic).ClosingGroup];
             foreach ((int number, PartitionMetadata partition) in topic.Partitions.Index())
             {
                 long local = Offset.Max(partition.Start, ManifestPolicy.UploadedEndOf(partition)).Value;
-                long first = Math.Max(local, retried[(topic.Name.Value, number)].FirstOrDefault());
+                long first = closers.SelectMany(closer => closed[(topic.Name.Value, closer.Value, number)]).Append(local).Max();
                 if (await ends.FindAsync(topic.PartitionId(number), CancellationToken.None) is not { } end || end.Value > first)
                 {
                     warnings.Add($"the dead letters from offset {first} of {topic.Name}/{number} were not uploaded: "

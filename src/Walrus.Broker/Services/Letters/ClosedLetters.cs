@@ -10,7 +10,7 @@ namespace Walrus.Broker.Services;
 /// <param name="closed">The closed offsets. They can include records that are not letters of this queue.</param>
 /// <param name="broker">The cursor for the letters of Walrus brokers.</param>
 /// <param name="others">The cursor for all other letters. Older releases advance the first past those without republishing them.</param>
-/// <param name="returned">How far the client's <c>DeadLetter.ReturnAsync</c> has republished the letters of hosted consumers.</param>
+/// <param name="returned">The position of <see cref="HostedLetters.RetryGroup"/>.</param>
 internal sealed class ClosedLetters(AckedOffsets closed, Offset broker, Offset others, Offset returned)
 {
     public Offset BrokerCursor => broker;

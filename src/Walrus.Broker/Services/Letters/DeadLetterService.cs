@@ -11,7 +11,7 @@ namespace Walrus.Broker.Services;
 /// <c>authorizeRead</c> with the dead-letter topic.
 /// </summary>
 internal sealed class DeadLetterService(
-    IClusterView view, OffsetResolver offsets, QueueRouter groups, ClosedLetterStore store, Func<RecordMover> newMover, TimeProvider time)
+    IClusterView view, OffsetResolver offsets, ClosedLetterStore store, Func<RecordMover> newMover, TimeProvider time)
 {
     private const string NeedsLevel =
         "invalid request: selecting or discarding dead letters needs format level 5; run `walrus-cli cluster level 5`";
@@ -28,7 +28,7 @@ internal sealed class DeadLetterService(
         }
 
         LetterSelection selection = new(request.Filter);
-        Result<LetterScan> scan = await BeginAsync(topic, request.Group, selection, request.Until, authorizeRead);
+        Result<LetterScan> scan = await BeginAsync(topic, request.Group, request.From, selection, request.Until, authorizeRead);
         if (scan.Error is not null)
         {
             return scan.Error;
@@ -52,7 +52,7 @@ internal sealed class DeadLetterService(
     public async ValueTask<Result<DeadLetterDiscardDocument>> DiscardAsync(
         TopicName topic, DiscardDeadLettersRequest request, Func<TopicName, BrokerError?> authorizeRead)
     {
-        Result<LetterScan> scan = await BeginAsync(topic, request.Group, new(request.Filter), request.Until, authorizeRead);
+        Result<LetterScan> scan = await BeginAsync(topic, request.Group, from: null, new(request.Filter), request.Until, authorizeRead);
         if (scan.Error is not null)
         {
             return scan.Error;
@@ -87,7 +87,7 @@ internal sealed class DeadLetterService(
         TopicName topic, RetryDeadLettersRequest request, Func<TopicName, BrokerError?> authorizeRead)
     {
         LetterSelection selection = new(request.Filter);
-        Result<LetterScan> scan = await BeginAsync(topic, request.Group, selection, request.Until, authorizeRead);
+        Result<LetterScan> scan = await BeginAsync(topic, request.Group, request.From, selection, request.Until, authorizeRead);
         if (scan.Error is not null)
         {
             return scan.Error;
@@ -122,7 +122,7 @@ internal sealed class DeadLetterService(
         }
 
         DeadLetterRetryDocument result = new(republisher.Republished, republisher.Missing, scan.Value.Continuation);
-        if (result.Until is not null || !selection.IsAll)
+        if (result.Until is not null || !selection.IsAll || request.From is not null)
         {
             return result;
         }
@@ -162,14 +162,19 @@ internal sealed class DeadLetterService(
     }
 
     private async Task<Result<LetterScan>> BeginAsync(
-        TopicName topic, string group, LetterSelection selection, IReadOnlyList<long>? until, Func<TopicName, BrokerError?> authorizeRead)
+        TopicName topic,
+        string group,
+        string? from,
+        LetterSelection selection,
+        IReadOnlyList<long>? until,
+        Func<TopicName, BrokerError?> authorizeRead)
     {
         if (selection.Problem is { } problem)
         {
             return BrokerError.Invalid($"invalid request: {problem}");
         }
 
-        Result<TopicName> name = await FindLetterTopicAsync(topic, group);
+        Result<TopicName> name = await FindLetterTopicAsync(topic, group, from);
         if (name.Error is not null)
         {
             return name.Error;
@@ -199,24 +204,26 @@ internal sealed class DeadLetterService(
         return new LetterScan(new LetterQueue(source, group, letters.Value.Topic), letters.Value.Ends, until, selection, store, newMover());
     }
 
-    private async Task<Result<TopicName>> FindLetterTopicAsync(TopicName topic, string group)
+    private async Task<Result<TopicName>> FindLetterTopicAsync(TopicName topic, string group, string? from)
     {
+        if (from is not null)
+        {
+            return TopicName.TryParse(from, out TopicName given) ? given : BrokerError.Invalid("invalid request: from is not a topic name");
+        }
+
         Result<QueueSettings> settings = await FindSettings(group);
         if (settings.Error is not null)
         {
             return settings.Error;
         }
 
-        if (settings.Value.DeadLetterTopic is { } name)
+        if ((settings.Value.DeadLetterTopic ?? HostedLetters.FindTopic(view.State, topic.Value, group)?.Name) is { } name)
         {
             return name;
         }
 
-        string? hosted = await FindHostedTopicAsync(topic, group, configured: null);
-        string fix = hosted is null
-            ? $"set {QueueConfig.DeadLetterTopic.Name}"
-            : $"its hosted consumers' letters are in {hosted}, which `walrus-cli groups retry` republishes";
-        return BrokerError.Invalid($"invalid request: group {group} has no dead-letter topic; {fix}");
+        return BrokerError.Invalid(
+            $"invalid request: group {group} has no dead-letter topic; check the group's name, or set {QueueConfig.DeadLetterTopic.Name}");
     }
 
     private async Task<Result<(TopicMetadata Topic, long[] Ends)>> FindEndsAsync(TopicName topic)
@@ -226,25 +233,17 @@ internal sealed class DeadLetterService(
         return found.Map(static one => (one.Topic, Array.ConvertAll(one.Offsets, static at => at.End)));
     }
 
-    /// <summary>Returns the default topic of the group's hosted consumers, unless it is known to have no letters to retry.</summary>
-    private async Task<string?> FindHostedTopicAsync(TopicName topic, string group, TopicName? configured)
+    /// <summary>Returns the topic of <see cref="HostedLetters"/>, unless it is known to have no open letters.</summary>
+    private async Task<string?> FindHostedTopicAsync(TopicName topic, string group, TopicName retried)
     {
-        if (HostedLetters.FindTopic(view.State, topic.Value, group) is not { } hosted || hosted.Name == configured)
+        if (HostedLetters.FindTopic(view.State, topic.Value, group) is not { } hosted || hosted.Name == retried)
         {
             return null;
         }
 
-        Result<(TopicMetadata Topic, PartitionOffsetDocument[] Starts)> letters =
-            await offsets.ResolveAsync(hosted.Name, new LogPosition(LogPositionKind.Start), partitions: null);
-        QueueRpcResponse returned = await groups.DescribeAsync(hosted.Id, HostedLetters.RetryGroup, CancellationToken.None);
-        bool areAllRetried = letters.Error is null && letters.Value.Starts.All(IsRetried);
-        return areAllRetried ? null : hosted.Name.Value;
-
-        bool IsRetried(PartitionOffsetDocument at)
-        {
-            Offset retriedUntil = returned.Places.FirstOrDefault(place => place.Partition.Value == at.Partition).Position;
-            return at.End <= Math.Max(at.Offset, retriedUntil.Value);
-        }
+        ListDeadLettersRequest count = new(topic.Value, group, Limit: 0) { From = hosted.Name.Value };
+        Result<DeadLetterListDocument> open = await ListAsync(topic, count, authorizeRead: static _ => null);
+        return open.Error is null && open.Value is { Total: 0, Until: null } ? null : hosted.Name.Value;
     }
 
     /// <summary>Letters behind an open transaction are not readable, and the request would appear complete without them.</summary>

@@ -2,10 +2,10 @@ using Walrus.Cluster;
 
 namespace Walrus.Broker.Services;
 
-/// <summary>The names that a hosted consumer of Walrus.Client uses for its own dead letters.</summary>
+/// <summary>Where Walrus.Client before 0.4 stored the dead letters that it wrote itself.</summary>
 internal static class HostedLetters
 {
-    /// <summary>The group whose position shows which letters have been republished.</summary>
+    /// <summary>The group whose position shows which letters that client has republished.</summary>
     public static CursorName RetryGroup { get; } = new("return");
 
     /// <summary>Returns a queue's default topic for such letters, or null if it does not exist.</summary>

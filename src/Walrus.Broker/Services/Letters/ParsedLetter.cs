@@ -9,7 +9,7 @@ internal enum LetterAuthor
     /// <summary>Apache Kafka. Its letters have no checksum, and its copies have no headers.</summary>
     Kafka,
 
-    /// <summary>A hosted consumer of Walrus.Client.</summary>
+    /// <summary>Walrus.Client before 0.4.</summary>
     HostedConsumer,
 }
 

@@ -21,7 +21,7 @@ export function deletionWarnings(topic: Topic, readers: Groups | undefined, writ
                 "The letters can no longer be retried, and a queue without its dead-letter topic stops once records fail.",
         );
     } else if (topic.name.endsWith(".dead") && topic.entries > 0) {
-        warnings.push("This topic has the name of a hosted consumer's dead-letter topic. Its records can no longer be retried.");
+        warnings.push("This topic has the name of a dead-letter topic. Its records can no longer be retried.");
     }
 
     if (readers !== undefined && readers.open_letters > 0) {

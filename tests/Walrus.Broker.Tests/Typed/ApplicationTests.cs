@@ -7,10 +7,11 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client;
 using Walrus.Durable;
+using Walrus.Protocol;
 using Walrus.Testing;
 using Walrus.Testing.Processes;
 
-namespace Walrus.Broker.Tests;
+namespace Walrus.Broker.Tests.Typed;
 
 /// <summary>
 /// Runs alone: a listener for traces makes every client of the process add a header to its entries, also those of other tests.
@@ -20,7 +21,7 @@ public sealed class TracedClients;
 
 /// <summary>An application with consumers, as a team writes it.</summary>
 [Collection(nameof(TracedClients))]
-public sealed class HostedConsumerTests
+public sealed class ApplicationTests
 {
     [Fact]
     public async Task Handler_OfEachEntry_HasAScopeAndTheTraceOfTheSender()
@@ -32,7 +33,7 @@ public sealed class HostedConsumerTests
         };
         ActivitySource.AddActivityListener(listener);
         await using WalrusBroker broker = await WalrusBroker.StartAsync();
-        using IHost host = Application(broker.Address, services => services.AddWalrusConsumer<Billing>("orders", group: "billing"));
+        using IHost host = Application(broker.Address, walrus => walrus.AddQueueHandler<string, Billing>("orders", "billing"));
         await host.StartAsync();
         WalrusClient client = host.Services.GetRequiredService<WalrusClient>();
         await client.RegisterAsync("orders");
@@ -70,7 +71,7 @@ public sealed class HostedConsumerTests
         meters.SetMeasurementEventCallback<double>((instrument, _, tags, _) => Note(instrument, tags));
         meters.Start();
         await using WalrusBroker broker = await WalrusBroker.StartAsync();
-        using IHost host = Application(broker.Address, services => services.AddWalrusConsumer<Billing>(Topic, group: "billing"));
+        using IHost host = Application(broker.Address, walrus => walrus.AddQueueHandler<string, Billing>(Topic, "billing"));
         await host.StartAsync();
         WalrusClient client = host.Services.GetRequiredService<WalrusClient>();
         await client.RegisterAsync(Topic);
@@ -109,45 +110,59 @@ public sealed class HostedConsumerTests
         }
     }
 
-    [Fact]
-    public async Task Entry_WhoseHandlerAlwaysThrows_IsADeadLetterThatCanBeSentBack()
+    [Theory]
+    [InlineData("reject")]
+    [InlineData("throw")]
+    public async Task FailedRecord_AfterTheGroupLostItsDeadLetterTopic_StaysLockedAndFailsTheHealthCheck(string action)
     {
         await using WalrusBroker broker = await WalrusBroker.StartAsync();
-        using IHost host = Application(broker.Address, services =>
+        using IHost host = Application(broker.Address, walrus => walrus.AddQueueHandler<string, Billing>("orders", "billing", options =>
         {
-            services.AddWalrusConsumer<Billing>("orders", group: "billing", options => options.RetryAfter = TimeSpan.FromMilliseconds(20));
-            services.AddWalrusConsumer<Billing>("orders", group: "shipping");
-        });
-        Work work = host.Services.GetRequiredService<Work>();
-        work.Fails = seen => seen is { Text: "rotten", Group: "billing" };
-        await host.StartAsync();
+            options.DeliveryLimit = 2;
+            options.Backoff = TimeSpan.Zero;
+        }));
         WalrusClient client = host.Services.GetRequiredService<WalrusClient>();
-        await client.RegisterAsync("orders");
-        await client.PutAsync("orders", new EntryData("rotten") { Key = "7"u8.ToArray(), Headers = [new("colour", "green"u8.ToArray())] });
+        HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
+        await host.StartAsync();
+        await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
+        await client.ConfigureGroupAsync("billing", new Dictionary<string, string?> { ["errors.deadletterqueue.topic.name"] = null });
 
-        LogEntry letter = await FirstOfAsync(client, "orders.billing.dead");
+        await client.PutAsync("orders", action);
 
-        letter.Data.Text.ShouldBe("rotten");
-        letter.Data.Headers.Select(header => header.Key).ShouldBe(
-        [
-            "colour", DeadLetter.TopicHeader, DeadLetter.PartitionHeader, DeadLetter.OffsetHeader, DeadLetter.GroupHeader,
-            DeadLetter.TriesHeader, DeadLetter.ErrorHeader, DeadLetter.MessageHeader,
-        ]);
-        letter.Data.FindHeader(DeadLetter.MessageHeader).ShouldBe("rotten");
-        letter.Data.FindHeader(DeadLetter.TriesHeader).ShouldBe("5");
-        work.Fails = static _ => false;
-        (await DeadLetter.ReturnAsync(client, "orders.billing.dead")).ShouldBe(1);
-        await client.PutAsync("orders", "last");
-        List<Seen> seen = [];
-        while (seen.Count(static one => one.Text == "last") < 2)
+        await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Entries["walrus"].Description!.Contains("stay locked"));
+        (await client.GroupAsync("orders", "billing")).Partitions[0].InFlight.ShouldBe(1);
+        await client.CreateQueueAsync("orders", "billing");
+        await Wait.UntilAsync(async () => (await client.ListDeadLettersAsync(new("orders", "billing"))).Total == 1);
+        (await health.CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("orders", "billing", HealthStatus.Healthy, "reachable")]
+    [InlineData("other", "billing", HealthStatus.Unhealthy, "may not describe topic orders")]
+    [InlineData("orders", "other", HealthStatus.Unhealthy, "group billing")]
+    public async Task HealthCheck_OfAConsumer_ReportsWhetherItMayRead(string topic, string group, HealthStatus status, string text)
+    {
+        const string Password = "a-long-password";
+        await using WalrusBroker broker = await WalrusBroker.StartAsync(new()
         {
-            seen.Add(await work.NextAsync());
-        }
+            AdminPassword = Password,
+            Users = [new("shop", Password) { Grants = [new("all", "group", group), new("read", "topic", topic)] }],
+        });
+        await using WalrusClient admin = new(new WalrusClientOptions { Address = $"walrus://admin:{Password}@{broker.Address}" });
+        await admin.CreateQueueAsync("orders", "billing");
+        using IHost host = Application(
+            $"walrus://shop:{Password}@{broker.Address}", walrus => walrus.AddQueueHandler<string, Billing>("orders", "billing"));
+        HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
+        await host.StartAsync();
+        HealthReportEntry report = default;
 
-        seen.Where(static one => one.Text == "rotten")
-            .GroupBy(static one => one.Group)
-            .ToDictionary(static group => group.Key, static group => group.Count())
-            .ShouldBe(new Dictionary<string, int> { ["billing"] = 6, ["shipping"] = 1 }, ignoreOrder: true);
+        await Wait.UntilAsync(async () => (report = (await health.CheckHealthAsync()).Entries["walrus"]).Description!.Contains(text));
+
+        report.Status.ShouldBe(status);
+        await admin.ChangeAccessAsync(
+            new AccessPatch { Grants = [new("shop", "all", "topic", "orders"), new("shop", "all", "group", "billing")] });
+        await Wait.UntilAsync(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Healthy);
         await host.StopAsync();
     }
 
@@ -159,7 +174,7 @@ public sealed class HostedConsumerTests
         await using WalrusCluster cluster = await WalrusCluster.StartAsync(nodes: 3);
         using IHost host = Application(
             cluster.BootstrapServers,
-            services => services.AddWalrusConsumer<Billing>("orders", "billing").AddWalrusConsumer<Billing>("orders", "shipping"));
+            walrus => walrus.AddQueueHandler<string, Billing>("orders", "billing").AddQueueHandler<string, Shipping>("orders", "shipping"));
         Work work = host.Services.GetRequiredService<Work>();
         await using WalrusProducer producer =
             new(new WalrusProducerOptions { Servers = [.. cluster.BootstrapServers.Split(',').Select(ServerAddress.Parse)] });
@@ -197,14 +212,13 @@ public sealed class HostedConsumerTests
         await broker.InitializeAsync();
         try
         {
-            await broker.AdministerAsync("register", "ledger");
+            await broker.AdministerAsync("groups", "create-queue", "ledger", "billing", "--worker", "shop");
             await broker.AdministerAsync("grants", "add", "crawler", "produce", "ledger");
-            await broker.AdministerAsync("grants", "add", "shop", "consume", "ledger", "--group", "billing");
             string As(string user) =>
                 $"walrus://{user}:{Uri.EscapeDataString(SecureBroker.Password)}@{broker.Address}?tls=true&ca={broker.Authority}";
             await using DurableProducer producer =
                 await DurableProducer.OpenAsync(new DurableProducerOptions { Directory = outbox.Path, Address = As("crawler") });
-            using IHost host = Application(As("shop"), services => services.AddWalrusConsumer<Billing>("ledger", group: "billing"));
+            using IHost host = Application(As("shop"), walrus => walrus.AddQueueHandler<string, Billing>("ledger", "billing"));
             await host.StartAsync();
 
             await producer.PutAsync("ledger", "two herrings");
@@ -222,7 +236,7 @@ public sealed class HostedConsumerTests
     public async Task HealthCheck_WithAndWithoutABroker_SaysWhich()
     {
         int port = FreePorts.Next();
-        using IHost host = Application($"127.0.0.1:{port}", services => services.AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus"));
+        using IHost host = Application($"127.0.0.1:{port}", static _ => { });
         HealthCheckService health = host.Services.GetRequiredService<HealthCheckService>();
         await using (await WalrusBroker.StartAsync(new() { Port = port }))
         {
@@ -236,24 +250,12 @@ public sealed class HostedConsumerTests
         report.Entries["walrus"].Description.ShouldMention("No connection");
     }
 
-    private static async Task<LogEntry> FirstOfAsync(WalrusClient client, string topic)
-    {
-        await client.RegisterAsync(topic);
-        await foreach (LogEntry entry in client.ReadAsync(topic, ReadFrom.Start, new ReadOptions { Follow = true }))
-        {
-            return entry;
-        }
-
-        throw new InvalidOperationException("A follower does not come to an end.");
-    }
-
-    private static IHost Application(string address, Action<IServiceCollection> add)
+    private static IHost Application(string address, Action<WalrusBuilder> add)
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<Work>().AddScoped<Scope>()
-            .AddWalrusClient(options => (options.Address, options.ConnectTimeout) = (address, Wait.Timeout));
-        add(builder.Services);
+        builder.Services.AddSingleton<Work>().AddScoped<Scope>().AddHealthChecks().AddCheck<WalrusHealthCheck>("walrus");
+        add(builder.Services.AddWalrus(address, static options => options.ConnectTimeout = Wait.Timeout));
         return builder.Build();
     }
 
@@ -269,22 +271,32 @@ public sealed class HostedConsumerTests
     {
         private readonly BlockingCollection<Seen> _seen = [];
 
-        public Func<Seen, bool> Fails { get; set; } = static _ => false;
-
         public void Add(Seen seen) => _seen.Add(seen);
 
         public Task<Seen> NextAsync() =>
             Task.Run(() => _seen.TryTake(out Seen? seen, Wait.Timeout) ? seen : throw new TimeoutException("No handler was called."));
     }
 
-    private sealed class Billing(Work work, Scope scope) : IWalrusHandler
+    private sealed class Billing(Work work, Scope scope) : IRecordHandler<string>
     {
-        public Task HandleAsync(Delivery entry, CancellationToken cancellationToken)
+        public Task HandleAsync(QueueRecord<string> record, CancellationToken cancellationToken)
         {
-            string? key = entry.Data.Key is { } bytes ? System.Text.Encoding.UTF8.GetString(bytes.Span) : null;
-            Seen seen = new(entry.Data.Text, key, entry.Group, scope.Id, Activity.Current?.TraceId);
-            work.Add(seen);
-            return work.Fails(seen) ? throw new InvalidDataException("rotten") : Task.CompletedTask;
+            work.Add(new Seen(record.Value, record.Key, "billing", scope.Id, Activity.Current?.TraceId));
+            if (record.Value == "reject")
+            {
+                record.Reject("no stock");
+            }
+
+            return record.Value == "throw" ? throw new InvalidDataException("declined") : Task.CompletedTask;
+        }
+    }
+
+    private sealed class Shipping(Work work) : IRecordHandler<string>
+    {
+        public Task HandleAsync(QueueRecord<string> record, CancellationToken cancellationToken)
+        {
+            work.Add(new Seen(record.Value, record.Key, "shipping", Guid.Empty, Trace: null));
+            return Task.CompletedTask;
         }
     }
 }
