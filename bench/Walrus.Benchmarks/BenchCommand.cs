@@ -152,7 +152,7 @@ internal static class BenchCommand
                     options = options with { Time = TimeSpan.FromSeconds(seconds) };
                     break;
                 case "--bytes" when hasValue && int.TryParse(args[++i], CultureInfo.InvariantCulture, out int bytes)
-                    && bytes is > 0 and <= Limits.FrameBytesMax:
+                    && bytes is > 0 and <= FrameLimits.BytesMax:
                     options = options with { EntryBytes = bytes };
                     break;
                 case "--store-gb" when hasValue && double.TryParse(args[++i], CultureInfo.InvariantCulture, out double gigabytes)

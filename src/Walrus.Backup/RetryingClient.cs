@@ -7,6 +7,9 @@ namespace Walrus.Backup;
 /// </summary>
 internal sealed class RetryingClient(WalrusClient client, TimeProvider time, TimeSpan retryFor, Action<WalrusException> onFailure)
 {
+    /// <summary>Maximum reconnect backoff of an import.</summary>
+    public static readonly TimeSpan ImportRetryPauseMax = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
 
     private int _hasFailed;
@@ -27,7 +30,7 @@ internal sealed class RetryingClient(WalrusClient client, TimeProvider time, Tim
     public async Task<T> RetryAsync<T>(Func<WalrusClient, Task<T>> ask, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        var backoff = new Backoff(PauseMin, Limits.ImportRetryPauseMax, static () => 0);
+        var backoff = new Backoff(PauseMin, ImportRetryPauseMax, static () => 0);
         while (true)
         {
             var pause = backoff.Next();

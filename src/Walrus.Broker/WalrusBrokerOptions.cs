@@ -3,6 +3,7 @@ using Walrus.Broker.Configuration;
 using Walrus.Cluster;
 using Walrus.ObjectStorage;
 using Walrus.Peers;
+using Walrus.Storage;
 
 namespace Walrus.Broker;
 
@@ -13,7 +14,7 @@ public sealed record WalrusBrokerOptions
     /// The smallest journal (write-ahead log) file size that fits the largest batch, given that one journal record may fill at most half of
     /// a file.
     /// </summary>
-    private const long SmallJournalFileBytes = 2L * (Limits.BatchBytesMax + 4096);
+    private const long SmallJournalFileBytes = 2L * (BatchLimits.BytesMax + 4096);
 
     /// <summary>The persistent data directory. Null uses a temporary directory that is deleted on disposal.</summary>
     public string? DataDirectory { get; init; }
@@ -67,7 +68,7 @@ public sealed record WalrusBrokerOptions
     /// The longest timeout that a transactional producer may request (<c>transaction.max.timeout.ms</c>), from 1 s to 7 days. The default
     /// is one hour.
     /// </summary>
-    public TimeSpan TransactionTimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+    public TimeSpan TransactionTimeoutMax { get; init; } = ProducerLimits.TransactionTimeoutMax;
 
     /// <summary>The partition count of topics that Kafka clients create without one (<c>num.partitions</c>).</summary>
     public int DefaultPartitions { get; init; } = 1;
@@ -76,7 +77,7 @@ public sealed record WalrusBrokerOptions
     public bool AutoCreateTopics { get; init; } = true;
 
     /// <summary>The maximum size of a record batch or a native request, up to 16 MiB. The default is 1 MiB.</summary>
-    public int MessageBytesMax { get; init; } = Limits.FrameBytesDefault;
+    public int MessageBytesMax { get; init; } = FrameLimits.BytesDefault;
 
     /// <summary>Whether a new cluster starts with the topic <c>logs</c>.</summary>
     public bool CreateLogsTopic { get; init; } = true;
@@ -130,7 +131,7 @@ public sealed record WalrusBrokerOptions
         if (Rack is not null && !Cluster.NodeMetadata.IsName(Rack))
         {
             throw new ArgumentException(
-                $"Rack: '{Rack}' is not a valid rack; use 1 to {Limits.NodeNameCharsMax} printable ASCII characters without spaces.");
+                $"Rack: '{Rack}' is not a valid rack; use 1 to {NodeMetadata.NodeNameCharsMax} printable ASCII characters without spaces.");
         }
 
         PeerTlsFiles? files = CertificatesDirectory is null ? null : PeerTlsFiles.In(CertificatesDirectory);
@@ -145,8 +146,8 @@ public sealed record WalrusBrokerOptions
             Rack = Rack,
             Join = Join is null ? null : member,
             IsTemporary = ownDirectory is not null,
-            JournalFileBytes = ownDirectory is null ? Limits.JournalFileBytesDefault : SmallJournalFileBytes,
-            JournalFiles = ownDirectory is null ? Limits.JournalFilesDefault : Limits.JournalFilesMin,
+            JournalFileBytes = ownDirectory is null ? LogOptions.JournalFileBytesDefault : SmallJournalFileBytes,
+            JournalFiles = ownDirectory is null ? LogOptions.JournalFileCountDefault : LogOptions.JournalFileCountMin,
             LogLevels = new LogLevels(LogLevel.None, []),
             LoggerFactory = LoggerFactory,
             AdminPassword = AdminPassword,
@@ -172,7 +173,7 @@ public sealed record WalrusBrokerOptions
         value < min || value > max ? $"{name}: {value} is out of range; use {min} to {max}." : null;
 
     private static string? CheckTopic(WalrusTopic topic) => TopicName.TryParse(topic.Name, out TopicName name) && !name.IsReserved
-        ? CheckRange($"{nameof(Topics)}, partitions of '{name}'", topic.Partitions, 1, Limits.TopicPartitionsMax)
+        ? CheckRange($"{nameof(Topics)}, partitions of '{name}'", topic.Partitions, 1, PartitionNumber.PartitionsMax)
         : $"{nameof(Topics)}: '{topic.Name}' is not a valid topic name.";
 
     private static string? CheckHost(string host) => Uri.CheckHostName(host) == UriHostNameType.Unknown
@@ -180,14 +181,14 @@ public sealed record WalrusBrokerOptions
         : null;
 
     private string? FindProblem() =>
-        CheckRange(nameof(DefaultPartitions), DefaultPartitions, 1, Limits.TopicPartitionsMax)
+        CheckRange(nameof(DefaultPartitions), DefaultPartitions, 1, PartitionNumber.PartitionsMax)
         ?? CheckRange($"{nameof(ConsumerHeartbeatInterval)} in ms", (int)ConsumerHeartbeatInterval.TotalMilliseconds, 100, 15_000)
         ?? CheckRange(
             $"{nameof(TransactionTimeoutMax)} in ms",
             (int)TransactionTimeoutMax.TotalMilliseconds,
             NodeOptions.TransactionTimeoutMaxRangeMs.Min,
             NodeOptions.TransactionTimeoutMaxRangeMs.Max)
-        ?? CheckRange(nameof(MessageBytesMax), MessageBytesMax, Limits.FrameBytesMin, Limits.FrameBytesMax)
+        ?? CheckRange(nameof(MessageBytesMax), MessageBytesMax, FrameLimits.BytesMin, FrameLimits.BytesMax)
         ?? CheckRange(nameof(HttpPort), HttpPort ?? 0, 0, ushort.MaxValue)
         ?? Topics.Select(CheckTopic).Concat(HttpAllowedHosts.Select(CheckHost)).FirstOrDefault(static problem => problem is not null)
         ?? (Users.Count > 0 && AdminPassword is null

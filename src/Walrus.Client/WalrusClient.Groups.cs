@@ -30,8 +30,8 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="group">The group.</param>
     /// <param name="options">The options, or null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Ends the stream after the entries in flight have arrived. The wait for them is limited to <see cref="Limits.GroupLookMin"/> when
-    /// following, and to <see cref="Limits.ClientLastEntryWait"/> otherwise.
+    /// Ends the stream after the entries in flight have arrived. The wait for them is limited to 200 milliseconds when
+    /// following, and to 2 seconds otherwise.
     /// </param>
     /// <inheritdoc cref="ReceiveAsync"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
@@ -42,10 +42,10 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <summary>Receives one batch of entries that must be acknowledged. The batch may be empty.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
-    /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
+    /// <param name="entriesMax">1 to 1,000.</param>
     /// <param name="visibility">The visibility timeout. Default: 30 seconds.</param>
     /// <param name="wait">
-    /// The long-poll duration, at most <see cref="Limits.GroupWaitMax"/>. The client also caps it at half the request timeout. A waiting
+    /// The long-poll duration, at most 10 seconds. The client also caps it at half the request timeout. A waiting
     /// poll delays all later responses on this client.
     /// </param>
     /// <param name="cancellationToken">Stops the wait; delivered entries are redelivered after their visibility timeout.</param>
@@ -64,9 +64,9 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <summary>Consumes one batch of entries at most once. The batch may be empty.</summary>
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
-    /// <param name="entriesMax">1 to <see cref="Limits.GroupEntriesMax"/>.</param>
+    /// <param name="entriesMax">1 to 1,000.</param>
     /// <param name="wait">
-    /// The long-poll duration, at most <see cref="Limits.GroupWaitMax"/>. The client also caps it at half the request timeout. A waiting
+    /// The long-poll duration, at most 10 seconds. The client also caps it at half the request timeout. A waiting
     /// poll delays all later responses on this client.
     /// </param>
     /// <param name="cancellationToken">Stops the wait; entries may have been taken.</param>
@@ -84,7 +84,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <param name="topic">A registered topic.</param>
     /// <param name="group">The group.</param>
     /// <param name="receipts">
-    /// The receipts (delivery tokens) from <see cref="Delivery.Entry"/>: 1 to <see cref="Limits.GroupReceiptsMax"/> of them.
+    /// The receipts (delivery tokens) from <see cref="Delivery.Entry"/>: 1 to 1,000 of them.
     /// </param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
@@ -165,13 +165,13 @@ public sealed partial class WalrusClient : IGroupRequests
     private static IReadOnlyList<string> Checked(IReadOnlyList<string> receipts)
     {
         ArgumentNullException.ThrowIfNull(receipts);
-        bool isGood = receipts.Count is > 0 and <= Limits.GroupReceiptsMax
+        bool isGood = receipts.Count is > 0 and <= QueueLimits.ReceiptsMax
             && receipts.All(receipt =>
-                receipt.Length is > 0 and <= Limits.ReceiptCharsMax && receipt.All(static letter => letter is > ' ' and < (char)127));
+                receipt.Length is > 0 and <= QueueLimits.ReceiptCharsMax && receipt.All(static letter => letter is > ' ' and < (char)127));
         return isGood
             ? receipts
             : throw new ArgumentException(
-                $"Pass 1 to {Limits.GroupReceiptsMax} receipts, each taken unchanged from a delivery.", nameof(receipts));
+                $"Pass 1 to {QueueLimits.ReceiptsMax} receipts, each taken unchanged from a delivery.", nameof(receipts));
     }
 
     private GroupRequest RequestOf(string group, int entriesMax, TimeSpan? visibility, TimeSpan wait)
@@ -179,7 +179,7 @@ public sealed partial class WalrusClient : IGroupRequests
         GroupOptions options = new() { BatchEntries = entriesMax, Wait = wait };
         options = visibility is { } time ? options with { Visibility = time } : options;
         options.Check();
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(wait, Limits.GroupWaitMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(wait, QueueLimits.WaitMax);
         return new GroupRequest { Group = GroupOf(group), EntriesMax = entriesMax, Visibility = options.Visibility, Wait = Bounded(wait) };
     }
 
@@ -195,7 +195,7 @@ public sealed partial class WalrusClient : IGroupRequests
     /// <summary>Caps a follower's long poll, so that an idle consumer gets a response before it would probe its node.</summary>
     private TimeSpan FollowerWait(TimeSpan wanted)
     {
-        TimeSpan wait = wanted < Limits.GroupWaitMax ? wanted : Limits.GroupWaitMax;
+        TimeSpan wait = wanted < QueueLimits.WaitMax ? wanted : QueueLimits.WaitMax;
         if (_settings.SilenceTimeout == Timeout.InfiniteTimeSpan)
         {
             return wait;

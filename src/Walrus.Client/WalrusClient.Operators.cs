@@ -127,7 +127,7 @@ public sealed partial class WalrusClient
     private static NodeId IdOf(long node)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(node, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(node, Limits.MetadataNumberMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(node, Offset.NumberMax);
         return new NodeId(node);
     }
 

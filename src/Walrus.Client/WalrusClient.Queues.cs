@@ -111,7 +111,7 @@ public sealed partial class WalrusClient
             return SettleAsync(RequestKind.Release, delivery.Topic, request, CancellationToken.None);
         }
 
-        visibility = visibility < Limits.GroupVisibilityMin ? Limits.GroupVisibilityMin : visibility;
+        visibility = visibility < QueueLimits.VisibilityMin ? QueueLimits.VisibilityMin : visibility;
         return ExtendAsync(delivery.Topic, delivery.Group, request.Receipts, visibility);
     }
 

@@ -57,13 +57,13 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
 
     /// <summary>Creates the topic if it does not exist. An existing topic keeps its partition count.</summary>
     /// <param name="topic">1 to 249 bytes without white space and control characters, not beginning with <c>__walrus_</c>.</param>
-    /// <param name="partitions">1 to <see cref="Limits.TopicPartitionsMax"/>.</param>
+    /// <param name="partitions">1 to 1,024.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="WalrusException">The request failed.</exception>
     public Task RegisterAsync(string topic, int partitions = 1, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(partitions, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(partitions, Limits.TopicPartitionsMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(partitions, PartitionNumber.PartitionsMax);
         return Submit(_pipeline.Rent().AsRegister(NameOf(topic), partitions), cancellationToken).AsTask().AsTask();
     }
 
@@ -189,7 +189,7 @@ public sealed partial class WalrusClient : IAsyncDisposable, IDisposable
     /// <param name="topic">A registered topic.</param>
     /// <param name="options">The options, or null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Ends the enumeration after the entry in flight has arrived. The wait for it is limited to <see cref="Limits.ClientLastEntryWait"/>.
+    /// Ends the enumeration after the entry in flight has arrived. The wait for it is limited to 2 seconds.
     /// </param>
     /// <exception cref="ArgumentException">An option is out of its range.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]

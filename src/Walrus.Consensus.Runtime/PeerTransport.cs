@@ -33,10 +33,10 @@ public sealed class PeerTransport : IRaftTransport, IPeerMessageHandler, IPeerOb
     /// <exception cref="ArgumentException">The network's frame size limit is too small.</exception>
     public void Join(PeerNetwork network, RaftHost host)
     {
-        if (network.Options.FrameBytesMax < Limits.MessageBytesMax)
+        if (network.Options.FrameBytesMax < MessageReader.BytesMax)
         {
             throw new ArgumentException(
-                $"Raft's messages need frames of {Limits.MessageBytesMax} bytes, but FrameBytesMax is {network.Options.FrameBytesMax}.",
+                $"Raft's messages need frames of {MessageReader.BytesMax} bytes, but FrameBytesMax is {network.Options.FrameBytesMax}.",
                 nameof(network));
         }
 

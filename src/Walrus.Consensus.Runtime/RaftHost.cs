@@ -31,7 +31,7 @@ public sealed class RaftHost : IAsyncDisposable
         _loop = BackgroundWork.Start(loop.RunAsync);
 
         // Deliver one heartbeat interval's ticks at once, to reduce wake-ups on an idle node.
-        int ticks = Math.Min(context.Options.Raft.HeartbeatTicks, Limits.RaftTicksAtOnceMax);
+        int ticks = Math.Min(context.Options.Raft.HeartbeatTicks, HostLoop.TicksAtOnceMax);
         TimeSpan period = context.Options.Tick * ticks;
         _timer = context.Options.Time.CreateTimer(_ => context.Inbox.AddTicks(ticks), null, period, period);
     }
@@ -52,8 +52,8 @@ public sealed class RaftHost : IAsyncDisposable
 
     /// <summary>
     /// Starts a node from the Raft state in <paramref name="engine"/>. The state machine must be in its initial state and is restored from
-    /// the latest snapshot. The engine's journal files must be large enough for an entry of <see cref="Limits.ProposalBytesMax"/> bytes and
-    /// for a snapshot chunk.
+    /// the latest snapshot. The engine's journal files must be large enough for an entry of <see cref="RaftLimits.ProposalBytesMax"/> bytes
+    /// and for a snapshot chunk.
     /// </summary>
     /// <exception cref="RaftIdentityException">The store belongs to another node.</exception>
     /// <exception cref="AlreadyClaimedException">Another host is using this engine.</exception>

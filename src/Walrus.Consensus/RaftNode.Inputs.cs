@@ -55,7 +55,7 @@ public sealed partial class RaftNode
     public ProposalResult Propose(ReadOnlyMemory<byte> data)
     {
         Enter();
-        ProposalResult result = data.Length > Limits.ProposalBytesMax
+        ProposalResult result = data.Length > RaftLimits.ProposalBytesMax
             ? new ProposalResult(ProposalOutcome.TooLarge, LogPosition.Zero, Leader)
             : Append(_context.Options.IsBarrier(data) ? EntryKind.Barrier : EntryKind.Command, data);
         Leave();
@@ -104,7 +104,7 @@ public sealed partial class RaftNode
         if (_leadership is { } leadership)
         {
             outcome = ReadOutcome.Busy;
-            if (leadership.Reads.Pending < Limits.ReadsPendingMax)
+            if (leadership.Reads.Pending < ReadsPendingMax)
             {
                 outcome = ReadOutcome.Asked;
                 leadership.Reads.Ask(request, Committed, leadership.HasCommittedInTerm);
@@ -160,7 +160,7 @@ public sealed partial class RaftNode
     /// True if a learner lags too far to be promoted to voter. A learner that has acknowledged no entry always counts as lagging, because
     /// it may have lost data and been barred from voting.
     /// </summary>
-    private bool IsBehind(LogIndex matched) => matched == LogIndex.Zero || Last.Index - matched > Limits.PromotionLagEntriesMax;
+    private bool IsBehind(LogIndex matched) => matched == LogIndex.Zero || Last.Index - matched > PromotionLagEntriesMax;
 
     private ProposalResult Append(EntryKind kind, ReadOnlyMemory<byte> data)
     {
@@ -170,7 +170,7 @@ public sealed partial class RaftNode
         }
 
         bool isFull = leadership.UncommittedBytes > 0 && leadership.UncommittedBytes + data.Length > _context.Options.UncommittedBytes;
-        bool isBusy = leadership.Transfer.IsUnderWay || isFull || Last.Index.Value >= Limits.LogPositionMax - 1;
+        bool isBusy = leadership.Transfer.IsUnderWay || isFull || Last.Index.Value >= MessageRules.LogPositionMax - 1;
         return isBusy
             ? new ProposalResult(ProposalOutcome.Busy, LogPosition.Zero, Leader)
             : new ProposalResult(ProposalOutcome.Appended, new LogPosition(leadership.Append(kind, data), Term), Leader);

@@ -107,7 +107,8 @@ public sealed partial class RaftNode
     }
 
     private bool MayStand =>
-        (_context.IsElectable || _voting.IsBlockingLearner) && _snapshots.Installing is null && Term.Value < Limits.LogPositionMax - 1;
+        (_context.IsElectable || _voting.IsBlockingLearner) && _snapshots.Installing is null
+            && Term.Value < MessageRules.LogPositionMax - 1;
 
     private void StartElection()
     {

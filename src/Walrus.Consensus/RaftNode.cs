@@ -8,6 +8,12 @@ namespace Walrus.Consensus;
 /// <remarks>After any exception, every later call throws <see cref="BrokenInvariantException"/>.</remarks>
 public sealed partial class RaftNode
 {
+    /// <summary>Maximum number of log entries by which a learner may lag and still be promoted to voter (Raft thesis 4.2.1).</summary>
+    public const int PromotionLagEntriesMax = 1_000;
+
+    /// <summary>Maximum pending linearizable reads. Further reads are rejected as busy.</summary>
+    public const int ReadsPendingMax = 4_096;
+
     private readonly NodeContext _context;
     private readonly Candidacy _candidacy;
     private readonly Voting _voting;
@@ -88,13 +94,13 @@ public sealed partial class RaftNode
     /// <summary>
     /// Compacts the in-memory log up to <paramref name="through"/>. The caller may delete those entries from disk only if this returns
     /// true. That requires them to be applied, durable and covered by a snapshot. The snapshot must have voters and fit
-    /// <see cref="Limits.SnapshotBytesMax"/>.
+    /// <see cref="MessageRules.SnapshotBytesMax"/>.
     /// </summary>
     public bool Compact(LogIndex through)
     {
         Enter();
         RaftLog log = _context.Log;
-        bool isCovered = log.Snapshot is { Members.Voters.IsEmpty: false, Bytes: <= Limits.SnapshotBytesMax } snapshot
+        bool isCovered = log.Snapshot is { Members.Voters.IsEmpty: false, Bytes: <= MessageRules.SnapshotBytesMax } snapshot
             && through <= snapshot.Position.Index;
         bool isAllowed =
             isCovered && through <= log.Applied && through <= log.Stable && through > log.Base.Index && _snapshots.Installing is null;

@@ -9,8 +9,8 @@ namespace Walrus.Durable.Kafka;
 internal readonly record struct KafkaTimeouts(TimeSpan LateMax, TimeSpan SilenceMax)
 {
     /// <summary>
-    /// The default timeouts, chosen to stay below the producer ID expiration: one day in Kafka, and <see cref="Limits.ProducerIdleMin"/> in
+    /// The default timeouts, chosen to stay below the producer ID expiration: one day in Kafka, and <see cref="ProducerLimits.IdleMin"/> in
     /// Walrus.
     /// </summary>
-    public static KafkaTimeouts Default => new(TimeSpan.FromMinutes(1), Limits.ProducerIdleMin / 3);
+    public static KafkaTimeouts Default => new(TimeSpan.FromMinutes(1), ProducerLimits.IdleMin / 3);
 }

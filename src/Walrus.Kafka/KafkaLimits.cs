@@ -39,7 +39,7 @@ public static class KafkaLimits
     internal const int GroupRecordBytesMax = 8 * 1024 * 1024;
 
     /// <summary>The maximum bytes of member data in a snapshot of the group log, which every coordinator change rewrites.</summary>
-    internal const long SnapshotMemberBytesMax = Limits.CursorSegmentBytesMax / 2;
+    internal const long SnapshotMemberBytesMax = QueueLimits.CursorSegmentBytesMax / 2;
 
     /// <summary>The maximum number of groups per coordinator, including empty groups.</summary>
     public const int GroupsPerCoordinatorMax = 100_000;

@@ -11,8 +11,8 @@ internal readonly record struct MirrorBatch(long From, long To, int RecordCount,
 
     public bool HasGap => To - From > RecordCount;
 
-    public static bool Fits(in BatchRecord record) => (record.Headers?.Count ?? 0) <= Limits.EntryHeadersMax
-        && RecordBatchWriter.OverheadBytes + RecordBatchWriter.RecordBytesMax(record) <= Limits.BatchBytesMax;
+    public static bool Fits(in BatchRecord record) => (record.Headers?.Count ?? 0) <= BatchLimits.EntryHeadersMax
+        && RecordBatchWriter.OverheadBytes + RecordBatchWriter.RecordBytesMax(record) <= BatchLimits.BytesMax;
 
     /// <summary>Encodes the records from offset <paramref name="next"/> on. A placeholder reproduces a gap at the log's end.</summary>
     public static IEnumerable<MirrorBatch> Encode(long next, List<SourceRecord> records, long? logEnd)

@@ -70,7 +70,7 @@ internal static class MirroredConfigs
         Select(topic) is var configs && configs.GetValueOrDefault(Policy)?.Contains("compact", StringComparison.Ordinal) != true ? null
         : double.TryParse(configs.GetValueOrDefault(DeleteRetention), CultureInfo.InvariantCulture, out double period)
             ? TimeSpan.FromMilliseconds(
-                Math.Clamp(period, TombstoneRetentionMin.TotalMilliseconds, Limits.RetentionAgeMax.TotalMilliseconds))
+                Math.Clamp(period, TombstoneRetentionMin.TotalMilliseconds, EntryTimestamp.RetentionAgeMax.TotalMilliseconds))
         : TimeSpan.FromDays(1);
 
     private static bool IsOwn(string name) => OwnPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
@@ -107,13 +107,13 @@ internal static class MirroredConfigs
     /// <summary>Names a size limit that is too high for Walrus.</summary>
     public static IEnumerable<Difference> FindCapped(SourceTopic topic) =>
         from config in topic.Configs
-        where config.Name == "max.message.bytes" && Parse(config.Value) > Limits.FrameBytesMax + 12
-        select Difference.Note($"{topic.Name}: {config.Name} is {Limits.FrameBytesMax}, Walrus's highest, instead of {config.Value}");
+        where config.Name == "max.message.bytes" && Parse(config.Value) > FrameLimits.BytesMax + 12
+        select Difference.Note($"{topic.Name}: {config.Name} is {FrameLimits.BytesMax}, Walrus's highest, instead of {config.Value}");
 
     private static string ValueOf(string name, string value) => (name, Parse(value)) switch
     {
         // A size limit that is too high for Walrus becomes its highest one, instead of its much lower default.
-        ("max.message.bytes", { } bytes) => Math.Min(bytes, Limits.FrameBytesMax).ToString(CultureInfo.InvariantCulture),
+        ("max.message.bytes", { } bytes) => Math.Min(bytes, FrameLimits.BytesMax).ToString(CultureInfo.InvariantCulture),
         ("segment.bytes", { } bytes) => Math.Min(bytes, int.MaxValue).ToString(CultureInfo.InvariantCulture),
 
         // Redpanda reports a disabled limit as -1.

@@ -166,8 +166,8 @@ internal sealed class PartitionMirror(PartitionKey key, long topicId, bool skips
         List<SourceRecord> records = read.Records;
         if (records.FindIndex(static one => !MirrorBatch.Fits(one.Record)) is >= 0 and var oversized)
         {
-            Stop($"the record at offset {records[oversized].Record.Offset} exceeds {Limits.BatchBytesMax} bytes or "
-                + $"{Limits.EntryHeadersMax} headers: delete it on the source, then use --skip-lost");
+            Stop($"the record at offset {records[oversized].Record.Offset} exceeds {BatchLimits.BytesMax} bytes or "
+                + $"{BatchLimits.EntryHeadersMax} headers: delete it on the source, then use --skip-lost");
             records = records[..oversized];
         }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting.WindowsServices;
 using Walrus;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Node;
 using Walrus.Node.Options;
 
@@ -97,7 +98,7 @@ static async Task<string?> ServeAsync(NodeOptions options, Action<string> report
 // Components wait for their last writes, which a hung disk never completes. Disposing the host would wait too.
 static async Task<bool> StopAsync(NodeHost host, Task status, Action<string> report)
 {
-    TimeSpan timeout = Limits.ShutdownDrainMax + Limits.HandOverMax + Limits.ShutdownCloseMax;
+    TimeSpan timeout = NodeHost.ShutdownDrainMax + ClusterNode.HandOverMax + NodeHost.ShutdownCloseMax;
     try
     {
         Task<bool> stopped = Task.Run(host.StopAsync);

@@ -16,7 +16,7 @@ public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time,
 {
     private readonly SocketListener _listener = new(
         new SocketAcceptor(SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint), time, loggers.CreateLogger<SocketAcceptor>()),
-        Limits.PeerReadBytesMax,
+        PeerOptions.ReadBytesMax,
         hasSocketThreads);
     private readonly ILogger _log = loggers.CreateLogger<PeerListener>();
     private readonly InFlightLimiter _serving = new(int.MaxValue); // PeerNetwork enforces the connection limit.
@@ -50,7 +50,7 @@ public sealed partial class PeerListener(IPEndPoint endPoint, TimeProvider time,
         await _accepting;
         try
         {
-            await _serving.CloseAsync().WaitAsync(Limits.PeerDrainMax, time);
+            await _serving.CloseAsync().WaitAsync(PeerOptions.DrainMax, time);
         }
         catch (TimeoutException)
         {

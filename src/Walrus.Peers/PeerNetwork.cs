@@ -164,7 +164,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     public Task AcceptAsync(ConnectionContext connection) => _reception.ServeAsync(connection);
 
     /// <summary>
-    /// Drains in-flight work and then closes all connections, each phase within <see cref="Limits.PeerDrainMax"/>. The token aborts the
+    /// Drains in-flight work and then closes all connections, each phase within <see cref="PeerOptions.DrainMax"/>. The token aborts the
     /// draining. Idempotent.
     /// </summary>
     public Task StopAsync(CancellationToken cancellationToken)
@@ -189,7 +189,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         Task[] draining = [.. links.Select(link => link.DrainAsync()), _reception.DrainAsync()];
         try
         {
-            await Task.WhenAll(draining).WaitAsync(Limits.PeerDrainMax, _context.Time, cancellationToken);
+            await Task.WhenAll(draining).WaitAsync(PeerOptions.DrainMax, _context.Time, cancellationToken);
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
@@ -208,11 +208,11 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         {
             // Only a handler that ignores cancellation can exceed this timeout.
             Task[] ending = [.. links.Select(link => link.EndAsync()), .. removed, _reception.Places.CloseAsync()];
-            await Task.WhenAll(ending).WaitAsync(Limits.PeerDrainMax, _context.Time, CancellationToken.None);
+            await Task.WhenAll(ending).WaitAsync(PeerOptions.DrainMax, _context.Time, CancellationToken.None);
         }
         catch (TimeoutException)
         {
-            LogHandlersRemain(_context.Log, Limits.PeerDrainMax);
+            LogHandlersRemain(_context.Log, PeerOptions.DrainMax);
         }
     }
 

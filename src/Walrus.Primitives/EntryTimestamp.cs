@@ -8,6 +8,9 @@ namespace Walrus;
 /// </summary>
 public readonly record struct EntryTimestamp(long UnixMilliseconds) : IComparable<EntryTimestamp>
 {
+    /// <summary>Maximum retention time: 100 years.</summary>
+    internal static readonly TimeSpan RetentionAgeMax = TimeSpan.FromDays(36_525);
+
     /// <summary>The same instant as a <see cref="DateTimeOffset"/> in UTC.</summary>
     /// <exception cref="ArgumentOutOfRangeException">
     /// The timestamp is outside the years 1 to 9999. A third-party producer may send such a timestamp.

@@ -6,6 +6,9 @@ namespace Walrus;
 /// <summary>Validates the names of topics and cursors, and the keys of the storage engine's key-value store.</summary>
 internal static class NameRules
 {
+    /// <summary>Maximum UTF-8 length of a topic or cursor name, as in Kafka.</summary>
+    public const int CharsMax = 249;
+
     /// <summary>The rule for valid topic and cursor names, as text for error messages.</summary>
     public const string NameRule = "1 to 249 bytes without white space and control characters";
 
@@ -14,7 +17,7 @@ internal static class NameRules
 
     /// <summary>True if the name follows Kafka's rule for topic names. Such a name is also a safe file name.</summary>
     public static bool IsPlain(ReadOnlySpan<char> name) =>
-        name.Length is > 0 and <= Limits.NameCharsMax
+        name.Length is > 0 and <= CharsMax
         && name is not ("." or "..")
         && !name.ContainsAnyExcept(Plain);
 
@@ -40,6 +43,6 @@ internal static class NameRules
             bytes += rune.Utf8SequenceLength;
         }
 
-        return bytes is > 0 and <= Limits.NameCharsMax;
+        return bytes is > 0 and <= CharsMax;
     }
 }

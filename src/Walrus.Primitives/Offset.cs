@@ -5,6 +5,11 @@ namespace Walrus;
 /// <summary>An entry's position in its partition. Offsets start at 0, are never negative and are never reused.</summary>
 public readonly record struct Offset : IComparable<Offset>
 {
+    /// <summary>
+    /// Maximum offset, epoch, incarnation, id or byte count in cluster metadata. Leaves headroom so that sums do not overflow.
+    /// </summary>
+    internal const long NumberMax = 1L << 60;
+
     /// <summary>Wraps <paramref name="value"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="value"/> is negative.</exception>
     public Offset(long value)

@@ -5,6 +5,9 @@ namespace Walrus;
 /// <summary>The zero-based index of a partition in its topic.</summary>
 public readonly record struct PartitionNumber(int Value) : IComparable<PartitionNumber>
 {
+    /// <summary>Maximum partitions per topic.</summary>
+    internal const int PartitionsMax = 1_024;
+
     /// <summary>Partition 0.</summary>
     public static PartitionNumber First => default;
 

@@ -5,6 +5,9 @@ namespace Walrus;
 /// <summary>The one-based index of a segment in its partition.</summary>
 public readonly record struct SegmentNumber(int Value)
 {
+    /// <summary>Maximum segment number. A partition that rolls over every second reaches it in 34 years.</summary>
+    internal const int ValueMax = 1 << 30;
+
     /// <summary>The first segment of every partition.</summary>
     public static SegmentNumber First => new(1);
 

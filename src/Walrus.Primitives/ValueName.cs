@@ -15,7 +15,7 @@ public readonly record struct ValueName
     public ValueName(string value) => _value = NameRules.IsPlain(value)
         ? value
         : throw new ArgumentException(
-            $"'{value}' is not a valid value name. Use 1 to {Limits.NameCharsMax} ASCII letters, digits, '.', '_' or '-'. "
+            $"'{value}' is not a valid value name. Use 1 to {NameRules.CharsMax} ASCII letters, digits, '.', '_' or '-'. "
                 + "The names '.' and '..' are reserved.",
             nameof(value));
 

@@ -1,10 +1,11 @@
 using System.Text.Json;
+using Walrus.Broker.Frontends.Http.Api;
 
 namespace Walrus.Broker.Tests;
 
 internal static class HttpEntries
 {
-    /// <summary>Reads partition 0 page by page. The broker ends a page early after <see cref="Limits.SearchTimeMax"/>.</summary>
+    /// <summary>Reads partition 0 page by page. The broker ends a page early after <see cref="EntryReader.SearchTimeMax"/>.</summary>
     public static async Task<List<JsonElement>> ReadEntriesAsync(this HttpClient http, string topic, string filter = "")
     {
         List<JsonElement> entries = [];

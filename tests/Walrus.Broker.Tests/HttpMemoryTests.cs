@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
+using Walrus.Broker.Frontends.Http;
 using Walrus.Testing;
 using Walrus.Testing.Network;
 using Walrus.Testing.Processes;
@@ -85,7 +86,7 @@ public sealed class HttpMemoryTests : IDisposable
     public async Task LivePage_WithTooManyDocuments_IsRejected()
     {
         await using NodeProcess node = await StartAsync(records: 0, Value);
-        string query = string.Join('&', Enumerable.Repeat("of=topics", Limits.LiveDocumentsMax + 1));
+        string query = string.Join('&', Enumerable.Repeat("of=topics", ConsoleEndpoints.LiveDocumentsMax + 1));
 
         using HttpResponseMessage response = await _http.GetAsync(new Uri($"http://{node.Http}/api/v1/live?{query}"));
 

@@ -55,7 +55,7 @@ public sealed class RestoreOddEntriesTests : IDisposable
     [Fact]
     public async Task Restore_OfAnEntryAboveTheDefaultFrame_NeedsNoFlag_AndRestoresTheTopicsLimit()
     {
-        const int frameBytes = 4 * Limits.FrameBytesDefault;
+        const int frameBytes = 4 * FrameLimits.BytesDefault;
         byte[] large = [.. Enumerable.Repeat((byte)'x', frameBytes / 2)];
         await using NodeProcess wide =
             await NodeProcess.StartAsync(new NodeSettings(_folder.File("data")) { Flags = ["--max-frame-bytes", $"{frameBytes}"] });

@@ -23,7 +23,7 @@ public sealed class RestorePropertyTests
     [Trait("Run", "long")]
     public Task Restore_OfCompressedRecordsFarAboveTheMessageLimit_ReturnsThem() => RoundTripAsync(
     [
-        .. new[] { 2_200_000, Limits.BatchBytesMax - 80 }.Select(static bytes =>
+        .. new[] { 2_200_000, BatchLimits.BytesMax - 80 }.Select(static bytes =>
             new Log([[new RawRecord(0, 5, false, 0, RawRecords.Fields(null, new byte[bytes]))]], Start: 0)),
     ]);
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
+using Walrus.Security;
 using Walrus.Testing;
 using Walrus.Testing.Network;
 using Walrus.Testing.Processes;
@@ -111,11 +112,11 @@ public sealed class StateLimitTests : IDisposable
         await using NodeProcess node = await NodeProcess.StartAsync(new NodeSettings(_folder.Path));
         using KafkaLine admin = await KafkaLine.ConnectAsync(node.Client);
         const string Rule = "'resource':2,'pattern':3,'principal':'User:bulk','host':'*','operation':3,'permission':3";
-        foreach (int[] numbers in Enumerable.Range(0, Limits.GrantsMax + 1).Chunk(5_000))
+        foreach (int[] numbers in Enumerable.Range(0, AccessTable.GrantsMax + 1).Chunk(5_000))
         {
             string acls = string.Join(',', numbers.Select(static number => $"{{'name':'t{number}',{Rule}}}"));
             (await SendAsync(admin, "CreateAcls", 1, $"'acls':[{acls}]"))
-                .ShouldBe(numbers[0] < Limits.GrantsMax ? KafkaError.None : KafkaError.PolicyViolation);
+                .ShouldBe(numbers[0] < AccessTable.GrantsMax ? KafkaError.None : KafkaError.PolicyViolation);
         }
 
         using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });

@@ -138,8 +138,8 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Message_UpToTheTopicsLimit_NeedsNoBrokerFlag_AndOtherTopicsKeepTheDefault()
     {
-        const int bytes = Limits.FrameBytesMax - 100;
-        await CreateAsync("large", $"max.message.bytes={Limits.FrameBytesMax}");
+        const int bytes = FrameLimits.BytesMax - 100;
+        await CreateAsync("large", $"max.message.bytes={FrameLimits.BytesMax}");
         byte[] text = new byte[bytes];
         Array.Fill(text, (byte)'x');
 
@@ -195,7 +195,7 @@ public sealed class TopicSettingsTests : IAsyncLifetime, IDisposable
 
     private async Task<DeliveryResult<Null, byte[]>> ProduceAsync(string topic, int bytes)
     {
-        ProducerConfig config = new() { BootstrapServers = _broker.Address, MessageMaxBytes = Limits.BatchBytesMax };
+        ProducerConfig config = new() { BootstrapServers = _broker.Address, MessageMaxBytes = BatchLimits.BytesMax };
         using IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(config).Build();
         return await producer.ProduceAsync(topic, new Message<Null, byte[]> { Value = new byte[bytes] });
     }

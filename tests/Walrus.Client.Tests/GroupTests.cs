@@ -95,7 +95,7 @@ public sealed class GroupTests
 
         Task stopping = entries.MoveNextAsync().Soon();
         await isReleased.Task.Soon();
-        time.Advance(Limits.ClientLastEntryWait);
+        time.Advance(WalrusClientOptions.LastEntryWait);
 
         await Should.ThrowAsync<OperationCanceledException>(() => stopping);
     }
@@ -139,7 +139,7 @@ public sealed class GroupTests
         FakePeer peer = await server.AcceptAsync();
         await peer.ReadAsync();
         await cancel.CancelAsync();
-        time.Advance(Limits.GroupLookMin - TimeSpan.FromTicks(1));
+        time.Advance(QueueLimits.LookMin - TimeSpan.FromTicks(1));
         next.IsCompleted.ShouldBeFalse();
         time.Advance(TimeSpan.FromTicks(1));
         (await Should.ThrowAsync<OperationCanceledException>(() => next)).CancellationToken.ShouldBe(cancel.Token);
@@ -190,7 +190,7 @@ public sealed class GroupTests
         options.RequestTimeout = TimeSpan.FromSeconds(8);
         options.TimeProvider = new ManualTime();
         await using WalrusClient client = new(options);
-        (await client.TakeBatchAsync("logs", "billing", 1, Limits.GroupWaitMax).Soon()).ShouldBeEmpty();
+        (await client.TakeBatchAsync("logs", "billing", 1, QueueLimits.WaitMax).Soon()).ShouldBeEmpty();
         asked.ShouldBe("TAKE logs billing 1 4000");
     }
 

@@ -76,7 +76,7 @@ public sealed class OperatorTests
         await using WalrusClient client = new(new WalrusClientOptions { Port = 1 });
         await Should.ThrowAsync<ArgumentException>(() => client.ConfigureAsync("logs", new SettingsPatch()));
         await Should.ThrowAsync<ArgumentException>(() =>
-            client.SetDefaultsAsync(new SettingsPatch { ReplicationFactor = new(Limits.ReplicationFactorMax + 1) }));
+            client.SetDefaultsAsync(new SettingsPatch { ReplicationFactor = new(NodeId.ReplicationFactorMax + 1) }));
         await Should.ThrowAsync<ArgumentException>(() => client.DeleteAsync("a b"));
         await Should.ThrowAsync<ArgumentException>(() => client.TrimAsync("logs", 0));
         await Should.ThrowAsync<ArgumentException>(() => client.TrimAsync("logs", 1, partition: -1));

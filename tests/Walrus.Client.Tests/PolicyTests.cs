@@ -57,7 +57,7 @@ public sealed class PolicyTests
         Refused(o => o.RequestTimeout = TimeSpan.FromDays(100), "RequestTimeout");
         Refused(o => o.ReconnectDelayMin = TimeSpan.FromHours(1), "ReconnectDelayMax");
         Refused(o => o.MaxInFlight = 0, "MaxInFlight");
-        Refused(o => o.MaxInFlight = Limits.ClientInFlightRequestsMax + 1, "MaxInFlight");
+        Refused(o => o.MaxInFlight = WalrusClientOptions.InFlightRequestsMax + 1, "MaxInFlight");
         Refused(o => o.MaxFrameBytes = 0, "MaxFrameBytes");
 
         static void Refused(Action<WalrusClientOptions> change, string name)
@@ -76,7 +76,7 @@ public sealed class PolicyTests
         {
             new() { Partition = -1 },
             new() { ReadAhead = 0 },
-            new() { ReadAhead = Limits.ClientReadAheadEntriesMax + 1 },
+            new() { ReadAhead = ReadAhead.EntriesMax + 1 },
             new() { PollDelayMin = TimeSpan.Zero },
             new() { PollDelayMin = TimeSpan.FromSeconds(2), PollDelayMax = TimeSpan.FromSeconds(1) },
         })
@@ -121,9 +121,9 @@ public sealed class PolicyTests
         }
 
         ahead.Window.ShouldBe(100);
-        ahead.Hit(Limits.ClientReadAheadBytes / 2);
+        ahead.Hit(ReadAhead.AheadBytes / 2);
         ahead.Window.ShouldBe(2);
-        ahead.Hit(Limits.ClientReadAheadBytes * 2);
+        ahead.Hit(ReadAhead.AheadBytes * 2);
         ahead.Window.ShouldBe(1);
         ahead.Miss();
         ahead.Window.ShouldBe(1);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Walrus.Client.Producing;
 using Walrus.Protocol;
 using Walrus.Testing;
 using Walrus.Testing.Network;
@@ -343,7 +344,7 @@ public sealed class ProducerTests
         await using FakeServer server = new FakeServer().Serve(broker.Answer);
         await using WalrusProducer producer = new(Options(server));
         await Should.ThrowAsync<BrokerTooOldException>(() => producer.PutAsync("logs", new byte[] { 0xC3 }));
-        await Should.ThrowAsync<ArgumentException>(() => producer.PutAsync("logs", new byte[Limits.FrameBytesMax]));
+        await Should.ThrowAsync<ArgumentException>(() => producer.PutAsync("logs", new byte[FrameLimits.BytesMax]));
         await Should.ThrowAsync<ArgumentException>(() => producer.PutAsync("no name", Text(1)));
         broker.Entries().ShouldBeEmpty();
     }
@@ -367,7 +368,7 @@ public sealed class ProducerTests
             await Task.CompletedTask;
         });
         full.IsTransient.ShouldBeTrue();
-        taken.Count.ShouldBe(Limits.ClientProducerBytesWaitingMax / (1_000_000 + Limits.ReplyBytesMin));
+        taken.Count.ShouldBe(InFlightPuts.ProducerBytesWaitingMax / (1_000_000 + FrameLimits.ReplyBytesMin));
         go.Release(1_000);
         (await Task.WhenAll(taken).Soon()).Length.ShouldBe(taken.Count);
 
@@ -396,9 +397,9 @@ public sealed class ProducerTests
         Should.Throw<ArgumentException>(() => new WalrusProducer(new WalrusProducerOptions { Servers = [] }));
         Should.Throw<ArgumentException>(() =>
             new WalrusProducer(
-                new WalrusProducerOptions { Servers = [.. Enumerable.Repeat(default(ServerAddress), Limits.ClientServersMax + 1)] }));
+                new WalrusProducerOptions { Servers = [.. Enumerable.Repeat(default(ServerAddress), ServerAddress.ServersMax + 1)] }));
         Should.Throw<ArgumentException>(() =>
-            new WalrusProducer(new WalrusProducerOptions { DeliveryTimeout = Limits.ProducerDeliveryMax + TimeSpan.FromTicks(1) }));
+            new WalrusProducer(new WalrusProducerOptions { DeliveryTimeout = WalrusProducerOptions.DeliveryMax + TimeSpan.FromTicks(1) }));
         Should.Throw<ArgumentException>(() => new WalrusProducer(new WalrusProducerOptions { BatchBytes = 0 }));
     }
 

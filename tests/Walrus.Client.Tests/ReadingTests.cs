@@ -320,7 +320,7 @@ public sealed class ReadingTests
         FakePeer peer = await server.AcceptAsync();
         await peer.ReadAsync();
         await cancel.CancelAsync();
-        time.Advance(Limits.ClientLastEntryWait - TimeSpan.FromTicks(1));
+        time.Advance(WalrusClientOptions.LastEntryWait - TimeSpan.FromTicks(1));
         next.IsCompleted.ShouldBeFalse();
         time.Advance(TimeSpan.FromTicks(1));
         (await Should.ThrowAsync<OperationCanceledException>(() => next)).CancellationToken.ShouldBe(cancel.Token);

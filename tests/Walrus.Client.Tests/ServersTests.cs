@@ -7,6 +7,8 @@ namespace Walrus.Client.Tests;
 /// <summary>A client that knows several nodes of a cluster.</summary>
 public sealed class ServersTests
 {
+    private static readonly TimeSpan ConnectionProbeAfter = TimeSpan.FromMinutes(2);
+
     [Fact]
     public async Task Request_FirstServerCannotBeReached_IsDoneByTheNext()
     {
@@ -140,7 +142,7 @@ public sealed class ServersTests
     [Fact]
     public void Servers_MoreThanTheBound_AreRefused()
     {
-        ServerAddress[] many = [.. Enumerable.Range(1, Limits.ClientServersMax + 1).Select(port => new ServerAddress("a", port))];
+        ServerAddress[] many = [.. Enumerable.Range(1, ServerAddress.ServersMax + 1).Select(port => new ServerAddress("a", port))];
         Should.Throw<ArgumentException>(() => new WalrusClient(new WalrusClientOptions { Servers = many }));
         new WalrusClient(new WalrusClientOptions { Servers = many[1..] }).Dispose();
     }
@@ -155,10 +157,10 @@ public sealed class ServersTests
 
         socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive).ShouldBe(1);
         socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime)
-            .ShouldBe((int)Limits.ClientProbeAfter.TotalSeconds);
+            .ShouldBe((int)SocketKeepAlive.ProbeAfter.TotalSeconds);
         socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval)
-            .ShouldBe((int)Limits.ClientProbeEvery.TotalSeconds);
-        (Limits.ClientProbeAfter < TimeSpan.FromMinutes(4) && Limits.ConnectionProbeAfter < TimeSpan.FromMinutes(4))
+            .ShouldBe((int)SocketKeepAlive.ProbeEvery.TotalSeconds);
+        (SocketKeepAlive.ProbeAfter < TimeSpan.FromMinutes(4) && ConnectionProbeAfter < TimeSpan.FromMinutes(4))
             .ShouldBeTrue("that is when the first load balancers forget");
     }
 

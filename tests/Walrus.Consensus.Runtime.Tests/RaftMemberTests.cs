@@ -5,9 +5,9 @@ public sealed class RaftMemberTests
     [Theory]
     [InlineData(1, 0)]
     [InlineData(2, 1)]
-    [InlineData(Limits.NodeIdMax, 0)]
-    [InlineData(1, Limits.NodeStoresMax)]
-    [InlineData(Limits.NodeIdMax, Limits.NodeStoresMax)]
+    [InlineData(NodeId.NodeIdMax, 0)]
+    [InlineData(1, NodeId.NodeStoresMax)]
+    [InlineData(NodeId.NodeIdMax, NodeId.NodeStoresMax)]
     public void Of_ANodeAndItsStore_GivesBothBack(long node, long store)
     {
         NodeId member = RaftMember.Of(new NodeId(node), store);
@@ -24,9 +24,9 @@ public sealed class RaftMemberTests
 
     [Theory]
     [InlineData(0, 0)]
-    [InlineData(Limits.NodeIdMax + 1, 0)]
+    [InlineData(NodeId.NodeIdMax + 1, 0)]
     [InlineData(1, -1)]
-    [InlineData(1, Limits.NodeStoresMax + 1)]
+    [InlineData(1, NodeId.NodeStoresMax + 1)]
     public void Of_OneBeyondTheBounds_Throws(long node, long store) =>
         Should.Throw<ArgumentOutOfRangeException>(() => RaftMember.Of(new NodeId(node), store));
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Walrus.Broker;
 using Walrus.Broker.Hosting;
 using Walrus.Client;
+using Walrus.Cluster.Replication.Producers;
 using Walrus.Peers;
 using Walrus.Protocol;
 using Walrus.Testing;
@@ -44,9 +45,9 @@ internal sealed class ForgetfulBroker : IAsyncDisposable
         using RawConnection crowd = await RawConnection.ConnectAsync(_host.Client);
         string witness = (await crowd.AskAsync("PRODUCER"))!["OK ".Length..];
         (await crowd.AskAsync($"PRODUCE {topic} 0 {witness} 0 1 x")).ShouldStartWith("OK ");
-        _time.Leap(Limits.ProducerIdleMin + TimeSpan.FromMinutes(1));
+        _time.Leap(ProducerLimits.IdleMin + TimeSpan.FromMinutes(1));
 
-        List<string?> grants = await crowd.AskAllAsync([.. Enumerable.Repeat("PRODUCER", Limits.ProducersKeptSilentMax + 1)]);
+        List<string?> grants = await crowd.AskAllAsync([.. Enumerable.Repeat("PRODUCER", ProducerTable.ProducersKeptSilentMax + 1)]);
         (await crowd.AskAllAsync([.. grants.Select(grant => $"PRODUCE {topic} 0 {grant!["OK ".Length..]} 0 1 x")]))
             .ShouldAllBe(answer => answer!.StartsWith("OK ", StringComparison.Ordinal));
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Confluent.Kafka;
+using Walrus.Cluster;
 using Walrus.Durable.Kafka;
 
 namespace Walrus.Durable.Tests;
@@ -14,7 +15,7 @@ internal static class Program
     /// <summary>
     /// Longer than a broker looks for the leader of a partition: a request of a killed program may be carried out until then.
     /// </summary>
-    private static readonly TimeSpan LateMax = Limits.RouteWaitMax + TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LateMax = ClusterTimeouts.RouteWaitMax + TimeSpan.FromSeconds(2);
 
     public static Task Main(string[] arguments) => arguments is ["mock"]
         ? MockAsync()

@@ -8,6 +8,8 @@ namespace Walrus.Kafka.Tests;
 
 public sealed class KafkaRegexTests(ITestOutputHelper output)
 {
+    private const int ClusterTopicsMax = 100_000;
+
     private static readonly string[] Tokens =
     [
         .. @"a b A 1 _ - . * + ? | ( ) (?: (?i) (?-i: (?x) (?P<n> (?# [ [^ ] -[ [:alpha:] [: :] ^ $ \ \Q \E \b \B \d \W \p \pL".Split(' '),
@@ -73,8 +75,8 @@ public sealed class KafkaRegexTests(ITestOutputHelper output)
     {
         string pattern = string.Join('|', Enumerable.Range(0, 100).Select(static team => $@".*\.team-{team}\..*"));
 
-        Filter(pattern, [.. Enumerable.Range(0, Limits.ClusterTopicsMax).Select(static n => $"production.team-{n % 200}.events-{n}")])
-            .ShouldNotBeNull().Count.ShouldBe(Limits.ClusterTopicsMax / 2);
+        Filter(pattern, [.. Enumerable.Range(0, ClusterTopicsMax).Select(static n => $"production.team-{n % 200}.events-{n}")])
+            .ShouldNotBeNull().Count.ShouldBe(ClusterTopicsMax / 2);
     }
 
     [Fact]

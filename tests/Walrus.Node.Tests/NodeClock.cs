@@ -1,3 +1,5 @@
+using Walrus.Broker.Hosting;
+
 namespace Walrus.Node.Tests;
 
 /// <summary>
@@ -6,8 +8,10 @@ namespace Walrus.Node.Tests;
 /// </summary>
 internal sealed class NodeClock : TimeProvider
 {
-    /// <summary>A running node reads its clock once per <see cref="Limits.NodeBeat"/>, so a longer gap is a stall.</summary>
-    private static readonly long GapMax = ToTimestamp(2 * Limits.NodeBeat);
+    /// <summary>
+    /// A running node reads its clock once per <see cref="CoalescingTimeProvider.NodeBeat"/>, so a longer gap is a stall.
+    /// </summary>
+    private static readonly long GapMax = ToTimestamp(2 * CoalescingTimeProvider.NodeBeat);
 
     /// <summary>Shorter timers are pauses that tests wait for.</summary>
     private static readonly TimeSpan TimeoutMin = TimeSpan.FromSeconds(2);
@@ -94,7 +98,8 @@ internal sealed class NodeClock : TimeProvider
                 }
 
                 // Short steps end the extension soon after a peer joins.
-                _ = _inner.Change(left < Limits.NodeBeat ? left : Limits.NodeBeat, Timeout.InfiniteTimeSpan);
+                _ = _inner.Change(
+                    left < CoalescingTimeProvider.NodeBeat ? left : CoalescingTimeProvider.NodeBeat, Timeout.InfiniteTimeSpan);
                 return true;
             }
         }

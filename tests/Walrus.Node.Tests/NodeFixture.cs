@@ -5,6 +5,7 @@ using Walrus.Broker.Hosting;
 using Walrus.Broker.Node;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Peers;
+using Walrus.Storage;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests;
@@ -32,8 +33,8 @@ internal sealed class NodeFixture : IAsyncDisposable
             Client = new ListenAddress("127.0.0.1", 0),
             Http = new ListenAddress("127.0.0.1", 0),
             Raft = new ListenAddress("127.0.0.1", 0),
-            JournalFileBytes = options.JournalFileBytes == Limits.JournalFileBytesDefault ? JournalFileBytes : options.JournalFileBytes,
-            JournalFiles = Limits.JournalFilesMin,
+            JournalFileBytes = options.JournalFileBytes == LogOptions.JournalFileBytesDefault ? JournalFileBytes : options.JournalFileBytes,
+            JournalFiles = LogOptions.JournalFileCountMin,
             LogLevels = new LogLevels(Microsoft.Extensions.Logging.LogLevel.None, []),
         };
     }

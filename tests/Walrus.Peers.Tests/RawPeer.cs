@@ -104,7 +104,7 @@ internal sealed class RawPeer : IDisposable
         while (true)
         {
             ReadOnlySequence<byte> buffer = new(_received);
-            if (FrameCodec.TryRead(ref buffer, Limits.PeerFrameBytesMax, out Frame frame) == FrameStatus.Frame)
+            if (FrameCodec.TryRead(ref buffer, PeerOptions.PeerFrameBytesMax, out Frame frame) == FrameStatus.Frame)
             {
                 frame = new Frame(frame.Header, new ReadOnlySequence<byte>(frame.Payload.ToArray()));
                 _received = buffer.ToArray();

@@ -76,7 +76,7 @@ internal sealed class TestNode : IAsyncDisposable
     {
         // What a failed test leaves in flight ends when time passes, and nobody else lets it pass any more.
         Task disposing = Network.DisposeAsync().AsTask();
-        await (_time is null ? disposing.Soon() : Wait.AdvancingAsync(disposing, _time, Limits.PeerDrainMax / 10));
+        await (_time is null ? disposing.Soon() : Wait.AdvancingAsync(disposing, _time, PeerOptions.DrainMax / 10));
         if (_listener is not null)
         {
             await _listener.DisposeAsync();
@@ -94,8 +94,10 @@ internal sealed class TestNode : IAsyncDisposable
         {
             options = options with
             {
-                IdleTimeout = options.IdleTimeout == Limits.PeerIdleDefault ? Limits.PeerWaitMax : options.IdleTimeout,
-                HandshakeTimeout = options.HandshakeTimeout == Limits.PeerHandshakeDefault ? Limits.PeerWaitMax : options.HandshakeTimeout,
+                IdleTimeout = options.IdleTimeout == PeerOptions.IdleDefault ? PeerOptions.WaitMax : options.IdleTimeout,
+                HandshakeTimeout = options.HandshakeTimeout == PeerOptions.HandshakeDefault
+                    ? PeerOptions.WaitMax
+                    : options.HandshakeTimeout,
             };
         }
 

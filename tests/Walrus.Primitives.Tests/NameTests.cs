@@ -4,10 +4,10 @@ namespace Walrus.Primitives.Tests;
 public sealed class NameTests
 {
     public static TheoryData<string> Plain =>
-        new("a", "A-Z_0.9", "...", ".a", "__walrus_cursors", "-", new string('n', Limits.NameCharsMax));
+        new("a", "A-Z_0.9", "...", ".a", "__walrus_cursors", "-", new string('n', NameRules.CharsMax));
 
     public static TheoryData<string> OtherWords =>
-        new(".", "..", "a/b", "a\\b", "größe", "тема", "user:42", "a*", "😀", new string('ß', Limits.NameCharsMax / 2));
+        new(".", "..", "a/b", "a\\b", "größe", "тема", "user:42", "a*", "😀", new string('ß', NameRules.CharsMax / 2));
 
     public static TheoryData<string> Bad => new(
         "",
@@ -17,8 +17,8 @@ public sealed class NameTests
         "a\u00a0b",
         "a\u2003",
         "\u0085",
-        new string('n', Limits.NameCharsMax + 1),
-        new string('ß', (Limits.NameCharsMax / 2) + 1));
+        new string('n', NameRules.CharsMax + 1),
+        new string('ß', (NameRules.CharsMax / 2) + 1));
 
     [Theory]
     [MemberData(nameof(OtherWords))]

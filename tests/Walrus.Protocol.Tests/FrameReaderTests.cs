@@ -85,10 +85,10 @@ public sealed class FrameReaderTests
     public void TryRead_LongestDroppedBody_IsDroppedInPieces()
     {
         FrameReader reader = new(FrameBytesMax);
-        ReadOnlySequence<byte> buffer = new(Header(Limits.DroppedFrameBytesMax));
+        ReadOnlySequence<byte> buffer = new(Header(FrameLimits.DroppedFrameBytesMax));
         reader.TryRead(ref buffer, out _).ShouldBe(FrameReadStatus.InvalidLength);
         byte[] piece = new byte[1024 * 1024];
-        for (int i = 0; i < Limits.DroppedFrameBytesMax / piece.Length; i++)
+        for (int i = 0; i < FrameLimits.DroppedFrameBytesMax / piece.Length; i++)
         {
             buffer = new(piece);
             reader.TryRead(ref buffer, out _).ShouldBe(FrameReadStatus.NeedMore);
@@ -101,7 +101,7 @@ public sealed class FrameReaderTests
     }
 
     [Theory]
-    [InlineData((uint)Limits.DroppedFrameBytesMax + 1)]
+    [InlineData((uint)FrameLimits.DroppedFrameBytesMax + 1)]
     [InlineData(0x50545448u)] // "HTTP"
     [InlineData(uint.MaxValue)]
     public void TryRead_BeyondWhatIsDropped_IsFatalForGood(uint length)

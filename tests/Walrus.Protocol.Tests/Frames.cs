@@ -8,7 +8,7 @@ internal static class Frames
 {
     public static List<string> Bodies(ReadOnlyMemory<byte> frames)
     {
-        FrameReader reader = new(Limits.FrameBytesMax);
+        FrameReader reader = new(FrameLimits.BytesMax);
         ReadOnlySequence<byte> rest = new(frames);
         List<string> bodies = [];
         while (reader.TryRead(ref rest, out ReadOnlySequence<byte> body) == FrameReadStatus.Frame)

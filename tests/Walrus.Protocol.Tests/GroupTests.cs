@@ -79,10 +79,10 @@ public sealed class GroupTests
     [Fact]
     public void Ack_OfTooManyReceipts_IsRefusedHoweverLong()
     {
-        string most = string.Join(' ', Enumerable.Repeat("0.1.2.3", Limits.GroupReceiptsMax));
-        RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {most}")).Group!.Receipts.Count.ShouldBe(Limits.GroupReceiptsMax);
+        string most = string.Join(' ', Enumerable.Repeat("0.1.2.3", QueueLimits.ReceiptsMax));
+        RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {most}")).Group!.Receipts.Count.ShouldBe(QueueLimits.ReceiptsMax);
         RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {most} 0.1.2.3")).Error.ShouldBe(GroupErrors.TooManyReceipts);
-        RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {new string('1', Limits.ReceiptCharsMax + 1)}")).Error!
+        RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {new string('1', QueueLimits.ReceiptCharsMax + 1)}")).Error!
             .ShouldStartWith("invalid receipt 1");
         RequestParser.Parse(Encoding.UTF8.GetBytes($"ACK logs g {new string('1', 1_000_000)}")).Error.ShouldNotBeNull();
     }
@@ -90,7 +90,7 @@ public sealed class GroupTests
     [Fact]
     public void Group_WhoseNameIsTooLong_IsCutInTheAnswer() =>
         RequestParser.Parse(Encoding.UTF8.GetBytes($"GROUP logs {new string('g', 300)}")).Error
-            .ShouldBe($"invalid group name {new string('g', Limits.NameCharsMax)}...");
+            .ShouldBe($"invalid group name {new string('g', NameRules.CharsMax)}...");
 
     /// <summary>A socket's pipe sends each of its pieces by itself.</summary>
     [Fact]

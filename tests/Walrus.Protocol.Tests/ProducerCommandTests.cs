@@ -56,8 +56,8 @@ public sealed class ProducerCommandTests
     }
 
     [Theory]
-    [InlineData(Limits.ProducerBatchEntriesMax, RequestKind.Produce)]
-    [InlineData(Limits.ProducerBatchEntriesMax + 1, RequestKind.Invalid)]
+    [InlineData(ProducerLimits.ProducerBatchEntriesMax, RequestKind.Produce)]
+    [InlineData(ProducerLimits.ProducerBatchEntriesMax + 1, RequestKind.Invalid)]
     public void Parse_OfSoManyEntries_TakesThemUpToTheBound(int entries, RequestKind kind) =>
         RequestParser.Parse(Encoding.ASCII.GetBytes($"PRODUCE logs 0 1 0 0 {string.Join(',', Enumerable.Repeat("0", entries))} "))
             .Kind.ShouldBe(kind);
@@ -69,7 +69,7 @@ public sealed class ProducerCommandTests
             from entries in ArbMap.Default.GeneratorFor<NonNull<string>>()
                 .Select(text => new string([.. text.Get.Where(letter => !char.IsSurrogate(letter))])).NonEmptyListOf()
             from cut in Gen.Choose(0, 200)
-            select (entries.Take(Limits.ProducerBatchEntriesMax).ToArray(), cut);
+            select (entries.Take(ProducerLimits.ProducerBatchEntriesMax).ToArray(), cut);
         Prop.ForAll(batch.ToArbitrary(), given =>
         {
             ArrayBufferWriter<byte> frame = new();

@@ -7,7 +7,7 @@ namespace Walrus.Protocol.Tests;
 
 public sealed class RequestParserTests
 {
-    private static readonly string LongName = new('n', Limits.NameCharsMax + 1);
+    private static readonly string LongName = new('n', NameRules.CharsMax + 1);
 
     public static TheoryData<string, string> Refusals { get; } = new()
     {
@@ -77,7 +77,7 @@ public sealed class RequestParserTests
         { "CONFIGURE logs {}", "invalid settings: no setting is named" },
         { "CONFIGURE logs []", "invalid settings: not a JSON object of settings" },
         { "CONFIGURE logs x", "invalid settings: not a JSON object of settings" },
-        { $"CONFIGURE logs {new string('x', Limits.SettingsJsonBytesMax + 1)}", "invalid settings: longer than 4096 bytes" },
+        { $"CONFIGURE logs {new string('x', SettingsPatchJson.BytesMax + 1)}", "invalid settings: longer than 4096 bytes" },
         { "DEFAULTS x", "invalid settings: not a JSON object of settings" },
         { "DEFAULTS {\"acks\":\"all\"}", "invalid settings: acks must be \"none\", \"leader\" or \"quorum\", or null for the default" },
         { "REMOVE", "REMOVE requires a node" },
@@ -164,7 +164,7 @@ public sealed class RequestParserTests
 
     [Theory]
     [InlineData("REMOVE 3", RequestKind.Remove, 3, false)]
-    [InlineData("REMOVE 1152921504606846976 force ", RequestKind.Remove, Limits.MetadataNumberMax, true)]
+    [InlineData("REMOVE 1152921504606846976 force ", RequestKind.Remove, Offset.NumberMax, true)]
     [InlineData("DRAIN 007", RequestKind.Drain, 7, false)]
     [InlineData("UNDRAIN 1 ", RequestKind.Undrain, 1, false)]
     public void Parse_NodeCommand_HasTheNode(string command, RequestKind kind, long node, bool isForced)

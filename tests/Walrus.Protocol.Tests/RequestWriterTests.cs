@@ -48,8 +48,8 @@ public sealed class RequestWriterTests
     [Fact]
     public void Write_LongestFetch_IsParsedBack()
     {
-        TopicName name = new(new string('n', Limits.NameCharsMax));
-        TopicId id = new(Limits.MetadataNumberMax);
+        TopicName name = new(new string('n', NameRules.CharsMax));
+        TopicId id = new(Offset.NumberMax);
         ReadOnlyMemory<byte> body =
             Frames.Body(o => RequestWriter.WriteFetch(o, name, new SegmentNumber(int.MaxValue), long.MaxValue, int.MaxValue, id));
         Request request = RequestParser.Parse(body);

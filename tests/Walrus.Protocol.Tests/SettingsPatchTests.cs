@@ -15,10 +15,10 @@ public sealed class SettingsPatchTests
             """{"replication_factor": 7, "acks": "leader", "segment_entries": 1, "segment_bytes": 1152921504606846976, "retention_age": 0, "retention_bytes": 10}""")
             .ShouldBe(new SettingsPatch
             {
-                ReplicationFactor = new(Limits.ReplicationFactorMax),
+                ReplicationFactor = new(NodeId.ReplicationFactorMax),
                 Acks = new(AckMode.Leader),
                 SegmentEntries = new(1),
-                SegmentBytes = new(Limits.MetadataNumberMax),
+                SegmentBytes = new(Offset.NumberMax),
                 RetentionAge = new(TimeSpan.Zero),
                 RetentionBytes = new(10),
             });
@@ -27,8 +27,8 @@ public sealed class SettingsPatchTests
         reset.SegmentBytes.Over(5).ShouldBeNull();
         reset.SegmentEntries.Over(5).ShouldBe(5);
         Read("""{"acks":"none"}""").Acks.Over(AckMode.Quorum).ShouldBe(AckMode.None);
-        Read($$"""{"retention_age":{{(long)Limits.RetentionAgeMax.TotalMilliseconds}}}""").RetentionAge.Value
-            .ShouldBe(Limits.RetentionAgeMax);
+        Read($$"""{"retention_age":{{(long)EntryTimestamp.RetentionAgeMax.TotalMilliseconds}}}""").RetentionAge.Value
+            .ShouldBe(EntryTimestamp.RetentionAgeMax);
     }
 
     [Theory]
@@ -69,10 +69,10 @@ public sealed class SettingsPatchTests
     [Fact]
     public void Read_LongNamesAndLongObjects_AreCutAndRefused()
     {
-        string name = new('n', Limits.SettingNameCharsShown + 1);
+        string name = new('n', SettingsPatchJson.SettingNameCharsShown + 1);
         Error($"{{\"{name}\":1}}").ShouldBe($"unknown setting {name[..^1]}...");
-        string padded = "{\"acks\":\"none\"" + new string(' ', Limits.SettingsJsonBytesMax - 15) + "}";
-        padded.Length.ShouldBe(Limits.SettingsJsonBytesMax);
+        string padded = "{\"acks\":\"none\"" + new string(' ', SettingsPatchJson.BytesMax - 15) + "}";
+        padded.Length.ShouldBe(SettingsPatchJson.BytesMax);
         Read(padded).Acks.Value.ShouldBe(AckMode.None);
         Error(padded + " ").ShouldBe("longer than 4096 bytes");
     }
@@ -82,7 +82,7 @@ public sealed class SettingsPatchTests
     {
         SettingsPatch patch = new()
         {
-            ReplicationFactor = (given & 1) == 0 ? default : new(1 + (number.Get % Limits.ReplicationFactorMax)),
+            ReplicationFactor = (given & 1) == 0 ? default : new(1 + (number.Get % NodeId.ReplicationFactorMax)),
             Acks = (given & 2) == 0 ? default : new((given & 4) == 0 ? null : (AckMode)(number.Get % 3)),
             SegmentEntries = (given & 8) == 0 ? default : new(number.Get),
             SegmentBytes = (given & 16) == 0 ? default : new((given & 32) == 0 ? null : number.Get),

@@ -71,7 +71,7 @@ public sealed class BudgetTests
             .Aggregate(Source(SchemaType.Json, "{}"), static (inner, _) => new SchemaSource(SchemaType.Json, "{}", [new("inner", inner)]));
 
         SchemaParser.TryParse(source, normalizes: false, SchemaBudget.ForStoredSchema(), out _, out string? problem).ShouldBeFalse();
-        problem!.ShouldContain($"{Limits.SchemaDepthMax} levels");
+        problem!.ShouldContain($"{SchemaLimits.DepthMax} levels");
     }
 
     [Fact]

@@ -81,7 +81,7 @@ public sealed class FuzzTests(ITestOutputHelper output)
             return;
         }
 
-        Utf8JsonReader reader = new(json.Span, new JsonReaderOptions { MaxDepth = Limits.SchemaDepthMax + 1 });
+        Utf8JsonReader reader = new(json.Span, new JsonReaderOptions { MaxDepth = SchemaLimits.DepthMax + 1 });
         reader.Read().ShouldBeTrue();
         reader.Skip();
         reader.BytesConsumed.ShouldBe(json.Length);

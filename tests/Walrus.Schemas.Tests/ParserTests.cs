@@ -82,8 +82,8 @@ public sealed class ParserTests
     [InlineData(SchemaType.Protobuf, "message M{/*}*/")]
     [InlineData(SchemaType.Protobuf, "message M{reserved \"}\\\\\";")]
     public void Parse_DeeplyNestedText_IsRejected(SchemaType type, string level) =>
-        Problem(type, string.Concat(Enumerable.Repeat(level, Limits.SchemaBytesMax / level.Length)))
-            .ShouldContain($"{Limits.SchemaDepthMax}");
+        Problem(type, string.Concat(Enumerable.Repeat(level, SchemaLimits.BytesMax / level.Length)))
+            .ShouldContain($"{SchemaLimits.DepthMax}");
 
     [Fact]
     public void Parse_LargeReferences_AreRejectedUnlessTheSchemaIsStored()

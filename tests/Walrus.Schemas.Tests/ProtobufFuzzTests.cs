@@ -117,7 +117,7 @@ public sealed class ProtobufFuzzTests(ITestOutputHelper output)
     {
         if (schema.TryDecode(payload, out ReadOnlyMemory<byte> json, out string? problem))
         {
-            JsonElement.Parse(json.Span, new JsonDocumentOptions { MaxDepth = Limits.SchemaDepthMax + 1 })
+            JsonElement.Parse(json.Span, new JsonDocumentOptions { MaxDepth = SchemaLimits.DepthMax + 1 })
                 .ValueKind.ShouldBe(JsonValueKind.Object);
         }
 

@@ -11,7 +11,7 @@ namespace Walrus.Benchmarks.Floors;
 /// </summary>
 internal sealed class BackendComparison : IDisposable
 {
-    private const long FileBytes = Limits.JournalFileBytesDefault;
+    private const long FileBytes = LogOptions.JournalFileBytesDefault;
     private const int Slices = 30;
 
     /// <summary>Unmeasured: first touches, and the compiler at work.</summary>

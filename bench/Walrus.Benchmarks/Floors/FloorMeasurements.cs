@@ -13,7 +13,7 @@ namespace Walrus.Benchmarks.Floors;
 /// </summary>
 internal sealed unsafe class FloorMeasurements : IDisposable
 {
-    private const long FileBytes = Limits.JournalFileBytesDefault;
+    private const long FileBytes = LogOptions.JournalFileBytesDefault;
 
     private readonly string _path;
     private readonly TimeSpan _time;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Walrus.Storage;
 using Walrus.Storage.Files;
+using Walrus.Storage.Packs;
 
 namespace Walrus.Benchmarks.Floors;
 
@@ -8,7 +9,7 @@ namespace Walrus.Benchmarks.Floors;
 internal sealed class OutputComparison(string directory)
 {
     private const int Rounds = 12;
-    private const long FileBytes = Limits.JournalFileBytesDefault;
+    private const long FileBytes = LogOptions.JournalFileBytesDefault;
     private readonly OsFileSystem _files = new(JournalBackend.Positioned);
 
     /// <summary>Both ways, each the median of 12 files of 64 MiB.</summary>
@@ -43,8 +44,8 @@ internal sealed class OutputComparison(string directory)
     private (double Seconds, double Processor) WriteOne(FileOpening way)
     {
         string path = Path.Combine(directory, $"output-{way}");
-        using AlignedBuffer even = new(Limits.PackWriteBytes);
-        using AlignedBuffer odd = new(Limits.PackWriteBytes);
+        using AlignedBuffer even = new(PackOutput.WriteBytes);
+        using AlignedBuffer odd = new(PackOutput.WriteBytes);
         even.Span.Fill(1);
         odd.Span.Fill(2);
         using Process process = Process.GetCurrentProcess();
@@ -52,9 +53,9 @@ internal sealed class OutputComparison(string directory)
         long start = Stopwatch.GetTimestamp();
         using (IFile file = _files.Open(path, way))
         {
-            for (long at = 0; at < FileBytes; at += Limits.PackWriteBytes)
+            for (long at = 0; at < FileBytes; at += PackOutput.WriteBytes)
             {
-                file.StartWrite(at, at / Limits.PackWriteBytes % 2 == 0 ? even : odd, Limits.PackWriteBytes);
+                file.StartWrite(at, at / PackOutput.WriteBytes % 2 == 0 ? even : odd, PackOutput.WriteBytes);
             }
 
             file.Flush();

@@ -28,8 +28,9 @@ internal static unsafe class RingFloor
         byte[] entry = new byte[options.EntryBytes];
         new Random(1).NextBytes(entry);
         MappedFile[] files =
-            [.. Enumerable.Range(0, Limits.JournalFilesDefault).Select(i => new MappedFile(Path.Combine(options.Directory, $"ring{i}")))];
-        int perFile = (int)(Limits.JournalFileBytesDefault / (HeaderBytes + entry.Length));
+            [.. Enumerable.Range(0, LogOptions.JournalFileCountDefault)
+                .Select(i => new MappedFile(Path.Combine(options.Directory, $"ring{i}")))];
+        int perFile = (int)(LogOptions.JournalFileBytesDefault / (HeaderBytes + entry.Length));
         int number = 0;
         foreach (MappedFile file in files)
         {
@@ -38,7 +39,7 @@ internal static unsafe class RingFloor
         }
 
         Measurement result = RepeatedRun.Bursts(
-            $"copy + CRC with header, {entry.Length} B, {Limits.JournalFilesDefault} mapped files, "
+            $"copy + CRC with header, {entry.Length} B, {LogOptions.JournalFileCountDefault} mapped files, "
                 + $"{(flushesBetween ? "flushed in between" : "never flushed")} [no flush]",
             options.Time,
             perFile,
@@ -84,18 +85,18 @@ internal static unsafe class RingFloor
             _path = path;
             using (IFile file = new OsFileSystem(JournalBackend.Positioned).Open(path, FileOpening.New))
             {
-                file.Allocate(Limits.JournalFileBytesDefault);
+                file.Allocate(LogOptions.JournalFileBytesDefault);
             }
 
             _handle = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
             _mapping = MemoryMappedFile.CreateFromFile(
                 _handle,
                 null,
-                Limits.JournalFileBytesDefault,
+                LogOptions.JournalFileBytesDefault,
                 MemoryMappedFileAccess.ReadWrite,
                 HandleInheritability.None,
                 leaveOpen: true);
-            _view = _mapping.CreateViewAccessor(0, Limits.JournalFileBytesDefault);
+            _view = _mapping.CreateViewAccessor(0, LogOptions.JournalFileBytesDefault);
             _view.SafeMemoryMappedViewHandle.AcquirePointer(ref _bytes);
         }
 

@@ -91,7 +91,7 @@ internal sealed class SharedCommit(SafeFileHandle file, string path, byte[] entr
             RandomAccess.Write(
                 file,
                 _writing.AsSpan(0, _answered.Count * _recordBytes),
-                group % (Limits.JournalFileBytesDefault / _writing.Length) * _writing.Length);
+                group % (LogOptions.JournalFileBytesDefault / _writing.Length) * _writing.Length);
             FileFlush.Data(file, path);
             _answered.ForEach(_done.Add);
             _answered.Clear();

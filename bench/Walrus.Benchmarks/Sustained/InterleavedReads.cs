@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Storage;
+using Walrus.Storage.Packing;
 
 namespace Walrus.Benchmarks.Sustained;
 
@@ -21,7 +22,7 @@ internal static partial class InterleavedReads
     private const int AdviceNotNeeded = 4;
 
     /// <summary>The shortest turn with which files are kept, and a long one.</summary>
-    private static readonly int[] TurnBytes = [Limits.KeptStretchBytesMin, 256 * 1024];
+    private static readonly int[] TurnBytes = [ArchivePolicy.KeptStretchBytesMin, 256 * 1024];
 
     public static async Task MeasureAsync(BenchOptions options)
     {

@@ -13,7 +13,7 @@ internal static class ReadPath
 {
     private const int StoredBytes = 512 * 1024 * 1024;
     private const int RecentBytes = 16 * 1024 * 1024;
-    private static readonly int[] ReadBytes = [256 * 1024, Limits.ReadBytesDefault, 64 * 1024];
+    private static readonly int[] ReadBytes = [256 * 1024, PartitionLog.ReadBytesDefault, 64 * 1024];
 
     public static async Task MeasureAsync(BenchOptions options, FloorMeasurements floors, BenchTable table)
     {
@@ -54,7 +54,8 @@ internal static class ReadPath
         await using EngineRun run = await EngineRun.OpenAsync(options, FsyncSchedule.NoFsync);
         PartitionLog log = await run.TopicAsync("recovered");
         NewEntry[] batch = [.. Enumerable.Repeat(new NewEntry(EngineRun.Payload(options.EntryBytes)), 100)];
-        for (long bytes = 0; bytes < Limits.JournalFileBytesDefault - (2 * RecentBytes / 16); bytes += batch.Length * options.EntryBytes)
+        const long FilledBytes = LogOptions.JournalFileBytesDefault - (2 * RecentBytes / 16);
+        for (long bytes = 0; bytes < FilledBytes; bytes += batch.Length * options.EntryBytes)
         {
             _ = await log.AppendAsync(batch);
         }

@@ -1,5 +1,6 @@
 using Walrus.Client;
 using Walrus.Protocol;
+using Walrus.Security;
 
 namespace Walrus.Backup;
 
@@ -44,7 +45,7 @@ internal static class AccessRestore
             }
         }
 
-        foreach (var names in (saved.RevokedUsers ?? []).Except(existing, StringComparer.Ordinal).Chunk(Limits.AccessChangesMax))
+        foreach (var names in (saved.RevokedUsers ?? []).Except(existing, StringComparer.Ordinal).Chunk(AccessChange.ChangesMax))
         {
             await client.ChangeAccessAsync(new AccessPatch { RevokedUsers = names }, cancellationToken);
         }
@@ -53,9 +54,9 @@ internal static class AccessRestore
         var grants = (saved.Grants ?? []).Except(there.Grants).ToLookup(static grant => grant.IsDenied);
         AccessPatch[] patches =
         [
-            .. grants[true].Chunk(Limits.AccessChangesMax).Select(static batch => new AccessPatch { Grants = batch }),
+            .. grants[true].Chunk(AccessChange.ChangesMax).Select(static batch => new AccessPatch { Grants = batch }),
             .. users.Chunk(UsersPerRequest).Select(static batch => new AccessPatch { Users = batch }),
-            .. grants[false].Chunk(Limits.AccessChangesMax).Select(static batch => new AccessPatch { Grants = batch }),
+            .. grants[false].Chunk(AccessChange.ChangesMax).Select(static batch => new AccessPatch { Grants = batch }),
         ];
         foreach (var patch in patches)
         {

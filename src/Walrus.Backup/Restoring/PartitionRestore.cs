@@ -80,7 +80,7 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
                 throw GapError();
             }
 
-            await SendAsync(Limits.ProducerBatchesInFlightMax);
+            await SendAsync(ProducerLimits.BatchesInFlightMax);
         }
 
         if (!batches.TryFinish())
@@ -119,7 +119,7 @@ internal sealed class PartitionRestore(IObjectStore store, BackupTopic topic, Ba
     private async Task AppendAsync(
         WalrusClient client, TopicId? id, Queue<RegroupedBatch> queue, ICopyProgress progress, CancellationToken cancellationToken)
     {
-        var inFlight = queue.Take(Limits.ProducerBatchesInFlightMax).Select(batch =>
+        var inFlight = queue.Take(ProducerLimits.BatchesInFlightMax).Select(batch =>
         {
             var frame = new ArrayBufferWriter<byte>();
             if (id is { } known)

@@ -36,7 +36,7 @@ internal sealed class RestoreRunner(RetryingClient retrying, ICopyProgress progr
     /// Permissive Kafka topic settings that apply while records are restored. Backups hold decompressed batches, which may exceed the
     /// topic's own <c>max.message.bytes</c>.
     /// </summary>
-    private static readonly string AnyBatch = $"max.message.bytes={Limits.BatchBytesMax}\nmessage.timestamp.after.max.ms={long.MaxValue}\n";
+    private static readonly string AnyBatch = $"max.message.bytes={BatchLimits.BytesMax}\nmessage.timestamp.after.max.ms={long.MaxValue}\n";
 
     /// <summary>Restores the requested topics, with their records from <paramref name="store"/>.</summary>
     public async Task<IReadOnlyList<BackupTopic>> RunAsync(IObjectStore store, RestoreRequest request, CancellationToken cancellationToken)

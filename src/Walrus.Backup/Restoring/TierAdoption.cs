@@ -15,7 +15,7 @@ internal sealed class TierAdoption(RetryingClient retrying, IObjectStore store, 
     private const int SegmentsAtOnce = 200;
 
     /// <summary>The schema IDs to skip for each lost cluster: as many as a registry can hold.</summary>
-    private const long SchemaIdsSkipped = Limits.SchemaVersionsMax;
+    private const long SchemaIdsSkipped = SchemaLimits.VersionsMax;
 
     /// <inheritdoc cref="TierInventory.Verifies"/>
     public bool Verifies { get; init; }

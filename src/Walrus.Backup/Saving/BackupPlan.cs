@@ -39,7 +39,7 @@ internal readonly record struct WantedSegment(int Number, long Base, long Epoch,
     }
 
     private static long Hash(string text) =>
-        BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))) & (Limits.MetadataNumberMax - 1);
+        BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))) & (Offset.NumberMax - 1);
 }
 
 /// <summary>The part of a segment, from <paramref name="First"/>, that is not yet backed up.</summary>

@@ -106,7 +106,7 @@ internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider tim
     /// <summary>Waits until no open transaction hides a record that the topic has now. Returns null if the topic is deleted.</summary>
     private async Task<TopicState?> WaitUntilStableAsync(SavedTopicDocument topic, CancellationToken cancellationToken)
     {
-        var (began, isReported, timeout) = (time.GetTimestamp(), false, Limits.TransactionAbandonedAfter);
+        var (began, isReported, timeout) = (time.GetTimestamp(), false, ProducerLimits.TransactionAbandonedAfter);
         for (TopicState? first = null; await FindAsync(topic, cancellationToken) is { } state;)
         {
             first ??= state;
@@ -119,7 +119,7 @@ internal sealed class ClusterCutReader(RetryingClient retrying, TimeProvider tim
             var subject = $"the open transaction at offset {open.StableOffset} of partition {open.Partition} of topic '{topic.Name}'";
             if (time.GetElapsedTime(began) > timeout)
             {
-                timeout = await FindLongestTimeoutAsync(topic, cancellationToken) + Limits.TransactionAbandonedAfter;
+                timeout = await FindLongestTimeoutAsync(topic, cancellationToken) + ProducerLimits.TransactionAbandonedAfter;
             }
 
             if (time.GetElapsedTime(began) > timeout)

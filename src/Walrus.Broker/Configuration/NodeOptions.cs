@@ -12,7 +12,16 @@ namespace Walrus.Broker.Configuration;
 /// <summary>The validated configuration of a node, from the command line and the environment.</summary>
 internal sealed record NodeOptions
 {
-    public const long BalanceBytesPerSecondDefault = Limits.RepairBytesPerSecond / 2;
+    /// <summary>Default client connection limit. Fits a file descriptor limit of 20,000.</summary>
+    public const int ConnectionsDefault = 10_000;
+
+    /// <summary>Default idle timeout for a partly received frame.</summary>
+    public static readonly TimeSpan FrameIdleDefault = TimeSpan.FromSeconds(30);
+
+    /// <summary>Default rollover check interval (<c>WALRUS_MONITOR_CHECK_MS</c>).</summary>
+    public static readonly TimeSpan MonitorIntervalDefault = TimeSpan.FromSeconds(10);
+
+    public const long BalanceBytesPerSecondDefault = SegmentPeers.RepairBytesPerSecond / 2;
     public const long CompactionBytesPerSecondDefault = 512L * 1024 * 1024;
     public const long CompactionMemoryBytesMax = KeyOffsetMap.MemoryBytesMax;
 
@@ -95,7 +104,7 @@ internal sealed record NodeOptions
     public TimeSpan ConsumerHeartbeatInterval { get; init; } = Walrus.Kafka.KafkaLimits.ConsumerHeartbeatInterval;
 
     /// <summary>Kafka's <c>transaction.max.timeout.ms</c>.</summary>
-    public TimeSpan TransactionTimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+    public TimeSpan TransactionTimeoutMax { get; init; } = ProducerLimits.TransactionTimeoutMax;
 
     /// <summary>The values that <see cref="TransactionTimeoutMax"/> can have. An idle transactional ID outlasts each of them.</summary>
     public static (int Min, int Max) TransactionTimeoutMaxRangeMs =>
@@ -172,7 +181,7 @@ internal sealed record NodeOptions
     public bool RecoversAccess { get; init; }
 
     /// <summary>The default replication factor. Used only when this node bootstraps a cluster.</summary>
-    public int ReplicationFactor { get; init; } = Limits.ReplicationFactorDefault;
+    public int ReplicationFactor { get; init; } = TopicConfiguration.ReplicationFactorDefault;
 
     /// <summary>The default acknowledgement policy. Used only when this node bootstraps a cluster.</summary>
     public AckPolicy Acks { get; init; } = AckPolicy.Quorum;
@@ -181,7 +190,7 @@ internal sealed record NodeOptions
     public ScrubOptions Scrub { get; init; } = ScrubOptions.Default;
 
     /// <summary>The maximum rate at which this node copies replicas from other nodes.</summary>
-    public long RepairBytesPerSecond { get; init; } = Limits.RepairBytesPerSecond;
+    public long RepairBytesPerSecond { get; init; } = SegmentPeers.RepairBytesPerSecond;
 
     /// <summary>The rate of disk balancing while this node is the metadata leader. Zero disables it.</summary>
     public long BalanceBytesPerSecond { get; init; } = BalanceBytesPerSecondDefault;
@@ -201,7 +210,7 @@ internal sealed record NodeOptions
     public FsyncSchedule Fsync { get; init; } = FsyncSchedule.SyncEach;
 
     /// <summary>The maximum size of a request frame's body, in bytes.</summary>
-    public int FrameBytesMax { get; init; } = Limits.FrameBytesDefault;
+    public int FrameBytesMax { get; init; } = FrameLimits.BytesDefault;
 
     /// <summary>Kafka's <c>message.max.bytes</c>, which includes the 12 bytes of a batch's offset and length fields.</summary>
     public int BatchBytesMax => FrameBytesMax + 12;
@@ -213,16 +222,16 @@ internal sealed record NodeOptions
     public long? StateMemoryBytes { get; init; }
 
     /// <summary>The maximum number of concurrent client connections.</summary>
-    public int ConnectionsMax { get; init; } = Limits.ConnectionsDefault;
+    public int ConnectionsMax { get; init; } = ConnectionsDefault;
 
     /// <summary>The idle timeout for a connection that has sent only part of a frame.</summary>
-    public TimeSpan FrameIdleMax { get; init; } = Limits.FrameIdleDefault;
+    public TimeSpan FrameIdleMax { get; init; } = FrameIdleDefault;
 
     /// <summary>The size of one journal file, in bytes.</summary>
-    public long JournalFileBytes { get; init; } = Limits.JournalFileBytesDefault;
+    public long JournalFileBytes { get; init; } = LogOptions.JournalFileBytesDefault;
 
     /// <summary>The number of files that the journal (the write-ahead log) reuses in rotation.</summary>
-    public int JournalFiles { get; init; } = Limits.JournalFilesDefault;
+    public int JournalFiles { get; init; } = LogOptions.JournalFileCountDefault;
 
     /// <summary>The journal's I/O backend. Null selects the best backend for <see cref="Fsync"/> on this system.</summary>
     public JournalBackend? JournalBackend { get; init; }
@@ -236,13 +245,13 @@ internal sealed record NodeOptions
     /// The record count at which a segment rolls over. It becomes the cluster default if this node bootstraps the cluster. With
     /// <see cref="IsSegmentEntriesSet"/>, it also overrides the cluster default for the segments that this node leads.
     /// </summary>
-    public long SegmentEntriesMax { get; init; } = Limits.SegmentEntriesDefault;
+    public long SegmentEntriesMax { get; init; } = TopicConfiguration.SegmentEntriesDefault;
 
     /// <summary>True when <see cref="SegmentEntriesMax"/> was set for this node.</summary>
     public bool IsSegmentEntriesSet { get; init; }
 
     /// <summary>The interval between checks for segments that must roll over.</summary>
-    public TimeSpan MonitorInterval { get; init; } = Limits.MonitorIntervalDefault;
+    public TimeSpan MonitorInterval { get; init; } = MonitorIntervalDefault;
 
     /// <summary>The failure timeout and the timeouts that follow it.</summary>
     public ClusterTimeouts Timeouts { get; init; } = ClusterTimeouts.Default;

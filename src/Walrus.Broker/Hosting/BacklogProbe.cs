@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
+using Walrus.Broker.Telemetry;
 
 namespace Walrus.Broker.Hosting;
 
@@ -59,7 +60,7 @@ internal sealed class BacklogProbe
             group value.Value by (backlog.Group, backlog.Topic.Name.Value) into same
             orderby same.Max() descending
             select new Measurement<double>(same.Max(), Label("group", same.Key.Group), Label("topic", same.Key.Value));
-        return all.Take(Limits.NamesInMetricsMax);
+        return all.Take(ConsumerProbe.NamesInMetricsMax);
     }
 
     private IEnumerable<Measurement<long>> Removed() =>

@@ -19,6 +19,12 @@ internal sealed partial class ClientConnectionHandler(
     ILogger<ClientConnectionHandler> log)
     : ConnectionHandler
 {
+    /// <summary>
+    /// How long a node waits for the first bytes of a connection that it is rejecting, to detect the protocol. Only native protocol clients
+    /// receive an error message.
+    /// </summary>
+    private static readonly TimeSpan RefusedWordsMax = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
 
     private long _warnedAt;
@@ -63,7 +69,7 @@ internal sealed partial class ClientConnectionHandler(
         WarnOfRejection(hasSlot);
         ProtocolDetector first = new(connection.Transport.Input, time);
         await using (ITimer timeout = time.CreateTimer(
-            static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.RefusedWordsMax, Timeout.InfiniteTimeSpan))
+            static state => ((ProtocolDetector)state!).CloseIdle(), first, RefusedWordsMax, Timeout.InfiniteTimeSpan))
         {
             if (await first.DetectAsync() is ClientProtocol.Kafka or ClientProtocol.Tls)
             {

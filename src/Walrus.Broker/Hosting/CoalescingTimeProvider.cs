@@ -1,11 +1,16 @@
 namespace Walrus.Broker.Hosting;
 
 /// <summary>
-/// Drives all periodic timers whose period is a multiple of <see cref="Limits.NodeBeat"/> from one underlying timer, to reduce an idle
+/// Drives all periodic timers whose period is a multiple of <see cref="NodeBeat"/> from one underlying timer, to reduce an idle
 /// node's thread wake-ups. A timer's first callback can be up to one tick early. Callbacks run sequentially and must be short.
 /// </summary>
 internal sealed class CoalescingTimeProvider : TimeProvider, IDisposable
 {
+    /// <summary>
+    /// Period of the one timer that drives a node's periodic tasks. A task shares this timer if its interval is a multiple of the period.
+    /// </summary>
+    public static readonly TimeSpan NodeBeat = TimeSpan.FromMilliseconds(100);
+
     private readonly Lock _gate = new();
     private readonly TimeProvider _inner;
     private readonly ITimer _timer;
@@ -15,7 +20,7 @@ internal sealed class CoalescingTimeProvider : TimeProvider, IDisposable
     public CoalescingTimeProvider(TimeProvider inner)
     {
         _inner = inner;
-        _timer = inner.CreateTimer(static state => ((CoalescingTimeProvider)state!).Beat(), this, Limits.NodeBeat, Limits.NodeBeat);
+        _timer = inner.CreateTimer(static state => ((CoalescingTimeProvider)state!).Beat(), this, NodeBeat, NodeBeat);
     }
 
     /// <inheritdoc/>
@@ -41,7 +46,7 @@ internal sealed class CoalescingTimeProvider : TimeProvider, IDisposable
     public void Dispose() => _timer.Dispose();
 
     private static bool IsShared(TimeSpan dueTime, TimeSpan period) =>
-        dueTime == period && period > TimeSpan.Zero && period.Ticks % Limits.NodeBeat.Ticks == 0;
+        dueTime == period && period > TimeSpan.Zero && period.Ticks % NodeBeat.Ticks == 0;
 
     private void Beat()
     {
@@ -128,7 +133,7 @@ internal sealed class CoalescingTimeProvider : TimeProvider, IDisposable
 
         private void Join(TimeSpan period)
         {
-            _every = (int)(period.Ticks / Limits.NodeBeat.Ticks);
+            _every = (int)(period.Ticks / NodeBeat.Ticks);
             _left = _every;
             _time.Change(timers => [.. timers, this]);
         }

@@ -13,11 +13,14 @@ namespace Walrus.Broker.Hosting;
 /// <summary>The node's client and HTTP endpoints. After Kestrel has bound them, the properties return the actual ports.</summary>
 internal sealed class Listeners
 {
+    /// <summary>Maximum connections to the health and metrics port.</summary>
+    public const int HttpConnectionsMax = 2048;
+
     private readonly IPEndPoint _clientConfigured;
     private readonly IPEndPoint? _httpConfigured;
     private readonly IPEndPoint? _kafkaConfigured;
     private readonly IPEndPoint[] _namedConfigured;
-    private readonly ConnectionSlots _httpSlots = new(Limits.HttpConnectionsMax);
+    private readonly ConnectionSlots _httpSlots = new(HttpConnectionsMax);
     private ListenOptions? _client;
     private ListenOptions? _http;
     private ListenOptions? _kafka;
@@ -83,7 +86,7 @@ internal sealed class Listeners
         ProtocolDetector first = new(connection.Transport.Input, time);
         ClientProtocol protocol;
         await using (ITimer timeout = time.CreateTimer(
-            static state => ((ProtocolDetector)state!).CloseIdle(), first, Limits.FrameIdleDefault, Timeout.InfiniteTimeSpan))
+            static state => ((ProtocolDetector)state!).CloseIdle(), first, NodeOptions.FrameIdleDefault, Timeout.InfiniteTimeSpan))
         {
             protocol = await first.DetectAsync();
         }

@@ -32,6 +32,26 @@ namespace Walrus.Broker.Hosting;
 /// </summary>
 internal sealed partial class NodeHost : IAsyncDisposable
 {
+    /// <summary>Maximum buffered response bytes per HTTP connection.</summary>
+    public const int ConnectionWriteBytesMax = 512 * 1024;
+
+    /// <summary>
+    /// TCP keep-alive idle time for client connections. Shorter than the four-minute idle timeout of some load balancers.
+    /// </summary>
+    public static readonly TimeSpan ConnectionProbeAfter = TimeSpan.FromMinutes(2);
+
+    /// <summary>Timeout for draining requests in flight at shutdown.</summary>
+    public static readonly TimeSpan ShutdownDrainMax = TimeSpan.FromSeconds(14);
+
+    /// <summary>Timeout for closing the store. Keeps the whole shutdown within the usual 30 s grace period.</summary>
+    public static readonly TimeSpan ShutdownCloseMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a standalone broker keeps running after a fatal error, so that health probes can read the cause.</summary>
+    private static readonly TimeSpan FailureShownFor = TimeSpan.FromSeconds(2);
+
+    /// <summary>Timeout for draining requests and transferring leadership after a storage failure.</summary>
+    private static readonly TimeSpan FailedDrainMax = TimeSpan.FromSeconds(1);
+
     private readonly WebApplication _app;
     private readonly NodeStore _store;
     private readonly ClusterNodeHandle _cluster;
@@ -150,10 +170,10 @@ internal sealed partial class NodeHost : IAsyncDisposable
         _app.Services.GetRequiredService<LifecycleState>().BeginStopping();
         Log.Stopping(_log);
         TimeSpan drainMax = isDead ? TimeSpan.Zero
-            : _store.Engine is { State: EngineState.Failed } ? Limits.FailedDrainMax
-            : Limits.ShutdownDrainMax;
+            : _store.Engine is { State: EngineState.Failed } ? FailedDrainMax
+            : ShutdownDrainMax;
         using CancellationTokenSource drain = new(drainMax);
-        if (drainMax == Limits.ShutdownDrainMax
+        if (drainMax == ShutdownDrainMax
             && _cluster.Failure is null
             && _app.Services.GetRequiredService<Lazy<KafkaConnectionServices>>() is { IsValueCreated: true } kafka)
         {
@@ -184,7 +204,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
             await _links.DisposeAsync();
         }
 
-        return await _store.CloseAsync(Limits.ShutdownCloseMax) && wasAsked;
+        return await _store.CloseAsync(ShutdownCloseMax) && wasAsked;
     }
 
     /// <summary>Stops the node if necessary, and releases its resources.</summary>
@@ -202,7 +222,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = "walrus" });
         builder.Logging.AddNodeLogging(options, OpenLogFile(options.LogFile));
-        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = Limits.ShutdownDrainMax);
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownDrainMax);
         builder.Services.Configure<ConsoleLifetimeOptions>(lifetime => lifetime.SuppressStatusMessages = true);
         if (!options.HandlesSignals)
         {
@@ -213,15 +233,15 @@ internal sealed partial class NodeHost : IAsyncDisposable
         builder.WebHost.UseKestrelCore();
         builder.WebHost.UseSockets(static sockets =>
         {
-            sockets.MaxReadBufferSize = Limits.ConnectionReadBytesMax;
-            sockets.MaxWriteBufferSize = Limits.ConnectionWriteBytesMax;
+            sockets.MaxReadBufferSize = ClientTransport.ConnectionReadBytesMax;
+            sockets.MaxWriteBufferSize = ConnectionWriteBytesMax;
             sockets.CreateBoundListenSocket = Listen;
         });
         builder.Services.AddSingleton<IConnectionListenerFactory, ClientTransport>();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxRequestHeadersTotalSize = 4 * Limits.LoginBytesMax; // An oversized token gets its own error.
+            kestrel.Limits.MaxRequestHeadersTotalSize = 4 * FrameLimits.LoginBytesMax; // An oversized token gets its own error.
             listeners.Configure(kestrel);
         });
         WebApplication app = builder.Build();
@@ -237,7 +257,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
     {
         Socket listener = SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint);
         listener.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        listener.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, (int)Limits.ConnectionProbeAfter.TotalSeconds);
+        listener.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, (int)ConnectionProbeAfter.TotalSeconds);
         return listener;
     }
 
@@ -332,7 +352,7 @@ internal sealed partial class NodeHost : IAsyncDisposable
         Log.Ended(_log, cause.Message);
         if (runtime.IsAlone)
         {
-            await Task.Delay(Limits.FailureShownFor, CancellationToken.None); // Gives monitoring time to read the cause from /readyz.
+            await Task.Delay(FailureShownFor, CancellationToken.None); // Gives monitoring time to read the cause from /readyz.
         }
 
         _app.Lifetime.StopApplication();

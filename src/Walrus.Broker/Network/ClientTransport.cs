@@ -19,6 +19,9 @@ internal sealed class ClientEndPoint(IPEndPoint at) : IPEndPoint(at.Address, at.
 internal sealed class ClientTransport(IOptions<SocketTransportOptions> options, NodeOptions node, TimeProvider time, ILoggerFactory loggers)
     : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
+    /// <summary>Maximum buffered request bytes per connection.</summary>
+    public const int ConnectionReadBytesMax = 256 * 1024;
+
     /// <inheritdoc/>
     public bool CanBind(EndPoint endpoint) => endpoint is IPEndPoint;
 
@@ -29,7 +32,7 @@ internal sealed class ClientTransport(IOptions<SocketTransportOptions> options, 
         {
             SocketAcceptor acceptor = new(options.Value.CreateBoundListenSocket(endpoint), time, loggers.CreateLogger<SocketAcceptor>());
             return new ValueTask<IConnectionListener>(endpoint is ClientEndPoint
-                ? new SocketListener(acceptor, Limits.ConnectionReadBytesMax, node.HasSocketThreads)
+                ? new SocketListener(acceptor, ConnectionReadBytesMax, node.HasSocketThreads)
                 : new HttpSocketListener(acceptor, options.Value, loggers));
         }
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)

@@ -9,6 +9,9 @@ namespace Walrus.Broker.Security;
 /// <summary>Authenticates the clients of all front ends. A wrong password or token is audited, and its response is delayed.</summary>
 internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? tokens, AuditLog audit, TimeProvider time)
 {
+    /// <summary>Delay before the response to a failed authentication.</summary>
+    public static readonly TimeSpan LoginPause = TimeSpan.FromMilliseconds(100);
+
     /// <summary>The SASL mechanism that sends the password in clear text.</summary>
     public const string Plain = "PLAIN";
 
@@ -71,7 +74,7 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
         {
             Plain when PlainServer.Parse(message.Span) is var (user, password) => LogInAsync(session, mechanism, user, password),
             OAuthBearerMessage.Mechanism when OAuthBearerMessage.Read(message.Span) is { } token => LogInAsync(session, mechanism, token),
-            OAuthBearerMessage.Mechanism => RejectAsync(session, mechanism, message.Length > Limits.LoginBytesMax
+            OAuthBearerMessage.Mechanism => RejectAsync(session, mechanism, message.Length > FrameLimits.LoginBytesMax
                 ? JwtValidator.TooLarge(message.Length - JwtValidator.SaslBytes)
                 : new LoginFailure("the SASL message has no bearer token")),
             _ when step.User is { } user => AdmitAsync(session, mechanism, user, LoginTerms.At(table, user) with { UsedPassword = true }),
@@ -237,9 +240,9 @@ internal sealed class Authenticator(Func<ClusterMetadata> state, JwtValidator? t
     private async ValueTask<bool> RejectAsync(ClientSession session, string mechanism, string reason, TimeSpan elapsed = default)
     {
         audit.LoginFailed(session, mechanism, reason);
-        if (elapsed < Limits.LoginPause)
+        if (elapsed < LoginPause)
         {
-            await Task.Delay(Limits.LoginPause - elapsed, time);
+            await Task.Delay(LoginPause - elapsed, time);
         }
 
         return false;

@@ -106,7 +106,7 @@ internal sealed class ClientSession(string host, bool isSecure, bool isLocal = f
         if (!_decisions.TryGetValue((operation, resource, name), out bool isAllowed))
         {
             isAllowed = table.Rules.Allows(PrincipalOf(user), operation, resource, name);
-            if (_decisions.Count < DecisionsMax && name.Length <= Limits.NameCharsMax)
+            if (_decisions.Count < DecisionsMax && name.Length <= NameRules.CharsMax)
             {
                 _decisions.Add((operation, resource, name), isAllowed);
             }

@@ -12,13 +12,16 @@ namespace Walrus.Broker.Security;
 /// </summary>
 internal sealed class JwtValidator(TokenOptions options, ITokenKeys keys)
 {
+    /// <summary>Allowed clock skew between a node and the token issuer.</summary>
+    public static readonly TimeSpan TokenClockSkew = TimeSpan.FromSeconds(30);
+
     /// <summary>The bytes that a SASL message adds to its token.</summary>
     public static readonly int SaslBytes = OAuthBearerMessage.Write("").Length;
 
     private const string OpaqueTokenFix = "have the provider issue signed JWT access tokens for this cluster. "
         + "Many do so only if the request names the API, with --sign-in-scope or with --sign-in-parameter audience=API";
 
-    private static readonly int BytesMax = Limits.LoginBytesMax - SaslBytes;
+    private static readonly int BytesMax = FrameLimits.LoginBytesMax - SaslBytes;
 
     private readonly JsonWebTokenHandler _handler = new() { MapInboundClaims = false };
 
@@ -77,7 +80,7 @@ internal sealed class JwtValidator(TokenOptions options, ITokenKeys keys)
 
         (ValidatedToken? valid, string? problem) = Read(
             JsonElement.Parse(Base64UrlEncoder.DecodeBytes(token.EncodedPayload)),
-            new DateTimeOffset(token.ValidTo) + Limits.TokenClockSkew,
+            new DateTimeOffset(token.ValidTo) + TokenClockSkew,
             options);
         return (valid, problem is null ? null : new(problem));
     }
@@ -111,7 +114,7 @@ internal sealed class JwtValidator(TokenOptions options, ITokenKeys keys)
             ValidIssuers = IssuersOf(set),
             ValidAudience = options.Audience,
             ValidAlgorithms = Algorithms,
-            ClockSkew = Limits.TokenClockSkew,
+            ClockSkew = TokenClockSkew,
             IssuerSigningKeys = set.Keys,
         });
 }

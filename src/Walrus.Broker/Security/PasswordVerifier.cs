@@ -25,7 +25,7 @@ internal sealed class PasswordVerifier(Func<ScramCredential, string, bool> match
     /// A dummy credential that is checked for unknown users, so that rejecting them takes as long as rejecting a wrong password.
     /// </summary>
     private readonly ScramCredential _decoy = ScramCredential.OfStretched(
-        ScramMechanism.Sha256, [], RandomNumberGenerator.GetBytes(ScramCredential.SaltBytes), Limits.PasswordIterationsDefault);
+        ScramMechanism.Sha256, [], RandomNumberGenerator.GetBytes(ScramCredential.SaltBytes), ScramCredential.PasswordIterationsDefault);
 
     private bool _isBusy;
 

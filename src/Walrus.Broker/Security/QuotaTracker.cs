@@ -15,6 +15,9 @@ internal enum QuotaKind
 /// <summary>Tracks each user's byte rates over all its connections to this node. Produce and fetch rates are tracked separately.</summary>
 internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
 {
+    /// <summary>Maximum single throttle delay. Longer delays are split so that the connection does not appear dead.</summary>
+    private static readonly TimeSpan RateWaitMax = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<(string User, QuotaKind Kind), ByteRateQuota> _rates = new();
     private readonly long _began = time.GetTimestamp();
 
@@ -46,7 +49,7 @@ internal sealed class QuotaTracker(Func<AccessTable> access, TimeProvider time)
         while (Record(session, kind, 0) is var throttle && throttle > TimeSpan.Zero && !cancellationToken.IsCancellationRequested)
         {
             // Wait in short steps, to notice if the quota is removed. Add 1 ms because timers round down, and a zero delay would spin.
-            TimeSpan step = throttle < Limits.RateWaitMax ? throttle + TimeSpan.FromMilliseconds(1) : Limits.RateWaitMax;
+            TimeSpan step = throttle < RateWaitMax ? throttle + TimeSpan.FromMilliseconds(1) : RateWaitMax;
             await Task.Delay(step, time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }

@@ -19,7 +19,7 @@ internal sealed class MetadataUpdater(IClusterView view, IMetadataProposer propo
     }
 
     /// <summary>Starts a timeout that several proposals of one request can share.</summary>
-    public CancellationTokenSource StartTimeout() => new(Limits.RouteWaitMax, time);
+    public CancellationTokenSource StartTimeout() => new(ClusterTimeouts.RouteWaitMax, time);
 
     public ValueTask<Result<MetadataResult>> ProposeAsync(MetadataCommand command, CancellationToken timeout) =>
         AuditScope.Current is { } audit ? AuditAsync(audit, command, timeout) : CommitAsync(command, timeout);

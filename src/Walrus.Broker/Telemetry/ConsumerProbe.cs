@@ -15,6 +15,15 @@ namespace Walrus.Broker.Telemetry;
 /// </summary>
 internal sealed class ConsumerProbe
 {
+    /// <summary>
+    /// Maximum number of topics, and of consumer groups, that get their own label value in <c>/metrics</c>. The oldest topics and the
+    /// groups with the most lag are chosen.
+    /// </summary>
+    public const int NamesInMetricsMax = 1_000;
+
+    /// <summary>Timeout for collecting consumer lag during a scrape, after which cached values are used.</summary>
+    public static readonly TimeSpan MetricsPatience = TimeSpan.FromSeconds(2);
+
     /// <summary>The label for all topics beyond the cardinality limit. It is not a valid topic name.</summary>
     private const string Others = "(other topics)";
 
@@ -70,7 +79,7 @@ internal sealed class ConsumerProbe
         where name is not null
         let value = valueOf(ScheduleQueries.Sum([.. schedulers.Select(runtime.Data.Schedulers.Describe)]))
         orderby value descending
-        select new Measurement<double>(value, KeyValuePair.Create<string, object?>("topic", name))).Take(Limits.NamesInMetricsMax);
+        select new Measurement<double>(value, KeyValuePair.Create<string, object?>("topic", name))).Take(NamesInMetricsMax);
 
     private double OldestAge()
     {
@@ -92,7 +101,7 @@ internal sealed class ConsumerProbe
             .OrderBy(static topic => topic.Key)
             .Select(topic => (state.FindTopic(topic.Key)?.Name, End: topic.Sum()))
             .Where(static topic => topic.Name is { IsReserved: false })
-            .Select(static (topic, index) => (Name: index < Limits.NamesInMetricsMax ? topic.Name!.Value.Value : Others, topic.End))
+            .Select(static (topic, index) => (Name: index < NamesInMetricsMax ? topic.Name!.Value.Value : Others, topic.End))
             .GroupBy(static topic => topic.Name, static topic => topic.End, StringComparer.Ordinal)
             .Select(static topic => new Measurement<long>(topic.Sum(), KeyValuePair.Create<string, object?>("topic", topic.Key)));
     }
@@ -108,14 +117,14 @@ internal sealed class ConsumerProbe
         IReadOnlyDictionary<TopicId, long> counts = runtime.Data.Segments.CountCommitted();
         return runtime.View.State.Topics.Values
             .Where(static topic => !topic.Name.IsReserved)
-            .Take(Limits.NamesInMetricsMax)
+            .Take(NamesInMetricsMax)
             .Select(topic =>
                 new Measurement<long>(counts.GetValueOrDefault(topic.Id), KeyValuePair.Create<string, object?>("topic", topic.Name.Value)));
     }
 
     private IReadOnlyList<Measurement<long>> Lags()
     {
-        if (_refreshedAt is not { } at || _time.GetElapsedTime(at) > Limits.MetricsPatience)
+        if (_refreshedAt is not { } at || _time.GetElapsedTime(at) > MetricsPatience)
         {
             _ = RefreshAsync();
         }
@@ -194,7 +203,7 @@ internal sealed class ConsumerProbe
         lags.GroupBy(static group => (group.Group, group.Topic), static group => group.Lag)
             .Select(static group => (group.Key, Lag: group.Sum()))
             .OrderByDescending(static group => group.Lag)
-            .Take(Limits.NamesInMetricsMax)
+            .Take(NamesInMetricsMax)
             .Select(static group => new Measurement<long>(
                 group.Lag,
                 KeyValuePair.Create<string, object?>("group", group.Key.Group),

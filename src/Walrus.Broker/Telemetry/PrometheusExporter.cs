@@ -20,7 +20,7 @@ internal sealed class PrometheusExporter : BaseExporter<Metric>, IPullMetricExpo
     public CounterNames? Counters { get; set; }
 
     /// <summary>
-    /// Refreshes asynchronously computed metrics before a scrape. Awaited for at most <see cref="Limits.MetricsPatience"/>.
+    /// Refreshes asynchronously computed metrics before a scrape. Awaited for at most <see cref="ConsumerProbe.MetricsPatience"/>.
     /// </summary>
     public Func<Task>? Prepare { get; set; }
 
@@ -39,7 +39,7 @@ internal sealed class PrometheusExporter : BaseExporter<Metric>, IPullMetricExpo
             long number = Interlocked.Increment(ref _started);
             if (Prepare is { } prepare)
             {
-                await prepare().WaitAsync(Limits.MetricsPatience, cancellationToken)
+                await prepare().WaitAsync(ConsumerProbe.MetricsPatience, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
 

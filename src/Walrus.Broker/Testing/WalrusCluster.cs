@@ -73,7 +73,7 @@ public sealed class WalrusCluster : IAsyncDisposable
         }
 
         ArgumentOutOfRangeException.ThrowIfLessThan(nodes, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, Limits.ReplicationFactorMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, NodeId.ReplicationFactorMax);
         WalrusCluster cluster = new(nodes, options);
         try
         {

@@ -277,13 +277,13 @@ internal static class UsersCommand
             "Bytes per second that the user may send to each node; 0 is unlimited (default: unchanged)",
             "BYTES",
             0,
-            Limits.MetadataNumberMax);
+            Offset.NumberMax);
         var received = Arguments.Number(
             "--receive",
             "Bytes per second that the user may receive from each node; 0 is unlimited (default: unchanged)",
             "BYTES",
             0,
-            Limits.MetadataNumberMax);
+            Offset.NumberMax);
         var limit = new Command("limit", "Set a user's byte rate quotas") { limited, sent, received };
         runner.BindConnected(limit, (session, result, cancellationToken) => ChangeAsync(
             session,

@@ -13,7 +13,7 @@ internal static class FetchCommand
         var topic = Arguments.Topic();
         var segment = Arguments.Place("SEGMENT", "Segment number, starting at 1", 1, int.MaxValue);
         var index = Arguments.Place("INDEX", "Index of the record in the segment, starting at 0", 0, long.MaxValue);
-        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, PartitionNumber.PartitionsMax - 1, "-p");
         var count = Arguments.Number("--count", "Maximum number of records (default: 1)", "N", 1, long.MaxValue, "-n");
         var command =
             new Command("fetch", "Read records by segment and index without consuming them") { topic, segment, index, partition, count };

@@ -204,7 +204,7 @@ internal static class GroupsCommand
     {
         "start" => (SeekPlace.Start, 0),
         "end" => (SeekPlace.End, 0),
-        _ => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) && offset <= Limits.MetadataNumberMax
+        _ => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) && offset <= Offset.NumberMax
             ? (SeekPlace.Offset, offset)
             : null,
     };
@@ -252,7 +252,7 @@ internal static class GroupsCommand
         var partitions = Arguments.Partitions("Partitions to reset, such as 0,2 (default: all)");
         var dryRun = new Option<bool>("--dry-run") { Description = "Show the new offsets without storing them" };
         var shift = Arguments.Number(
-            "--shift-by", "Move by N offsets, such as -5 (default: use --to)", "N", -Limits.MetadataNumberMax, Limits.MetadataNumberMax);
+            "--shift-by", "Move by N offsets, such as -5 (default: use --to)", "N", -Offset.NumberMax, Offset.NumberMax);
         var reset = new Command("reset", "Reset a group's offsets. A Kafka group must have no members")
         {
             group, to, shift, topic, partitions, dryRun, kind,
@@ -286,7 +286,7 @@ internal static class GroupsCommand
             "Partition to reset. Required for an offset if the topic has several (default: all)",
             "P",
             0,
-            Limits.TopicPartitionsMax - 1,
+            PartitionNumber.PartitionsMax - 1,
             "-p");
         var seek = new Command("seek", "Reset a group's offsets in one topic. Creates a native group if no group has this name")
         {

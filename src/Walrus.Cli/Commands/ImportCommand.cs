@@ -47,7 +47,7 @@ internal static class ImportCommand
                 result.GetValue(resume) || result.GetValue(stateFile) is not null,
                 result.GetValue(stateFile),
                 result.GetValue(retryFor) ?? RecordOptions.RetryForDefault,
-                (int)(result.GetValue(frameBytes) ?? Limits.FrameBytesDefault),
+                (int)(result.GetValue(frameBytes) ?? FrameLimits.BytesDefault),
                 result.GetValue(quiet)),
             conversion.Read(result),
             cancellationToken));

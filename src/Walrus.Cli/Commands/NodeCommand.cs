@@ -9,6 +9,9 @@ namespace Walrus.Cli.Commands;
 /// <summary><c>node remove</c>, <c>node drain</c>, <c>node undrain</c></summary>
 internal static class NodeCommand
 {
+    /// <summary>Interval at which <c>node remove</c> polls drain progress.</summary>
+    public static readonly TimeSpan RemovalPollInterval = TimeSpan.FromMilliseconds(500);
+
     public static Command Create(CommandRunner runner)
     {
         var force = new Option<bool>("--force") { Description = "Remove the node without draining it. Data with no other replica is lost" };
@@ -83,7 +86,7 @@ internal static class NodeCommand
                     lastLeft = progress.Left;
                 }
 
-                await Task.Delay(Limits.CliRemovalPollInterval, session.Time, cancellationToken);
+                await Task.Delay(RemovalPollInterval, session.Time, cancellationToken);
             }
         }
         catch (OperationCanceledException) when (lastLeft is not null)
@@ -124,5 +127,5 @@ internal static class NodeCommand
     }
 
     private static Argument<long> Node() =>
-        Arguments.Place("NODE", "The node's id; `cluster status` lists them", 1, Limits.MetadataNumberMax);
+        Arguments.Place("NODE", "The node's id; `cluster status` lists them", 1, Offset.NumberMax);
 }

@@ -37,7 +37,7 @@ internal sealed class ProduceCommand
     };
 
     private readonly Option<long?> _partition = Arguments.Number(
-        "--partition", "Partition number (default: by key, or round-robin without a key)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        "--partition", "Partition number (default: by key, or round-robin without a key)", "P", 0, PartitionNumber.PartitionsMax - 1, "-p");
 
     public static Command Create(CommandRunner runner)
     {
@@ -54,7 +54,7 @@ internal sealed class ProduceCommand
     private async Task<ExitCode> RunAsync(CommandSession session, ParseResult result, CancellationToken cancellationToken)
     {
         var topic = result.GetRequiredValue(_topic);
-        var frameBytes = (int)(result.GetValue(_frameBytes) ?? Limits.FrameBytesDefault);
+        var frameBytes = (int)(result.GetValue(_frameBytes) ?? FrameLimits.BytesDefault);
         var rejected = new RejectedLines(session.Warn);
         var records = await OpenInputAsync(session, result, frameBytes, rejected, cancellationToken);
         if (_time.Read(result, session) is { } schedule)

@@ -56,11 +56,11 @@ internal static class PutCommand
     public static async Task<ExitCode> RunAsync(
         CommandSession session, string topic, EntryData entry, TimeSpan? retryFor, CancellationToken cancellationToken)
     {
-        if (entry.Value is { Length: > Limits.FrameBytesMax })
+        if (entry.Value is { Length: > FrameLimits.BytesMax })
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"the payload exceeds the maximum of {Limits.FrameBytesMax} bytes: split it, or use `import` for a file of lines");
+                $"the payload exceeds the maximum of {FrameLimits.BytesMax} bytes: split it, or use `import` for a file of lines");
         }
 
         if (entry is { Key: null, Value: null })
@@ -107,9 +107,9 @@ internal static class PutCommand
 
     private static async Task<ReadOnlyMemory<byte>> ReadInputAsync(Stream input, CancellationToken cancellationToken)
     {
-        var buffer = new byte[Limits.LineReadBytes];
+        var buffer = new byte[LineSplitter.ReadBytes];
         var length = 0;
-        while (length <= Limits.FrameBytesMax)
+        while (length <= FrameLimits.BytesMax)
         {
             if (length == buffer.Length)
             {

@@ -29,7 +29,7 @@ internal static class QueueCommands
     public static Command CreateQueue(CommandRunner runner)
     {
         var (topic, group) = (Arguments.Topic(), Arguments.Group());
-        var partitions = Arguments.Number("--partitions", "Partitions of a new topic (default: 1)", "N", 1, Limits.TopicPartitionsMax);
+        var partitions = Arguments.Number("--partitions", "Partitions of a new topic (default: 1)", "N", 1, PartitionNumber.PartitionsMax);
         var worker =
             new Option<string?>("--worker") { Description = "Grant this user what a worker needs (default: none)", HelpName = "USER" };
         var create = new Command("create-queue", "Create whatever a queue lacks: its topic, dead-letter topic, configs and grants")

@@ -37,10 +37,10 @@ internal static class RecordOptions
 
     public static Option<long?> FrameBytes() => Arguments.Number(
         "--max-frame-bytes",
-        $"The broker's frame size limit (default: {Limits.FrameBytesDefault})",
+        $"The broker's frame size limit (default: {FrameLimits.BytesDefault})",
         "BYTES",
-        Limits.NameCharsMax + 16,
-        Limits.FrameBytesMax);
+        NameRules.CharsMax + 16,
+        FrameLimits.BytesMax);
 
     public static ReadOnlyMemory<byte>? KeyOf(string[]? keys, CliSettings settings) =>
         (keys ?? []).Where(key => settings.Security.Certificate is null || !PrivateKeyFile.Exists(key)).ToArray() switch

@@ -11,7 +11,7 @@ internal static class RegisterCommand
     {
         var topic = Arguments.Topic();
         var partitions =
-            Arguments.Number("--partitions", "Number of partitions of a new topic (default: 1)", "N", 1, Limits.TopicPartitionsMax);
+            Arguments.Number("--partitions", "Number of partitions of a new topic (default: 1)", "N", 1, PartitionNumber.PartitionsMax);
         var command = new Command("register", "Create a topic if it does not exist") { topic, partitions };
         runner.BindConnected(command, (session, result, cancellationToken) =>
             RunAsync(session, result.GetRequiredValue(topic), (int)(result.GetValue(partitions) ?? 1), cancellationToken));

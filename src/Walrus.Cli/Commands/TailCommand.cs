@@ -19,7 +19,7 @@ internal static class TailCommand
         var from = Arguments.Number("--from", "Offset to start at (default: show the last records)", "OFFSET", 0);
         var lines = Arguments.Number(
             "--lines", $"Number of records to show (default: {LinesDefault}, or all with --from)", "N", 0, long.MaxValue, "-n");
-        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, PartitionNumber.PartitionsMax - 1, "-p");
         var command =
             new Command("tail", "Show the last records of a topic without consuming them") { topic, follow, from, lines, partition };
         runner.BindConnected(command, (session, result, cancellationToken) => RunAsync(
@@ -38,7 +38,7 @@ internal static class TailCommand
     /// <summary>Asks where the last records begin. Returns null with --from, or if the server lacks LIST-OFFSETS.</summary>
     private static async Task<long?> FindLastRecordsAsync(CommandSession session, TailRequest request, CancellationToken cancellationToken)
     {
-        var last = new LogPosition(LogPositionKind.End, Math.Min(request.Lines ?? LinesDefault, Limits.MetadataNumberMax));
+        var last = new LogPosition(LogPositionKind.End, Math.Min(request.Lines ?? LinesDefault, Offset.NumberMax));
         try
         {
             return request.From is null

@@ -107,9 +107,9 @@ internal static class TopicsCommand
     private static Command CreateCreate(CommandRunner runner)
     {
         var (topic, settings) = (Arguments.Topic(), Arguments.Settings(ArgumentArity.ZeroOrMore));
-        var partitions = Arguments.Number("--partitions", "Number of partitions (default: 1)", "N", 1, Limits.TopicPartitionsMax, "-p");
+        var partitions = Arguments.Number("--partitions", "Number of partitions (default: 1)", "N", 1, PartitionNumber.PartitionsMax, "-p");
         var replicas =
-            Arguments.Number("--replicas", "Replication factor (default: the cluster's)", "N", 1, Limits.ReplicationFactorMax, "-r");
+            Arguments.Number("--replicas", "Replication factor (default: the cluster's)", "N", 1, NodeId.ReplicationFactorMax, "-r");
         var ifNotExists = new Option<bool>("--if-not-exists") { Description = "Succeed without changes if the topic exists" };
         var create = new Command("create", "Create a topic") { topic, settings, partitions, replicas, ifNotExists };
         runner.BindConnected(create, async (session, result, cancellationToken) =>
@@ -152,7 +152,8 @@ internal static class TopicsCommand
 
     private static Command CreateAddPartitions(CommandRunner runner)
     {
-        var (topic, total) = (Arguments.Topic(), Arguments.Number("--total", "The new partition count", "N", 1, Limits.TopicPartitionsMax));
+        var (topic, total) =
+            (Arguments.Topic(), Arguments.Number("--total", "The new partition count", "N", 1, PartitionNumber.PartitionsMax));
         total.Required = true;
         var add = new Command("add-partitions", "Raise a topic's partition count. Keys then map to other partitions") { topic, total };
         runner.BindConnected(add, (session, result, cancellationToken) =>
@@ -196,7 +197,7 @@ internal static class TopicsCommand
     {
         var topic = Arguments.Topic();
         var first = Arguments.Place("SEGMENT", "First segment to keep, as listed by `topics describe`", 1, int.MaxValue);
-        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, Limits.TopicPartitionsMax - 1, "-p");
+        var partition = Arguments.Number("--partition", "Partition number (default: 0)", "P", 0, PartitionNumber.PartitionsMax - 1, "-p");
         var force = new Option<bool>("--force") { Description = "Also delete open dead letters" };
         var trim = new Command("trim", "Permanently delete the segments before SEGMENT, including lost ones that block consumers")
         {

@@ -28,7 +28,7 @@ internal sealed class GroupPrinter(
     {
         // After an interrupt, the batch in flight gets a moment to be settled, so that the next run does not repeat it.
         using var settling = new CancellationTokenSource(Timeout.InfiniteTimeSpan, session.Time);
-        await using var interrupt = cancellationToken.Register(() => settling.CancelAfter(Limits.ClientLastEntryWait));
+        await using var interrupt = cancellationToken.Register(() => settling.CancelAfter(WalrusClientOptions.LastEntryWait));
         var (consumer, request) = session.Client.CreateConsumer(RequestKind.Receive, group, options);
         var printed = 0L;
         while (printed < wanted)
@@ -71,7 +71,7 @@ internal sealed class GroupPrinter(
         catch
         {
             // If a request fails too, its records return after their visibility timeout.
-            using var timeout = new CancellationTokenSource(Limits.ClientLastEntryWait, session.Time);
+            using var timeout = new CancellationTokenSource(WalrusClientOptions.LastEntryWait, session.Time);
             List<Task> requests = [session.Client.ReleaseUnusedAsync(topic, group, ReceiptsOf(batch[read..]), timeout.Token)];
             if (read > 0)
             {

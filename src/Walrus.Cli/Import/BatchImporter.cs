@@ -13,6 +13,12 @@ namespace Walrus.Cli.Import;
 internal sealed class BatchImporter(
     CommandSession session, RecordSender sender, string topic, Offset? baseOffset, TimeSpan retryFor, Action<string> note)
 {
+    /// <summary>
+    /// How long the topic's end offset must stay unchanged before an interrupted import resends lines. The wait lets the broker finish
+    /// requests that were sent before the interruption.
+    /// </summary>
+    public static readonly TimeSpan ImportSettle = TimeSpan.FromMilliseconds(250);
+
     /// <summary>The number of leading lines of the batch that are in the topic.</summary>
     public int Present { get; private set; }
 
@@ -150,7 +156,7 @@ internal sealed class BatchImporter(
             }
 
             hasWaited = true;
-            await Task.Delay(Limits.ImportSettle, session.Time, cancellationToken);
+            await Task.Delay(ImportSettle, session.Time, cancellationToken);
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class DecodedInput(Stream input, Encoding? encoding) : Stream
     private const string Invalid = "\uFFFE\uFFFF";
 
     private readonly StreamReader _reader = new(
-        input, encoding ?? FindEncoding("utf-8"), detectEncodingFromByteOrderMarks: true, Limits.LineReadBytes, leaveOpen: true);
+        input, encoding ?? FindEncoding("utf-8"), detectEncodingFromByteOrderMarks: true, LineSplitter.ReadBytes, leaveOpen: true);
 
     private readonly Encoder _encoder = Encoding.UTF8.GetEncoder();
     private readonly char[] _chars = new char[BufferChars];

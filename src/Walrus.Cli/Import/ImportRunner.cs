@@ -9,6 +9,9 @@ namespace Walrus.Cli.Import;
 /// <summary>Runs an import, reading the next batch while one is in flight. Saves the acknowledged progress on failure.</summary>
 internal sealed class ImportRunner(CommandSession session, ImportRequest request)
 {
+    /// <summary>Interval between import checkpoints.</summary>
+    public static readonly TimeSpan StateInterval = TimeSpan.FromMilliseconds(200);
+
     private ImportState? _state;
     private SourceContent? _source;
     private ImportStateFile? _stateFile;
@@ -235,7 +238,7 @@ internal sealed class ImportRunner(CommandSession session, ImportRequest request
 
     private void SaveAtTimes()
     {
-        if (request.Resume && session.Time.GetElapsedTime(_savedAt) >= Limits.ImportStateInterval)
+        if (request.Resume && session.Time.GetElapsedTime(_savedAt) >= StateInterval)
         {
             Save();
         }

@@ -88,7 +88,7 @@ internal sealed class ImportSource : IAsyncDisposable
 
     private static async Task<SourceContent> LookAsync(FileStream stream, string path, CancellationToken cancellationToken)
     {
-        var head = new byte[(int)Math.Min(Limits.ImportSourceHeadBytes, stream.Length)];
+        var head = new byte[(int)Math.Min(SourceIdentity.SourceHeadBytes, stream.Length)];
         var read = await stream.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, cancellationToken);
         stream.Position = 0;
         return new SourceContent(stream.Length, new DateTimeOffset(File.GetLastWriteTimeUtc(path), TimeSpan.Zero), head.AsMemory(0, read));

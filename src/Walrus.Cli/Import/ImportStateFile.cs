@@ -5,6 +5,9 @@ namespace Walrus.Cli.Import;
 /// <summary>Reads and atomically replaces the state file.</summary>
 internal sealed class ImportStateFile(string path)
 {
+    /// <summary>Maximum size of an import state file.</summary>
+    public const int BytesMax = 64 * 1024;
+
     private const string Suffix = ".walrus-import";
 
     public string Path => path;
@@ -19,7 +22,7 @@ internal sealed class ImportStateFile(string path)
         try
         {
             using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read);
-            if (stream.Length > Limits.ImportStateBytesMax)
+            if (stream.Length > BytesMax)
             {
                 throw Unusable("the file is too long to be an import state file");
             }

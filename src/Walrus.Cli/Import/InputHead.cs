@@ -10,7 +10,7 @@ namespace Walrus.Cli.Import;
 internal readonly record struct InputHead(ReadOnlyMemory<byte> Bytes, bool IsWhole, bool IsFinal)
 {
     public static PipeReader OpenReader(Stream input) =>
-        PipeReader.Create(input, new StreamPipeReaderOptions(bufferSize: Limits.LineReadBytes, leaveOpen: true));
+        PipeReader.Create(input, new StreamPipeReaderOptions(bufferSize: LineSplitter.ReadBytes, leaveOpen: true));
 
     /// <summary>Reads without consuming until <paramref name="decide"/> returns a value, which it must for a final head.</summary>
     public static async Task<T> PeekAsync<T>(

@@ -9,7 +9,7 @@ namespace Walrus.Cli.Import;
 /// <summary>Reads JSON that does not have one value per line: an array, or indented values. An array gives its elements.</summary>
 internal sealed class JsonDocuments(int valueBytesMax)
 {
-    private static readonly JsonReaderOptions Options = new() { MaxDepth = Limits.SchemaDepthMax, AllowMultipleValues = true };
+    private static readonly JsonReaderOptions Options = new() { MaxDepth = SchemaLimits.DepthMax, AllowMultipleValues = true };
 
     private JsonReaderState _state = new(Options);
     private long _line = 1;

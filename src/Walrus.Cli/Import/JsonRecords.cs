@@ -34,8 +34,8 @@ internal static class JsonRecords
         var timestamp = Field(root, "timestamp")?.GetInt64() ?? TimeOf(root)?.ToUnixTimeMilliseconds();
         Check(line, root);
         var partition = Field(root, "partition")?.GetInt32();
-        return partition is < 0 or >= Limits.TopicPartitionsMax
-            ? throw line.Invalid($"has partition {partition}, which is not from 0 to {Limits.TopicPartitionsMax - 1}")
+        return partition is < 0 or >= PartitionNumber.PartitionsMax
+            ? throw line.Invalid($"has partition {partition}, which is not from 0 to {PartitionNumber.PartitionsMax - 1}")
             : new InputRecord(line, record, partition, timestamp);
     });
 

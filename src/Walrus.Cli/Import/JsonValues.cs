@@ -29,7 +29,7 @@ internal static class JsonValues
             }
 
             json.ResetWrittenCount();
-            var state = new JsonReaderState(new JsonReaderOptions { MaxDepth = Limits.SchemaDepthMax });
+            var state = new JsonReaderState(new JsonReaderOptions { MaxDepth = SchemaLimits.DepthMax });
             var consumed = 0;
             for (var part = value; !Append(json, part.Span, ref state, ref consumed); part = line.Current.Bytes)
             {
@@ -51,7 +51,7 @@ internal static class JsonValues
     /// <summary>Whether the text is one JSON value. Otherwise, the next line may be a fragment of it.</summary>
     public static bool IsWellFormed(ReadOnlySpan<byte> json)
     {
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = Limits.SchemaDepthMax });
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = SchemaLimits.DepthMax });
         try
         {
             return reader.Read() && reader.TrySkip() && !reader.Read();

@@ -9,9 +9,15 @@ namespace Walrus.Cli.Import;
 /// </summary>
 internal sealed class LineBatch : IReadOnlyList<ReadOnlyMemory<byte>>
 {
+    /// <summary>Maximum lines in flight during an import.</summary>
+    public const int WindowLines = 8_192;
+
+    /// <summary>Maximum bytes in flight during an import. A longer line is sent alone.</summary>
+    public const int WindowBytes = 4 * 1024 * 1024;
+
     private readonly List<int> _ends = [];
     private readonly List<long> _sourceEnds = [];
-    private byte[] _bytes = new byte[Limits.ImportWindowBytes];
+    private byte[] _bytes = new byte[WindowBytes];
 
     public int Count => _ends.Count;
 
@@ -49,7 +55,7 @@ internal sealed class LineBatch : IReadOnlyList<ReadOnlyMemory<byte>>
 
     /// <summary>True when a further line of <paramref name="lineBytes"/> bytes fits; always true while empty.</summary>
     public bool HasRoomFor(int lineBytes) =>
-        Count == 0 || (Count < Limits.ImportWindowLines && UsedBytes + lineBytes <= Limits.ImportWindowBytes);
+        Count == 0 || (Count < WindowLines && UsedBytes + lineBytes <= WindowBytes);
 
     /// <summary>Copies a line into the batch. Check <see cref="HasRoomFor"/> first.</summary>
     /// <param name="line">The line without its newline.</param>

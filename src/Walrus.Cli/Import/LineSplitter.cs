@@ -6,6 +6,9 @@ namespace Walrus.Cli.Import;
 /// </summary>
 internal sealed class LineSplitter
 {
+    /// <summary>Read buffer size for line input.</summary>
+    public const int ReadBytes = 256 * 1024;
+
     private const byte Newline = (byte)'\n';
 
     private readonly int _lineBytesMax;
@@ -27,7 +30,7 @@ internal sealed class LineSplitter
         _otherNewline = endsAtReturn ? (byte)'\r' : Newline;
         ArgumentOutOfRangeException.ThrowIfNegative(lineBytesMax);
         _lineBytesMax = lineBytesMax;
-        _buffer = new byte[Limits.LineReadBytes];
+        _buffer = new byte[ReadBytes];
     }
 
     /// <summary>The source bytes consumed, including the last returned line's newline.</summary>
@@ -36,7 +39,7 @@ internal sealed class LineSplitter
     /// <summary>Returns a non-empty buffer for the next read. Invalidates the last returned line.</summary>
     public Memory<byte> GetMemory()
     {
-        if (_buffer.Length - _end < Limits.LineReadBytes / 2)
+        if (_buffer.Length - _end < ReadBytes / 2)
         {
             MakeRoom();
         }
@@ -127,9 +130,9 @@ internal sealed class LineSplitter
     private void MakeRoom()
     {
         var unread = _end - _start;
-        var target = _buffer.Length - unread >= Limits.LineReadBytes / 2
+        var target = _buffer.Length - unread >= ReadBytes / 2
             ? _buffer
-            : new byte[Math.Max(unread + Limits.LineReadBytes, Math.Min(_buffer.Length * 2L, _lineBytesMax + (long)Limits.LineReadBytes))];
+            : new byte[Math.Max(unread + ReadBytes, Math.Min(_buffer.Length * 2L, _lineBytesMax + (long)ReadBytes))];
         _buffer.AsSpan(_start, unread).CopyTo(target);
         _buffer = target;
         _scanned -= _start;

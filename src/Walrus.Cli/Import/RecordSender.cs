@@ -103,7 +103,7 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
         CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var inFlight = Channel.CreateBounded<SentRecord>(Limits.ImportWindowLines);
+        var inFlight = Channel.CreateBounded<SentRecord>(LineBatch.WindowLines);
         var sending = PutAllAsync(records(stop.Token), put, inFlight.Writer, stop.Token);
         try
         {
@@ -203,7 +203,7 @@ internal sealed class RecordSender(CommandSession session, string topic, TimeSpa
 
             unflushed += RecordBatchWriter.RecordBytesMax(input.Record);
             yield return input;
-            if (unflushed >= Limits.ImportWindowBytes)
+            if (unflushed >= LineBatch.WindowBytes)
             {
                 await Producer.FlushAsync(cancellationToken);
                 unflushed = 0;

@@ -1,9 +1,14 @@
+using Walrus.Backup;
+
 namespace Walrus.Cli.Import;
 
 /// <summary>Exponential backoff that stops after <paramref name="retryFor"/> without progress.</summary>
 internal sealed class RetryPause(TimeSpan retryFor)
 {
-    private readonly Backoff _backoff = new(Limits.ImportRetryPauseMin, Limits.ImportRetryPauseMax, static () => 0);
+    /// <summary>Initial reconnect backoff of an import.</summary>
+    public static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
+
+    private readonly Backoff _backoff = new(PauseMin, RetryingClient.ImportRetryPauseMax, static () => 0);
 
     /// <summary>Resets the backoff after progress.</summary>
     public void Reset() => _backoff.Reset();

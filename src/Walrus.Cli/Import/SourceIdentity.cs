@@ -6,12 +6,16 @@ namespace Walrus.Cli.Import;
 /// A source file's fingerprint. The SHA-256 covers the file's first <paramref name="HeadBytes"/> bytes, all of which are already imported.
 /// The part that is not yet imported may therefore be edited.
 /// </summary>
-internal sealed record SourceIdentity(long Size, DateTimeOffset Modified, int HeadBytes, string HeadSha256);
+internal sealed record SourceIdentity(long Size, DateTimeOffset Modified, int HeadBytes, string HeadSha256)
+{
+    /// <summary>How many bytes at the start of an imported file are hashed, to recognize the file when the import resumes.</summary>
+    public const int SourceHeadBytes = 64 * 1024;
+}
 
 /// <summary>A source file as it is now.</summary>
 /// <param name="Size">Bytes of the file.</param>
 /// <param name="Modified">Its time of last change, UTC.</param>
-/// <param name="Head">The bytes at its start, <see cref="Limits.ImportSourceHeadBytes"/> at most.</param>
+/// <param name="Head">The bytes at its start, <see cref="SourceIdentity.SourceHeadBytes"/> at most.</param>
 internal sealed record SourceContent(long Size, DateTimeOffset Modified, ReadOnlyMemory<byte> Head)
 {
     /// <summary>

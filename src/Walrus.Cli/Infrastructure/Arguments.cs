@@ -30,7 +30,7 @@ internal static class Arguments
     {
         if (!CursorName.TryParse(name, out _))
         {
-            addError($"'{name}' is not a group name: 1 to {Limits.NameCharsMax} bytes without white space and control characters");
+            addError($"'{name}' is not a group name: 1 to {NameRules.CharsMax} bytes without white space and control characters");
         }
     }
 
@@ -66,7 +66,7 @@ internal static class Arguments
     {
         if (!TopicName.TryParse(name, out _))
         {
-            addError($"'{name}' is not a topic name: 1 to {Limits.NameCharsMax} bytes without white space and control characters");
+            addError($"'{name}' is not a topic name: 1 to {NameRules.CharsMax} bytes without white space and control characters");
         }
     }
 
@@ -88,7 +88,7 @@ internal static class Arguments
         CustomParser = result =>
         [
             .. result.Tokens.SelectMany(static token => token.Value.Split(',', StringSplitOptions.TrimEntries))
-                .Select(text => (int)(ParseNumber(result, text, "--partition", 0, Limits.TopicPartitionsMax - 1) ?? 0)),
+                .Select(text => (int)(ParseNumber(result, text, "--partition", 0, PartitionNumber.PartitionsMax - 1) ?? 0)),
         ],
     };
 

@@ -1,4 +1,5 @@
 using Walrus.Cli.Common;
+using Walrus.Cli.Import;
 using Walrus.Cli.Rendering;
 using Walrus.Cli.Settings;
 using Walrus.Cli.Terminal;
@@ -10,6 +11,9 @@ namespace Walrus.Cli.Infrastructure;
 /// <summary>The client and output streams of one command. Owns the client.</summary>
 internal sealed class CommandSession : IAsyncDisposable
 {
+    /// <summary>How long <c>walrus-cli</c> tries to connect to one of several addresses before it tries the next.</summary>
+    public static readonly TimeSpan CliConnectTimeout = TimeSpan.FromSeconds(5);
+
     private readonly ServerEndpoints _endpoints;
     private WalrusClient _client;
 
@@ -80,7 +84,7 @@ internal sealed class CommandSession : IAsyncDisposable
     /// <summary>Builds options for an idempotent producer that retries for <paramref name="retryFor"/>.</summary>
     public WalrusProducerOptions ProducerOptions(TimeSpan retryFor)
     {
-        var timeout = retryFor < Limits.ProducerDeliveryMax ? retryFor : Limits.ProducerDeliveryMax;
+        var timeout = retryFor < WalrusProducerOptions.DeliveryMax ? retryFor : WalrusProducerOptions.DeliveryMax;
         var options = new WalrusProducerOptions
         {
             Servers = ServersFromCurrent(),
@@ -104,10 +108,10 @@ internal sealed class CommandSession : IAsyncDisposable
         Servers = Settings.Address.Servers,
         Endpoints = _endpoints,
         RequestTimeout = Settings.Timeout,
-        ConnectTimeout = Settings.ConnectTimeout(Limits.CliConnectTimeout),
+        ConnectTimeout = Settings.ConnectTimeout(CliConnectTimeout),
         SilenceTimeout = Context.SilenceTimeout,
-        MaxFrameBytes = Limits.DroppedFrameBytesMax, // The broker enforces each topic's limit.
-        MaxInFlight = Limits.ImportWindowLines,
+        MaxFrameBytes = FrameLimits.DroppedFrameBytesMax, // The broker enforces each topic's limit.
+        MaxInFlight = LineBatch.WindowLines,
         TimeProvider = Context.Time,
         Security = Settings.Security,
     });

@@ -3,6 +3,7 @@ using Walrus.Cli.Access;
 using Walrus.Cli.Common;
 using Walrus.Mirroring.Clients;
 using Walrus.Protocol;
+using Walrus.Security;
 
 namespace Walrus.Cli.Mirror;
 
@@ -14,7 +15,7 @@ internal sealed class AclCopier(KafkaSource source, RetryingClient target, Actio
         // Deny entries go first, so that an interrupted copy grants nothing that the source denies.
         var missing = (await FindMissingAsync(cancellationToken)).OrderByDescending(static grant => grant.IsDenied).ToArray();
         await GroupGrants.RequireSupportAsync(target.Client, missing, cancellationToken);
-        foreach (var grants in missing.Chunk(Limits.AccessChangesMax))
+        foreach (var grants in missing.Chunk(AccessChange.ChangesMax))
         {
             await target.RetryAsync(client => client.ChangeAccessAsync(new() { Grants = grants }, cancellationToken), cancellationToken);
         }

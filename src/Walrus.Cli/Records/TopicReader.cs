@@ -112,7 +112,7 @@ internal sealed class TopicReader(CommandSession session, string topic, IReadOnl
         try
         {
             var request = new BlockRequest(
-                new TopicName(topic), _id, partition, Segment: default, from, Limits.ClientReadBlockBytesMax, _hasTransactions);
+                new TopicName(topic), _id, partition, Segment: default, from, BlockReader.ReadBlockBytesMax, _hasTransactions);
             if (await ((IReadRequests)session.Client).ReadBlockAsync(request, cancellationToken) is not (_, var records, var next))
             {
                 return null;

@@ -42,7 +42,7 @@ internal static class ClusterFaults
     private static bool LacksVote(ClusterDocument cluster, ClusterNodeDocument node) =>
         node is { RaftRole: not "voter", Status: not "removed" } && !IsSilent(node)
         && cluster.Nodes.Count(static other => other is { RaftRole: "voter", Status: not "removed" })
-            < (cluster.MaxVoters ?? Limits.ClusterVotersMax);
+            < (cluster.MaxVoters ?? NodeId.ClusterVotersMax);
 
     /// <summary>A removal is a metadata change, and so needs a majority of the voters.</summary>
     private static string SilentAdvice(ClusterDocument cluster, ClusterNodeDocument node)

@@ -27,7 +27,7 @@ internal sealed class ForeignRegistry : IDisposable
     {
         _time = time;
         var address = new UriBuilder(url) { UserName = "", Password = "", Path = url.AbsolutePath.TrimEnd('/') + "/" }.Uri;
-        _http = new HttpClient { BaseAddress = address, MaxResponseContentBufferSize = Limits.SchemaRegistryBytesMax };
+        _http = new HttpClient { BaseAddress = address, MaxResponseContentBufferSize = SchemaLimits.RegistryBytesMax };
         if ((login ?? Uri.UnescapeDataString(url.UserInfo)) is { Length: > 0 } pair)
         {
             _http.DefaultRequestHeaders.Authorization =

@@ -73,7 +73,7 @@ internal sealed class RegisteredSchemas(CommandSession session)
 
         // Stop following references beyond the depth limit. The parser then rejects the schema.
         var references = new List<KeyValuePair<string, SchemaSource>>();
-        foreach (var reference in depth > Limits.SchemaDepthMax ? [] : found.References)
+        foreach (var reference in depth > SchemaLimits.DepthMax ? [] : found.References)
         {
             if (await FindAsync(new SchemaRequest(reference.Id), depth + 1, cancellationToken) is { } referenced)
             {

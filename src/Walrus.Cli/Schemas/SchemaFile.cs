@@ -45,10 +45,10 @@ internal sealed class SchemaFile
         {
             await using var file = path == "-" ? null : File.OpenRead(path);
             using var reader = new StreamReader(file ?? session.Context.Console.Input, leaveOpen: true);
-            var text = new char[Limits.SchemaBytesMax + 1];
+            var text = new char[SchemaLimits.BytesMax + 1];
             var length = await reader.ReadBlockAsync(text, cancellationToken);
             var bytes = Encoding.UTF8.GetBytes(text, 0, length);
-            var problem = bytes.Length > Limits.SchemaBytesMax ? $"exceeds {Limits.SchemaBytesMax} bytes: split it with references"
+            var problem = bytes.Length > SchemaLimits.BytesMax ? $"exceeds {SchemaLimits.BytesMax} bytes: split it with references"
                 : text.AsSpan(0, length).ContainsAny('\uFFFD', '\0') ? "is not UTF-8 or UTF-16 text: save it as UTF-8"
                 : null;
             return problem is null ? new(type, bytes, references) : throw new CliException(ExitCode.Refused, $"'{path}' {problem}");

@@ -131,7 +131,7 @@ internal static class SettingsParser
         var isRead = name switch
         {
             SettingNames.RetentionAge =>
-                value == NoneWord || (UnitText.TryTime(value, out read) && read <= Limits.RetentionAgeMax.TotalMilliseconds),
+                value == NoneWord || (UnitText.TryTime(value, out read) && read <= EntryTimestamp.RetentionAgeMax.TotalMilliseconds),
             SettingNames.RetentionBytes => value == NoneWord || UnitText.TrySize(value, out read),
             SettingNames.SegmentBytes => UnitText.TrySize(value, out read),
             SettingNames.ReplicationFactor =>

@@ -27,11 +27,11 @@ internal static partial class ShellLineParser
     private static bool IsGroupLine(ShellVerb verb, string[] words) => verb switch
     {
         ShellVerb.Take or ShellVerb.Receive =>
-            words.Length == 1 || (words.Length == 2 && TryNumber(words[1], 1, Limits.GroupEntriesMax, out _)),
+            words.Length == 1 || (words.Length == 2 && TryNumber(words[1], 1, QueueLimits.EntriesMax, out _)),
         ShellVerb.Ack or ShellVerb.Release or ShellVerb.Reject => words.Length > 1,
         ShellVerb.Extend => words.Length > 2 && DurationText.TryParse(words[1], out _),
         ShellVerb.Seek => words.Length is 2 or 3 && GroupsCommand.PlaceOf(words[1]) is not null
-            && (words.Length == 2 || TryNumber(words[2], 0, Limits.TopicPartitionsMax - 1, out _)),
+            && (words.Length == 2 || TryNumber(words[2], 0, PartitionNumber.PartitionsMax - 1, out _)),
         _ => words.Length == 1,
     };
 }

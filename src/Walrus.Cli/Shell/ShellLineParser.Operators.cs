@@ -35,7 +35,7 @@ internal static partial class ShellLineParser
         var node = TakeWord(ref rest);
         var further = rest.Trim();
         var isForced = info.Verb == ShellVerb.Remove && further.Equals("force", StringComparison.OrdinalIgnoreCase);
-        return (further.IsEmpty || isForced) && TryNumber(node, 1, Limits.MetadataNumberMax, out var number)
+        return (further.IsEmpty || isForced) && TryNumber(node, 1, Offset.NumberMax, out var number)
             ? new ShellLine(new ShellCommand(info.Verb, Node: number, IsForced: isForced), Error: null)
             : Invalid($"{info.Word} requires a node ID (1 or greater): {info.Usage}");
     }

@@ -80,9 +80,9 @@ internal static partial class ShellLineParser
             return new ShellLine(new ShellCommand(info.Verb, name), Error: null);
         }
 
-        return TryNumber(count, 1, Limits.TopicPartitionsMax, out var partitions)
+        return TryNumber(count, 1, PartitionNumber.PartitionsMax, out var partitions)
             ? new ShellLine(new ShellCommand(info.Verb, name, Partitions: (int)partitions), Error: null)
-            : Invalid($"partitions must be a number from 1 to {Limits.TopicPartitionsMax}: {info.Usage}");
+            : Invalid($"partitions must be a number from 1 to {PartitionNumber.PartitionsMax}: {info.Usage}");
     }
 
     private static ShellLine ParseFetch(ShellVerbInfo info, ReadOnlySpan<char> rest)
@@ -121,9 +121,9 @@ internal static partial class ShellLineParser
     private static ShellLine InPartition(ShellVerbInfo info, ShellCommand command, ReadOnlySpan<char> partition)
     {
         var number = 0L;
-        return partition.IsEmpty || TryNumber(partition, 0, Limits.TopicPartitionsMax - 1, out number)
+        return partition.IsEmpty || TryNumber(partition, 0, PartitionNumber.PartitionsMax - 1, out number)
             ? new ShellLine(command with { Partition = (int)number }, Error: null)
-            : Invalid($"partition must be a number from 0 to {Limits.TopicPartitionsMax - 1}: {info.Usage}");
+            : Invalid($"partition must be a number from 0 to {PartitionNumber.PartitionsMax - 1}: {info.Usage}");
     }
 
     private static ShellLine ParseTopicOnly(ShellVerbInfo info, ReadOnlySpan<char> rest)
@@ -168,7 +168,7 @@ internal static partial class ShellLineParser
         {
             mistake = Invalid(
                 $"'{(name.Length > 60 ? name[..60] + "..." : name)}' is not a topic name: "
-                    + $"1 to {Limits.NameCharsMax} bytes without white space and control characters");
+                    + $"1 to {NameRules.CharsMax} bytes without white space and control characters");
             return false;
         }
 

@@ -9,7 +9,7 @@ namespace Walrus.Cli.Shell;
 /// <summary>Reads UTF-8 lines from a pipe or file. Accepts CRLF and limits lines to the maximum frame size.</summary>
 internal sealed class StreamLineSource(Stream input) : ILineSource
 {
-    private readonly LineSplitter _splitter = new(Limits.FrameBytesMax);
+    private readonly LineSplitter _splitter = new(FrameLimits.BytesMax);
     private long _line;
 
     /// <inheritdoc/>
@@ -25,7 +25,7 @@ internal sealed class StreamLineSource(Stream input) : ILineSource
                 case LineStep.End:
                     return (LineRead.Ended, string.Empty);
                 case LineStep.TooLong:
-                    throw new CliException(ExitCode.Usage, $"line {_line + 1} of the input is longer than {Limits.FrameBytesMax} bytes");
+                    throw new CliException(ExitCode.Usage, $"line {_line + 1} of the input is longer than {FrameLimits.BytesMax} bytes");
                 default:
                     // A read from standard input cannot be cancelled on Linux, so cancel only the wait for it.
                     var read = await input.ReadAsync(_splitter.GetMemory(), cancellationToken).AsTask().WaitAsync(cancellationToken);

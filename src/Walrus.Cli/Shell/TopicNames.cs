@@ -5,6 +5,9 @@ namespace Walrus.Cli.Shell;
 /// <summary>Caches topic names for completion. Refreshes in the background and keeps stale names on failure.</summary>
 internal sealed class TopicNames(Func<CancellationToken, Task<IReadOnlyList<TopicSummary>>> ask, TimeProvider time) : IAsyncDisposable
 {
+    /// <summary>How long the shell caches topic names.</summary>
+    public static readonly TimeSpan ShellTopicsAgeMax = TimeSpan.FromSeconds(5);
+
     private readonly CancellationTokenSource _stop = new();
     private IReadOnlyList<string> _names = [];
     private Task _asking = Task.CompletedTask;
@@ -18,7 +21,7 @@ internal sealed class TopicNames(Func<CancellationToken, Task<IReadOnlyList<Topi
     /// <summary>Starts a refresh if the cache is stale or the topics changed.</summary>
     public void Refresh(bool haveChanged = false)
     {
-        var isFresh = _askedAt is { } askedAt && time.GetElapsedTime(askedAt) < Limits.ShellTopicsAgeMax;
+        var isFresh = _askedAt is { } askedAt && time.GetElapsedTime(askedAt) < ShellTopicsAgeMax;
         if (!_asking.IsCompleted || (isFresh && !haveChanged))
         {
             return;

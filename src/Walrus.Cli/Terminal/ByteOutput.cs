@@ -5,7 +5,10 @@ namespace Walrus.Cli.Terminal;
 /// <summary>Buffers bytes and UTF-8 text until an explicit flush. Does not own the stream.</summary>
 internal sealed class ByteOutput(Stream stream)
 {
-    private byte[] _buffer = new byte[Limits.OutputBufferBytes / 16];
+    /// <summary>Output buffer size of <c>walrus-cli</c>.</summary>
+    public const int BufferBytes = 256 * 1024;
+
+    private byte[] _buffer = new byte[BufferBytes / 16];
     private int _used;
 
     /// <summary>True if the stream is the <see cref="OutputPipe"/>.</summary>
@@ -38,7 +41,7 @@ internal sealed class ByteOutput(Stream stream)
 
     /// <summary>Flushes only if the buffer is full.</summary>
     public ValueTask FlushIfFullAsync(CancellationToken cancellationToken) =>
-        _used >= Limits.OutputBufferBytes ? new ValueTask(FlushAsync(cancellationToken)) : ValueTask.CompletedTask;
+        _used >= BufferBytes ? new ValueTask(FlushAsync(cancellationToken)) : ValueTask.CompletedTask;
 
     /// <summary>
     /// Flushes the buffer. Cancellation leaves the buffer intact. Throws <see cref="BrokenOutputException"/> if the write fails.

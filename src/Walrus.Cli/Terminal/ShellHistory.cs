@@ -8,8 +8,14 @@ namespace Walrus.Cli.Terminal;
 /// </summary>
 internal sealed class ShellHistory
 {
+    /// <summary>Maximum lines in the shell history.</summary>
+    public const int HistoryLines = 1_000;
+
+    /// <summary>Longest line saved in the shell history.</summary>
+    public const int LineCharsMax = 4_096;
+
     /// <summary>The maximum size of the history file. A larger file is ignored and left unmodified.</summary>
-    private const long FileBytesMax = 4L * Limits.ShellHistoryLines * Limits.ShellHistoryLineCharsMax;
+    private const long FileBytesMax = 4L * HistoryLines * LineCharsMax;
 
     private readonly string? _path;
     private readonly List<string> _lines;
@@ -59,9 +65,9 @@ internal sealed class ShellHistory
                         lines.Add(line);
                     }
 
-                    if (lines.Count > 2 * Limits.ShellHistoryLines)
+                    if (lines.Count > 2 * HistoryLines)
                     {
-                        lines.RemoveRange(0, Limits.ShellHistoryLines);
+                        lines.RemoveRange(0, HistoryLines);
                     }
                 }
             }
@@ -71,7 +77,7 @@ internal sealed class ShellHistory
             return new ShellHistory(path: null, lines);
         }
 
-        lines.RemoveRange(0, Math.Max(0, lines.Count - Limits.ShellHistoryLines));
+        lines.RemoveRange(0, Math.Max(0, lines.Count - HistoryLines));
         var history = new ShellHistory(path, lines);
         if (read > lines.Count)
         {
@@ -90,7 +96,7 @@ internal sealed class ShellHistory
         }
 
         _lines.Add(line);
-        if (_lines.Count > Limits.ShellHistoryLines)
+        if (_lines.Count > HistoryLines)
         {
             _lines.RemoveAt(0);
         }
@@ -101,7 +107,7 @@ internal sealed class ShellHistory
     private static bool Keeps(string line, List<string> lines) =>
         !string.IsNullOrWhiteSpace(line)
         && !char.IsWhiteSpace(line[0])
-        && line.Length <= Limits.ShellHistoryLineCharsMax
+        && line.Length <= LineCharsMax
         && !line.AsSpan().ContainsAny('\n', '\r', '\0')
         && (lines.Count == 0 || !string.Equals(lines[^1], line, StringComparison.Ordinal));
 

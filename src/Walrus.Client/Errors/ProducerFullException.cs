@@ -1,7 +1,7 @@
 namespace Walrus.Client;
 
 /// <summary>
-/// The producer rejected the entry because its buffer is full (<see cref="Limits.ClientProducerBytesWaitingMax"/>). Await earlier
+/// The producer rejected the entry because its buffer is full (32 MiB). Await earlier
 /// <c>PutAsync</c> calls before sending more.
 /// </summary>
 public sealed class ProducerFullException : WalrusException

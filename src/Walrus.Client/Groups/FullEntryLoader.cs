@@ -82,6 +82,6 @@ internal static class FullEntryLoader
             bytes += entries[order[index]].Payload.Length + OverheadBytesExpected;
         }
 
-        return (int)Math.Min(bytes, Limits.ClientReadBlockBytesMax);
+        return (int)Math.Min(bytes, BlockReader.ReadBlockBytesMax);
     }
 }

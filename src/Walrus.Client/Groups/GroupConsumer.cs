@@ -39,7 +39,7 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             // The broker never redelivers entries returned by TAKE, so after cancellation, wait a short time for the response in flight.
             // Wait less for a long poll, because it may be idle with no entries to return.
             using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, settings.TimeProvider);
-            TimeSpan last = request.Wait > TimeSpan.Zero ? Limits.GroupLookMin : Limits.ClientLastEntryWait;
+            TimeSpan last = request.Wait > TimeSpan.Zero ? QueueLimits.LookMin : WalrusClientOptions.LastEntryWait;
             using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
                 _ => timeout.CancelAfter(receiving.IsConnected ? last : TimeSpan.Zero), state: null);
             CancellationToken asking = kind == RequestKind.Take ? timeout.Token : cancellationToken;
@@ -211,7 +211,7 @@ internal sealed class GroupConsumer(IGroupRequests client, WalrusClientOptions s
             return;
         }
 
-        using CancellationTokenSource timeout = new(Limits.ClientLastEntryWait, settings.TimeProvider);
+        using CancellationTokenSource timeout = new(WalrusClientOptions.LastEntryWait, settings.TimeProvider);
         try
         {
             _ = await client.ReleaseAsync(topic, request.Group.Value, receipts, timeout.Token).ConfigureAwait(false);

@@ -13,7 +13,7 @@ public sealed record GroupOptions
     public TimeSpan Visibility { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The number of entries per request, from 1 to <see cref="Limits.GroupEntriesMax"/>. Default: 16 for RECEIVE and 1 for TAKE. With
+    /// The number of entries per request, from 1 to 1,000. Default: 16 for RECEIVE and 1 for TAKE. With
     /// TAKE, entries that were fetched but not enumerated are lost.
     /// </summary>
     public int? BatchEntries { get; init; }
@@ -28,7 +28,7 @@ public sealed record GroupOptions
     public bool Follow { get; init; }
 
     /// <summary>
-    /// The long-poll duration when following. Capped at <see cref="Limits.GroupWaitMax"/>, half the request timeout and a fifth of
+    /// The long-poll duration when following. Capped at 10 seconds, half the request timeout and a fifth of
     /// <see cref="WalrusClientOptions.SilenceTimeout"/>. Default: 5 seconds.
     /// </summary>
     public TimeSpan Wait { get; init; } = TimeSpan.FromSeconds(5);
@@ -50,15 +50,15 @@ public sealed record GroupOptions
 
     internal void Check()
     {
-        if (Visibility < Limits.GroupVisibilityMin || Visibility > Limits.GroupVisibilityMax)
+        if (Visibility < QueueLimits.VisibilityMin || Visibility > QueueLimits.VisibilityMax)
         {
             throw new ArgumentException(
-                $"{nameof(Visibility)} must be from {Limits.GroupVisibilityMin} to {Limits.GroupVisibilityMax}, not {Visibility}.");
+                $"{nameof(Visibility)} must be from {QueueLimits.VisibilityMin} to {QueueLimits.VisibilityMax}, not {Visibility}.");
         }
 
-        if (BatchEntries is < 1 or > Limits.GroupEntriesMax)
+        if (BatchEntries is < 1 or > QueueLimits.EntriesMax)
         {
-            throw new ArgumentException($"{nameof(BatchEntries)} must be from 1 to {Limits.GroupEntriesMax}, not {BatchEntries}.");
+            throw new ArgumentException($"{nameof(BatchEntries)} must be from 1 to {QueueLimits.EntriesMax}, not {BatchEntries}.");
         }
 
         if (Wait < TimeSpan.Zero || RetryFor < TimeSpan.Zero)

@@ -38,7 +38,7 @@ internal sealed class FinishedRecords(TimeSpan retention, TimeProvider time)
                 }
             }
 
-            while (_unconfirmed.Count > Limits.GroupInFlightMax)
+            while (_unconfirmed.Count > QueueLimits.InFlightMax)
             {
                 Forget(_unconfirmed.Dequeue());
             }

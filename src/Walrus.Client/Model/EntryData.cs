@@ -27,7 +27,7 @@ public sealed class EntryData
     public ReadOnlyMemory<byte>? Key { get; init; }
 
     /// <summary>
-    /// The headers, in order. Names may repeat and values may be null. At most <see cref="Limits.EntryHeadersMax"/> are allowed.
+    /// The headers, in order. Names may repeat and values may be null. At most 1,000 are allowed.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>?>> Headers { get; init; } = [];
 

@@ -21,7 +21,7 @@ public readonly record struct PutTarget
     public static PutTarget Partition(int partition)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
-        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(partition, Limits.TopicPartitionsMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(partition, PartitionNumber.PartitionsMax);
         return new PutTarget(partition + 1, null);
     }
 

@@ -6,6 +6,9 @@ namespace Walrus.Client;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReadOptions
 {
+    /// <summary>Default number of entries that a reader prefetches.</summary>
+    internal const int AheadEntriesDefault = 256;
+
     /// <summary>The partition to read. Default: 0. Other partitions require a broker that reports them in STATE.</summary>
     public int Partition { get; init; }
 
@@ -19,7 +22,7 @@ public sealed record ReadOptions
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>The maximum number of prefetched entries. Large entries reduce it, to limit memory.</summary>
-    public int ReadAhead { get; init; } = Limits.ClientReadAheadEntriesDefault;
+    public int ReadAhead { get; init; } = AheadEntriesDefault;
 
     /// <summary>
     /// The initial poll delay when following. It doubles after each empty poll and resets after an entry. Default: 10 ms.

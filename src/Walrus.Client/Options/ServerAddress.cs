@@ -7,6 +7,9 @@ namespace Walrus.Client;
 /// <summary>Where a broker listens: <c>host:port</c>, an IPv6 host in brackets (<c>[::1]:8080</c>).</summary>
 public readonly record struct ServerAddress
 {
+    /// <summary>Maximum broker addresses per client producer.</summary>
+    internal const int ServersMax = 64;
+
     private const string DefaultHost = "127.0.0.1";
     private const int DefaultPort = 8080;
     private const int HostCharsMax = 255; // RFC 1035 §2.3.4
@@ -116,8 +119,8 @@ public readonly record struct ServerAddress
         }
 
         addresses = parsed;
-        error = parsed.Count > Limits.ClientServersMax
-            ? $"The list has {parsed.Count} addresses, but at most {Limits.ClientServersMax} are allowed."
+        error = parsed.Count > ServersMax
+            ? $"The list has {parsed.Count} addresses, but at most {ServersMax} are allowed."
             : null;
         return error is null;
     }

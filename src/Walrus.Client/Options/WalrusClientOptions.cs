@@ -5,6 +5,20 @@ namespace Walrus.Client;
 /// <summary>Options for <see cref="WalrusClient"/>. The client copies them at construction.</summary>
 public sealed class WalrusClientOptions
 {
+    /// <summary>Default limit on a client's requests in flight.</summary>
+    internal const int InFlightRequestsDefault = 1_024;
+
+    /// <summary>Highest configurable limit on a client's requests in flight.</summary>
+    internal const int InFlightRequestsMax = 65_536;
+
+    /// <summary>
+    /// How long a cancelled consumer waits for the response to a request in flight, such as a GET, whose entry would otherwise be lost.
+    /// </summary>
+    internal static readonly TimeSpan LastEntryWait = TimeSpan.FromSeconds(2);
+
+    /// <summary>Maximum timeout or delay in client options. Chosen to stay within the range that .NET timers support.</summary>
+    internal static readonly TimeSpan WaitMax = TimeSpan.FromDays(24);
+
     internal static readonly TimeSpan DefaultSilenceTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan SilenceTimeoutMin = TimeSpan.FromSeconds(1);
@@ -32,7 +46,7 @@ public sealed class WalrusClientOptions
     }
 
     /// <summary>
-    /// The broker addresses, at most <see cref="Limits.ClientServersMax"/>. Any broker serves any request. The client connects to one and
+    /// The broker addresses, at most 64. Any broker serves any request. The client connects to one and
     /// fails over to the next if the connection is lost, or if the broker responds that the cluster is unavailable.
     /// </summary>
     public IReadOnlyList<ServerAddress> Servers
@@ -89,12 +103,12 @@ public sealed class WalrusClientOptions
     public int? ReconnectJitterSeed { get; set; }
 
     /// <summary>The maximum number of requests in flight. Further requests are queued.</summary>
-    public int MaxInFlight { get; set; } = Limits.ClientInFlightRequestsDefault;
+    public int MaxInFlight { get; set; } = InFlightRequestsDefault;
 
     /// <summary>
     /// The maximum request body size in bytes, checked before sending. The broker has its own limit (<c>--max-frame-bytes</c>).
     /// </summary>
-    public int MaxFrameBytes { get; set; } = Limits.FrameBytesMax;
+    public int MaxFrameBytes { get; set; } = FrameLimits.BytesMax;
 
     /// <summary>Authentication and TLS settings. Both are off by default.</summary>
     public ClientSecurity Security { get; set; } = ClientSecurity.None;
@@ -123,9 +137,9 @@ public sealed class WalrusClientOptions
     /// <exception cref="ArgumentException">A setting is out of its range; the message names it.</exception>
     internal WalrusClientOptions Snapshot()
     {
-        if (Servers.Count > Limits.ClientServersMax)
+        if (Servers.Count > ServerAddress.ServersMax)
         {
-            throw new ArgumentException($"{nameof(Servers)} must have 1 to {Limits.ClientServersMax} addresses.", nameof(Servers));
+            throw new ArgumentException($"{nameof(Servers)} must have 1 to {ServerAddress.ServersMax} addresses.", nameof(Servers));
         }
 
         RequirePositive(ConnectTimeout, nameof(ConnectTimeout));
@@ -138,16 +152,16 @@ public sealed class WalrusClientOptions
                 $"{nameof(ReconnectDelayMax)} must not be less than {nameof(ReconnectDelayMin)}.", nameof(ReconnectDelayMax));
         }
 
-        if (SilenceTimeout != Timeout.InfiniteTimeSpan && (SilenceTimeout < SilenceTimeoutMin || SilenceTimeout > Limits.ClientWaitMax))
+        if (SilenceTimeout != Timeout.InfiniteTimeSpan && (SilenceTimeout < SilenceTimeoutMin || SilenceTimeout > WaitMax))
         {
             throw new ArgumentOutOfRangeException(
                 nameof(SilenceTimeout),
                 SilenceTimeout,
-                $"{nameof(SilenceTimeout)} must be from {SilenceTimeoutMin} to {Limits.ClientWaitMax}, or infinite.");
+                $"{nameof(SilenceTimeout)} must be from {SilenceTimeoutMin} to {WaitMax}, or infinite.");
         }
 
-        RequireRange(MaxInFlight, Limits.ClientInFlightRequestsMax, nameof(MaxInFlight));
-        RequireRange(MaxFrameBytes, Limits.DroppedFrameBytesMax, nameof(MaxFrameBytes));
+        RequireRange(MaxInFlight, InFlightRequestsMax, nameof(MaxInFlight));
+        RequireRange(MaxFrameBytes, FrameLimits.DroppedFrameBytesMax, nameof(MaxFrameBytes));
         ArgumentNullException.ThrowIfNull(TimeProvider);
         ArgumentNullException.ThrowIfNull(Security);
         WalrusClientOptions copy = (WalrusClientOptions)MemberwiseClone();
@@ -157,9 +171,9 @@ public sealed class WalrusClientOptions
 
     private static void RequirePositive(TimeSpan value, string name)
     {
-        if (value <= TimeSpan.Zero || value > Limits.ClientWaitMax)
+        if (value <= TimeSpan.Zero || value > WaitMax)
         {
-            throw new ArgumentOutOfRangeException(name, value, $"{name} must be above zero and at most {Limits.ClientWaitMax}.");
+            throw new ArgumentOutOfRangeException(name, value, $"{name} must be above zero and at most {WaitMax}.");
         }
     }
 

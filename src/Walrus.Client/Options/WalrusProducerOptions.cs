@@ -7,14 +7,17 @@ namespace Walrus.Client;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WalrusProducerOptions
 {
+    /// <summary>Maximum delivery timeout. Must be shorter than the retention of producer state.</summary>
+    internal static readonly TimeSpan DeliveryMax = TimeSpan.FromMinutes(10);
+
     /// <summary>
-    /// The broker addresses between which the producer fails over, at most <see cref="Limits.ClientServersMax"/>. At least one is required.
+    /// The broker addresses between which the producer fails over, at most 64. At least one is required.
     /// Default: 127.0.0.1:8080.
     /// </summary>
     public IReadOnlyList<ServerAddress> Servers { get; set; } = [default];
 
     /// <summary>
-    /// How long the producer retries an entry. At most <see cref="Limits.ProducerDeliveryMax"/>, because the broker's deduplication state
+    /// How long the producer retries an entry. At most 10 minutes, because the broker's deduplication state
     /// expires. Default: 2 minutes.
     /// </summary>
     public TimeSpan DeliveryTimeout { get; set; } = TimeSpan.FromMinutes(2);
@@ -39,7 +42,7 @@ public sealed class WalrusProducerOptions
     public int BatchBytes { get; set; } = 256 * 1024;
 
     /// <summary>As <see cref="WalrusClientOptions.MaxFrameBytes"/>.</summary>
-    public int MaxFrameBytes { get; set; } = Limits.FrameBytesMax;
+    public int MaxFrameBytes { get; set; } = FrameLimits.BytesMax;
 
     /// <summary>
     /// If true, the first failed write also fails all later writes to its partition, so the stored entries have no gap. Create a new
@@ -69,16 +72,16 @@ public sealed class WalrusProducerOptions
     internal WalrusProducerOptions Snapshot()
     {
         ArgumentNullException.ThrowIfNull(Servers);
-        if (Servers.Count is < 1 or > Limits.ClientServersMax)
+        if (Servers.Count is < 1 or > ServerAddress.ServersMax)
         {
-            throw new ArgumentException($"{nameof(Servers)} must have 1 to {Limits.ClientServersMax} addresses.", nameof(Servers));
+            throw new ArgumentException($"{nameof(Servers)} must have 1 to {ServerAddress.ServersMax} addresses.", nameof(Servers));
         }
 
-        RequireTime(DeliveryTimeout, Limits.ProducerDeliveryMax, nameof(DeliveryTimeout));
-        RequireTime(RetryDelayMin, Limits.ClientWaitMax, nameof(RetryDelayMin));
-        RequireTime(RetryDelayMax, Limits.ClientWaitMax, nameof(RetryDelayMax));
+        RequireTime(DeliveryTimeout, DeliveryMax, nameof(DeliveryTimeout));
+        RequireTime(RetryDelayMin, WalrusClientOptions.WaitMax, nameof(RetryDelayMin));
+        RequireTime(RetryDelayMax, WalrusClientOptions.WaitMax, nameof(RetryDelayMax));
         ArgumentOutOfRangeException.ThrowIfLessThan(BatchBytes, 1, nameof(BatchBytes));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(BatchBytes, Limits.DroppedFrameBytesMax, nameof(BatchBytes));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(BatchBytes, FrameLimits.DroppedFrameBytesMax, nameof(BatchBytes));
         _ = ClientOptions(Servers[0]).Snapshot();
         WalrusProducerOptions copy = (WalrusProducerOptions)MemberwiseClone();
         copy.Servers = [.. Servers];

@@ -10,6 +10,12 @@ namespace Walrus.Client;
 /// </summary>
 internal sealed class Connection : IWatchedConnection, IDisposable
 {
+    /// <summary>Target size of a socket write.</summary>
+    public const int WriteBytesTarget = 256 * 1024;
+
+    /// <summary>Initial receive buffer size. Grows for large responses.</summary>
+    public const int ReceiveBytes = 128 * 1024;
+
     private readonly Wire _wire;
     private readonly RequestQueue _queue;
     private readonly WakeSignal _work;
@@ -86,7 +92,7 @@ internal sealed class Connection : IWatchedConnection, IDisposable
 
     private async Task<Exception> WriteRequestsAsync(SilenceWatch watch)
     {
-        using FrameBuffer output = new(Limits.ClientWriteBytesTarget);
+        using FrameBuffer output = new(WriteBytesTarget);
         try
         {
             while (!_isClosed)
@@ -98,7 +104,7 @@ internal sealed class Connection : IWatchedConnection, IDisposable
 
                 output.Clear();
                 ReadOnlyMemory<byte> borrowed =
-                    _isDraining ? default : _queue.TakeForWriting(output, Limits.ClientWriteBytesTarget, _time.GetTimestamp());
+                    _isDraining ? default : _queue.TakeForWriting(output, WriteBytesTarget, _time.GetTimestamp());
                 if (output.WrittenBytes == 0 && borrowed.IsEmpty)
                 {
                     await _work.WaitAsync().ConfigureAwait(false);
@@ -131,8 +137,8 @@ internal sealed class Connection : IWatchedConnection, IDisposable
 
     private async Task<Exception> ReadAnswersAsync()
     {
-        using ReceiveBuffer input = new(Limits.ClientReceiveBytes);
-        FrameReader frames = new(Limits.DroppedFrameBytesMax);
+        using ReceiveBuffer input = new(ReceiveBytes);
+        FrameReader frames = new(FrameLimits.DroppedFrameBytesMax);
         try
         {
             while (true)
@@ -178,7 +184,8 @@ internal sealed class Connection : IWatchedConnection, IDisposable
                     break;
                 default:
                     throw new ProtocolViolationException(
-                        $"The response length is not between 1 and {Limits.DroppedFrameBytesMax} bytes. The peer is not a Walrus broker.");
+                        $"The response length is not between 1 and {FrameLimits.DroppedFrameBytesMax} bytes. "
+                            + "The peer is not a Walrus broker.");
             }
         }
     }

@@ -15,7 +15,7 @@ internal static class FrameExchange
             request = request[sent..];
         }
 
-        byte[] bytes = new byte[Limits.LoginBytesMax * 2];
+        byte[] bytes = new byte[FrameLimits.LoginBytesMax * 2];
         int filled = 0;
         while (filled < bytes.Length)
         {

@@ -5,6 +5,12 @@ namespace Walrus.Client;
 /// <summary>Enables TCP keep-alive, to detect half-open connections and to keep NAT and load balancer mappings alive.</summary>
 internal static class SocketKeepAlive
 {
+    /// <summary>TCP keep-alive idle time. Shorter than the four-minute idle timeout of some load balancers.</summary>
+    public static readonly TimeSpan ProbeAfter = TimeSpan.FromMinutes(1);
+
+    /// <summary>Interval between TCP keep-alive probes.</summary>
+    public static readonly TimeSpan ProbeEvery = TimeSpan.FromSeconds(10);
+
     // The socket option TCP_USER_TIMEOUT from linux/tcp.h. Its value is in milliseconds. Used only on Linux.
     private const int TcpUserTimeout = 18;
 
@@ -23,8 +29,8 @@ internal static class SocketKeepAlive
 
     public static void SetPace(Socket socket, bool isFast)
     {
-        int intervalSeconds = isFast ? 1 : (int)Limits.ClientProbeEvery.TotalSeconds;
-        int idleSeconds = isFast ? 1 : (int)Limits.ClientProbeAfter.TotalSeconds;
+        int intervalSeconds = isFast ? 1 : (int)ProbeEvery.TotalSeconds;
+        int idleSeconds = isFast ? 1 : (int)ProbeAfter.TotalSeconds;
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, intervalSeconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, idleSeconds);
     }

@@ -6,6 +6,9 @@ namespace Walrus.Client.Producing;
 /// </summary>
 internal sealed class InFlightPuts
 {
+    /// <summary>Maximum bytes buffered in a client producer. Further sends wait.</summary>
+    public const int ProducerBytesWaitingMax = 32 * 1024 * 1024;
+
     private readonly Lock _gate = new();
     private FlushGeneration _round = new();
     private long _bytes;
@@ -16,7 +19,7 @@ internal sealed class InFlightPuts
     {
         lock (_gate)
         {
-            if (_bytes > 0 && _bytes + BytesOf(item) > Limits.ClientProducerBytesWaitingMax)
+            if (_bytes > 0 && _bytes + BytesOf(item) > ProducerBytesWaitingMax)
             {
                 throw new ProducerFullException(_bytes);
             }
@@ -69,7 +72,7 @@ internal sealed class InFlightPuts
     /// Returns the bytes that an entry counts against the producer's buffer limit. Includes a fixed overhead, so that empty entries also
     /// count.
     /// </summary>
-    private static long BytesOf(ProducerItem item) => (long)item.Bytes + Limits.ReplyBytesMin;
+    private static long BytesOf(ProducerItem item) => (long)item.Bytes + FrameLimits.ReplyBytesMin;
 
     private void Remove(ProducerItem item)
     {

@@ -3,7 +3,7 @@ using Walrus.Protocol;
 namespace Walrus.Client.Producing;
 
 /// <summary>
-/// The idempotent sender for one partition. Assigns sequence numbers, keeps up to <see cref="Limits.ProducerBatchesInFlightMax"/> batches
+/// The idempotent sender for one partition. Assigns sequence numbers, keeps up to <see cref="ProducerLimits.BatchesInFlightMax"/> batches
 /// in flight, and resends them in order after a failure. After abandoning a batch, it switches to a new producer id (KIP-360).
 /// </summary>
 /// <remarks>A batch that is rejected for its records is halved until it is accepted, or until the invalid record is alone.</remarks>
@@ -15,7 +15,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
     private readonly ProducerSequence _sequence = new();
     private readonly BatchSizeLimit _batchLimit = new(context.Options.BatchBytes, context.Options.TimeProvider);
     private TaskCompletionSource _added = New();
-    private int _inFlightMax = Limits.ProducerBatchesInFlightMax;
+    private int _inFlightMax = ProducerLimits.BatchesInFlightMax;
     private bool _isRunning;
     private int _failures;
     private Exception? _stoppedBy;
@@ -90,7 +90,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
         lock (_gate)
         {
             _added = New();
-            while (_window.Count < Limits.ProducerBatchesInFlightMax && _waiting.Count > 0)
+            while (_window.Count < ProducerLimits.BatchesInFlightMax && _waiting.Count > 0)
             {
                 _window.Add(Take());
             }
@@ -102,7 +102,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
         List<ProducerItem> items = [_waiting.Dequeue()];
         int bytes = items[0].Bytes;
         int bytesMax = _batchLimit.Bytes;
-        while (items.Count < Limits.ProducerBatchEntriesMax && _waiting.TryPeek(out ProducerItem? next)
+        while (items.Count < ProducerLimits.ProducerBatchEntriesMax && _waiting.TryPeek(out ProducerItem? next)
             && bytes + next.Bytes <= bytesMax
             && bytes + next.Bytes + RequestWriter.ProduceOverheadBytesMax(topic, items.Count + 1) <= context.Options.MaxFrameBytes)
         {
@@ -169,7 +169,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
             }
 
             ProducerBatch head = _window[0];
-            if (_window.Count < Limits.ProducerBatchesInFlightMax
+            if (_window.Count < ProducerLimits.BatchesInFlightMax
                 && await Task.WhenAny(head.Attempt!, Added()).ConfigureAwait(false) != head.Attempt)
             {
                 Fill();
@@ -207,7 +207,7 @@ internal sealed class ProducerLane(ProducerContext context, TopicName topic, int
             long offset = await batch.Attempt!.ConfigureAwait(false);
             _ = _window.Remove(batch);
             _failures = 0; // Reset the backoff after every stored batch, because a busy partition always has more batches in flight.
-            _inFlightMax = Limits.ProducerBatchesInFlightMax;
+            _inFlightMax = ProducerLimits.BatchesInFlightMax;
             _sequence.Stored();
             batch.Complete(partition, offset);
             return new SendAttemptResult(SendAttemptOutcome.Stored);

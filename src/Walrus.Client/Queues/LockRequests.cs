@@ -85,7 +85,7 @@ internal sealed class LockRequests(WalrusClient client, ConsumerSettings setting
     private async Task<Unsettled> SendAsync(IEnumerable<HeldRecord> records, Func<string[], Task<SettledReceipts>> send)
     {
         Unsettled unsettled = new([], []);
-        foreach (HeldRecord[] chunk in records.Chunk(Limits.GroupReceiptsMax))
+        foreach (HeldRecord[] chunk in records.Chunk(QueueLimits.ReceiptsMax))
         {
             string[] receipts = Array.ConvertAll(chunk, ReceiptOf);
             SettledReceipts? settled = null;

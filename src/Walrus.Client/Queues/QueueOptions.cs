@@ -79,14 +79,14 @@ public sealed class QueueOptions
     /// <exception cref="ArgumentException">An option is invalid; the message names it.</exception>
     internal QueueOptions Snapshot()
     {
-        Require<int>(Concurrency, 1, Limits.GroupInFlightMax, nameof(Concurrency));
-        Require<int>(MaxPrefetch, 0, Limits.GroupInFlightMax, nameof(MaxPrefetch));
+        Require<int>(Concurrency, 1, QueueLimits.InFlightMax, nameof(Concurrency));
+        Require<int>(MaxPrefetch, 0, QueueLimits.InFlightMax, nameof(MaxPrefetch));
         Require(DeliveryLimit, QueuePolicy.DeliveryLimitMin, 1_000, nameof(DeliveryLimit));
-        Require(MaxBackoff, TimeSpan.Zero, Limits.GroupVisibilityMax, nameof(MaxBackoff));
+        Require(MaxBackoff, TimeSpan.Zero, QueueLimits.VisibilityMax, nameof(MaxBackoff));
         Require(Backoff, TimeSpan.Zero, MaxBackoff ?? MaxBackoffDefault, $"{nameof(Backoff)}, which {nameof(MaxBackoff)} limits,");
-        Require<TimeSpan>(LockDuration, TimeSpan.FromSeconds(1), Limits.GroupVisibilityMax, nameof(LockDuration));
-        Require(HandlerTimeout, TimeSpan.FromMilliseconds(1), Limits.GroupVisibilityMax, nameof(HandlerTimeout));
-        Require<TimeSpan>(ShutdownTimeout, TimeSpan.Zero, Limits.GroupVisibilityMax, nameof(ShutdownTimeout));
+        Require<TimeSpan>(LockDuration, TimeSpan.FromSeconds(1), QueueLimits.VisibilityMax, nameof(LockDuration));
+        Require(HandlerTimeout, TimeSpan.FromMilliseconds(1), QueueLimits.VisibilityMax, nameof(HandlerTimeout));
+        Require<TimeSpan>(ShutdownTimeout, TimeSpan.Zero, QueueLimits.VisibilityMax, nameof(ShutdownTimeout));
         if (DeadLetterTopic is not null && (!TopicName.TryParse(DeadLetterTopic, out TopicName name) || name.IsReserved))
         {
             throw new ArgumentException($"{nameof(DeadLetterTopic)} '{DeadLetterTopic}' is not a valid topic name.");

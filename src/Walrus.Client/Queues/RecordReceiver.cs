@@ -53,7 +53,7 @@ internal sealed class RecordReceiver(WalrusClient client, ConsumerSettings setti
         await using var closing = connection.ConfigureAwait(false);
         using CancellationTokenSource abandon = new(Timeout.InfiniteTimeSpan, client.Time);
         using CancellationTokenRegistration deadline = stopping.Register(
-            () => abandon.CancelAfter(connection.IsConnected ? PollWait + Limits.ClientLastEntryWait : TimeSpan.Zero));
+            () => abandon.CancelAfter(connection.IsConnected ? PollWait + WalrusClientOptions.LastEntryWait : TimeSpan.Zero));
         bool hasWarned = false;
         while (true)
         {

@@ -5,6 +5,9 @@ namespace Walrus.Client;
 /// <summary>Reads a partition with READ requests and prefetches the next block. Not thread-safe.</summary>
 internal sealed class BlockReader(IReadRequests client, TopicName topic, int partition)
 {
+    /// <summary>Maximum bytes of records that a client reader requests at once. A reader holds up to two responses in memory.</summary>
+    public const int ReadBlockBytesMax = 1024 * 1024;
+
     // The first READ is small, which suits readers near the log end. Each further READ doubles the size.
     private const int BytesFirst = 64 * 1024;
 
@@ -62,7 +65,7 @@ internal sealed class BlockReader(IReadRequests client, TopicName topic, int par
                     $"Invalid read response: the broker returned entries up to index {next - 1}, but index {at.Index} was requested.");
             }
 
-            _bytes = Math.Min(_bytes * 2, Limits.ClientReadBlockBytesMax);
+            _bytes = Math.Min(_bytes * 2, ReadBlockBytesMax);
             Reached = next;
             _coming = AskAsync(id, next, cancellationToken);
         }

@@ -16,7 +16,7 @@ internal static class CursorConsumer
         // The broker never redelivers an entry returned by GET, so after cancellation, wait a short time for the response in flight.
         using CancellationTokenSource timeout = new(Timeout.InfiniteTimeSpan, time);
         using CancellationTokenRegistration stopping = cancellationToken.UnsafeRegister(
-            _ => timeout.CancelAfter(client.IsConnected ? Limits.ClientLastEntryWait : TimeSpan.Zero), state: null);
+            _ => timeout.CancelAfter(client.IsConnected ? WalrusClientOptions.LastEntryWait : TimeSpan.Zero), state: null);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();

@@ -10,10 +10,10 @@ internal sealed class PollDelay
 
     public PollDelay(TimeProvider time, TimeSpan min, TimeSpan max)
     {
-        if (min <= TimeSpan.Zero || max < min || max > Limits.ClientWaitMax)
+        if (min <= TimeSpan.Zero || max < min || max > WalrusClientOptions.WaitMax)
         {
             throw new ArgumentException(
-                $"Invalid poll delays {min} to {max}: they must be positive, ascending and at most {Limits.ClientWaitMax}.");
+                $"Invalid poll delays {min} to {max}: they must be positive, ascending and at most {WalrusClientOptions.WaitMax}.");
         }
 
         _time = time;

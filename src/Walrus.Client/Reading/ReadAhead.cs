@@ -6,21 +6,30 @@ namespace Walrus.Client;
 /// </summary>
 internal sealed class ReadAhead
 {
+    /// <summary>Maximum number of entries that a reader prefetches.</summary>
+    public const int EntriesMax = 4_096;
+
+    /// <summary>
+    /// Target bytes that a reader prefetches. Divided by the size of the largest recent entry, it gives the number of FETCH requests in
+    /// flight.
+    /// </summary>
+    public const int AheadBytes = 4 * 1024 * 1024;
+
     private readonly int _max;
     private int _window = 1;
     private long _largest = 1;
 
     /// <summary>Starts by prefetching one entry, and grows to at most <paramref name="max"/> entries.</summary>
-    /// <param name="max">1 to <see cref="Limits.ClientReadAheadEntriesMax"/>.</param>
+    /// <param name="max">1 to <see cref="EntriesMax"/>.</param>
     public ReadAhead(int max)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(max, Limits.ClientReadAheadEntriesMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(max, EntriesMax);
         _max = max;
     }
 
     /// <summary>The number of FETCH requests to keep in flight.</summary>
-    public int Window => (int)Math.Clamp(Limits.ClientReadAheadBytes / _largest, 1, _window);
+    public int Window => (int)Math.Clamp(AheadBytes / _largest, 1, _window);
 
     public void Hit(int payloadBytes)
     {

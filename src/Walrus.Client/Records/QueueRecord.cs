@@ -46,7 +46,7 @@ public sealed class QueueRecord<T> : TopicRecord<T>
     /// <param name="delay">At most 12 hours. A negative delay, such as that of a time that has passed, counts as zero.</param>
     public void Release(TimeSpan delay)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, Limits.GroupVisibilityMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, QueueLimits.VisibilityMax);
         _decision.TryMake(new HandlerResult(DeliveryOutcome.Release) { Delay = delay < TimeSpan.Zero ? TimeSpan.Zero : delay });
     }
 

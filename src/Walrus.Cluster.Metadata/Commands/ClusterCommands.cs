@@ -23,14 +23,14 @@ public sealed record SetClusterConfiguration(ConfigurationVersion Expected, Clus
 public sealed record RaiseLevel(FormatLevel Level, Guid Seed) : MetadataCommand;
 
 /// <summary>
-/// Atomically applies 1 to <see cref="Limits.AccessChangesMax"/> changes to users, grants or the access mode, if the access table's version
+/// Atomically applies 1 to <see cref="AccessChange.ChangesMax"/> changes to users, grants or the access mode, if the access table's version
 /// is still <paramref name="Expected"/>. Idempotent.
 /// </summary>
 public sealed record ChangeAccess(long Expected, ImmutableArray<AccessChange> Changes) : MetadataCommand;
 
 /// <summary>
-/// Reserves 1 to <see cref="Limits.ProducerIdBlock"/> producer IDs and returns the first in <see cref="MetadataResult.Count"/>. A retry
-/// reserves another block, which is harmless.
+/// Reserves 1 to <see cref="ProducerTransitions.IdBlock"/> producer IDs and returns the first in <see cref="MetadataResult.Count"/>. A
+/// retry reserves another block, which is harmless.
 /// </summary>
 public sealed record ReserveProducers(int Count) : MetadataCommand;
 

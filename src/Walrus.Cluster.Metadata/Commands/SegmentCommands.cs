@@ -63,8 +63,8 @@ public sealed record TrimSegments(PartitionId Partition, SegmentNumber Through) 
 /// offset. Nodes delete the data only after this commits.
 /// </summary>
 /// <param name="Starts">
-/// 1 to <see cref="Limits.StartsAtOnceMax"/> distinct partitions in ascending order. The proposer must ensure that no offset exceeds the
-/// high watermark.
+/// 1 to <see cref="StartTransition.StartsAtOnceMax"/> distinct partitions in ascending order. The proposer must ensure that no offset
+/// exceeds the high watermark.
 /// </param>
 public sealed record AdvanceStarts(ImmutableArray<PartitionStart> Starts) : MetadataCommand;
 

@@ -34,7 +34,7 @@ internal static class AccessCodec
         into.Number(command.Expected).List(command.Changes, Write);
 
     public static ChangeAccess ReadChangeAccess(this ref MetadataReader from) =>
-        new(from.Number(), from.List(Limits.AccessChangesMax, ReadChange));
+        new(from.Number(), from.List(AccessChange.ChangesMax, ReadChange));
 
     public static void Write(this MetadataWriter into, AccessTable table)
     {
@@ -52,8 +52,8 @@ internal static class AccessCodec
     {
         byte mode = from.Byte();
         AccessTable table = AccessTable.Empty with { Mode = (AccessMode)(mode & ~HasRevocations), Version = from.Number() };
-        ImmutableArray<User> users = from.List(Limits.UsersMax, ReadUser);
-        ImmutableArray<Grant> grants = from.List(Limits.GrantsMax, ReadGrant);
+        ImmutableArray<User> users = from.List(AccessTable.UsersMax, ReadUser);
+        ImmutableArray<Grant> grants = from.List(AccessTable.GrantsMax, ReadGrant);
         table = table with
         {
             Users = table.Users.SetItems(users.Select(static user => KeyValuePair.Create(user.Name, user))),
@@ -122,8 +122,8 @@ internal static class AccessCodec
 
     private static ScramCredential ReadCredential(ref MetadataReader from) => new(
         (ScramMechanism)from.Byte(),
-        from.Number(Limits.PasswordIterationsMax),
-        [.. from.Blob(Limits.SaltBytesMax)],
+        from.Number(ScramCredential.PasswordIterationsMax),
+        [.. from.Blob(ScramCredential.SaltBytesMax)],
         [.. from.Blob(KeyBytesMax)],
         [.. from.Blob(KeyBytesMax)]);
 

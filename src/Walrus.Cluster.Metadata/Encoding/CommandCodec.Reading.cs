@@ -25,13 +25,13 @@ public static partial class CommandCodec
             (from.Number(), from.ReadSecret()) is (var generation, { } secret) ? new RotateSecret(generation, secret) : null,
         CommandKind.DrainNode => new DrainNode(new NodeId(from.Number()), from.Flag()),
         CommandKind.RemoveNode => new RemoveNode(new NodeId(from.Number()), from.Flag()),
-        CommandKind.ReserveProducers => new ReserveProducers(from.Number(Limits.ProducerIdBlock)),
+        CommandKind.ReserveProducers => new ReserveProducers(from.Number(ProducerTransitions.IdBlock)),
         CommandKind.CreateTopic => ReadCreate(version, ref from),
         CommandKind.DeleteTopic => new DeleteTopic(new TopicId(from.Number())),
         CommandKind.ConfigureTopic =>
             new ConfigureTopic(new TopicId(from.Number()), new ConfigurationVersion(from.Number()), from.ReadConfiguration()),
         CommandKind.AddPartitions =>
-            new AddPartitions(new TopicId(from.Number()), from.Number(Limits.TopicPartitionsMax), ReadAssignments(ref from)),
+            new AddPartitions(new TopicId(from.Number()), from.Number(PartitionNumber.PartitionsMax), ReadAssignments(ref from)),
         CommandKind.BeginSeal =>
             new BeginSeal(from.ReadPartitionId(), from.ReadSegmentNumber(), new SegmentEpoch(from.Number()), from.ReadNodeIncarnation()),
         CommandKind.CompleteSeal => ReadComplete(version, ref from),
@@ -55,7 +55,7 @@ public static partial class CommandCodec
         CommandKind.StartTombstoneRetention =>
             new StartTombstoneRetention(from.ReadPartitionId(), from.ReadSegmentNumber(), new EntryTimestamp(from.Number())),
         CommandKind.RequestCompaction => new RequestCompaction(
-            new TopicId(from.Number()), from.List(Limits.TopicPartitionsMax, static (ref from) => new Offset(from.Number()))),
+            new TopicId(from.Number()), from.List(PartitionNumber.PartitionsMax, static (ref from) => new Offset(from.Number()))),
         CommandKind.BindTier => new BindTier(from.Guid()),
         CommandKind.StoreSegment => new StoreSegment(from.ReadPartitionId(), from.ReadSegmentNumber(), from.ReadObject(), from.ReadFacts()),
         CommandKind.DropReplicas => from.ReadDropReplicas(),
@@ -109,7 +109,7 @@ public static partial class CommandCodec
     }
 
     private static ImmutableArray<SegmentAssignment> ReadAssignments(ref MetadataReader from) =>
-        from.List(Limits.TopicPartitionsMax, FieldCodec.ReadAssignment);
+        from.List(PartitionNumber.PartitionsMax, FieldCodec.ReadAssignment);
 
     private static CompleteSeal ReadComplete(byte version, ref MetadataReader from)
     {
@@ -146,7 +146,9 @@ public static partial class CommandCodec
     private static AdvanceStarts ReadAdvance(ref MetadataReader from)
     {
         ImmutableArray<PartitionStart> starts =
-            from.List(Limits.StartsAtOnceMax, static (ref from) => new PartitionStart(from.ReadPartitionId(), new Offset(from.Number())));
+            from.List(
+                StartTransition.StartsAtOnceMax,
+                static (ref from) => new PartitionStart(from.ReadPartitionId(), new Offset(from.Number())));
         return from.Checked(new AdvanceStarts(starts), starts.AscendBy(static start => start.Partition));
     }
 }

@@ -25,7 +25,7 @@ public static partial class CommandCodec
     /// <summary>
     /// Encodes a command in the oldest version that can represent it. <see cref="CommandLevels"/> decides whether it may be proposed.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">A number is negative or above <see cref="Limits.MetadataNumberMax"/>.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">A number is negative or above <see cref="Offset.NumberMax"/>.</exception>
     public static byte[] Encode(MetadataCommand command)
     {
         ArrayBufferWriter<byte> bytes = new();
@@ -37,7 +37,7 @@ public static partial class CommandCodec
     public static MetadataError Decode(ReadOnlySpan<byte> bytes, out MetadataCommand? command)
     {
         command = null;
-        if (bytes.Length < 2 || bytes.Length > Limits.ProposalBytesMax)
+        if (bytes.Length < 2 || bytes.Length > RaftLimits.ProposalBytesMax)
         {
             return MetadataError.Malformed;
         }

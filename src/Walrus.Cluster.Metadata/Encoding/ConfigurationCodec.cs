@@ -82,7 +82,8 @@ internal static class ConfigurationCodec
 
     private static ExtraTopicSettings ReadExtra(this ref MetadataReader from)
     {
-        ExtraTopicSettings extra = ExtraTopicSettings.TryParse(from.Text(Limits.KeptSettingsCharsMax)) ?? ExtraTopicSettings.None;
+        ExtraTopicSettings extra =
+            ExtraTopicSettings.TryParse(from.Text(ExtraTopicSettings.KeptSettingsCharsMax)) ?? ExtraTopicSettings.None;
         return from.Checked(extra, extra != ExtraTopicSettings.None); // Empty settings are invalid, because the encoder omits them.
     }
 
@@ -103,7 +104,7 @@ internal static class ConfigurationCodec
     private static TimeSpan ReadAge(this ref MetadataReader from)
     {
         long milliseconds = from.Number();
-        from.Require(milliseconds <= (long)Limits.RetentionAgeMax.TotalMilliseconds); // Prevents a TimeSpan overflow.
+        from.Require(milliseconds <= (long)EntryTimestamp.RetentionAgeMax.TotalMilliseconds); // Prevents a TimeSpan overflow.
         return TimeSpan.FromMilliseconds(from.IsBroken ? 0 : milliseconds);
     }
 }

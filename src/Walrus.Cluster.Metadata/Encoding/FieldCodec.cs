@@ -24,13 +24,13 @@ internal static class FieldCodec
     public static PartitionId ReadPartitionId(this ref MetadataReader from) =>
         new(new TopicId(from.Number()), new PartitionNumber(from.Number(int.MaxValue)));
 
-    public static SegmentNumber ReadSegmentNumber(this ref MetadataReader from) => new(from.Number(Limits.SegmentNumberMax));
+    public static SegmentNumber ReadSegmentNumber(this ref MetadataReader from) => new(from.Number(SegmentNumber.ValueMax));
 
     public static MetadataWriter Write(this MetadataWriter into, NodeAddress address) => into.Text(address.Host).Number(address.Port);
 
     public static NodeAddress ReadAddress(this ref MetadataReader from)
     {
-        from.Require(NodeAddress.TryCreate(from.Text(Limits.NodeHostCharsMax), from.Number(ushort.MaxValue), out NodeAddress address));
+        from.Require(NodeAddress.TryCreate(from.Text(NodeAddress.HostCharsMax), from.Number(ushort.MaxValue), out NodeAddress address));
         return address;
     }
 
@@ -55,7 +55,7 @@ internal static class FieldCodec
 
     public static string ReadNodeName(this ref MetadataReader from)
     {
-        string name = from.Text(Limits.NodeNameCharsMax);
+        string name = from.Text(NodeMetadata.NodeNameCharsMax);
         return from.Checked(name, NodeMetadata.IsName(name));
     }
 
@@ -63,7 +63,7 @@ internal static class FieldCodec
 
     public static string? ReadRack(this ref MetadataReader from)
     {
-        string rack = from.Text(Limits.NodeNameCharsMax);
+        string rack = from.Text(NodeMetadata.NodeNameCharsMax);
         return rack.Length == 0 ? null : from.Checked(rack, NodeMetadata.IsName(rack));
     }
 
@@ -87,7 +87,7 @@ internal static class FieldCodec
     /// <summary>Reads a replica set. If it is invalid or unsorted, fails the reader and returns a placeholder.</summary>
     public static ReplicaSet ReadReplicas(this ref MetadataReader from)
     {
-        ImmutableArray<NodeId> nodes = from.List(Limits.ReplicationFactorMax, static (ref from) => new NodeId(from.Number()));
+        ImmutableArray<NodeId> nodes = from.List(NodeId.ReplicationFactorMax, static (ref from) => new NodeId(from.Number()));
         return ReplicaSet.TryOfSorted(nodes) ?? from.Checked(ReplicaSet.Of(new NodeId(1)), isSound: false);
     }
 

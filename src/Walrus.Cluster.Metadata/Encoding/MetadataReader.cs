@@ -45,7 +45,7 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
 
     public bool Flag() => Byte(1) == 1;
 
-    /// <summary>Reads a minimally encoded varint of at most <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>Reads a minimally encoded varint of at most <see cref="Offset.NumberMax"/>.</summary>
     public long Number()
     {
         long value = 0;
@@ -55,7 +55,7 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
             value |= (long)(next & 0x7F) << shift;
             if (next < 0x80)
             {
-                return _from.Checked(value, !IsBroken && value <= Limits.MetadataNumberMax && (next > 0 || shift == 0));
+                return _from.Checked(value, !IsBroken && value <= Offset.NumberMax && (next > 0 || shift == 0));
             }
         }
 
@@ -103,10 +103,10 @@ internal ref struct MetadataReader(ReadOnlySpan<byte> bytes)
     /// <summary>Reads length-prefixed bytes.</summary>
     public ReadOnlySpan<byte> Blob(int bytesMax) => _from.Bytes(Count(bytesMax));
 
-    /// <summary>Reads a UTF-8 name of at most <see cref="Limits.NameCharsMax"/> bytes.</summary>
+    /// <summary>Reads a UTF-8 name of at most <see cref="NameRules.CharsMax"/> bytes.</summary>
     public string Name()
     {
-        ReadOnlySpan<byte> name = Blob(Limits.NameCharsMax);
+        ReadOnlySpan<byte> name = Blob(NameRules.CharsMax);
         Require(Utf8.IsValid(name));
         return IsBroken ? "" : Encoding.UTF8.GetString(name);
     }

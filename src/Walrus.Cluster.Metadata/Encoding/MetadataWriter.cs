@@ -22,11 +22,11 @@ internal readonly ref struct MetadataWriter(IBufferWriter<byte> into)
     public MetadataWriter Flag(bool value) => Byte(value ? (byte)1 : (byte)0);
 
     /// <summary>Writes an unsigned LEB128 varint.</summary>
-    /// <exception cref="ArgumentOutOfRangeException">The value is negative or above <see cref="Limits.MetadataNumberMax"/>.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative or above <see cref="Offset.NumberMax"/>.</exception>
     public MetadataWriter Number(long value)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(value);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(value, Limits.MetadataNumberMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(value, Offset.NumberMax);
         Span<byte> bytes = into.GetSpan(NumberBytesMax);
         int length = 0;
         while (value >= 0x80)

@@ -16,7 +16,7 @@ internal static class QueueCodec
     {
         ImmutableArray<KeyValuePair<string, string>> configs =
             from.List(QueueConfig.All.Length, static (ref at) => KeyValuePair.Create(at.Name(), at.Name()));
-        ImmutableArray<TopicId> topics = from.List(Limits.ClusterTopicsMax, static (ref at) => new TopicId(at.Number()));
+        ImmutableArray<TopicId> topics = from.List(MetadataRules.TopicsMax, static (ref at) => new TopicId(at.Number()));
         QueueSettings settings = new(QueueSettings.None.Configs.SetItems(configs), [.. topics]);
         bool isSorted = settings.Configs.SequenceEqual(configs) && settings.ShareTopics.SequenceEqual(topics);
         from.Require(isSorted && settings.FindProblem() is null);

@@ -16,8 +16,8 @@ internal static class ReassignmentCodec
     public static ReassignPartitions ReadReassignPartitions(this ref MetadataReader from) => new(
         new TopicId(from.Number()),
         from.List(
-            Limits.TopicPartitionsMax,
-            static (ref at) => new PartitionReassignment(new PartitionNumber(at.Number(Limits.TopicPartitionsMax)), ReadNodes(ref at))),
+            PartitionNumber.PartitionsMax,
+            static (ref at) => new PartitionReassignment(new PartitionNumber(at.Number(PartitionNumber.PartitionsMax)), ReadNodes(ref at))),
         from.Flag());
 
     public static MetadataWriter Write(this MetadataWriter into, ImmutableSortedDictionary<PartitionId, RequestedReplicas> table) =>
@@ -26,7 +26,7 @@ internal static class ReassignmentCodec
     public static ImmutableSortedDictionary<PartitionId, RequestedReplicas> ReadReassignments(this ref MetadataReader from)
     {
         ImmutableArray<KeyValuePair<PartitionId, RequestedReplicas>> entries = from.List(
-            Limits.ClusterSegmentsMax,
+            MetadataRules.SegmentsMax,
             static (ref at) => KeyValuePair.Create(at.ReadPartitionId(), ReadRequested(ref at)));
         from.Require(entries.AscendBy(static entry => entry.Key) && entries.All(static entry => !entry.Value.Nodes.IsEmpty));
         return ClusterMetadata.Empty.Reassignments.SetItems(entries);
@@ -54,7 +54,7 @@ internal static class ReassignmentCodec
 
     private static ImmutableArray<NodeId> ReadNodes(ref MetadataReader from)
     {
-        ImmutableArray<NodeId> nodes = from.List(Limits.ReplicationFactorMax, static (ref at) => new NodeId(at.Number()));
+        ImmutableArray<NodeId> nodes = from.List(NodeId.ReplicationFactorMax, static (ref at) => new NodeId(at.Number()));
         return from.Checked(nodes, nodes.IsEmpty || ReplicaSet.TryCreate(nodes) is not null);
     }
 }

@@ -7,6 +7,9 @@ namespace Walrus.Cluster;
 /// <summary>Encodes the schema registry's command and state (docs/internals/formats/metadata.md).</summary>
 internal static class SchemaCodec
 {
+    /// <summary>Maximum direct references of one schema.</summary>
+    public const int ReferencesMax = 100;
+
     private const int ChangesMax = 8;
 
     /// <summary>The greatest schema ID or version number. This value plus one still fits an <c>int</c>.</summary>
@@ -49,16 +52,16 @@ internal static class SchemaCodec
 
         SchemaTable table =
             SchemaTable.Empty with { Revision = revision, NextId = from.Number(int.MaxValue), Defaults = ReadSettings(ref from) };
-        ImmutableArray<StoredSchema> schemas = from.List(Limits.SchemaVersionsMax, ReadSchema);
+        ImmutableArray<StoredSchema> schemas = from.List(SchemaLimits.VersionsMax, ReadSchema);
         from.Require(table.NextId > (schemas.LastOrDefault()?.Id ?? 0) && schemas.AscendBy(static schema => schema.Id));
         table = from.IsBroken ? table : schemas.Aggregate(table, static (all, schema) => all.With(schema));
         string previous = "";
-        for (int subjects = from.Count(Limits.SchemaVersionsMax); subjects > 0 && !from.IsBroken; subjects--)
+        for (int subjects = from.Count(SchemaLimits.VersionsMax); subjects > 0 && !from.IsBroken; subjects--)
         {
             string name = ReadName(ref from);
             table = table.With(name, SchemaSubject.Empty with { Settings = ReadSettings(ref from) });
             ImmutableArray<(int Number, SchemaVersion Version)> versions = from.List(
-                Limits.SchemaVersionsMax,
+                SchemaLimits.VersionsMax,
                 static (ref from) => (ReadPositive(ref from), new SchemaVersion(ReadPositive(ref from), from.Flag())));
             table = versions.Aggregate(table, (all, item) => all.With(new SubjectVersion(name, item.Number), item.Version));
             from.Require(string.CompareOrdinal(previous, name) < 0 && table.Subjects.ContainsKey(name));
@@ -100,8 +103,8 @@ internal static class SchemaCodec
         from.Guid(),
         new SchemaContent(
             (SchemaType)from.Byte((byte)SchemaType.Json),
-            ReadText(ref from, Limits.SchemaBytesMax),
-            from.List(Limits.SchemaReferencesMax, static (ref from) => new SchemaReference(ReadName(ref from), ReadVersion(ref from)))));
+            ReadText(ref from, SchemaLimits.BytesMax),
+            from.List(ReferencesMax, static (ref from) => new SchemaReference(ReadName(ref from), ReadVersion(ref from)))));
 
     private static SchemaSettings ReadSettings(ref MetadataReader from) => new(
         from.Byte((byte)CompatibilityLevel.FullTransitive) is > 0 and var level ? (CompatibilityLevel)level : null,
@@ -116,7 +119,7 @@ internal static class SchemaCodec
 
     private static string ReadName(ref MetadataReader from, bool isOptional = false)
     {
-        string name = ReadText(ref from, Limits.SubjectBytesMax);
+        string name = ReadText(ref from, SchemaLimits.SubjectBytesMax);
         return from.Checked(name, SchemaSubject.IsValidName(name) || (isOptional && name.Length == 0));
     }
 

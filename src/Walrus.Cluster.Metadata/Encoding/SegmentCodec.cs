@@ -32,7 +32,7 @@ internal static class SegmentCodec
         ReplicaSet replicas = from.ReadReplicas();
         long count = status == (byte)SegmentStatus.Sealed ? from.Number() : 0;
         NodeIncarnation coordinator = status == (byte)SegmentStatus.Sealing ? from.ReadNodeIncarnation() : NodeIncarnation.None;
-        from.Require(status <= (byte)SegmentStatus.Sealed && count <= Limits.MetadataNumberMax - start.Value);
+        from.Require(status <= (byte)SegmentStatus.Sealed && count <= Offset.NumberMax - start.Value);
         return from.IsBroken ? null : new SegmentMetadata
         {
             Number = number,

@@ -108,8 +108,8 @@ internal static class SegmentRecordCodec
             && (flags & HasHoles) != 0 == (holes > 0)
             && (flags & HasFacts) != 0 != facts.IsUnknown
             && replicas is not null && places == PlacesOf(replicas, stored, before)
-            && length <= Limits.MetadataNumberMax - start.Value - gap && serial.Value <= Limits.MetadataNumberMax
-            && epoch.Value <= Limits.MetadataNumberMax;
+            && length <= Offset.NumberMax - start.Value - gap && serial.Value <= Offset.NumberMax
+            && epoch.Value <= Offset.NumberMax;
         from.Require(isSound);
         return from.IsBroken ? null : new SegmentMetadata
         {

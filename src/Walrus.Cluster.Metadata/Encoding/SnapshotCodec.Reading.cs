@@ -49,8 +49,8 @@ public static partial class SnapshotCodec
         }
 
         Dictionary<ReplicaSet, ReplicaSet> sets = [];
-        ImmutableArray<NodeMetadata> nodes = from.List(Limits.ClusterNodesMax, (ref from) => ReadNode(state.Level, ref from));
-        ImmutableArray<TopicMetadata> topics = from.List(Limits.ClusterTopicsMax, (ref from) => ReadTopic(state.Level, ref from, sets));
+        ImmutableArray<NodeMetadata> nodes = from.List(NodeId.ClusterNodesMax, (ref from) => ReadNode(state.Level, ref from));
+        ImmutableArray<TopicMetadata> topics = from.List(MetadataRules.TopicsMax, (ref from) => ReadTopic(state.Level, ref from, sets));
         from.Require(nodes.AscendBy(static node => node.Id) && topics.AscendBy(static topic => topic.Id));
         ProducerId nextProducer = from.IsAtEnd || version != First ? state.NextProducer : ReadNextProducer(ref from);
         AccessTable access = from.IsAtEnd || version == First ? AccessTable.Empty : from.ReadAccess();
@@ -116,7 +116,7 @@ public static partial class SnapshotCodec
         Name = from.ReadTopicName(),
         ConfigurationVersion = new ConfigurationVersion(from.Number()),
         Configuration = from.ReadConfiguration(),
-        Partitions = from.List(Limits.TopicPartitionsMax, (ref from) => ReadPartition(level, ref from, sets)),
+        Partitions = from.List(PartitionNumber.PartitionsMax, (ref from) => ReadPartition(level, ref from, sets)),
     };
 
     /// <summary>Derives each segment's number and base offset from its predecessor. Only the last segment may be unsealed.</summary>
@@ -125,8 +125,8 @@ public static partial class SnapshotCodec
         SegmentNumber number = from.ReadSegmentNumber();
         Offset start = new(from.Number());
         long trimmed = level == FormatLevel.First ? 0 : from.Number();
-        int count = from.Count(Limits.ClusterSegmentsMax);
-        from.Require(count > 0 && number.Value + (long)count <= Limits.SegmentNumberMax + 1L);
+        int count = from.Count(MetadataRules.SegmentsMax);
+        from.Require(count > 0 && number.Value + (long)count <= SegmentNumber.ValueMax + 1L);
         List<SegmentMetadata> segments = new(count);
         while (segments.Count < count
             && (level == FormatLevel.First

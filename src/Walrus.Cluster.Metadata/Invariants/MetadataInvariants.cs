@@ -55,8 +55,8 @@ public static class MetadataInvariants
 
         foreach ((NodeId id, NodeMetadata node) in state.Nodes)
         {
-            if (node.Id != id || id.Value < 1 || id >= state.NextNode || id.Value > Limits.NodeIdMax
-                || node.StoreNumber is < 0 or > Limits.NodeStoresMax || node.Incarnation.Value < 1 || node.Store.Value == Guid.Empty)
+            if (node.Id != id || id.Value < 1 || id >= state.NextNode || id.Value > NodeId.NodeIdMax
+                || node.StoreNumber is < 0 or > NodeId.NodeStoresMax || node.Incarnation.Value < 1 || node.Store.Value == Guid.Empty)
             {
                 found.Add($"DomainConsistency: node {id} has an invalid ID, incarnation or store identity");
             }
@@ -68,7 +68,7 @@ public static class MetadataInvariants
         AccessTable access = state.Access;
         bool isSound = access.Mode is AccessMode.Open or AccessMode.Required
             && access.Users.All(user => user.Key == user.Value.Name && user.Value.IsValid) && access.Grants.All(grant => grant.IsValid)
-            && access.Users.Count <= Limits.UsersMax && access.Grants.Count <= Limits.GrantsMax
+            && access.Users.Count <= AccessTable.UsersMax && access.Grants.Count <= AccessTable.GrantsMax
             && (access.Mode == AccessMode.Open || access.HasAdministrator);
         if (!isSound || (state.Level == FormatLevel.First && access != AccessTable.Empty))
         {
@@ -83,7 +83,7 @@ public static class MetadataInvariants
             bool isListed = state.TopicIds.TryGetValue(topic.Name, out TopicId listed) && listed == id;
             bool isSound = isListed && topic.Id == id && id >= TopicId.First && id < state.NextTopic
                 && topic.ConfigurationVersion.Value >= 1
-                && topic.Configuration.IsValid && topic.Partitions.Length is > 0 and <= Limits.TopicPartitionsMax;
+                && topic.Configuration.IsValid && topic.Partitions.Length is > 0 and <= PartitionNumber.PartitionsMax;
             if (!isSound)
             {
                 found.Add($"DomainConsistency: topic {id} ({topic.Name}) has an invalid ID, configuration or partition count");
@@ -106,7 +106,7 @@ public static class MetadataInvariants
         ClusterMetadata state, PartitionId id, PartitionMetadata partition, ImmutableArray<string>.Builder found)
     {
         if (partition.Trimmed < 0
-            || partition.Start.Value > Limits.MetadataNumberMax
+            || partition.Start.Value > Offset.NumberMax
             || partition.Tidied().First.Number != partition.First.Number)
         {
             found.Add(

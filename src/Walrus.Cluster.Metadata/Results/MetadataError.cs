@@ -88,7 +88,7 @@ public enum MetadataError
     /// <summary>The topic exists with a different partition count, which is in <see cref="MetadataResult.Count"/>.</summary>
     PartitionCountDiffers = 33,
 
-    /// <summary>The partition count is zero or exceeds <see cref="Limits.TopicPartitionsMax"/>.</summary>
+    /// <summary>The partition count is zero or exceeds <see cref="PartitionNumber.PartitionsMax"/>.</summary>
     InvalidPartitionCount = 34,
 
     /// <summary>The topic limit is reached.</summary>

@@ -1,3 +1,5 @@
+using Walrus.Security;
+
 namespace Walrus.Cluster;
 
 /// <summary>User-facing messages for rejected metadata commands.</summary>
@@ -22,12 +24,13 @@ public static class MetadataErrorTexts
         MetadataError.SecretChanged => "the cluster secret was changed concurrently; try again",
         MetadataError.TopicProtected => "the topic is protected against deletion",
         MetadataError.SchemasChanged => "the schema registry was changed concurrently; try again",
-        MetadataError.TooManySchemas => $"the schema registry holds at most {Limits.SchemaVersionsMax} versions and "
-            + $"{Limits.SchemaRegistryBytesMax} bytes; permanently delete unused subjects",
+        MetadataError.TooManySchemas => $"the schema registry holds at most {SchemaLimits.VersionsMax} versions and "
+            + $"{SchemaLimits.RegistryBytesMax} bytes; permanently delete unused subjects",
         MetadataError.NoAdministrator => "authentication is required, and no administrator would be left; create one first: "
             + "`walrus-cli users create NAME --role admin`",
         MetadataError.TooManyGrants =>
-            $"the cluster has {Limits.UsersMax} users or {Limits.GrantsMax} grants already, which is the limit; delete some first",
+            $"the cluster has {AccessTable.UsersMax} users or {AccessTable.GrantsMax} grants already, which is the limit; "
+                + "delete some first",
         MetadataError.UnknownNode => $"node {result.Node.Node} is not known",
         MetadataError.NodeRemoved =>
             $"node {result.Node.Node} was removed from the cluster; a node that comes back needs a new id and an empty data directory",
@@ -35,14 +38,14 @@ public static class MetadataErrorTexts
         MetadataError.StaleIncarnation =>
             $"node {result.Node.Node} is already registered with incarnation {result.Node.Incarnation} (its start counter)",
         MetadataError.NodeIdTaken => $"node id {result.Node.Node} belongs to another data directory; give each node an id of its own",
-        MetadataError.TooManyNodes => $"the cluster has reached its limit of {Limits.ClusterNodesMax} nodes",
+        MetadataError.TooManyNodes => $"the cluster has reached its limit of {NodeId.ClusterNodesMax} nodes",
         MetadataError.NodeInUse =>
             $"node {result.Node.Node} still has replicas of {result.Count} segments; drain it first, so that they move to other nodes",
         MetadataError.LastNode => $"node {result.Node.Node} is the last active node and cannot be removed",
         MetadataError.UnknownTopic => "the topic is not known",
         MetadataError.PartitionCountDiffers => $"the topic exists with {result.Count} partitions",
-        MetadataError.InvalidPartitionCount => $"a topic must have 1 to {Limits.TopicPartitionsMax} partitions",
-        MetadataError.TooManyTopics => $"the cluster has reached its limit of {Limits.ClusterTopicsMax} topics",
+        MetadataError.InvalidPartitionCount => $"a topic must have 1 to {PartitionNumber.PartitionsMax} partitions",
+        MetadataError.TooManyTopics => $"the cluster has reached its limit of {MetadataRules.TopicsMax} topics",
         MetadataError.TooManySegments => "the cluster has reached its limit of segments; shorten the retention or delete topics",
         MetadataError.InternalTopic => "the topic is internal, so it cannot be deleted or given more partitions",
         MetadataError.UnknownPartition => "the topic has no such partition",

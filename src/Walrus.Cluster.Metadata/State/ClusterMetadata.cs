@@ -134,7 +134,7 @@ public sealed record ClusterMetadata
 
     /// <summary>
     /// Returns a topic's effective settings. Internal topics get at least the replication factor
-    /// <see cref="Limits.ReplicationFactorDefault"/>, because all other topics depend on them.
+    /// <see cref="TopicConfiguration.ReplicationFactorDefault"/>, because all other topics depend on them.
     /// </summary>
     public TopicSettings SettingsOf(TopicMetadata topic)
     {
@@ -145,8 +145,8 @@ public sealed record ClusterMetadata
             return settings with { Partitioner = target.Configuration.Extra.Partitioner ?? Configuration.TopicDefaults.Partitioner };
         }
 
-        return topic.IsInternal && settings.ReplicationFactor < Limits.ReplicationFactorDefault
-            ? settings with { ReplicationFactor = Limits.ReplicationFactorDefault }
+        return topic.IsInternal && settings.ReplicationFactor < TopicConfiguration.ReplicationFactorDefault
+            ? settings with { ReplicationFactor = TopicConfiguration.ReplicationFactorDefault }
             : settings;
     }
 

@@ -8,6 +8,11 @@ namespace Walrus.Cluster;
 /// </summary>
 public sealed record ExtraTopicSettings
 {
+    /// <summary>
+    /// Maximum total characters of a topic's extra configs, which the cluster metadata stores as text without interpreting them.
+    /// </summary>
+    public const int KeptSettingsCharsMax = 4_096;
+
     /// <summary>The name of Kafka's cleanup policy setting. Its value lists <c>delete</c>, <c>compact</c>, both or neither.</summary>
     public const string CleanupPolicy = "cleanup.policy";
 
@@ -81,7 +86,7 @@ public sealed record ExtraTopicSettings
     public IEnumerable<string> Names => _values.Keys;
 
     /// <summary>
-    /// Creates the settings. Returns null if a name or value is invalid, or the total exceeds <see cref="Limits.KeptSettingsCharsMax"/>.
+    /// Creates the settings. Returns null if a name or value is invalid, or the total exceeds <see cref="KeptSettingsCharsMax"/>.
     /// </summary>
     public static ExtraTopicSettings? TryCreate(IEnumerable<KeyValuePair<string, string>> values)
     {
@@ -100,7 +105,7 @@ public sealed record ExtraTopicSettings
 
         string text = string.Concat(sorted.Select(static item => $"{item.Key}{EndOfName}{item.Value}{EndOfSetting}"));
         return text.Length == 0 ? None
-            : text.Length <= Limits.KeptSettingsCharsMax ? new ExtraTopicSettings(text, sorted.ToFrozenDictionary(StringComparer.Ordinal))
+            : text.Length <= KeptSettingsCharsMax ? new ExtraTopicSettings(text, sorted.ToFrozenDictionary(StringComparer.Ordinal))
             : null;
     }
 

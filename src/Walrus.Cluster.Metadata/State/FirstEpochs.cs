@@ -18,7 +18,7 @@ public sealed record FirstEpochs(LeaderEpoch Floor, ImmutableSortedDictionary<st
     /// <summary>
     /// The highest initial leader epoch. It leaves half of the epoch range for the new partition's own segment rollovers.
     /// </summary>
-    internal const int EpochMax = Limits.SegmentNumberMax / 2;
+    internal const int EpochMax = SegmentNumber.ValueMax / 2;
 
     /// <summary>The initial state, before any topic has been deleted.</summary>
     public static FirstEpochs Initial { get; } =

@@ -6,6 +6,9 @@ namespace Walrus.Cluster;
 /// <summary>An advertised, unresolved host and port. IPv6 addresses have no brackets.</summary>
 public readonly record struct NodeAddress
 {
+    /// <summary>Maximum length of an advertised host name (RFC 1035).</summary>
+    public const int HostCharsMax = 253;
+
     private const int PortMax = 65_535;
 
     private readonly string? _host;
@@ -30,7 +33,7 @@ public readonly record struct NodeAddress
     public int Port { get; }
 
     /// <summary>
-    /// Creates an address. Returns false if the host is empty, longer than <see cref="Limits.NodeHostCharsMax"/> or not printable ASCII, or
+    /// Creates an address. Returns false if the host is empty, longer than <see cref="HostCharsMax"/> or not printable ASCII, or
     /// if the port is not 1 to 65535.
     /// </summary>
     public static bool TryCreate([NotNullWhen(true)] string? host, int port, out NodeAddress address)
@@ -46,6 +49,6 @@ public readonly record struct NodeAddress
         : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 
     private static bool IsValid(string? host, int port) =>
-        host is { Length: > 0 and <= Limits.NodeHostCharsMax } && port is > 0 and <= PortMax
+        host is { Length: > 0 and <= HostCharsMax } && port is > 0 and <= PortMax
         && !host.AsSpan().ContainsAnyExceptInRange('!', '~') && !host.AsSpan().ContainsAny('[', ']');
 }

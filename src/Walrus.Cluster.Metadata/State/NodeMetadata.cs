@@ -19,6 +19,9 @@ public enum NodeStatus
 /// <summary>A node of the cluster.</summary>
 public sealed record NodeMetadata
 {
+    /// <summary>Maximum length of a node name.</summary>
+    public const int NodeNameCharsMax = 64;
+
     /// <summary>The node ID.</summary>
     public required NodeId Id { get; init; }
 
@@ -35,7 +38,7 @@ public sealed record NodeMetadata
     public required NodeStatus Status { get; init; }
 
     /// <summary>
-    /// The display name: 1 to <see cref="Limits.NodeNameCharsMax"/> printable ASCII characters without spaces. Need not be unique.
+    /// The display name: 1 to <see cref="NodeNameCharsMax"/> printable ASCII characters without spaces. Need not be unique.
     /// </summary>
     public required string Name { get; init; }
 
@@ -61,7 +64,7 @@ public sealed record NodeMetadata
 
     /// <summary>True if the text is a valid node name.</summary>
     public static bool IsName(string name) =>
-        name.Length is > 0 and <= Limits.NodeNameCharsMax && !name.AsSpan().ContainsAnyExceptInRange('!', '~');
+        name.Length is > 0 and <= NodeNameCharsMax && !name.AsSpan().ContainsAnyExceptInRange('!', '~');
 }
 
 /// <summary>

@@ -25,6 +25,6 @@ internal sealed record PartitionLoss(Offset From, Offset ResumeAt, EntryTimestam
 
         // The lost segment may itself have skipped the offsets of an earlier loss.
         Offset assignedFrom = Offset.Max(Offset.Max(end, partition.Start), partition.Loss?.ResumeAt ?? Offset.Zero);
-        return new PartitionLoss(end, new Offset(Math.Min(assignedFrom.Value + SkippedOffsets, Limits.MetadataNumberMax)), now);
+        return new PartitionLoss(end, new Offset(Math.Min(assignedFrom.Value + SkippedOffsets, Offset.NumberMax)), now);
     }
 }

@@ -24,7 +24,7 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
 
     public static QueueConfig DeliveryLimit { get; } = Number("share.delivery.count.limit", "5", 2, 1_000);
 
-    public static QueueConfig LocksMax { get; } = Number("share.partition.max.record.locks", "2000", 1, Limits.GroupInFlightMax);
+    public static QueueConfig LocksMax { get; } = Number("share.partition.max.record.locks", "2000", 1, QueueLimits.InFlightMax);
 
     public static QueueConfig AllowsRenewal { get; } = Choice("share.renew.acknowledge.enable", "true", "false");
 
@@ -78,7 +78,7 @@ internal sealed partial record QueueConfig(string Name, string? Default, string 
 
     private static bool IsListOfConfigs(string text)
     {
-        if (text.Length > Limits.NameCharsMax)
+        if (text.Length > NameRules.CharsMax)
         {
             return false;
         }

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Walrus.Cluster;
 
-/// <summary>A segment's 1 to <see cref="Limits.ReplicationFactorMax"/> replica nodes, or <see cref="None"/>. Compared by value.</summary>
+/// <summary>A segment's 1 to <see cref="NodeId.ReplicationFactorMax"/> replica nodes, or <see cref="None"/>. Compared by value.</summary>
 public sealed class ReplicaSet : IEquatable<ReplicaSet>
 {
     private ReplicaSet(ImmutableArray<NodeId> nodes) => Nodes = nodes;
@@ -26,13 +26,13 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
     public int SealQuorum => Count - AckQuorum + 1;
 
     /// <summary>Creates a set. Returns null if it is empty or too large, or has a duplicate or non-positive ID.</summary>
-    public static ReplicaSet? TryCreate(IEnumerable<NodeId> nodes) => TryOfSorted([.. nodes.Take(Limits.ReplicationFactorMax + 1).Order()]);
+    public static ReplicaSet? TryCreate(IEnumerable<NodeId> nodes) => TryOfSorted([.. nodes.Take(NodeId.ReplicationFactorMax + 1).Order()]);
 
     /// <summary>Creates a set.</summary>
     /// <exception cref="ArgumentException">The nodes are invalid; see <see cref="TryCreate"/>.</exception>
     public static ReplicaSet Of(params ReadOnlySpan<NodeId> nodes) =>
         TryCreate(nodes.ToArray())
-        ?? throw new ArgumentException($"Specify 1 to {Limits.ReplicationFactorMax} distinct nodes with positive ids.", nameof(nodes));
+        ?? throw new ArgumentException($"Specify 1 to {NodeId.ReplicationFactorMax} distinct nodes with positive ids.", nameof(nodes));
 
     /// <summary>True if <paramref name="node"/> is a replica.</summary>
     public bool Contains(NodeId node) => Nodes.BinarySearch(node) >= 0;
@@ -55,7 +55,7 @@ public sealed class ReplicaSet : IEquatable<ReplicaSet>
 
     /// <summary>Like <see cref="TryCreate"/>, but also returns null if the nodes are not sorted.</summary>
     internal static ReplicaSet? TryOfSorted(ImmutableArray<NodeId> nodes) =>
-        nodes.Length is > 0 and <= Limits.ReplicationFactorMax && nodes[0] > NodeId.None && nodes.AscendBy(static node => node)
+        nodes.Length is > 0 and <= NodeId.ReplicationFactorMax && nodes[0] > NodeId.None && nodes.AscendBy(static node => node)
             ? new ReplicaSet(nodes)
             : null;
 }

@@ -60,7 +60,7 @@ public sealed record SchemaSubject(SchemaSettings Settings, ImmutableSortedDicti
 
     /// <summary>True if the text is a valid name for a subject or a schema reference.</summary>
     public static bool IsValidName(string name) =>
-        name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= Limits.SubjectBytesMax && !name.Any(char.IsControl);
+        name.Length > 0 && Encoding.UTF8.GetByteCount(name) <= SchemaLimits.SubjectBytesMax && !name.Any(char.IsControl);
 
     /// <summary>Returns the version numbers in ascending order.</summary>
     public IEnumerable<int> Numbers(bool includesDeleted) =>

@@ -31,10 +31,10 @@ public readonly record struct SealedSegmentStats
 
     /// <summary>True if all values are in range.</summary>
     public bool IsValid =>
-        _bytes is >= 0 and <= Limits.MetadataNumberMax
+        _bytes is >= 0 and <= Offset.NumberMax
         && _first >= 0
         && _first <= _last
-        && _last <= Limits.MetadataNumberMax
+        && _last <= Offset.NumberMax
         && _first == 0 == (_last == 0);
 }
 

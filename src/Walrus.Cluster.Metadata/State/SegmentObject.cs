@@ -11,10 +11,10 @@ namespace Walrus.Cluster;
 public sealed record SegmentObject(int Generation, long Id, long Length, int Chunks, EntryTimestamp Latest)
 {
     /// <summary>True if all values are in range.</summary>
-    public bool IsValid => Generation > 0 && Id is >= 0 and <= Limits.MetadataNumberMax
+    public bool IsValid => Generation > 0 && Id is >= 0 and <= Offset.NumberMax
         && Chunks is > 0 and <= SegmentIndex.ChunksMax
-        && Length > SegmentIndex.BytesOf(Chunks) && Length <= Limits.MetadataNumberMax
-        && Latest.UnixMilliseconds is >= 0 and <= Limits.MetadataNumberMax;
+        && Length > SegmentIndex.BytesOf(Chunks) && Length <= Offset.NumberMax
+        && Latest.UnixMilliseconds is >= 0 and <= Offset.NumberMax;
 
     internal SegmentKey KeyOf(TopicUuid topic, PartitionNumber partition, SegmentNumber segment) =>
         new(topic.Value, partition, segment, Generation, Id);

@@ -7,10 +7,16 @@ namespace Walrus.Cluster;
 /// </summary>
 public sealed record TopicConfiguration
 {
+    /// <summary>Default replication factor.</summary>
+    public const int ReplicationFactorDefault = 3;
+
+    /// <summary>Default entry count that triggers a rollover (<c>WALRUS_MAX_SEGMENT_ENTRIES</c>).</summary>
+    public const long SegmentEntriesDefault = 1_000_000;
+
     /// <summary>No overrides.</summary>
     public static TopicConfiguration Default { get; } = new();
 
-    /// <summary>The replicas per new segment, 1 to <see cref="Limits.ReplicationFactorMax"/>. Capped at the number of nodes.</summary>
+    /// <summary>The replicas per new segment, 1 to <see cref="NodeId.ReplicationFactorMax"/>. Capped at the number of nodes.</summary>
     public int? ReplicationFactor { get; init; }
 
     /// <summary>When appends are acknowledged.</summary>
@@ -104,7 +110,7 @@ public enum AckPolicy
 }
 
 /// <summary>A partition's retention limits. Records are deleted when either is exceeded; null means unlimited.</summary>
-/// <param name="AgeMax">The retention time, from 1 ms to <see cref="Limits.RetentionAgeMax"/>.</param>
+/// <param name="AgeMax">The retention time, from 1 ms to <see cref="EntryTimestamp.RetentionAgeMax"/>.</param>
 /// <param name="BytesMax">The retention size. At least 1.</param>
 public sealed record RetentionBounds(TimeSpan? AgeMax, long? BytesMax)
 {
@@ -113,8 +119,8 @@ public sealed record RetentionBounds(TimeSpan? AgeMax, long? BytesMax)
 
     /// <summary>True if both limits are in range.</summary>
     public bool IsValid =>
-        (AgeMax is not { } age || (age >= TimeSpan.FromMilliseconds(1) && age <= Limits.RetentionAgeMax))
-        && BytesMax is null or (> 0 and <= Limits.MetadataNumberMax);
+        (AgeMax is not { } age || (age >= TimeSpan.FromMilliseconds(1) && age <= EntryTimestamp.RetentionAgeMax))
+        && BytesMax is null or (> 0 and <= Offset.NumberMax);
 
     /// <summary>True if these limits may delete records that <paramref name="other"/> retains.</summary>
     public bool IsShorterThan(RetentionBounds other) =>
@@ -145,13 +151,16 @@ public sealed record ClusterConfiguration(TopicSettings TopicDefaults)
 public sealed record TopicSettings(
     int ReplicationFactor, AckPolicy Acks, long SegmentEntriesMax, long SegmentBytesMax, RetentionBounds Retention)
 {
+    /// <summary>Default segment size that triggers a rollover.</summary>
+    public const long SegmentBytesDefault = 1024L * 1024 * 1024;
+
     /// <summary>The topic defaults of a new cluster.</summary>
     public static TopicSettings Default { get; } =
         new(
-            Limits.ReplicationFactorDefault,
+            TopicConfiguration.ReplicationFactorDefault,
             AckPolicy.Quorum,
-            Limits.SegmentEntriesDefault,
-            Limits.SegmentBytesDefault,
+            TopicConfiguration.SegmentEntriesDefault,
+            SegmentBytesDefault,
             RetentionBounds.Keep);
 
     /// <summary>The hash function that maps keys to partitions.</summary>
@@ -172,9 +181,9 @@ public sealed record TopicSettings(
 
     /// <summary>True if all values are in range.</summary>
     public bool IsValid =>
-        ReplicationFactor is > 0 and <= Limits.ReplicationFactorMax
+        ReplicationFactor is > 0 and <= NodeId.ReplicationFactorMax
         && Acks is AckPolicy.None or AckPolicy.Leader or AckPolicy.Quorum
-        && SegmentEntriesMax is > 0 and <= Limits.MetadataNumberMax
-        && SegmentBytesMax is > 0 and <= Limits.MetadataNumberMax
+        && SegmentEntriesMax is > 0 and <= Offset.NumberMax
+        && SegmentBytesMax is > 0 and <= Offset.NumberMax
         && Retention.IsValid;
 }

@@ -5,6 +5,18 @@ namespace Walrus.Cluster;
 /// <summary>The pure transition function of the metadata state machine. Invalid commands are rejected and never throw.</summary>
 public static class MetadataRules
 {
+    /// <summary>Maximum topics per cluster.</summary>
+    public const int TopicsMax = 100_000;
+
+    /// <summary>
+    /// Cluster-wide segment count at which new topics and ordinary segment rollovers are rejected. The metadata of each segment takes about
+    /// 190 bytes on every node.
+    /// </summary>
+    public const int SegmentsRolloverMax = 4_000_000;
+
+    /// <summary>Maximum segments per cluster. Exceeds the rollover limit so that failover can still create segments.</summary>
+    public const int SegmentsMax = 5_000_000;
+
     /// <summary>Applies a command. The caller sets the metadata version.</summary>
     public static MetadataTransition Apply(ClusterMetadata state, MetadataCommand command) => Apply(state, command, MetadataBounds.Default);
 
@@ -105,5 +117,5 @@ public sealed record MetadataTransition(ClusterMetadata State, MetadataResult Re
 internal sealed record MetadataBounds(int Topics, int Nodes, int SegmentsForRollover, int Segments)
 {
     public static MetadataBounds Default { get; } =
-        new(Limits.ClusterTopicsMax, Limits.ClusterNodesMax, Limits.ClusterSegmentsRolloverMax, Limits.ClusterSegmentsMax);
+        new(MetadataRules.TopicsMax, NodeId.ClusterNodesMax, MetadataRules.SegmentsRolloverMax, MetadataRules.SegmentsMax);
 }

@@ -3,10 +3,13 @@ namespace Walrus.Cluster;
 /// <summary>Applies the commands for idempotent producers.</summary>
 internal static class ProducerTransitions
 {
+    /// <summary>Number of producer IDs that a node reserves with one cluster metadata change.</summary>
+    public const int IdBlock = 1_000;
+
     public static MetadataTransition Reserve(ClusterMetadata state, ReserveProducers command)
     {
         ProducerId first = state.NextProducer;
-        if (command.Count is < 1 or > Limits.ProducerIdBlock || first.Value > Limits.MetadataNumberMax - command.Count)
+        if (command.Count is < 1 or > IdBlock || first.Value > Offset.NumberMax - command.Count)
         {
             return MetadataTransition.Rejected(state, MetadataError.InvalidValue);
         }

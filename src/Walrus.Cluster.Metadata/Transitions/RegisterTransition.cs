@@ -22,8 +22,8 @@ internal static class RegisterTransition
     }
 
     private static bool IsValid(RegisterNode command) =>
-        command.Node.Value is >= 0 and <= Limits.NodeIdMax
-        && command.Incarnation.Value is > 0 and <= Limits.MetadataNumberMax
+        command.Node.Value is >= 0 and <= NodeId.NodeIdMax
+        && command.Incarnation.Value is > 0 and <= Offset.NumberMax
         && command.Store.Value != Guid.Empty
         && NodeMetadata.IsName(command.Name)
         && command.ClientAddress.Port > 0 && command.PeerAddress.Port > 0;
@@ -31,7 +31,7 @@ internal static class RegisterTransition
     private static MetadataTransition RegisterNew(ClusterMetadata state, RegisterNode command, MetadataBounds bounds)
     {
         NodeId id = command.Node.IsNone ? state.NextNode : command.Node;
-        if (state.Nodes.Count >= bounds.Nodes || id.Value > Limits.NodeIdMax)
+        if (state.Nodes.Count >= bounds.Nodes || id.Value > NodeId.NodeIdMax)
         {
             return MetadataTransition.Rejected(state, MetadataError.TooManyNodes);
         }
@@ -48,7 +48,7 @@ internal static class RegisterTransition
         bool hasNewStore = known.Store != command.Store;
         MetadataError rejection = known.Status == NodeStatus.Removed ? MetadataError.NodeRemoved
             : hasNewStore && !command.ReplacesStore ? MetadataError.NodeIdTaken
-            : hasNewStore && known.StoreNumber >= Limits.NodeStoresMax ? MetadataError.InvalidValue
+            : hasNewStore && known.StoreNumber >= NodeId.NodeStoresMax ? MetadataError.InvalidValue
             : MetadataError.None;
         if (rejection != MetadataError.None)
         {

@@ -18,7 +18,7 @@ internal static class SchemaTransition
 
         return command.Expected != before.Revision ? MetadataTransition.Rejected(state, MetadataError.SchemasChanged)
             : after is null ? MetadataTransition.Rejected(state, MetadataError.InvalidValue)
-            : after.Bytes > Limits.SchemaRegistryBytesMax || Math.Max(after.VersionCount, after.Subjects.Count) > Limits.SchemaVersionsMax
+            : after.Bytes > SchemaLimits.RegistryBytesMax || Math.Max(after.VersionCount, after.Subjects.Count) > SchemaLimits.VersionsMax
                 ? MetadataTransition.Rejected(state, MetadataError.TooManySchemas)
             : MetadataTransition.Done(state with { Schemas = after with { Revision = before.Revision + 1 } }, new(MetadataOutcome.Done));
     }

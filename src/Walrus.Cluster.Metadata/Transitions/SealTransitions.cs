@@ -33,7 +33,7 @@ internal static class SealTransitions
             return Reject(state, MetadataError.WrongEpoch, partition, segment);
         }
 
-        if (segment.Epoch.Value >= Limits.MetadataNumberMax)
+        if (segment.Epoch.Value >= Offset.NumberMax)
         {
             return Reject(state, MetadataError.InvalidValue, partition, segment);
         }
@@ -120,20 +120,20 @@ internal static class SealTransitions
     public static bool MayContinue(SegmentMetadata segment, NodeIncarnation leader) =>
         segment.Replicas.Count == 1 && leader.Node == segment.Leader.Node && leader.Incarnation > segment.Leader.Incarnation
         && !segment.IsSequenced
-        && segment.Epoch.Value < Limits.MetadataNumberMax && segment.LeaderEpoch.Value < Limits.SegmentNumberMax;
+        && segment.Epoch.Value < Offset.NumberMax && segment.LeaderEpoch.Value < SegmentNumber.ValueMax;
 
     private static MetadataError Check(ClusterMetadata state, SegmentMetadata segment, CompleteSeal command, MetadataBounds bounds)
     {
         bool isClean = segment.Status == SegmentStatus.Open;
         bool isContent = command.Facts.IsValid && (command.Holes == 0 || (command.Holes > 0 && command.Holes < command.End - segment.Base));
         bool hasRoom =
-            state.SegmentCount < (isClean ? bounds.SegmentsForRollover : bounds.Segments) && segment.Number.Value < Limits.SegmentNumberMax;
+            state.SegmentCount < (isClean ? bounds.SegmentsForRollover : bounds.Segments) && segment.Number.Value < SegmentNumber.ValueMax;
         return segment.Epoch != command.Epoch ? MetadataError.WrongEpoch
             : isClean && command.Proposer != segment.Leader ? MetadataError.NotTheLeader
             : !isClean && command.Proposer != segment.Coordinator ? MetadataError.NotTheCoordinator
             : command.End < segment.Base ? MetadataError.EndBeforeBase
             : (isClean && command.Spare is not null) || Holders(segment, command) is null ? MetadataError.InvalidValue
-            : !isContent || command.End.Value > Limits.MetadataNumberMax || segment.Epoch.Value >= Limits.MetadataNumberMax
+            : !isContent || command.End.Value > Offset.NumberMax || segment.Epoch.Value >= Offset.NumberMax
                 ? MetadataError.InvalidValue
             : !hasRoom ? MetadataError.TooManySegments
             : MetadataError.None;
@@ -204,7 +204,7 @@ internal static class SealTransitions
             : command.Origin;
 
     private static bool HasNumbersForSlot(SegmentMetadata segment) =>
-        segment.Number.Value < Limits.SegmentNumberMax - 1 && segment.Epoch.Value < Limits.MetadataNumberMax - 1;
+        segment.Number.Value < SegmentNumber.ValueMax - 1 && segment.Epoch.Value < Offset.NumberMax - 1;
 
     private static SegmentMetadata SlotAfter(SegmentMetadata segment, Offset offset, SegmentSerial serial) => new()
     {

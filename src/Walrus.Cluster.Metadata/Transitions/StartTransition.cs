@@ -5,6 +5,9 @@ namespace Walrus.Cluster;
 /// <summary>Advances log start offsets.</summary>
 internal static class StartTransition
 {
+    /// <summary>The maximum number of partitions whose log start offsets can be advanced by a single metadata command.</summary>
+    public const int StartsAtOnceMax = 10_000;
+
     public static MetadataTransition Advance(ClusterMetadata state, AdvanceStarts command)
     {
         if (!IsSound(command.Starts))
@@ -42,8 +45,8 @@ internal static class StartTransition
             ? []
             : [new SegmentsTrimmed(id, before.First.Number, new SegmentNumber(after.First.Number.Value - 1), after.Start)];
 
-    private static bool IsSound(ImmutableArray<PartitionStart> starts) => starts.Length is > 0 and <= Limits.StartsAtOnceMax
-        && starts.All(static start => start.Start.Value <= Limits.MetadataNumberMax)
+    private static bool IsSound(ImmutableArray<PartitionStart> starts) => starts.Length is > 0 and <= StartsAtOnceMax
+        && starts.All(static start => start.Start.Value <= Offset.NumberMax)
         && starts.AscendBy(static start => start.Partition);
 
     /// <summary>Updates a topic's partitions together, so that the array is copied once.</summary>

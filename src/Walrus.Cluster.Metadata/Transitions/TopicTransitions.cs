@@ -109,13 +109,13 @@ internal static class TopicTransitions
     {
         bool areStartsSound = command.Starts.IsEmpty
             || (command.Starts.Length == command.Partitions.Length
-                && command.Starts.All(static start => start.Value <= Limits.MetadataNumberMax));
+                && command.Starts.All(static start => start.Value <= Offset.NumberMax));
         areStartsSound &= command.FirstSegments.IsEmpty
             || (command.FirstSegments.Length == command.Starts.Length
-                && command.FirstSegments.All(static number => number.Value is > 0 and < Limits.SegmentNumberMax)
+                && command.FirstSegments.All(static number => number.Value is > 0 and < SegmentNumber.ValueMax)
                 && state.Topics.Values.All(topic => topic.Uuid != command.Uuid));
         return !command.Configuration.IsValid ? MetadataResult.Reject(MetadataError.InvalidConfiguration)
-            : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Limits.MetadataNumberMax
+            : state.Topics.Count >= bounds.Topics || IdOf(state, command).Value >= Offset.NumberMax
                 ? MetadataResult.Reject(MetadataError.TooManyTopics)
             : !areStartsSound ? MetadataResult.Reject(MetadataError.InvalidValue)
             : CheckAssignments(state, command.Partitions, 0, bounds);
@@ -123,7 +123,7 @@ internal static class TopicTransitions
 
     private static MetadataResult? CheckAssignments(
         ClusterMetadata state, ImmutableArray<SegmentAssignment> assignments, int present, MetadataBounds bounds) =>
-        assignments.Length < 1 || present + assignments.Length > Limits.TopicPartitionsMax
+        assignments.Length < 1 || present + assignments.Length > PartitionNumber.PartitionsMax
             ? MetadataResult.Reject(MetadataError.InvalidPartitionCount)
         : state.SegmentCount + assignments.Length > bounds.SegmentsForRollover ? MetadataResult.Reject(MetadataError.TooManySegments)
         : assignments.Select(assignment => AssignmentRules.Check(state, assignment))

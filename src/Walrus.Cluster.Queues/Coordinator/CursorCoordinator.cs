@@ -6,6 +6,18 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class CursorCoordinator : ICoordinator<CursorTable>
 {
+    /// <summary>
+    /// Maximum consumer groups of one topic per coordinator. Each partition of the internal topic that stores consumer positions has one
+    /// coordinator.
+    /// </summary>
+    public const int GroupsPerTopicMax = 512;
+
+    /// <summary>
+    /// Maximum cursors and consumer groups per partition of the internal topic that stores their positions. Each takes about 100 bytes of
+    /// memory.
+    /// </summary>
+    public const int CursorsPerOwnerMax = 250_000;
+
     public const string GroupMemoryFull =
         "the node's memory for native groups is full; delete unused groups, or raise --state-memory-bytes";
 
@@ -103,7 +115,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
     {
         lock (_gate)
         {
-            return _table.Count + _table.Groups.Count < Limits.CursorsPerOwnerMax || _table.Find(key) is not null;
+            return _table.Count + _table.Groups.Count < CursorsPerOwnerMax || _table.Find(key) is not null;
         }
     }
 
@@ -134,10 +146,10 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
 
         lock (_gate)
         {
-            return _table.Count + _table.Groups.Count >= Limits.CursorsPerOwnerMax
-                ? $"the coordinator has reached its limit of {Limits.CursorsPerOwnerMax} cursors and groups; delete unused ones"
-                : _table.Groups.CountOf(key.Topic) >= Limits.GroupsPerTopicMax
-                    ? $"the topic has {Limits.GroupsPerTopicMax} groups on this coordinator already, which is the limit; delete some"
+            return _table.Count + _table.Groups.Count >= CursorsPerOwnerMax
+                ? $"the coordinator has reached its limit of {CursorsPerOwnerMax} cursors and groups; delete unused ones"
+                : _table.Groups.CountOf(key.Topic) >= GroupsPerTopicMax
+                    ? $"the topic has {GroupsPerTopicMax} groups on this coordinator already, which is the limit; delete some"
                 : null;
         }
     }
@@ -293,7 +305,7 @@ internal sealed class CursorCoordinator : ICoordinator<CursorTable>
         }
     }
 
-    /// <summary>Drops the read-ahead of cursors that have been idle for <see cref="Limits.CursorIdleMax"/>.</summary>
+    /// <summary>Drops the read-ahead of cursors that have been idle for <see cref="CursorRequestQueue.IdleMax"/>.</summary>
     public void Sweep()
     {
         lock (_gate)

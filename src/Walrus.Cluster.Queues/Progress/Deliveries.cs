@@ -106,7 +106,7 @@ internal sealed class Deliveries
     public int Tracked => InFlight + Returned + (Order?.Undelivered ?? 0);
 
     /// <summary>How many more first deliveries the partition's lock limit allows.</summary>
-    public int Room => Policy is null ? Limits.GroupInFlightMax : Policy.LocksMax - Tracked;
+    public int Room => Policy is null ? QueueLimits.InFlightMax : Policy.LocksMax - Tracked;
 
     /// <summary>The earliest end of a lock or a backoff.</summary>
     public TimeSpan? NextEnd => Locks.Next?.Until is { } until && !(Failed.NextDue < until) ? until : Failed.NextDue;

@@ -21,12 +21,12 @@ public readonly record struct DeliveryReceipt(PartitionNumber Partition, Offset 
         topic = default;
         receipt = default;
         Span<Range> parts = stackalloc Range[Parts + 1];
-        if (text.Length > Limits.ReceiptCharsMax || text.Split(parts, Separator) != Parts
-            || !TryNumber(text[parts[0]], Limits.MetadataNumberMax, out long topicId)
-            || !TryNumber(text[parts[1]], Limits.TopicPartitionsMax - 1, out long partition)
-            || !TryNumber(text[parts[2]], Limits.MetadataNumberMax - 1, out long offset)
-            || !TryNumber(text[parts[3]], Limits.SegmentNumberMax, out long segment)
-            || !TryNumber(text[parts[4]], Limits.MetadataNumberMax, out long number))
+        if (text.Length > QueueLimits.ReceiptCharsMax || text.Split(parts, Separator) != Parts
+            || !TryNumber(text[parts[0]], Offset.NumberMax, out long topicId)
+            || !TryNumber(text[parts[1]], PartitionNumber.PartitionsMax - 1, out long partition)
+            || !TryNumber(text[parts[2]], Offset.NumberMax - 1, out long offset)
+            || !TryNumber(text[parts[3]], SegmentNumber.ValueMax, out long segment)
+            || !TryNumber(text[parts[4]], Offset.NumberMax, out long number))
         {
             return false;
         }

@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 public readonly record struct DeliveryStamp(SegmentNumber Segment, long Number) : IComparable<DeliveryStamp>
 {
     /// <summary>A logical timestamp that sorts after every timestamp that a coordinator issues.</summary>
-    internal static DeliveryStamp Last { get; } = new(new SegmentNumber(Limits.SegmentNumberMax), Limits.MetadataNumberMax);
+    internal static DeliveryStamp Last { get; } = new(new SegmentNumber(SegmentNumber.ValueMax), Offset.NumberMax);
 
     /// <inheritdoc cref="CompareTo"/>
     public static bool operator <(DeliveryStamp left, DeliveryStamp right) => left.CompareTo(right) < 0;

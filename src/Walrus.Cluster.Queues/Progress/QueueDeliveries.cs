@@ -80,7 +80,7 @@ internal sealed class QueueDeliveries(QueueState? logged)
     /// </summary>
     public int ScanCapacity(Deliveries part, int partitions)
     {
-        (int free, int share) = (Limits.GroupInFlightMax - Tracked, Limits.GroupInFlightMax / 2 / partitions);
+        (int free, int share) = (QueueLimits.InFlightMax - Tracked, QueueLimits.InFlightMax / 2 / partitions);
         return Math.Min(Math.Min(part.Room, free), Math.Max(free - (share * (partitions - 1)), share - part.Tracked));
     }
 

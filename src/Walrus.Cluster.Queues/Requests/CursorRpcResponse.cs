@@ -12,7 +12,8 @@ public enum CursorStatus
     Empty = 1,
 
     /// <summary>
-    /// No coordinator accepted the request within <see cref="Limits.RouteWaitMax"/>, or the read failed. Nothing changed; safe to retry.
+    /// No coordinator accepted the request within <see cref="ClusterTimeouts.RouteWaitMax"/>, or the read failed. Nothing changed; safe to
+    /// retry.
     /// </summary>
     Unavailable = 2,
 

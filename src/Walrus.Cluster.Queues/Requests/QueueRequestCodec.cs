@@ -92,9 +92,9 @@ internal static class QueueRequestCodec
                 IsWhole = reader.Flag(),
                 Member = reader.Number(),
                 Cause = new TopicId(reader.Number()),
-                BytesMax = reader.Number(Limits.GroupAnswerBytes),
-                Partitions = reader.List(Limits.TopicPartitionsMax, QueueRecordCodec.ReadPartition),
-                Starts = reader.List(Limits.TopicPartitionsMax, static (ref from) => new Offset(from.Number())),
+                BytesMax = reader.Number(QueueRpcRequest.GroupAnswerBytes),
+                Partitions = reader.List(PartitionNumber.PartitionsMax, QueueRecordCodec.ReadPartition),
+                Starts = reader.List(PartitionNumber.PartitionsMax, static (ref from) => new Offset(from.Number())),
                 Failures = QueueRecordCodec.ReadFailures(ref reader),
             };
         }
@@ -117,7 +117,7 @@ internal static class QueueRequestCodec
                 IsolatesSuspects = reader.Flag(),
                 RunsAlone = reader.Flag(),
                 OnlyAdvances = reader.Flag(),
-                Delay = reader.Flag() ? ReadTime(ref reader, Limits.GroupVisibilityMax) : null,
+                Delay = reader.Flag() ? ReadTime(ref reader, QueueLimits.VisibilityMax) : null,
                 Ranges = ReadRanges(ref reader),
             };
         }
@@ -164,19 +164,19 @@ internal static class QueueRequestCodec
     {
         if (request.IsForEntries)
         {
-            int max = reader.Number(Limits.GroupEntriesMax);
+            int max = reader.Number(QueueLimits.EntriesMax);
             reader.Require(max > 0);
-            request = request with { EntriesMax = max, Wait = ReadTime(ref reader, Limits.GroupWaitMax) };
+            request = request with { EntriesMax = max, Wait = ReadTime(ref reader, QueueLimits.WaitMax) };
         }
 
         if (request.Verb is QueueVerb.Receive or QueueVerb.Extend or QueueVerb.Pause)
         {
-            request = request with { Visibility = ReadTime(ref reader, Limits.GroupVisibilityMax) };
+            request = request with { Visibility = ReadTime(ref reader, QueueLimits.VisibilityMax) };
         }
 
         if (request.Verb is QueueVerb.Acknowledge or QueueVerb.Release or QueueVerb.Extend or QueueVerb.Reject or QueueVerb.Defer)
         {
-            return request with { Receipts = reader.List(Limits.GroupReceiptsMax, ReadReceipt) };
+            return request with { Receipts = reader.List(QueueLimits.ReceiptsMax, ReadReceipt) };
         }
 
         return request.Verb is QueueVerb.Place or >= QueueVerb.Finish

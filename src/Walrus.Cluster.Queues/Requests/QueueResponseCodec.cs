@@ -59,10 +59,10 @@ internal static class QueueResponseCodec
 
         QueueRpcResponse response = new(status, reason.Length == 0 ? null : reason)
         {
-            Deliveries = reader.List<QueueDelivery>(Limits.GroupEntriesMax, isWhole ? ReadWhole : ReadDelivery),
-            Late = reader.List(Limits.GroupReceiptsMax, static (ref from) => from.Number(Limits.GroupReceiptsMax - 1)),
+            Deliveries = reader.List<QueueDelivery>(QueueLimits.EntriesMax, isWhole ? ReadWhole : ReadDelivery),
+            Late = reader.List(QueueLimits.ReceiptsMax, static (ref from) => from.Number(QueueLimits.ReceiptsMax - 1)),
             Places = reader.List<GroupPartitionProgress>(
-                Limits.TopicPartitionsMax, version == WaitingVersion ? ReadWaiting : isWhole ? ReadRetries : ReadPlace),
+                PartitionNumber.PartitionsMax, version == WaitingVersion ? ReadWaiting : isWhole ? ReadRetries : ReadPlace),
             Names = reader.List(int.MaxValue, CursorRecordCodec.ReadName),
         };
         reader.Require(version != WaitingVersion || response.Places.Any(static place => place.Waiting is not null));
@@ -94,7 +94,7 @@ internal static class QueueResponseCodec
     private static MetadataWriter WriteDelivery(MetadataWriter writer, QueueDelivery delivery) =>
         QueueRequestCodec.WriteReceipt(writer, delivery.Receipt)
             .Number(delivery.Count)
-            .Number(Math.Clamp(delivery.Entry.Timestamp.UnixMilliseconds, 0, Limits.MetadataNumberMax))
+            .Number(Math.Clamp(delivery.Entry.Timestamp.UnixMilliseconds, 0, Offset.NumberMax))
             .Blob(delivery.Entry.Value.Span);
 
     private static QueueDelivery ReadDelivery(ref MetadataReader reader)
@@ -154,7 +154,7 @@ internal static class QueueResponseCodec
             IsTombstone = (flags & TombstoneFlag) != 0,
             IsLogAppendTime = (flags & AppendTimeFlag) != 0,
             Key = ReadOptional(ref reader),
-            Headers = reader.List(Limits.EntryHeadersMax, static (ref from) =>
+            Headers = reader.List(BatchLimits.EntryHeadersMax, static (ref from) =>
                 new EntryHeader(Encoding.UTF8.GetString(from.Blob(int.MaxValue)), ReadOptional(ref from))),
         };
         return new QueueDelivery(receipt, count, entry) { IsSuspect = (flags & SuspectFlag) != 0 };

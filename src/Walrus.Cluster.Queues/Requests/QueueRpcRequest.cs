@@ -68,6 +68,9 @@ internal enum QueueVerb
 /// </summary>
 internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCoordinatorRequest
 {
+    /// <summary>Soft size limit of a TAKE or RECEIVE response. A single larger entry is still returned.</summary>
+    public const int GroupAnswerBytes = 512 * 1024;
+
     public static string Noun => "group";
 
     public IHasDisplayName Subject => Key;
@@ -110,7 +113,7 @@ internal sealed record QueueRpcRequest(QueueVerb Verb, QueueKey Key) : INativeCo
     /// <summary>For Pause: the topic in which the consumer holds a last attempt.</summary>
     public TopicId Cause { get; init; }
 
-    public int BytesMax { get; init; } = Limits.GroupAnswerBytes;
+    public int BytesMax { get; init; } = GroupAnswerBytes;
 
     /// <summary>For Create: the start offset of each partition.</summary>
     public ImmutableArray<Offset> Starts { get; init; } = [];

@@ -8,6 +8,17 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class QueueLongPolls(CoordinatorRoute route)
 {
+    /// <summary>
+    /// Maximum concurrent long polls that a node forwards to group coordinators. Further requests do not wait for new records.
+    /// </summary>
+    public const int GroupWaitsForwardedMax = 1_024;
+
+    /// <summary>
+    /// Interval at which a stopping node asks group coordinators to end the long polls that it forwarded. The request is repeated because a
+    /// poll may arrive after it.
+    /// </summary>
+    public static readonly TimeSpan GroupEndWaitsPause = TimeSpan.FromSeconds(1);
+
     private volatile bool _areOver;
     private int _forwarded;
 
@@ -21,7 +32,7 @@ internal sealed class QueueLongPolls(CoordinatorRoute route)
         NodeId owner, QueueRpcRequest request, TimeSpan timeout, CancellationToken cancellationToken)
     {
         bool waits = request.Wait > TimeSpan.Zero;
-        if (waits && Interlocked.Increment(ref _forwarded) > Limits.GroupWaitsForwardedMax)
+        if (waits && Interlocked.Increment(ref _forwarded) > GroupWaitsForwardedMax)
         {
             request = request with { Wait = TimeSpan.Zero };
         }
@@ -48,7 +59,7 @@ internal sealed class QueueLongPolls(CoordinatorRoute route)
                 route.Host.EndWaits(route.View.Own.Node);
                 NodeId[] owners = [.. route.View.State.Nodes.Keys.Where(node => node != route.View.Own.Node && route.View.IsLive(node))];
                 await Task.WhenAll(owners.Select(owner => AskAsync(owner, cancellationToken)));
-                await Task.Delay(Limits.GroupEndWaitsPause, route.Time, cancellationToken);
+                await Task.Delay(GroupEndWaitsPause, route.Time, cancellationToken);
             }
         }
         catch (OperationCanceledException)
@@ -63,6 +74,6 @@ internal sealed class QueueLongPolls(CoordinatorRoute route)
     private async Task AskAsync(NodeId owner, CancellationToken cancellationToken)
     {
         using NodeResponse response = await route.Calls.AskAsync(
-            owner, ClusterChannels.Groups, QueueService.EndWaits, PeerPayload.Empty, Limits.GroupEndWaitsPause, cancellationToken);
+            owner, ClusterChannels.Groups, QueueService.EndWaits, PeerPayload.Empty, GroupEndWaitsPause, cancellationToken);
     }
 }

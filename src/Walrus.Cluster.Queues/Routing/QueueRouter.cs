@@ -7,8 +7,8 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// The native consumer group API, usable on any node. Requests are routed to the coordinator and retried for up to
-/// <see cref="Limits.RouteWaitMax"/>. After an unknown outcome, only idempotent requests are retried. A cancelled request may have taken
-/// effect.
+/// <see cref="ClusterTimeouts.RouteWaitMax"/>. After an unknown outcome, only idempotent requests are retried. A cancelled request may have
+/// taken effect.
 /// </summary>
 /// <remarks>
 /// A record is leased to one consumer until its visibility timeout. When the coordinator moves to another node, unacknowledged records are
@@ -133,7 +133,7 @@ internal sealed class QueueRouter : IAsyncDisposable
 
         IEnumerable<Offset> offsets =
             done.SelectMany(static range => Enumerable.Range(0, checked((int)range.Count)).Select(index => range.From + index));
-        foreach (Offset[] some in offsets.Chunk(Limits.GroupReceiptsMax))
+        foreach (Offset[] some in offsets.Chunk(QueueLimits.ReceiptsMax))
         {
             if (change.Status != CursorStatus.Done)
             {
@@ -154,7 +154,7 @@ internal sealed class QueueRouter : IAsyncDisposable
         PartitionId partition, CursorName group, IEnumerable<OffsetRange> ranges, CancellationToken cancellationToken)
     {
         QueueRpcRequest request = new(QueueVerb.Finish, new QueueKey(partition.Topic, group)) { Partition = partition.Number };
-        foreach (OffsetRange[] some in ranges.Chunk(Limits.GroupInFlightMax))
+        foreach (OffsetRange[] some in ranges.Chunk(QueueLimits.InFlightMax))
         {
             QueueRpcResponse response = await CallAsync(request with { Ranges = [.. some] }, cancellationToken);
             if (response.Status != CursorStatus.Done)

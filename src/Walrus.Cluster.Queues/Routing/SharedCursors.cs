@@ -5,7 +5,8 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// The shared cursor API, usable on any node. Requests are routed to the coordinator and retried for up to
-/// <see cref="Limits.RouteWaitMax"/>, but never after an unknown outcome. Requests to one cursor keep their order unless one fails.
+/// <see cref="ClusterTimeouts.RouteWaitMax"/>, but never after an unknown outcome. Requests to one cursor keep their order unless one
+/// fails.
 /// </summary>
 internal sealed class SharedCursors : IAsyncDisposable
 {
@@ -34,8 +35,8 @@ internal sealed class SharedCursors : IAsyncDisposable
 
     /// <summary>
     /// Consumes a record from any partition, starting the search at partition <paramref name="first"/>. Unreadable partitions are skipped,
-    /// then retried for up to <see cref="Limits.RouteWaitMax"/>. Returns Empty only if all partitions are empty. If the topic has several
-    /// partitions, concurrent calls may be served in any order.
+    /// then retried for up to <see cref="ClusterTimeouts.RouteWaitMax"/>. Returns Empty only if all partitions are empty. If the topic has
+    /// several partitions, concurrent calls may be served in any order.
     /// </summary>
     public ValueTask<CursorRpcResponse> NextOfAnyAsync(TopicMetadata topic, int first, CursorName name) =>
         topic.Partitions.Length == 1
@@ -48,7 +49,7 @@ internal sealed class SharedCursors : IAsyncDisposable
     /// </summary>
     public ValueTask<CursorRpcResponse> CommitAsync(
         PartitionId partition, CursorName name, Offset position, CancellationToken cancellationToken) =>
-        position.Value > Limits.MetadataNumberMax
+        position.Value > Offset.NumberMax
             ? new ValueTask<CursorRpcResponse>(new CursorRpcResponse(
                 CursorStatus.Refused, Reason: $"offset {position} is beyond the committed end of partition {partition}"))
             : CallAsync(new CursorRpcRequest(CursorVerb.Place, new CursorKey(partition, name), position), cancellationToken);
@@ -82,12 +83,13 @@ internal sealed class SharedCursors : IAsyncDisposable
                 }
             }
 
-            if (problem is null || _gates.Stopping.IsCancellationRequested || _route.Time.GetElapsedTime(began) >= Limits.RouteWaitMax)
+            if (problem is null || _gates.Stopping.IsCancellationRequested
+                || _route.Time.GetElapsedTime(began) >= ClusterTimeouts.RouteWaitMax)
             {
                 return problem is null ? new CursorRpcResponse(CursorStatus.Empty) : CursorRpcResponse.Unmoved(problem);
             }
 
-            backoff ??= new Backoff(Limits.RoutePauseMin, Limits.RoutePauseMax, static () => 0);
+            backoff ??= new Backoff(ClusterTimeouts.RoutePauseMin, ClusterTimeouts.RoutePauseMax, static () => 0);
             await Task.Delay(backoff.Next(), _route.Time, _gates.Stopping).Quietly();
         }
     }

@@ -17,6 +17,12 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
     where TState : class, IPartitionState
     where TOwner : class, ICoordinator<TState>
 {
+    /// <summary>Backoff after a failure to load or trim the internal topic that stores consumer positions.</summary>
+    public static readonly TimeSpan CursorLoadPause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Timeout of the Raft proposal that deletes old records of the internal topic that stores consumer positions.</summary>
+    public static readonly TimeSpan CursorTrimMax = TimeSpan.FromSeconds(10);
+
     private readonly Lock _gate = new();
     private readonly StateLoader<TState> _loader = new(context.Reader, context.View, newState);
     private readonly CoordinationLog _log = new(context.Log, context.View.Own.Node);
@@ -70,7 +76,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
                 Reconcile(state, owned, known.Partitions[owned.Partition.Number.Value], effects);
             }
 
-            if (context.Time.GetElapsedTime(_sweptAt) >= Limits.CursorIdleMax)
+            if (context.Time.GetElapsedTime(_sweptAt) >= CursorRequestQueue.IdleMax)
             {
                 _sweptAt = context.Time.GetTimestamp();
                 effects.AddRange(Serving.Select(owner => (Action)owner.Sweep));
@@ -224,7 +230,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
             ProposalOutcome outcome = default;
             TrimSegments trim = new(owned.Partition, through);
             bool isAnswered = await context.Time.WithinAsync(
-                Limits.CursorTrimMax, async bound => outcome = await context.Proposer.ProposeAsync(trim, bound), _stopping.Token);
+                CursorTrimMax, async bound => outcome = await context.Proposer.ProposeAsync(trim, bound), _stopping.Token);
             problem = !isAnswered ? "the request timed out" : outcome.IsSuccess ? null : outcome.Describe();
         }
         catch (Exception e)
@@ -250,7 +256,7 @@ public sealed class CoordinatorRuntime<TState, TOwner>(
         owned.RetryAt = RetryAt();
     }
 
-    private long RetryAt() => context.Time.GetTimestamp() + (long)(Limits.CursorLoadPause.TotalSeconds * context.Time.TimestampFrequency);
+    private long RetryAt() => context.Time.GetTimestamp() + (long)(CursorLoadPause.TotalSeconds * context.Time.TimestampFrequency);
 
     private void Run(Task task)
     {

@@ -46,7 +46,7 @@ public sealed class CoordinatorStateReader(IPartitionReader reader, IClusterView
     {
         while (end is null || from < end)
         {
-            PartitionRead read = await reader.ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
+            PartitionRead read = await reader.ReadAsync(partition, from, PartitionReader.CursorLoadReadBytes, cancellationToken);
             if (read.Status == PartitionReadStatus.AtEnd && end is null)
             {
                 break;

@@ -1,3 +1,4 @@
+using Walrus.Cluster.Replication;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -9,6 +10,9 @@ namespace Walrus.Cluster;
 internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView view, Func<bool, TState> newState)
     where TState : class, IPartitionState
 {
+    /// <summary>Maximum records of a snapshot of consumer positions that a coordinator appends concurrently.</summary>
+    public const int CursorSnapshotPiecesInFlight = 8;
+
     /// <summary>An upper bound for what the log stores with each record.</summary>
     private const int RecordOverheadBytes = 128;
 
@@ -42,7 +46,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
                 state,
                 new SegmentId(segment.Partition, segment.Number),
                 segment.Base,
-                new Offset(Limits.MetadataNumberMax),
+                new Offset(Offset.NumberMax),
                 cancellationToken);
             if (reached < acknowledged)
             {
@@ -72,9 +76,9 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
 
             // Send a large record only after the earlier appends have finished. While a new segment's log is still being created, its
             // leader buffers only a limited number of bytes.
-            bool isLarge = record.Length > Limits.ReplicationOpeningBytesMax / Limits.CursorSnapshotPiecesInFlight;
+            bool isLarge = record.Length > OpeningQueue.ReplicationOpeningBytesMax / CursorSnapshotPiecesInFlight;
             bool couldHideGap = !hasMore && !state.DetectsSnapshotGaps;
-            await DrainToAsync(couldHideGap || isLarge ? 0 : Limits.CursorSnapshotPiecesInFlight - 1);
+            await DrainToAsync(couldHideGap || isLarge ? 0 : CursorSnapshotPiecesInFlight - 1);
             segment.Snapshot = (segment.Snapshot.Entries + 1, segment.Snapshot.Bytes + record.Length + RecordOverheadBytes);
             appends.Enqueue(segment.AppendAsync(record).AsTask());
         }
@@ -139,7 +143,7 @@ internal sealed class StateLoader<TState>(IPartitionReader reader, IClusterView 
     {
         try
         {
-            return await reader.ReadSegmentAsync(segment, from, Limits.CursorLoadReadBytes, cancellationToken);
+            return await reader.ReadSegmentAsync(segment, from, PartitionReader.CursorLoadReadBytes, cancellationToken);
         }
         catch (StorageException e)
         {

@@ -86,7 +86,7 @@ internal static class CursorRecordCodec
             Kind.QueueCreated => new QueueCreated(segment, QueueRecordCodec.ReadKey(ref reader), QueueRecordCodec.ReadStamp(ref reader)),
             Kind.GroupStarted => new QueueCreated(segment, QueueRecordCodec.ReadKey(ref reader), QueueRecordCodec.ReadStamp(ref reader))
             {
-                Starts = reader.List(Limits.TopicPartitionsMax, (ref from) => QueueRecordCodec.ReadPart(ref from, hasNewest)),
+                Starts = reader.List(PartitionNumber.PartitionsMax, (ref from) => QueueRecordCodec.ReadPart(ref from, hasNewest)),
             } is { Starts.IsEmpty: false } started ? started : null,
             Kind.QueueFailed => new QueueFailed(
                 segment,
@@ -97,7 +97,7 @@ internal static class CursorRecordCodec
             Kind.QueueAcknowledged => new QueueAcknowledged(
                 segment,
                 QueueRecordCodec.ReadKey(ref reader),
-                reader.List(Limits.TopicPartitionsMax, (ref from) => QueueRecordCodec.ReadPart(ref from, hasNewest))),
+                reader.List(PartitionNumber.PartitionsMax, (ref from) => QueueRecordCodec.ReadPart(ref from, hasNewest))),
             Kind.QueuePlaced => new QueuePlaced(
                 segment,
                 QueueRecordCodec.ReadKey(ref reader),
@@ -118,7 +118,7 @@ internal static class CursorRecordCodec
     internal static CursorKey ReadKey(ref MetadataReader reader)
     {
         PartitionId partition = reader.ReadPartitionId();
-        reader.Require(partition.Topic >= TopicId.First && partition.Number.Value < Limits.TopicPartitionsMax);
+        reader.Require(partition.Topic >= TopicId.First && partition.Number.Value < PartitionNumber.PartitionsMax);
         return new CursorKey(partition, ReadName(ref reader));
     }
 

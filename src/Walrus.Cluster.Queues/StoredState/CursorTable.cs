@@ -5,6 +5,9 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class CursorTable(bool isWhole) : IPartitionState
 {
+    /// <summary>Target size of each record into which a coordinator splits a snapshot of its consumer positions.</summary>
+    public const int SnapshotPieceBytes = 64 * 1024;
+
     private Dictionary<CursorKey, CursorPosition> _positions = [];
     private PendingSnapshot? _pending;
 
@@ -52,7 +55,7 @@ internal sealed class CursorTable(bool isWhole) : IPartitionState
 
     /// <inheritdoc/>
     public IEnumerable<byte[]> Snapshot(SegmentNumber segment, long number) =>
-        CursorSnapshot.Records(segment, number, [.. Cursors], [.. Groups.Items], Limits.CursorSnapshotPieceBytes)
+        CursorSnapshot.Records(segment, number, [.. Cursors], [.. Groups.Items], SnapshotPieceBytes)
             .Select(CursorRecordCodec.Encode);
 
     /// <summary>Applies a record that is stored in <paramref name="segment"/>.</summary>

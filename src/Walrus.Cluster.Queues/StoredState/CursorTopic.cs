@@ -6,6 +6,12 @@ namespace Walrus.Cluster;
 /// <summary>The internal topic that stores the positions of cursors and native groups.</summary>
 public static class CursorTopic
 {
+    /// <summary>
+    /// Maximum entries per segment of the internal topic that stores consumer positions. Limits a new coordinator's load time to about a
+    /// second.
+    /// </summary>
+    public const long CursorSegmentEntriesMax = 200_000;
+
     /// <summary>The topic name.</summary>
     public static TopicName Name { get; } = new("__walrus_cursors");
 
@@ -15,8 +21,8 @@ public static class CursorTopic
     public static TopicConfiguration Configuration { get; } = new()
     {
         Acks = AckPolicy.Quorum,
-        SegmentEntriesMax = Limits.CursorSegmentEntriesMax,
-        SegmentBytesMax = Limits.CursorSegmentBytesMax,
+        SegmentEntriesMax = CursorSegmentEntriesMax,
+        SegmentBytesMax = QueueLimits.CursorSegmentBytesMax,
         Retention = RetentionBounds.Keep,
     };
 
@@ -27,7 +33,7 @@ public static class CursorTopic
     public static PartitionNumber PartitionOf(PartitionId partition, CursorName name, int partitions)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(partitions);
-        Span<byte> bytes = stackalloc byte[sizeof(long) + sizeof(int) + Limits.NameCharsMax];
+        Span<byte> bytes = stackalloc byte[sizeof(long) + sizeof(int) + NameRules.CharsMax];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, partition.Topic.Value);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[sizeof(long)..], partition.Number.Value);
         int length = sizeof(long) + sizeof(int) + Encoding.UTF8.GetBytes(name.Value, bytes[(sizeof(long) + sizeof(int))..]);

@@ -52,7 +52,7 @@ internal static class QueueRecordCodec
         {
             long gap = reader.Number();
             long length = reader.Number();
-            if (length == 0 || (gap == 0 && i > 0) || at + gap > Limits.MetadataNumberMax - length)
+            if (length == 0 || (gap == 0 && i > 0) || at + gap > Offset.NumberMax - length)
             {
                 reader.Break();
                 break;
@@ -65,7 +65,7 @@ internal static class QueueRecordCodec
         return new AckedPart(partition, position, ranges.ToImmutable(), newest);
     }
 
-    public static PartitionNumber ReadPartition(ref MetadataReader reader) => new(reader.Number(Limits.TopicPartitionsMax - 1));
+    public static PartitionNumber ReadPartition(ref MetadataReader reader) => new(reader.Number(PartitionNumber.PartitionsMax - 1));
 
     public static MetadataWriter Write(this MetadataWriter writer, ImmutableArray<FailedDelivery> failures) =>
         writer.List(failures, WriteFailure);

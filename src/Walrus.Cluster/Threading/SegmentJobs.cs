@@ -37,7 +37,8 @@ internal sealed class SegmentJobs(int runsMax, TimeSpan rest, TimeProvider time)
     {
         try
         {
-            await loop.RunAsync(iteration, Limits.FailoverLookPause, cancellationToken).ReportingDefectsAsync(died, cancellationToken);
+            await loop.RunAsync(iteration, ClusterTimeouts.FailoverLookPause, cancellationToken).ReportingDefectsAsync(
+                died, cancellationToken);
         }
         finally
         {

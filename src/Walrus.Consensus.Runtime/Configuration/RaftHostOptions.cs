@@ -6,6 +6,12 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>Options for a <see cref="RaftHost"/>. Read once, at startup.</summary>
 public sealed record RaftHostOptions
 {
+    /// <summary>Minimum Raft tick interval.</summary>
+    public static readonly TimeSpan TickMin = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>Maximum Raft tick interval.</summary>
+    public static readonly TimeSpan TickMax = TimeSpan.FromSeconds(10);
+
     /// <summary>
     /// Options of the Raft core, including the node ID. <see cref="RaftOptions.MayVote"/> is forced to false if persistent Raft state was
     /// lost.
@@ -22,7 +28,7 @@ public sealed record RaftHostOptions
     public MemberSet InitialMembers { get; init; } = MemberSet.Empty;
 
     /// <summary>The duration of one Raft tick.</summary>
-    public TimeSpan Tick { get; init; } = Limits.RaftTickDefault;
+    public TimeSpan Tick { get; init; } = RaftLimits.TickDefault;
 
     /// <summary>Returns the factor by which the election timeout is extended at the moment. Called on the event loop.</summary>
     public Func<int> ElectionSlowdown { get; init; } = static () => 1;
@@ -44,8 +50,8 @@ public sealed record RaftHostOptions
 
     internal void Check()
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(Tick, Limits.RaftTickMin, nameof(Tick));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(Tick, Limits.RaftTickMax, nameof(Tick));
+        ArgumentOutOfRangeException.ThrowIfLessThan(Tick, TickMin, nameof(Tick));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(Tick, TickMax, nameof(Tick));
         Snapshots.Check();
         if (Start == RaftStart.Found && !InitialMembers.IsVoter(Raft.Id))
         {

@@ -13,19 +13,19 @@ public static class RaftMember
     /// Returns a node's Raft member ID. <paramref name="store"/> is the store generation: how many times the node's disk has been replaced.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The ID is outside 1 to <see cref="Limits.NodeIdMax"/>, or the generation outside 0 to <see cref="Limits.NodeStoresMax"/>.
+    /// The ID is outside 1 to <see cref="NodeId.NodeIdMax"/>, or the generation outside 0 to <see cref="NodeId.NodeStoresMax"/>.
     /// </exception>
     public static NodeId Of(NodeId node, long store)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(node.Value, 1, nameof(node));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(node.Value, Limits.NodeIdMax, nameof(node));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(node.Value, NodeId.NodeIdMax, nameof(node));
         ArgumentOutOfRangeException.ThrowIfNegative(store);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(store, Limits.NodeStoresMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(store, NodeId.NodeStoresMax);
         return new NodeId((store << NodeBits) | node.Value);
     }
 
     /// <summary>Extracts the node ID from a member ID.</summary>
-    public static NodeId NodeOf(NodeId member) => new(member.Value & Limits.NodeIdMax);
+    public static NodeId NodeOf(NodeId member) => new(member.Value & NodeId.NodeIdMax);
 
     /// <summary>Extracts from a Raft member ID how many times the node's disk has been replaced.</summary>
     public static long StoreOf(NodeId member) => member.Value >> NodeBits;

@@ -6,6 +6,9 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal static class ForwardFormat
 {
+    /// <summary>Maximum result size of a forwarded proposal.</summary>
+    public const int AnswerBytesMax = 1024 * 1024;
+
     public const byte Version = 1;
 
     /// <summary>The size of the request header. A read request has only the header.</summary>
@@ -59,11 +62,11 @@ internal static class ForwardFormat
             && version == Version
             && end <= RaftOutcome.Unknown
             && zero == 0
-            && IsWithin(position.Index.Value, Limits.LogPositionMax)
+            && IsWithin(position.Index.Value, MessageRules.LogPositionMax)
             && (end != RaftOutcome.Done || position.Index > LogIndex.Zero)
-            && IsWithin(position.Term.Value, Limits.LogPositionMax)
+            && IsWithin(position.Term.Value, MessageRules.LogPositionMax)
             && leader.Value >= 0
-            && machine.Length <= (end == RaftOutcome.Done ? Limits.ForwardAnswerBytesMax : 0);
+            && machine.Length <= (end == RaftOutcome.Done ? AnswerBytesMax : 0);
     }
 
     private static bool IsWithin(long value, long max) => value >= 0 && value <= max;

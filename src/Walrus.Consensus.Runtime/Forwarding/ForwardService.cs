@@ -7,7 +7,13 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal sealed class ForwardService(IResultCodec codec) : IPeerRequestHandler
 {
-    private readonly InFlightLimiter _room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
+    /// <summary>Maximum concurrent forwarded requests on a leader. Further requests are rejected as busy.</summary>
+    public const int ForwardsHandledMax = 4_096;
+
+    /// <summary>Maximum bytes of concurrent forwarded requests. A single larger request is allowed.</summary>
+    public const long BytesHandledMax = 64L * 1024 * 1024;
+
+    private readonly InFlightLimiter _room = new(ForwardsHandledMax, BytesHandledMax);
     private RaftHost? _host;
 
     /// <summary>The error code for a forwarded request that was not executed because it is malformed or has an unknown version.</summary>
@@ -30,7 +36,7 @@ internal sealed class ForwardService(IResultCodec codec) : IPeerRequestHandler
             return Reply(new RaftResult(RaftOutcome.NotLeader));
         }
 
-        if (command.Length > Limits.ProposalBytesMax)
+        if (command.Length > RaftLimits.ProposalBytesMax)
         {
             return Reply(new RaftResult(RaftOutcome.TooLarge, Leader: host.Status.Leader));
         }
@@ -56,7 +62,7 @@ internal sealed class ForwardService(IResultCodec codec) : IPeerRequestHandler
     private PeerReply Reply(RaftResult response, bool hasAnswer = false)
     {
         byte[] machine = hasAnswer && response.End == RaftOutcome.Done ? codec.Encode(response.Answer) : [];
-        return machine.Length <= Limits.ForwardAnswerBytesMax
+        return machine.Length <= ForwardFormat.AnswerBytesMax
             ? PeerReply.Answer(new PeerPayload(ForwardFormat.WriteResponseHeader(response), machine))
             : Reply(new RaftResult(RaftOutcome.Unknown, Leader: response.Leader));
     }

@@ -4,7 +4,7 @@ namespace Walrus.Consensus.Runtime;
 public interface IResultCodec
 {
     /// <summary>
-    /// Encodes a result, which may be null. If this throws or exceeds <see cref="Limits.ForwardAnswerBytesMax"/>, the proposer sees an
+    /// Encodes a result, which may be null. If this throws or exceeds <see cref="ForwardFormat.AnswerBytesMax"/>, the proposer sees an
     /// unknown outcome.
     /// </summary>
     byte[] Encode(object? response);

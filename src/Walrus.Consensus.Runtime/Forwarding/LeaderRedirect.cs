@@ -19,6 +19,9 @@ internal enum RedirectStep
 /// </summary>
 internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
 {
+    /// <summary>Maximum consecutive leader redirects followed without backoff.</summary>
+    public const int ForwardHopsMax = 3;
+
     private NodeId _named;
     private int _hops;
 
@@ -39,7 +42,7 @@ internal sealed class LeaderRedirect(NodeId self, bool isRepeatable)
             case RaftOutcome.Unknown when !isRepeatable:
             case RaftOutcome.Stopped when asked == self:
                 return RedirectStep.End;
-            case RaftOutcome.NotLeader when !response.Leader.IsNone && response.Leader != asked && _hops < Limits.ForwardHopsMax:
+            case RaftOutcome.NotLeader when !response.Leader.IsNone && response.Leader != asked && _hops < ForwardHopsMax:
                 _named = response.Leader;
                 _hops++;
                 return RedirectStep.Again;

@@ -13,6 +13,12 @@ namespace Walrus.Consensus.Runtime;
 /// <param name="time">The clock for retry delays.</param>
 public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProvider time)
 {
+    /// <summary>Timeout of a proposal or read that is forwarded to the leader.</summary>
+    public static readonly TimeSpan ForwardTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Backoff when the leader is unknown or busy. A leader change ends it early.</summary>
+    public static readonly TimeSpan ForwardPause = TimeSpan.FromMilliseconds(50);
+
     private readonly ForwardService _service = new(codec);
     private readonly ChangeSignal _news = new();
     private PeerNetwork? _network;
@@ -25,7 +31,7 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
     public static Peers.MessageKind ReadKind { get; } = new(2);
 
     /// <summary>The response timeout of one attempt.</summary>
-    internal TimeSpan Timeout { get; init; } = Limits.ForwardTimeout;
+    internal TimeSpan Timeout { get; init; } = ForwardTimeout;
 
     /// <summary>How long a former leader may still take to respond.</summary>
     private TimeSpan FormerLeaderTimeout => Timeout / 10;
@@ -39,7 +45,7 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
     public void Join(PeerNetwork network, RaftHost host)
     {
         int bytesMax = Math.Max(
-            ForwardFormat.RequestHeadBytes + Limits.ProposalBytesMax, ForwardFormat.AnswerHeadBytes + Limits.ForwardAnswerBytesMax);
+            ForwardFormat.RequestHeadBytes + RaftLimits.ProposalBytesMax, ForwardFormat.AnswerHeadBytes + ForwardFormat.AnswerBytesMax);
         if (network.Options.FrameBytesMax < bytesMax)
         {
             throw new ArgumentException(
@@ -64,7 +70,7 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
     public async ValueTask<RaftResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
     {
         RaftHost host = Joined();
-        if (command.Length > Limits.ProposalBytesMax)
+        if (command.Length > RaftLimits.ProposalBytesMax)
         {
             return new RaftResult(RaftOutcome.TooLarge, LogPosition.Zero, host.Status.Leader);
         }
@@ -120,7 +126,7 @@ public sealed class RaftClient(PeerChannel channel, IResultCodec codec, TimeProv
             if (step == RedirectStep.Pause)
             {
                 // Back off briefly. A leader change ends the wait early.
-                await news.WaitAsync(Limits.ForwardPause, time, cancellationToken)
+                await news.WaitAsync(ForwardPause, time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
         }

@@ -8,6 +8,15 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal sealed class HostLoop(HostContext context, RaftNode core, Action roleChanged)
 {
+    /// <summary>
+    /// Maximum Raft ticks that one loop iteration processes. The excess after a process pause is dropped, so that the pause does not
+    /// trigger an election before queued heartbeats are handled.
+    /// </summary>
+    public const int TicksAtOnceMax = 2;
+
+    /// <summary>Maximum messages and requests that one iteration of the Raft loop handles. Their writes share one disk flush.</summary>
+    public const int InputsAtOnceMax = 8_192;
+
     private readonly PendingRequests _requests = new(context, core);
     private readonly Snapshotter _snapshots = new(context, core);
     private int _skippedTicks;
@@ -64,14 +73,14 @@ internal sealed class HostLoop(HostContext context, RaftNode core, Action roleCh
     {
         Inbox inbox = context.Inbox;
         int taken = 0;
-        while (taken < Limits.RaftInputsAtOnceMax && inbox.TryTake(out Message? message))
+        while (taken < InputsAtOnceMax && inbox.TryTake(out Message? message))
         {
             taken++;
             Step(message);
         }
 
         // Process ticks after messages, so that a queued heartbeat resets the election timer first.
-        int ticks = Math.Min(inbox.TakeTicks(), Limits.RaftTicksAtOnceMax);
+        int ticks = Math.Min(inbox.TakeTicks(), TicksAtOnceMax);
         for (int i = 0; i < ticks; i++)
         {
             Tick();
@@ -83,7 +92,7 @@ internal sealed class HostLoop(HostContext context, RaftNode core, Action roleCh
             core.ReportUnreachable(node);
         }
 
-        while (taken < Limits.RaftInputsAtOnceMax && inbox.TryTake(out HostRequest? request))
+        while (taken < InputsAtOnceMax && inbox.TryTake(out HostRequest? request))
         {
             taken++;
             _requests.Take(request);

@@ -10,11 +10,20 @@ namespace Walrus.Consensus.Runtime;
 /// </summary>
 internal sealed class Inbox
 {
+    /// <summary>Maximum queued inbound Raft messages. Further messages are dropped, and Raft resends them.</summary>
+    public const int MessagesMax = 4_096;
+
+    /// <summary>Maximum bytes of queued inbound Raft messages.</summary>
+    public const long BytesMax = 64L * 1024 * 1024;
+
+    /// <summary>Maximum queued local Raft requests. Further callers wait.</summary>
+    public const int RequestsMax = 4_096;
+
     private readonly Channel<Message> _messages =
-        Channel.CreateBounded<Message>(new BoundedChannelOptions(Limits.RaftInboxMessagesMax) { SingleReader = true });
+        Channel.CreateBounded<Message>(new BoundedChannelOptions(MessagesMax) { SingleReader = true });
 
     private readonly Channel<HostRequest> _requests =
-        Channel.CreateBounded<HostRequest>(new BoundedChannelOptions(Limits.RaftRequestsMax) { SingleReader = true });
+        Channel.CreateBounded<HostRequest>(new BoundedChannelOptions(RequestsMax) { SingleReader = true });
 
     private readonly WakeSignal _signal = new(); // Several signals coalesce into one wake-up.
     private ImmutableHashSet<NodeId> _unreachable = [];
@@ -28,7 +37,7 @@ internal sealed class Inbox
     public bool TryAdd(Message message)
     {
         long bytes = BytesOf(message);
-        if (Interlocked.Add(ref _messageBytes, bytes) > Limits.RaftInboxBytesMax || !_messages.Writer.TryWrite(message))
+        if (Interlocked.Add(ref _messageBytes, bytes) > BytesMax || !_messages.Writer.TryWrite(message))
         {
             _ = Interlocked.Add(ref _messageBytes, -bytes);
             return false;
@@ -64,7 +73,7 @@ internal sealed class Inbox
     public void AddUnreachable(NodeId node)
     {
         // Limit the set to the maximum number of Raft members. It may contain nodes that are not members, which the Raft core ignores.
-        _ = ImmutableInterlocked.Update(ref _unreachable, nodes => nodes.Count < Limits.MembersMax ? nodes.Add(node) : nodes);
+        _ = ImmutableInterlocked.Update(ref _unreachable, nodes => nodes.Count < MemberSet.MembersMax ? nodes.Add(node) : nodes);
         Wake();
     }
 
@@ -102,8 +111,8 @@ internal sealed class Inbox
 
     private static long BytesOf(Message message) => message switch
     {
-        AppendRequest append => Limits.LogEntryOverheadBytes + append.Entries.Sum(entry => (long)entry.Bytes),
-        SnapshotChunk chunk => Limits.LogEntryOverheadBytes + chunk.Data.Length,
-        _ => Limits.LogEntryOverheadBytes,
+        AppendRequest append => LogEntry.OverheadBytes + append.Entries.Sum(entry => (long)entry.Bytes),
+        SnapshotChunk chunk => LogEntry.OverheadBytes + chunk.Data.Length,
+        _ => LogEntry.OverheadBytes,
     };
 }

@@ -3,6 +3,14 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>Submits local requests to the Raft core and completes them when their outcome is known. Used only by the event loop.</summary>
 internal sealed class PendingRequests(HostContext context, RaftNode core)
 {
+    /// <summary>Maximum unapplied proposals. Further proposals are rejected as busy.</summary>
+    public const int ProposalsPendingMax = 65_536;
+
+    /// <summary>
+    /// How many election timeouts a former leader waits before it reports the outcome of its pending proposals as unknown.
+    /// </summary>
+    public const int OutcomeElectionTimes = 4;
+
     private readonly PendingProposals<HostRequest> _proposals = new();
     private readonly PendingReads<HostRequest> _reads = new();
     private long _ticks;
@@ -21,7 +29,7 @@ internal sealed class PendingRequests(HostContext context, RaftNode core)
             case ProposeRequest propose when propose.Command.Length > context.Store.EntryBytesMax:
                 End(request, RaftOutcome.TooLarge);
                 break;
-            case ProposeRequest or MembershipRequest when _proposals.Count >= Limits.ProposalsPendingMax:
+            case ProposeRequest or MembershipRequest when _proposals.Count >= ProposalsPendingMax:
                 End(request, RaftOutcome.Busy);
                 break;
             case MembershipRequest membership:
@@ -80,7 +88,7 @@ internal sealed class PendingRequests(HostContext context, RaftNode core)
     {
         if (_wasLeader && !isLeader)
         {
-            _proposals.LeadershipLost(_ticks + ((long)context.Options.Raft.ElectionTicks * Limits.OutcomeElectionTimes));
+            _proposals.LeadershipLost(_ticks + ((long)context.Options.Raft.ElectionTicks * OutcomeElectionTimes));
         }
 
         _wasLeader = isLeader;

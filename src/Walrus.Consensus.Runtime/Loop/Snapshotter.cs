@@ -67,9 +67,9 @@ internal sealed class Snapshotter(HostContext context, RaftNode core)
 
         IReadOnlyList<ReadOnlyMemory<byte>> chunks = context.Machine.TakeSnapshot();
         long bytes = chunks.Sum(static chunk => (long)chunk.Length);
-        if (bytes > Limits.SnapshotBytesMax)
+        if (bytes > MessageRules.SnapshotBytesMax)
         {
-            Failed($"the snapshot's {bytes} bytes exceed the limit of {Limits.SnapshotBytesMax}");
+            Failed($"the snapshot's {bytes} bytes exceed the limit of {MessageRules.SnapshotBytesMax}");
             return;
         }
 

@@ -17,8 +17,8 @@ public interface IStateMachine
     object? Apply(LogPosition position, ReadOnlyMemory<byte> command);
 
     /// <summary>
-    /// Serializes the whole state, up to <see cref="Limits.SnapshotBytesMax"/> bytes. Equal states should produce equal bytes. No command
-    /// is applied during the call.
+    /// Serializes the whole state, up to <see cref="MessageRules.SnapshotBytesMax"/> bytes. Equal states should produce equal bytes. No
+    /// command is applied during the call.
     /// </summary>
     void TakeSnapshot(IBufferWriter<byte> into);
 

@@ -24,7 +24,7 @@ public enum RaftOutcome
     /// </summary>
     Busy = 2,
 
-    /// <summary>Rejected: the command exceeds <see cref="Limits.ProposalBytesMax"/> or the store's entry size limit.</summary>
+    /// <summary>Rejected: the command exceeds <see cref="RaftLimits.ProposalBytesMax"/> or the store's entry size limit.</summary>
     TooLarge = 3,
 
     /// <summary>Another leader overwrote the entry, so it will never be applied. Safe to retry.</summary>

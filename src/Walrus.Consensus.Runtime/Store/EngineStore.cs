@@ -12,8 +12,11 @@ namespace Walrus.Consensus.Runtime;
 /// </remarks>
 internal sealed partial class EngineStore : IRaftStore
 {
+    /// <summary>Size of the in-memory cache of recent Raft entries.</summary>
+    public const long RecentEntriesBytesMax = 16L * 1024 * 1024;
+
     private readonly LogEngine _engine;
-    private readonly RecentEntries _recent = new(Limits.RecentEntriesBytesMax);
+    private readonly RecentEntries _recent = new(RecentEntriesBytesMax);
     private readonly int _pieceBytesMax;
     private StateValue _state;
     private byte[] _stateBytes;

@@ -6,13 +6,16 @@ namespace Walrus.Consensus.Runtime;
 /// <summary>The Raft log as a partition of the store: an entry's offset is its index.</summary>
 internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
 {
+    /// <summary>Maximum size of one storage batch of Raft entries.</summary>
+    public const int RaftBatchBytesMax = 4 * 1024 * 1024;
+
     /// <summary>An upper estimate of the storage overhead per entry.</summary>
     private const int OverheadBytes = 64;
 
     /// <summary>An upper estimate of the storage overhead per batch.</summary>
     private const int BatchOverheadBytes = 128;
 
-    private readonly long _batchBytes = Math.Min(Limits.RaftBatchBytesMax, batchBytesMax - BatchOverheadBytes);
+    private readonly long _batchBytes = Math.Min(RaftBatchBytesMax, batchBytesMax - BatchOverheadBytes);
     private byte[] _keys = [];
     private NewEntry[] _batch = [];
 
@@ -29,7 +32,7 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
     {
         long bytes = 0;
         int at = from;
-        while (at < entries.Count && at - from < Limits.BatchEntriesMax)
+        while (at < entries.Count && at - from < BatchLimits.EntriesMax)
         {
             bytes += entries[at].Data.Length + EntryKey.Bytes + OverheadBytes;
             if (bytes > _batchBytes && at > from)
@@ -79,7 +82,7 @@ internal sealed class LogTopic(PartitionLog partition, int batchBytesMax)
         while (at <= through && bytesMax > 0)
         {
             using StoredEntries read =
-                partition.Read(new Offset(at.Value), (int)Math.Clamp(bytesMax, 1, Limits.RaftBatchBytesMax), Visibility.Written);
+                partition.Read(new Offset(at.Value), (int)Math.Clamp(bytesMax, 1, RaftBatchBytesMax), Visibility.Written);
             if (read.Outcome != Storage.ReadOutcome.Entries)
             {
                 throw new RestoredStateException(

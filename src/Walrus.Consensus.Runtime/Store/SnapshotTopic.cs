@@ -38,7 +38,7 @@ internal sealed class SnapshotTopic(PartitionLog partition, long number, Snapsho
         Bytes = 0;
         for (Offset at = partition.Start; at < partition.End;)
         {
-            using StoredEntries read = partition.Read(at, Limits.RaftBatchBytesMax, Visibility.Written);
+            using StoredEntries read = partition.Read(at, LogTopic.RaftBatchBytesMax, Visibility.Written);
             if (read.Outcome != Storage.ReadOutcome.Entries)
             {
                 return null;

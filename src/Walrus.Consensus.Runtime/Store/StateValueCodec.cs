@@ -1,19 +1,23 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Walrus.Storage;
 
 namespace Walrus.Consensus.Runtime;
 
 /// <summary>Serializes a <see cref="StateValue"/>, little-endian with a trailing CRC-32C (docs/internals/formats/raft-store.md).</summary>
 internal static class StateValueCodec
 {
+    /// <summary>Maximum stored length of the text that explains why a node may not vote in Raft elections, such as a data loss.</summary>
+    public const int LossCharsMax = 400;
+
     private const byte Version = 1;
     private const byte HasLoss = 1;
     private const byte HasSnapshot = 2;
 
-    /// <summary>Serializes the persistent Raft state into at most <see cref="Limits.ValueBytesMax"/> bytes.</summary>
+    /// <summary>Serializes the persistent Raft state into at most <see cref="LogEngine.ValueBytesMax"/> bytes.</summary>
     public static byte[] Encode(StateValue state)
     {
-        Span<byte> bytes = stackalloc byte[Limits.ValueBytesMax];
+        Span<byte> bytes = stackalloc byte[LogEngine.ValueBytesMax];
         SpanWriter writer = new(bytes);
         writer.Byte(Version);
         writer.Byte((byte)((state.Loss is null ? 0 : HasLoss) | (state.Snapshot is null ? 0 : HasSnapshot)));
@@ -66,8 +70,8 @@ internal static class StateValueCodec
 
     private static bool IsSound(StateValue state) =>
         state.Node.Value > 0 && state.Log > 0 && state.HardState.Term >= Term.Zero && state.HardState.Committed >= LogIndex.Zero
-        && state.Base.Index >= LogIndex.Zero && state.Base.Term >= Term.Zero && state.Base.Index.Value <= Limits.LogPositionMax
-        && state.Snapshot is not ({ Number: <= 0 } or { Snapshot.Bytes: < 0 or > Limits.SnapshotBytesMax });
+        && state.Base.Index >= LogIndex.Zero && state.Base.Term >= Term.Zero && state.Base.Index.Value <= MessageRules.LogPositionMax
+        && state.Snapshot is not ({ Number: <= 0 } or { Snapshot.Bytes: < 0 or > MessageRules.SnapshotBytesMax });
 
-    private static string Shortened(string text) => text.Length <= Limits.RaftLossCharsMax ? text : text[..Limits.RaftLossCharsMax];
+    private static string Shortened(string text) => text.Length <= LossCharsMax ? text : text[..LossCharsMax];
 }

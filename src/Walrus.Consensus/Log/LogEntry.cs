@@ -22,6 +22,9 @@ public enum EntryKind
 /// <summary>An immutable Raft log entry. It owns <paramref name="data"/>, which the caller must not modify afterwards.</summary>
 public sealed class LogEntry(LogIndex index, Term term, EntryKind kind, ReadOnlyMemory<byte> data)
 {
+    /// <summary>Overhead charged per log entry, so that empty entries count toward byte limits.</summary>
+    public const int OverheadBytes = 32;
+
     /// <summary>The one-based log index.</summary>
     public LogIndex Index => index;
 
@@ -40,8 +43,8 @@ public sealed class LogEntry(LogIndex index, Term term, EntryKind kind, ReadOnly
     /// <summary>The entry's index and term.</summary>
     public LogPosition Position => new(index, term);
 
-    /// <summary>The size counted against byte limits: the payload plus <see cref="Limits.LogEntryOverheadBytes"/>.</summary>
-    public int Bytes => data.Length + Limits.LogEntryOverheadBytes;
+    /// <summary>The size counted against byte limits: the payload plus <see cref="OverheadBytes"/>.</summary>
+    public int Bytes => data.Length + OverheadBytes;
 
     /// <summary>Formats the entry's position, kind and size, without its payload.</summary>
     public override string ToString() => $"{Position} {Kind} {data.Length} B";

@@ -8,6 +8,12 @@ namespace Walrus.Consensus;
 /// </summary>
 public sealed class MemberSet : IEquatable<MemberSet>
 {
+    /// <summary>Maximum voters in a Raft group.</summary>
+    public const int VotersMax = 7;
+
+    /// <summary>Maximum members of a Raft group, including learners.</summary>
+    public const int MembersMax = 256;
+
     private MemberSet(ImmutableArray<NodeId> voters, ImmutableArray<NodeId> learners)
     {
         Voters = voters;
@@ -31,12 +37,12 @@ public sealed class MemberSet : IEquatable<MemberSet>
 
     /// <summary>
     /// Creates a membership. Returns null if an ID is not positive or occurs twice, or if there are more than
-    /// <see cref="Limits.VotersMax"/> voters or <see cref="Limits.MembersMax"/> members.
+    /// <see cref="VotersMax"/> voters or <see cref="MembersMax"/> members.
     /// </summary>
     public static MemberSet? TryCreate(IEnumerable<NodeId> voters, IEnumerable<NodeId> learners)
     {
         MemberSet members = new([.. voters.Order()], [.. learners.Order()]);
-        bool isSound = members.Voters.Length <= Limits.VotersMax && members.Count <= Limits.MembersMax
+        bool isSound = members.Voters.Length <= VotersMax && members.Count <= MembersMax
             && members.All.Where(node => node.Value > 0).Distinct().Count() == members.Count;
         return isSound ? members : null;
     }
@@ -45,7 +51,7 @@ public sealed class MemberSet : IEquatable<MemberSet>
     /// <exception cref="ArgumentException">The IDs are invalid; see <see cref="TryCreate"/>.</exception>
     public static MemberSet OfVoters(params ReadOnlySpan<NodeId> voters) =>
         TryCreate(voters.ToArray(), [])
-        ?? throw new ArgumentException($"Specify at most {Limits.VotersMax} distinct voters with positive ids.", nameof(voters));
+        ?? throw new ArgumentException($"Specify at most {VotersMax} distinct voters with positive ids.", nameof(voters));
 
     /// <summary>True if <paramref name="node"/> is a voter.</summary>
     public bool IsVoter(NodeId node) => Voters.BinarySearch(node) >= 0;

@@ -5,10 +5,22 @@ namespace Walrus.Consensus;
 /// </summary>
 internal static class MessageRules
 {
+    /// <summary>Maximum Raft term and log index. Leaves headroom against overflow.</summary>
+    public const long LogPositionMax = 1L << 60;
+
+    /// <summary>Maximum entries per AppendEntries message.</summary>
+    public const int AppendEntriesMax = 4_096;
+
+    /// <summary>Maximum snapshot chunk size.</summary>
+    public const int SnapshotChunkBytesMax = 4 * 1024 * 1024;
+
+    /// <summary>Maximum snapshot size.</summary>
+    public const long SnapshotBytesMax = 1L << 30;
+
     /// <summary>False when no correct node could have sent <paramref name="message"/>.</summary>
     public static bool IsSound(Message message) =>
         message.From.Value > 0 && message.To.Value > 0 && message.From != message.To
-        && message.Term > Term.Zero && message.Term.Value <= Limits.LogPositionMax
+        && message.Term > Term.Zero && message.Term.Value <= LogPositionMax
         && message switch
         {
             VoteRequest vote => IsSound(vote.Last) && vote.Last.Term <= vote.Term,
@@ -18,7 +30,7 @@ internal static class MessageRules
             Heartbeat heartbeat => IsSound(heartbeat.Committed) && heartbeat.Round >= 0,
             HeartbeatReply reply => reply.Round >= 0,
             SnapshotChunk chunk => IsSound(chunk),
-            SnapshotReply reply => IsSound(reply.Snapshot) && reply.Next is >= 0 and <= Limits.SnapshotBytesMax,
+            SnapshotReply reply => IsSound(reply.Snapshot) && reply.Next is >= 0 and <= SnapshotBytesMax,
             TimeoutNow => true,
             _ => false,
         };
@@ -28,7 +40,7 @@ internal static class MessageRules
         if (!IsSound(append.Previous)
             || !IsSound(append.Committed)
             || append.Entries is null
-            || append.Entries.Count > Limits.AppendEntriesMax)
+            || append.Entries.Count > AppendEntriesMax)
         {
             return false;
         }
@@ -50,7 +62,7 @@ internal static class MessageRules
 
     private static bool IsSound(LogEntry entry) => entry.Kind switch
     {
-        EntryKind.Command or EntryKind.Barrier => entry.Data.Length <= Limits.ProposalBytesMax,
+        EntryKind.Command or EntryKind.Barrier => entry.Data.Length <= RaftLimits.ProposalBytesMax,
         EntryKind.NoOp => entry.Data.IsEmpty,
         EntryKind.Membership => MembershipCodec.TryDecode(entry.Data.Span, out _),
         _ => false,
@@ -60,15 +72,15 @@ internal static class MessageRules
         chunk.Snapshot is { } snapshot
         && IsSound(snapshot.Position) && snapshot.Position.Index > LogIndex.Zero && snapshot.Position.Term <= chunk.Term
         && snapshot.Members is { Voters.IsEmpty: false }
-        && snapshot.Bytes is >= 0 and <= Limits.SnapshotBytesMax
-        && chunk.Data.Length <= Limits.SnapshotChunkBytesMax
+        && snapshot.Bytes is >= 0 and <= SnapshotBytesMax
+        && chunk.Data.Length <= SnapshotChunkBytesMax
         && chunk.Position >= 0 && chunk.Position <= snapshot.Bytes - chunk.Data.Length
         && (chunk.Data.Length > 0 || snapshot.Bytes == 0);
 
     /// <summary>Index and term must be both zero or both positive.</summary>
     private static bool IsSound(LogPosition position) =>
-        IsSound(position.Index) && position.Term.Value is >= 0 and <= Limits.LogPositionMax
+        IsSound(position.Index) && position.Term.Value is >= 0 and <= LogPositionMax
         && position.Index == LogIndex.Zero == (position.Term == Term.Zero);
 
-    private static bool IsSound(LogIndex index) => index.Value is >= 0 and <= Limits.LogPositionMax;
+    private static bool IsSound(LogIndex index) => index.Value is >= 0 and <= LogPositionMax;
 }

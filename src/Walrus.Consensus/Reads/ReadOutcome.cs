@@ -9,6 +9,6 @@ public enum ReadOutcome
     /// <summary>This node is not the leader.</summary>
     NotLeader = 1,
 
-    /// <summary><see cref="Limits.ReadsPendingMax"/> reads are already pending.</summary>
+    /// <summary><see cref="RaftNode.ReadsPendingMax"/> reads are already pending.</summary>
     Busy = 2,
 }

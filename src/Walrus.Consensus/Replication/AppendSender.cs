@@ -55,7 +55,7 @@ internal sealed class AppendSender(NodeContext context)
 
     private LogEntry[] ReadEntries(LogIndex next)
     {
-        LogIndex through = LogIndex.Min(context.Log.Last.Index, next + (Limits.AppendEntriesMax - 1));
+        LogIndex through = LogIndex.Min(context.Log.Last.Index, next + (MessageRules.AppendEntriesMax - 1));
         _piece.Clear();
         context.Log.Read(next, through, context.Options.AppendBytes, _piece);
         return [.. _piece];

@@ -28,7 +28,7 @@ internal sealed class ProgressTable(NodeContext context)
     public long ReachedByMajority(Func<Progress, long> value, long own)
     {
         ImmutableArray<NodeId> electorate = context.Rules.Electorate(context.Members);
-        Span<long> values = stackalloc long[Limits.MembersMax];
+        Span<long> values = stackalloc long[MemberSet.MembersMax];
         values = values[..electorate.Length];
         for (int i = 0; i < electorate.Length; i++)
         {

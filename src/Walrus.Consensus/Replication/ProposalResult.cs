@@ -12,7 +12,7 @@ public enum ProposalOutcome
     /// <summary>Rejected: too many bytes are uncommitted, or leadership is being transferred. Retry later.</summary>
     Busy = 2,
 
-    /// <summary>Rejected: the command exceeds <see cref="Limits.ProposalBytesMax"/>.</summary>
+    /// <summary>Rejected: the command exceeds <see cref="RaftLimits.ProposalBytesMax"/>.</summary>
     TooLarge = 3,
 
     /// <summary>
@@ -24,8 +24,8 @@ public enum ProposalOutcome
     Invalid = 5,
 
     /// <summary>
-    /// Rejected: the learner to promote lacks more than <see cref="Limits.PromotionLagEntriesMax"/> entries, or has acknowledged none yet.
-    /// Retry later.
+    /// Rejected: the learner to promote lacks more than <see cref="RaftNode.PromotionLagEntriesMax"/> entries, or has acknowledged none
+    /// yet. Retry later.
     /// </summary>
     NotCaughtUp = 6,
 }

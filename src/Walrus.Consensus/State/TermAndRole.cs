@@ -28,7 +28,7 @@ internal sealed class TermAndRole(RaftOptions options, SafetyRules rules, Electi
     /// <summary>True when the leader must check that it still reaches a majority.</summary>
     public bool IsQuorumCheckDue => ElectionTicksElapsed >= options.ElectionTicks;
 
-    public void Tick() => ElectionTicksElapsed = Math.Min(ElectionTicksElapsed + 1, 2 * Limits.ElectionTicksMax);
+    public void Tick() => ElectionTicksElapsed = Math.Min(ElectionTicksElapsed + 1, 2 * RaftOptions.ElectionTicksMax);
 
     /// <summary>Restarts the timer with a new random timeout.</summary>
     public void RestartElectionTimer()

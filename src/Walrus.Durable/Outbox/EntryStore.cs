@@ -10,6 +10,8 @@ namespace Walrus.Durable.Outbox;
 /// <summary>The local log: one topic each for pending entries, checkpoints and rejected entries. Thread-safe.</summary>
 internal sealed class EntryStore : IAsyncDisposable
 {
+    private const int EntryLookupReadBytes = 64 * 1024;
+
     // After this many obsolete checkpoints, the current ones are rewritten and the rest are deleted.
     private const int ObsoleteCheckpointsMax = 10_000;
 
@@ -120,7 +122,7 @@ internal sealed class EntryStore : IAsyncDisposable
     private void Recall()
     {
         Offset at = _notes.Start;
-        while (_notes.Read(at, Limits.EntryLookupReadBytes, Visibility.Written) is { Outcome: ReadOutcome.Entries } read)
+        while (_notes.Read(at, EntryLookupReadBytes, Visibility.Written) is { Outcome: ReadOutcome.Entries } read)
         {
             using (read)
             {

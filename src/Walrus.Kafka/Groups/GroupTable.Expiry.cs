@@ -98,7 +98,7 @@ public sealed partial class GroupTable
 
     /// <summary>A group that stores nothing is kept only until no delayed TxnOffsetCommit needs to be rejected.</summary>
     private bool HasExpired(GroupEntry entry, TimeSpan idle) =>
-        entry.Positions.Count > 0 || entry.Settings != default ? IsPastRetention(idle) : idle >= Limits.TransactionAbandonedAfter;
+        entry.Positions.Count > 0 || entry.Settings != default ? IsPastRetention(idle) : idle >= ProducerLimits.TransactionAbandonedAfter;
 
     private bool IsPastRetention(TimeSpan idle)
     {

@@ -30,7 +30,7 @@ public sealed partial class GroupTable
         {
             { MemberId: "" } or { Epoch: < LeaveEpoch } or { Epoch: JoinEpoch, Topics: null or [] } =>
                 new(KafkaError.InvalidRequest, "a heartbeat needs a member ID and a valid epoch, and the first one a subscription"),
-            { Topics: { } topics } when topics.Count > ShareTopicsMax || topics.Any(static topic => topic.Length > Limits.NameCharsMax) =>
+            { Topics: { } topics } when topics.Count > ShareTopicsMax || topics.Any(static topic => topic.Length > NameRules.CharsMax) =>
                 new(KafkaError.InvalidRequest, $"subscribe to at most {ShareTopicsMax} topics with valid names"),
             _ when entry is { Share: null, HasType: true } =>
                 new(KafkaError.GroupIdNotFound, $"group {request.Group} is not a share group: use another group ID"),

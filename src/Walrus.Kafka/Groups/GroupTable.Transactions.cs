@@ -58,11 +58,12 @@ public sealed partial class GroupTable
         (_groups.GetValueOrDefault(group)?.Transactions?.PendingKeys ?? []).ToHashSet();
 
     /// <summary>
-    /// Returns abort markers for the transactions whose offsets have been pending for <see cref="Limits.TransactionAbandonedAfter"/>. A
-    /// marker may be written only if no transaction coordinator knows its transaction.
+    /// Returns abort markers for the transactions whose offsets have been pending for
+    /// <see cref="ProducerLimits.TransactionAbandonedAfter"/>. A marker may be written only if no transaction coordinator knows its
+    /// transaction.
     /// </summary>
     public IEnumerable<TransactionEnded> FindOverdue(TimeSpan now) =>
         from entry in _groups.Values
-        from pending in entry.Transactions?.PendingSince(_clock.Read(now) - Limits.TransactionAbandonedAfter) ?? []
+        from pending in entry.Transactions?.PendingSince(_clock.Read(now) - ProducerLimits.TransactionAbandonedAfter) ?? []
         select new TransactionEnded(entry.Name, pending.Producer, pending.Number, IsCommit: false);
 }

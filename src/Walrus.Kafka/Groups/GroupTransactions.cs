@@ -89,7 +89,7 @@ internal sealed class GroupTransactions
     {
         foreach ((long producer, (_, TimeSpan at)) in _ended)
         {
-            if (now - at >= Limits.TransactionAbandonedAfter)
+            if (now - at >= ProducerLimits.TransactionAbandonedAfter)
             {
                 _ended.Remove(producer);
             }

@@ -36,7 +36,7 @@ public sealed partial class TransactionTable(Func<long> wallClock) : ICoordinato
     public GrowthCheck MayGrow { get; init; } = static (_, _, _) => true;
 
     /// <summary>The longest timeout that a producer may request. A stored ID keeps its timeout, even if that is longer.</summary>
-    public TimeSpan TimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+    public TimeSpan TimeoutMax { get; init; } = ProducerLimits.TransactionTimeoutMax;
 
     /// <inheritdoc/>
     public long Bytes { get; private set; }

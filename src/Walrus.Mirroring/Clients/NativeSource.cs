@@ -29,7 +29,7 @@ internal sealed class NativeSource(SourceLogin login, TimeSpan timeout, TimeProv
             {
                 _client ??= new WalrusClient(new WalrusClientOptions
                 {
-                    Servers = [.. nodes.Take(Limits.ClientServersMax).Select(static node => new ServerAddress(node.Host, node.Port))],
+                    Servers = [.. nodes.Take(ServerAddress.ServersMax).Select(static node => new ServerAddress(node.Host, node.Port))],
                     Security = login.Security,
                     RequestTimeout = timeout,
                     TimeProvider = time,

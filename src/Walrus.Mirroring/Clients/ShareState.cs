@@ -54,7 +54,7 @@ internal sealed record ShareState(long Start, ShareState.Batch[] Batches)
             }
             else if (batch.Deliveries > 0)
             {
-                for (var at = Math.Max(batch.First, offset); at <= batch.Last && failures.Count < 3 * Limits.GroupInFlightMax; at++)
+                for (var at = Math.Max(batch.First, offset); at <= batch.Last && failures.Count < 3 * QueueLimits.InFlightMax; at++)
                 {
                     failures.AddRange([at, batch.Deliveries, 0]);
                 }

@@ -7,14 +7,23 @@ namespace Walrus.Node.Options;
 /// <summary>The flags of repair, disk balancing, compaction and checksum verification.</summary>
 internal sealed class BackgroundFlags
 {
+    /// <summary>Maximum configurable scrub rate.</summary>
+    public const long ScrubBytesPerSecondMax = 1L << 40;
+
+    /// <summary>Minimum interval between scrub passes.</summary>
+    public static readonly TimeSpan ScrubEveryMin = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Maximum interval between scrub passes.</summary>
+    public static readonly TimeSpan ScrubEveryMax = TimeSpan.FromDays(366);
+
     private readonly Option<long> _repairRate = FlagFactory.Number(
         "--repair-rate", "BYTES",
         "Maximum rate at which this node copies sealed replicas from other nodes, in bytes per second. At least 1048576.",
-        Limits.RepairBytesPerSecond, 1 << 20, 1L << 40);
+        SegmentPeers.RepairBytesPerSecond, 1 << 20, 1L << 40);
 
     private readonly Option<long> _balanceRate = FlagFactory.Number(
         "--balance-rate", "BYTES", "Rate at which sealed replicas move from fuller to emptier disks, in bytes per second. 0 disables it.",
-        NodeOptions.BalanceBytesPerSecondDefault, 0, Limits.RepairBytesPerSecond);
+        NodeOptions.BalanceBytesPerSecondDefault, 0, SegmentPeers.RepairBytesPerSecond);
 
     private readonly Option<long> _compactionRate = FlagFactory.Number(
         "--compaction-rate", "BYTES", "Maximum rate at which log compaction reads records, in bytes per second.",
@@ -30,13 +39,13 @@ internal sealed class BackgroundFlags
 
     private readonly Option<long> _scrubRate = FlagFactory.Number(
         "--scrub-rate", "BYTES", "Rate of background checksum verification of replicas, in bytes per second. 0 disables it.",
-        Limits.ScrubBytesPerSecondDefault, 0, Limits.ScrubBytesPerSecondMax);
+        ScrubOptions.BytesPerSecondDefault, 0, ScrubBytesPerSecondMax);
 
     private readonly Option<TimeSpan> _scrubEvery = FlagFactory.Flag(
         "--scrub-every",
         "TIME",
         "Interval between background checksum verification passes.",
-        Limits.ScrubEveryDefault,
+        ScrubOptions.EveryDefault,
         "a time from 100ms to 366d such as 12h",
         TryScrubEvery);
 
@@ -52,5 +61,5 @@ internal sealed class BackgroundFlags
     };
 
     private static bool TryScrubEvery(string text, out TimeSpan every) =>
-        FlagParsers.TryDuration(text, Limits.ScrubEveryMin, Limits.ScrubEveryMax, out every);
+        FlagParsers.TryDuration(text, ScrubEveryMin, ScrubEveryMax, out every);
 }

@@ -8,6 +8,15 @@ namespace Walrus.Node.Options;
 /// <summary>The flags of the client port, and the limits of what clients may use.</summary>
 internal sealed class ClientFlags
 {
+    /// <summary>Maximum value of <c>--max-connections</c>.</summary>
+    public const int ConnectionCountMax = 1_000_000;
+
+    /// <summary>Minimum frame idle timeout.</summary>
+    public static readonly TimeSpan FrameIdleMin = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Maximum frame idle timeout.</summary>
+    public static readonly TimeSpan FrameIdleMax = TimeSpan.FromHours(1);
+
     public Option<string> ClientHost { get; } = Host("--client-host", "Bind address for client connections.", "127.0.0.1");
 
     public Option<int> ClientPort { get; } =
@@ -34,16 +43,21 @@ internal sealed class ClientFlags
         "--max-frame-bytes",
         "BYTES",
         "Maximum size of a native request or a Kafka record batch. A topic's max.message.bytes can raise it.",
-        Limits.FrameBytesDefault,
-        Limits.FrameBytesMin,
-        Limits.FrameBytesMax);
+        FrameLimits.BytesDefault,
+        FrameLimits.BytesMin,
+        FrameLimits.BytesMax);
 
     public Option<long> ConnectionsMax { get; } = Number(
-        "--max-connections", "N", "Maximum number of concurrent client connections.", Limits.ConnectionsDefault, 1, Limits.ConnectionsMax);
+        "--max-connections",
+        "N",
+        "Maximum number of concurrent client connections.",
+        NodeOptions.ConnectionsDefault,
+        1,
+        ConnectionCountMax);
 
     public Option<TimeSpan> FrameIdle { get; } = Flag(
         "--idle-frame-timeout", "TIME", "Closes a connection that stalls for this long in the middle of a request.",
-        Limits.FrameIdleDefault, "a time from 100ms to 60m such as 30s", TryFrameIdle);
+        NodeOptions.FrameIdleDefault, "a time from 100ms to 60m such as 30s", TryFrameIdle);
 
     public Option<OnOff> SocketThreads { get; } = Switch(
         "--socket-threads", "Serves sockets on the node's own threads, on Linux x64. With off, the .NET thread pool serves them.");
@@ -78,5 +92,5 @@ internal sealed class ClientFlags
     };
 
     private static bool TryFrameIdle(string text, out TimeSpan idle) =>
-        FlagParsers.TryDuration(text, Limits.FrameIdleMin, Limits.FrameIdleMax, out idle);
+        FlagParsers.TryDuration(text, FrameIdleMin, FrameIdleMax, out idle);
 }

@@ -21,11 +21,11 @@ internal sealed class ClusterFlags
 
     public Option<string?> NodeName { get; } = Flag<string?>(
         "--node-name", "NAME", "Display name of this node (default: node-N).", null,
-        $"1 to {Limits.NodeNameCharsMax} printable ASCII characters without spaces", TryNodeName);
+        $"1 to {NodeMetadata.NodeNameCharsMax} printable ASCII characters without spaces", TryNodeName);
 
     public Option<string?> Rack { get; } = Flag<string?>(
         "--rack", "ZONE", "Zone of this node. Replicas and Raft voters are spread over the zones.", null,
-        $"1 to {Limits.NodeNameCharsMax} printable ASCII characters without spaces", TryNodeName);
+        $"1 to {NodeMetadata.NodeNameCharsMax} printable ASCII characters without spaces", TryNodeName);
 
     public Option<string> RaftHost { get; } = Host("--raft-host", "Bind address for connections from other nodes.", "127.0.0.1");
 
@@ -58,7 +58,7 @@ internal sealed class ClusterFlags
 
     public Option<long> ReplicationFactor { get; } = Number(
         "--replication-factor", "N", "Default replication factor, capped by the number of nodes. Used only when bootstrapping a cluster.",
-        Limits.ReplicationFactorDefault, 1, Limits.ReplicationFactorMax);
+        TopicConfiguration.ReplicationFactorDefault, 1, NodeId.ReplicationFactorMax);
 
     public Option<AckPolicy> Acks { get; } = Flag(
         "--acks",
@@ -91,7 +91,7 @@ internal sealed class ClusterFlags
     };
 
     private static bool TryNodeId(string text, out long id) =>
-        FlagParsers.TryNumber(text, 1, Limits.NodeIdMax, out id);
+        FlagParsers.TryNumber(text, 1, NodeId.NodeIdMax, out id);
 
     private static bool TryNodeName(string text, out string? name)
     {

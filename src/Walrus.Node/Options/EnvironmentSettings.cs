@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry.Metrics;
 using Walrus.Broker.Configuration;
+using Walrus.Cluster;
 using Walrus.Storage;
 
 namespace Walrus.Node.Options;
@@ -12,23 +13,31 @@ namespace Walrus.Node.Options;
 /// </summary>
 internal static class EnvironmentSettings
 {
+    /// <summary>Minimum rollover check interval.</summary>
+    public static readonly TimeSpan MonitorIntervalMin = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Maximum rollover check interval.</summary>
+    public static readonly TimeSpan MonitorIntervalMax = TimeSpan.FromDays(30);
+
     private const string LogLevelPrefix = "Logging__LogLevel__";
 
     public static NodeOptions Apply(NodeOptions options, IReadOnlyDictionary<string, string> environment)
     {
         List<string> warnings = [.. options.Warnings];
-        long? segmentEntries = Number(environment, "WALRUS_MAX_SEGMENT_ENTRIES", 1, Limits.MetadataNumberMax, warnings);
+        long? segmentEntries = Number(environment, "WALRUS_MAX_SEGMENT_ENTRIES", 1, Offset.NumberMax, warnings);
         long? monitorCheck = Number(
             environment,
             "WALRUS_MONITOR_CHECK_MS",
-            (long)Limits.MonitorIntervalMin.TotalMilliseconds,
-            (long)Limits.MonitorIntervalMax.TotalMilliseconds,
+            (long)MonitorIntervalMin.TotalMilliseconds,
+            (long)MonitorIntervalMax.TotalMilliseconds,
             warnings);
         options = options with
         {
-            SegmentEntriesMax = segmentEntries ?? Limits.SegmentEntriesDefault,
+            SegmentEntriesMax = segmentEntries ?? TopicConfiguration.SegmentEntriesDefault,
             IsSegmentEntriesSet = segmentEntries is not null,
-            MonitorInterval = monitorCheck is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : Limits.MonitorIntervalDefault,
+            MonitorInterval = monitorCheck is { } milliseconds
+                ? TimeSpan.FromMilliseconds(milliseconds)
+                : NodeOptions.MonitorIntervalDefault,
             InstanceKey = Text(environment, "WALRUS_INSTANCE_KEY"),
             MayUseIoUring = !DisablesIoUring(environment, warnings),
             PackCompression = Compression(environment, warnings),

@@ -26,7 +26,7 @@ internal sealed class KafkaFlags
         "Default partition count for topics that Kafka clients create, like num.partitions.",
         1,
         1,
-        Limits.TopicPartitionsMax);
+        PartitionNumber.PartitionsMax);
 
     public Option<long> RebalanceDelay { get; } = Number(
         "--kafka-rebalance-delay-ms",
@@ -40,7 +40,7 @@ internal sealed class KafkaFlags
         "--kafka-transaction-max-timeout-ms",
         "MS",
         "Longest timeout that a transactional producer may request, like transaction.max.timeout.ms.",
-        (long)Limits.TransactionTimeoutMax.TotalMilliseconds,
+        (long)ProducerLimits.TransactionTimeoutMax.TotalMilliseconds,
         NodeOptions.TransactionTimeoutMaxRangeMs.Min,
         NodeOptions.TransactionTimeoutMaxRangeMs.Max);
 

@@ -24,16 +24,16 @@ internal sealed class StorageFlags
         "--journal-file-bytes",
         "BYTES",
         "Size of each journal (write-ahead log) file. Must be a multiple of 4096.",
-        Limits.JournalFileBytesDefault,
-        $"a multiple of 4096 from {Limits.JournalFileBytesMin} to {Limits.JournalFileBytesMax}", TryJournalFileBytes);
+        LogOptions.JournalFileBytesDefault,
+        $"a multiple of 4096 from {LogOptions.JournalFileBytesMin} to {LogOptions.JournalFileBytesMax}", TryJournalFileBytes);
 
     public Option<long> JournalFiles { get; } = Number(
         "--journal-files",
         "N",
         "Maximum number of journal (write-ahead log) files.",
-        Limits.JournalFilesDefault,
-        Limits.JournalFilesMin,
-        Limits.JournalFilesMax);
+        LogOptions.JournalFileCountDefault,
+        LogOptions.JournalFileCountMin,
+        LogOptions.JournalFileCountMax);
 
     public Option<BackendChoice> JournalBackend { get; } = Flag(
         "--journal-backend", "auto|mapped|mapped-reads|positioned|io-uring",
@@ -59,5 +59,5 @@ internal sealed class StorageFlags
     };
 
     private static bool TryJournalFileBytes(string text, out long bytes) =>
-        FlagParsers.TryNumber(text, Limits.JournalFileBytesMin, Limits.JournalFileBytesMax, out bytes) && bytes % 4096 == 0;
+        FlagParsers.TryNumber(text, LogOptions.JournalFileBytesMin, LogOptions.JournalFileBytesMax, out bytes) && bytes % 4096 == 0;
 }

@@ -84,7 +84,7 @@ internal static class SegmentIndex
         long[] numbers = [reader.Int64(), reader.Int64(), reader.Int64(), reader.Int64(), reader.Int64(), reader.Int64()];
         (uint keyChecksum, byte flags) = ((uint)reader.Int32(), reader.Byte());
         return reader.Bytes(Magic.Length).SequenceEqual(Magic) && keyChecksum == ChecksumOf(key) && flags <= 1
-            && chunks is > 0 and <= ChunksMax && numbers.All(static number => number is >= 0 and <= Limits.MetadataNumberMax)
+            && chunks is > 0 and <= ChunksMax && numbers.All(static number => number is >= 0 and <= Offset.NumberMax)
             && numbers is [var first, var end, > 0 and var records, var latest, var firstArrival, var lastArrival]
             && records <= end - first && firstArrival <= lastArrival
                 ? new SegmentSummary(new(first), new(end), records, new(latest), new(firstArrival), new(lastArrival), chunks, flags == 1)
@@ -106,7 +106,7 @@ internal static class SegmentIndex
         for (int i = 0; i < chunks.Length; i++)
         {
             (long end, long latest, int bytes) = (reader.Int64(), reader.Int64(), reader.Int32());
-            if (end <= before || bytes is < PortableBatch.HeaderBytes or > Limits.BatchBytesMax)
+            if (end <= before || bytes is < PortableBatch.HeaderBytes or > BatchLimits.BytesMax)
             {
                 return null;
             }

@@ -29,7 +29,7 @@ internal readonly record struct SegmentKey(Guid Topic, PartitionNumber Partition
         && long.TryParse(id, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long random)
         && new SegmentKey(uuid, new(NumberOf(partition)), new(NumberOf(segment)), NumberOf(generation), random) is
         {
-            Segment.Value: > 0 and < Limits.SegmentNumberMax, Generation: > 0, Id: >= 0 and <= Limits.MetadataNumberMax,
+            Segment.Value: > 0 and < SegmentNumber.ValueMax, Generation: > 0, Id: >= 0 and <= Offset.NumberMax,
         } parsed
         && parsed.ToString() == key
             ? parsed

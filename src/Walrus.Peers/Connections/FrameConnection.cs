@@ -9,6 +9,12 @@ namespace Walrus.Peers;
 /// </summary>
 internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer, PeerLane lane, PeerContext context) : IDisposable
 {
+    /// <summary>Maximum queued frames per peer connection.</summary>
+    public const int SendQueueFramesMax = 16_384;
+
+    /// <summary>Bytes between socket flushes. Large frames are split so that send progress can be tracked.</summary>
+    public const int FlushBytes = 256 * 1024;
+
     /// <summary>
     /// The frame size limit for guests (joining nodes without an ID). They are not authenticated, so they must not be able to make this
     /// node buffer a full-size frame.
@@ -33,7 +39,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     /// <summary>The cluster secret that both sides proved in the handshake, or null.</summary>
     public ClusterSecret? Secret { get; init; }
 
-    public SendQueue Queue { get; } = new(Limits.PeerSendQueueFramesMax, context.Options.SendQueueBytes);
+    public SendQueue Queue { get; } = new(SendQueueFramesMax, context.Options.SendQueueBytes);
 
     /// <summary>Cancelled once the connection ends.</summary>
     public CancellationToken Closed => _closed.Token;
@@ -155,7 +161,7 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     private bool IsStuck(long now)
     {
         TimeSpan since = context.Time.GetElapsedTime(Math.Max(Volatile.Read(ref _sentAt), _excusedAt), now);
-        return since >= Limits.PeerStuckMax && since >= context.Options.IdleTimeout;
+        return since >= PeerOptions.StuckMax && since >= context.Options.IdleTimeout;
     }
 
     private static async ValueTask CompleteAsync(Func<ValueTask> complete)
@@ -274,11 +280,11 @@ internal abstract class FrameConnection(IDuplexPipe transport, PeerIdentity peer
     {
         try
         {
-            for (int sent = 0; sent < chunk.Bytes; sent += Limits.PeerFlushBytes)
+            for (int sent = 0; sent < chunk.Bytes; sent += FlushBytes)
             {
                 ReadOnlyMemory<byte> rest = chunk.Written[sent..];
                 FlushResult flushed =
-                    await transport.Output.WriteAsync(rest[..Math.Min(rest.Length, Limits.PeerFlushBytes)], CancellationToken.None);
+                    await transport.Output.WriteAsync(rest[..Math.Min(rest.Length, FlushBytes)], CancellationToken.None);
                 if (flushed.IsCompleted || flushed.IsCanceled)
                 {
                     return false;

@@ -3,11 +3,17 @@ using System.Collections.Immutable;
 namespace Walrus.Peers;
 
 /// <summary>
-/// Tracks a node's established connections. Checks their timeouts every <see cref="Limits.PeerSweepIntervalMax"/>, or sooner if a deadline
+/// Tracks a node's established connections. Checks their timeouts every <see cref="PeerOptions.SweepIntervalMax"/>, or sooner if a deadline
 /// is due.
 /// </summary>
 internal sealed class LiveConnections : IDisposable
 {
+    /// <summary>
+    /// If the periodic timeout check runs more than this late, the node assumes that its own process was paused. The pause then does not
+    /// count toward peers' idle timeouts.
+    /// </summary>
+    public static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
+
     private readonly Lock _sweeping = new();
     private readonly TimeProvider _time;
     private readonly ITimer _regular;
@@ -22,7 +28,7 @@ internal sealed class LiveConnections : IDisposable
         _between = time.CreateTimer(
             static state => ((LiveConnections)state!).Sweep(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _regular = time.CreateTimer(
-            static state => ((LiveConnections)state!).Sweep(), this, Limits.PeerSweepIntervalMax, Limits.PeerSweepIntervalMax);
+            static state => ((LiveConnections)state!).Sweep(), this, PeerOptions.SweepIntervalMax, PeerOptions.SweepIntervalMax);
     }
 
     /// <summary>Outbound and inbound connections, oldest first.</summary>
@@ -56,9 +62,9 @@ internal sealed class LiveConnections : IDisposable
         {
             long now = _time.GetTimestamp();
             TimeSpan until = _time.GetElapsedTime(now, Sweep(now));
-            if (until < Limits.PeerSweepIntervalMax)
+            if (until < PeerOptions.SweepIntervalMax)
             {
-                _between.Change(until > Limits.PeerSweepInterval ? until : Limits.PeerSweepInterval, Timeout.InfiniteTimeSpan);
+                _between.Change(until > PeerOptions.SweepInterval ? until : PeerOptions.SweepInterval, Timeout.InfiniteTimeSpan);
             }
         }
     }
@@ -67,14 +73,14 @@ internal sealed class LiveConnections : IDisposable
     private long Sweep(long now)
     {
         TimeSpan passed = _time.GetElapsedTime(_sweptAt, now);
-        bool hasPaused = passed - Limits.PeerSweepIntervalMax > Limits.PeerPauseMin;
+        bool hasPaused = passed - PeerOptions.SweepIntervalMax > PauseMin;
         _sweptAt = now;
         long next = long.MaxValue;
         foreach (FrameConnection connection in All)
         {
             if (hasPaused)
             {
-                connection.Excuse(passed - Limits.PeerSweepInterval);
+                connection.Excuse(passed - PeerOptions.SweepInterval);
             }
 
             next = Math.Min(next, connection.Sweep(now));

@@ -16,6 +16,9 @@ internal enum LivenessAction
 /// </summary>
 internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
 {
+    /// <summary>Multiplier for the keep-alive interval and idle timeout of lower-priority peer connections.</summary>
+    public const int QuietLaneFactor = 4;
+
     /// <summary>The timestamp value that means that no read is pending.</summary>
     public const long NotWaiting = long.MinValue;
 
@@ -27,8 +30,8 @@ internal readonly record struct Liveness(TimeSpan KeepAlive, TimeSpan Idle)
 
     public static Liveness Of(PeerOptions options, PeerLane lane)
     {
-        int factor = lane == PeerLane.Urgent ? 1 : Limits.PeerQuietLaneFactor;
-        return new Liveness(options.KeepAlive * factor, options.IdleTimeout * factor) { Early = Limits.PeerSweepIntervalMax / 2 };
+        int factor = lane == PeerLane.Urgent ? 1 : QuietLaneFactor;
+        return new Liveness(options.KeepAlive * factor, options.IdleTimeout * factor) { Early = PeerOptions.SweepIntervalMax / 2 };
     }
 
     /// <summary>Adds a duration to a <see cref="TimeProvider"/> timestamp.</summary>

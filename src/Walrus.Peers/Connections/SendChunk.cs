@@ -3,6 +3,9 @@ namespace Walrus.Peers;
 /// <summary>A pooled buffer that batches encoded frames for one write.</summary>
 internal sealed class SendChunk(int bytes)
 {
+    /// <summary>Size of the buffers in which small frames are coalesced.</summary>
+    public const int ChunkBytes = 64 * 1024;
+
     private byte[] _buffer = BytePool.Rent(bytes);
 
     public int Frames { get; private set; }
@@ -10,7 +13,7 @@ internal sealed class SendChunk(int bytes)
     public int Bytes { get; private set; }
 
     /// <summary>True if the chunk has the standard size and can be reused. Larger chunks are not reused.</summary>
-    public bool IsShared => _buffer.Length == Limits.PeerSendChunkBytes;
+    public bool IsShared => _buffer.Length == ChunkBytes;
 
     public ReadOnlyMemory<byte> Written => _buffer.AsMemory(0, Bytes);
 

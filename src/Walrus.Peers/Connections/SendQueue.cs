@@ -6,6 +6,12 @@ namespace Walrus.Peers;
 /// </summary>
 internal sealed class SendQueue(int framesMax, long bytesMax)
 {
+    /// <summary>Maximum senders blocked on a full send queue.</summary>
+    public const int WaitersMax = 4_096;
+
+    /// <summary>Send buffers pooled per peer connection.</summary>
+    public const int ChunksKept = 4;
+
     private readonly Lock _gate = new();
     private readonly QueueAccount _account = new(framesMax, bytesMax);
     private readonly Queue<SendChunk> _chunks = new();
@@ -63,7 +69,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
 
     /// <summary>
     /// Queues a frame, waiting for capacity in FIFO order. The payload must not change until the task completes. Returns
-    /// <see cref="SendOutcome.QueueFull"/> only if <see cref="Limits.PeerSendWaitersMax"/> senders are waiting. A cancelled frame is not
+    /// <see cref="SendOutcome.QueueFull"/> only if <see cref="WaitersMax"/> senders are waiting. A cancelled frame is not
     /// sent.
     /// </summary>
     public ValueTask<SendOutcome> AddAsync(in FrameHeader header, in PeerPayload payload, CancellationToken cancellationToken)
@@ -149,7 +155,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
                 return SendOutcome.LinkDown;
             }
 
-            if (_waiters.Count >= Limits.PeerSendWaitersMax)
+            if (_waiters.Count >= WaitersMax)
             {
                 return SendOutcome.QueueFull;
             }
@@ -200,9 +206,9 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
         int bytes = FrameCodec.HeaderBytes + payload.Length;
         if (_tail is null || !_tail.HasRoom(bytes))
         {
-            _tail = bytes <= Limits.PeerSendChunkBytes && _spare.TryPop(out SendChunk? spare)
+            _tail = bytes <= SendChunk.ChunkBytes && _spare.TryPop(out SendChunk? spare)
                 ? spare
-                : new SendChunk(Math.Max(bytes, Limits.PeerSendChunkBytes));
+                : new SendChunk(Math.Max(bytes, SendChunk.ChunkBytes));
             _chunks.Enqueue(_tail);
         }
 
@@ -211,7 +217,7 @@ internal sealed class SendQueue(int framesMax, long bytesMax)
 
     private void Keep(SendChunk chunk)
     {
-        if (_isClosed || !chunk.IsShared || _spare.Count >= Limits.PeerSendChunksKept)
+        if (_isClosed || !chunk.IsShared || _spare.Count >= ChunksKept)
         {
             chunk.Free();
             return;

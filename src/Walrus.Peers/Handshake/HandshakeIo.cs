@@ -25,7 +25,7 @@ internal static class HandshakeIo
         {
             ReadResult read = await input.ReadAsync(cancellationToken);
             ReadOnlySequence<byte> buffer = read.Buffer;
-            FrameStatus status = FrameCodec.TryRead(ref buffer, Limits.PeerHandshakeBytesMax, out Frame frame);
+            FrameStatus status = FrameCodec.TryRead(ref buffer, PeerOptions.HandshakeBytesMax, out Frame frame);
             if (status == FrameStatus.NeedMore && !read.IsCompleted)
             {
                 input.AdvanceTo(buffer.Start, buffer.End);

@@ -45,7 +45,7 @@ internal static class IntroductionCodec
     public static bool TryRead(in ReadOnlySequence<byte> payload, out Introduction? introduction)
     {
         introduction = null;
-        SpanReader reader = new(payload.Length <= Limits.PeerHandshakeBytesMax ? payload.ToArray() : []);
+        SpanReader reader = new(payload.Length <= PeerOptions.HandshakeBytesMax ? payload.ToArray() : []);
         VersionRange versions = new(reader.UInt16(), reader.UInt16());
         PeerLane lane = (PeerLane)reader.Byte();
         byte reserved = reader.Byte();

@@ -6,6 +6,14 @@ namespace Walrus.Peers;
 /// </summary>
 internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool takesGuests)
 {
+    /// <summary>Maximum peers tracked, including former members.</summary>
+    public const int PeersKnownMax = 1_024;
+
+    /// <summary>
+    /// Maximum IDs of removed nodes that a node remembers in order to reject their connections. The oldest are evicted first.
+    /// </summary>
+    public const int PeersRemovedMax = 4_096;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, PeerIdentity> _newest = [];
     private readonly List<NodeId> _removed = []; // The oldest first.
@@ -157,7 +165,7 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
             if (!_removed.Contains(node))
             {
                 _removed.Add(node);
-                _removed.RemoveRange(0, Math.Max(0, _removed.Count - Limits.PeersRemovedMax));
+                _removed.RemoveRange(0, Math.Max(0, _removed.Count - PeersRemovedMax));
             }
         }
     }
@@ -200,9 +208,9 @@ internal sealed class PeerRoster(PeerIdentity own, VersionRange versions, bool t
 
         if (!_newest.TryGetValue(other.Node, out PeerIdentity? known))
         {
-            return _newest.Count < Limits.PeersKnownMax
+            return _newest.Count < PeersKnownMax
                 ? Verdict.Accept(version)
-                : Verdict.Reject(HandshakeError.TooMany, $"node {own.Node} knows {Limits.PeersKnownMax} nodes already");
+                : Verdict.Reject(HandshakeError.TooMany, $"node {own.Node} knows {PeersKnownMax} nodes already");
         }
 
         if (other.Incarnation < known.Incarnation)

@@ -8,6 +8,9 @@ namespace Walrus.Peers;
 /// </summary>
 public readonly record struct PeerAddress
 {
+    /// <summary>Maximum length of a peer host name (RFC 1035).</summary>
+    public const int HostCharsMax = 253;
+
     private readonly string? _host;
 
     /// <summary>Creates an address.</summary>
@@ -73,6 +76,6 @@ public readonly record struct PeerAddress
         : string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 
     private static bool IsValid(string host, int port) =>
-        host.Length is > 0 and <= Limits.PeerHostCharsMax && port is > 0 and <= IPEndPoint.MaxPort
+        host.Length is > 0 and <= HostCharsMax && port is > 0 and <= IPEndPoint.MaxPort
         && !host.AsSpan().ContainsAnyExceptInRange('!', '~') && !host.AsSpan().ContainsAny('[', ']');
 }

@@ -3,9 +3,12 @@ namespace Walrus.Peers;
 /// <summary>Tracks one connection's in-flight inbound requests, for limits, cancellation and draining.</summary>
 internal sealed class CallTable
 {
+    /// <summary>Maximum inbound request bytes in flight per peer connection. A single larger request is allowed.</summary>
+    public const int RequestBytesHandledMax = 64 * 1024 * 1024;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, RunningCall> _calls = [];
-    private readonly InFlightLimiter _places = new(Limits.PeerRequestsInFlightMax, Limits.PeerRequestBytesHandledMax);
+    private readonly InFlightLimiter _places = new(PeerOptions.PeerRequestsInFlightMax, RequestBytesHandledMax);
 
     /// <summary>
     /// Tries to reserve capacity for a request. Returns null on success, or else the error code with which to reject the request.

@@ -6,9 +6,15 @@ namespace Walrus.Peers;
 /// </summary>
 internal sealed class ChannelInbox(Func<InboxItem, ValueTask> handle, Action<InboxItem> drop)
 {
+    /// <summary>Maximum unprocessed messages per channel and connection. Reading pauses at this limit.</summary>
+    public const int MessagesMax = 1_024;
+
+    /// <summary>Maximum unprocessed message bytes per channel and connection. A single larger message is allowed.</summary>
+    public const int BytesMax = 4 * 1024 * 1024;
+
     private readonly Lock _gate = new();
     private readonly Queue<InboxItem> _items = new();
-    private readonly QueueAccount _account = new(Limits.PeerInboxMessagesMax, Limits.PeerInboxBytesMax);
+    private readonly QueueAccount _account = new(MessagesMax, BytesMax);
     private readonly WakeSignal _added = new();
     private readonly WakeSignal _taken = new();
     private volatile bool _isClosed;

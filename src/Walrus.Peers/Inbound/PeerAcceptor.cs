@@ -13,7 +13,7 @@ internal sealed partial class PeerAcceptor(PeerContext context, Action<PeerIdent
     private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Limits inbound connections, including those still in the handshake.</summary>
-    public InFlightLimiter Places { get; } = new(Limits.PeerConnectionsMax);
+    public InFlightLimiter Places { get; } = new(PeerOptions.ConnectionsMax);
 
     /// <summary>Starts serving. Connections accepted earlier wait for this call.</summary>
     public void Open() => _open.TrySetResult();

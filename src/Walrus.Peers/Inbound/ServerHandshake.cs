@@ -20,7 +20,7 @@ internal sealed partial class ServerHandshake(ConnectionContext connection, Peer
         Transport = await PeerTls.AcceptAsync(context.Options.Tls, connection, timeout.Token);
         Verdict verdict = isStopping
             ? Verdict.Reject(HandshakeError.Stopping, "the node is stopping")
-            : Verdict.Reject(HandshakeError.TooMany, $"{Limits.PeerConnectionsMax} connections are open");
+            : Verdict.Reject(HandshakeError.TooMany, $"{PeerOptions.ConnectionsMax} connections are open");
         return await RejectAsync(verdict, timeout.Token);
     }
 

@@ -4,9 +4,18 @@ namespace Walrus.Peers;
 internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Dialler dialler, Func<double> chance, PeerContext context)
     : IDisposable
 {
+    /// <summary>Initial reconnect backoff.</summary>
+    public static readonly TimeSpan BackoffMin = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Maximum reconnect backoff.</summary>
+    public static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(2);
+
+    /// <summary>Connection uptime after which the reconnect backoff resets.</summary>
+    private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
     private readonly LinkEvents _events = new(peer, lane, context);
-    private readonly Backoff _backoff = new(Limits.PeerBackoffMin, Limits.PeerBackoffMax, chance);
+    private readonly Backoff _backoff = new(BackoffMin, BackoffMax, chance);
     private readonly WakeSignal _due = new(); // Ends the current backoff delay, or skips the next one.
     private readonly CancellationTokenSource _stopping = new();
     private PeerAddress _address = first;
@@ -44,7 +53,7 @@ internal sealed class LinkLane(NodeId peer, PeerLane lane, PeerAddress first, Di
             TimeSpan pause;
             lock (_gate)
             {
-                pause = _backoff.Next(wasStable: heldFor >= Limits.PeerStableAfter);
+                pause = _backoff.Next(wasStable: heldFor >= StableAfter);
             }
 
             using ITimer over = context.Time.CreateTimer(_ => _due.Raise(), null, pause, Timeout.InfiniteTimeSpan);

@@ -9,7 +9,7 @@ internal sealed class OutboundConnection(
 {
     private readonly Lock _gate = new();
     // The pending requests. To complete a request exactly once, only the code that removes it from this table may complete it.
-    private readonly RequestTable<TaskCompletionSource<PeerResponse>> _requests = new(Limits.PeerRequestsInFlightMax);
+    private readonly RequestTable<TaskCompletionSource<PeerResponse>> _requests = new(PeerOptions.PeerRequestsInFlightMax);
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isClosed;
 

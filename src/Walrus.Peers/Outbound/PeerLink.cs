@@ -66,8 +66,8 @@ public sealed class PeerLink
     /// yields <see cref="PeerOutcome.QueueFull"/> without waiting.
     /// </summary>
     /// <remarks>
-    /// The timeout may be at most <see cref="Limits.PeerWaitMax"/>. It fires up to <see cref="Limits.PeerSweepInterval"/> late, and a very
-    /// short timeout may take up to <see cref="Limits.PeerSweepIntervalMax"/> to fire.
+    /// The timeout may be at most <see cref="PeerOptions.WaitMax"/>. It fires up to <see cref="PeerOptions.SweepInterval"/> late, and a
+    /// very short timeout may take up to <see cref="PeerOptions.SweepIntervalMax"/> to fire.
     /// </remarks>
     /// <exception cref="ArgumentException">The payload is too large or the timeout is out of range.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The peer is notified, but may have executed the request.</exception>
@@ -76,7 +76,7 @@ public sealed class PeerLink
     {
         CheckSize(payload);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, Limits.PeerWaitMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, PeerOptions.WaitMax);
         cancellationToken.ThrowIfCancellationRequested();
         FrameHeader header = new(FrameKind.Request, channel.Number, kind.Value);
         PeerResponse response = Lane(channel) is { } connection

@@ -3,6 +3,9 @@ namespace Walrus.Peers;
 /// <summary>A request handler's result: a response payload or an error.</summary>
 public readonly struct PeerReply
 {
+    /// <summary>Maximum length of the error text in a response to a peer. Longer text is truncated.</summary>
+    public const int RefusalTextBytesMax = 512;
+
     /// <summary>The response payload. Empty for an error.</summary>
     public PeerPayload Payload { get; private init; }
 
@@ -23,7 +26,7 @@ public readonly struct PeerReply
     /// </summary>
     public static PeerReply Answer(PeerPayload payload, IDisposable? owner = null) => new() { Payload = payload, Owner = owner, Text = "" };
 
-    /// <summary>Creates an error response. The text is truncated to <see cref="Limits.PeerRefusalTextBytesMax"/> bytes.</summary>
+    /// <summary>Creates an error response. The text is truncated to <see cref="RefusalTextBytesMax"/> bytes.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The code is below <see cref="PeerErrorCode.ServicesFrom"/>.</exception>
     public static PeerReply Reject(PeerErrorCode code, string text)
     {

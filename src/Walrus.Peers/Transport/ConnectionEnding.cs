@@ -5,9 +5,12 @@ namespace Walrus.Peers;
 /// <summary>Closes connections with a timeout, so that a peer that does not read cannot keep them open.</summary>
 internal static class ConnectionEnding
 {
+    /// <summary>Timeout for sending buffered data on close, after which the connection is aborted.</summary>
+    public static readonly TimeSpan CloseMax = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// Closes a connection. If <paramref name="isOrderly"/> is true, first flushes pending data for up to
-    /// <see cref="Limits.PeerCloseMax"/>. Otherwise aborts the connection.
+    /// <see cref="CloseMax"/>. Otherwise aborts the connection.
     /// </summary>
     public static async Task CloseAsync(ConnectionContext connection, bool isOrderly, TimeProvider time)
     {
@@ -19,7 +22,7 @@ internal static class ConnectionEnding
         Task closing = connection.DisposeAsync().AsTask();
         try
         {
-            await closing.WaitAsync(Limits.PeerCloseMax, time);
+            await closing.WaitAsync(CloseMax, time);
         }
         catch (TimeoutException)
         {

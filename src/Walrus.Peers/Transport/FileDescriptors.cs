@@ -14,6 +14,9 @@ namespace Walrus.Peers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileDescriptors(int max)
 {
+    /// <summary>File descriptors reserved for storage, peers and the runtime. At most an eighth of the process limit.</summary>
+    private const int DescriptorsKept = 256;
+
     private const string LimitLine = "Max open files";
 
     /// <summary>Reads this process's limit. It is unlimited on systems without <c>/proc</c>.</summary>
@@ -27,7 +30,7 @@ public sealed class FileDescriptors(int max)
     public int Max => max;
 
     /// <summary>The number of descriptors that client connections must not use.</summary>
-    public int Reserved { get; } = Math.Min(Limits.DescriptorsKept, max / 8);
+    public int Reserved { get; } = Math.Min(DescriptorsKept, max / 8);
 
     /// <summary>
     /// Whether the connection can be served without using the file descriptors reserved for storage and the runtime. Always true for a

@@ -15,7 +15,7 @@ public sealed record HostLookup(IReadOnlyList<IPAddress> Addresses, SocketError 
 public sealed class HostResolver(Func<string, IPAddress[]> lookUp)
 {
     /// <summary>Bounds the lookups in flight, and separately the remembered names.</summary>
-    internal const int NamesMax = Limits.ClusterNodesMax;
+    internal const int NamesMax = NodeId.ClusterNodesMax;
 
     private const TaskCreationOptions OwnThread =
         TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach | TaskCreationOptions.RunContinuationsAsynchronously;

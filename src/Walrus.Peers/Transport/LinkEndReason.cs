@@ -56,7 +56,7 @@ public enum LinkEndReason
     /// <summary>An unexpected exception occurred and was logged.</summary>
     Defect,
 
-    /// <summary>The peer read nothing for <see cref="Limits.PeerStuckMax"/>.</summary>
+    /// <summary>The peer read nothing for <see cref="PeerOptions.StuckMax"/>.</summary>
     NotReading,
 
     /// <summary>The peer's build does not support the cluster's new format level.</summary>

@@ -23,7 +23,7 @@ internal sealed class PipeStream(IDuplexPipe pipes) : AsyncStream
 internal sealed class StreamPipes(Stream stream) : IDuplexPipe
 {
     public PipeReader Input { get; } =
-        PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: Limits.PeerSendChunkBytes, leaveOpen: true));
+        PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: SendChunk.ChunkBytes, leaveOpen: true));
 
-    public PipeWriter Output { get; } = WriteBufferPool.CreateWriter(stream, Limits.PeerSendChunkBytes);
+    public PipeWriter Output { get; } = WriteBufferPool.CreateWriter(stream, SendChunk.ChunkBytes);
 }

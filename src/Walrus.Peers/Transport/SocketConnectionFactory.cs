@@ -15,7 +15,7 @@ public sealed class SocketConnectionFactory : IConnectionFactory
         try
         {
             await socket.ConnectAsync(endpoint, cancellationToken);
-            return new SocketConnection(socket, Limits.PeerReadBytesMax);
+            return new SocketConnection(socket, PeerOptions.ReadBytesMax);
         }
         catch
         {

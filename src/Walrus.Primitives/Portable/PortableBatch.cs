@@ -35,9 +35,9 @@ public readonly record struct PortableBatch(int Bytes, Offset Base, Offset End, 
         int counted = BinaryPrimitives.ReadInt32BigEndian(header[8..]);
         int lastDelta = BinaryPrimitives.ReadInt32BigEndian(header[23..]);
         int count = BinaryPrimitives.ReadInt32BigEndian(header[57..]);
-        if (first is < 0 or > Limits.MetadataNumberMax
+        if (first is < 0 or > Offset.NumberMax
             || counted < HeaderBytes - UncountedBytes
-            || counted > Limits.BatchBytesMax - UncountedBytes
+            || counted > BatchLimits.BytesMax - UncountedBytes
             || count < 1
             || lastDelta < count - 1)
         {

@@ -15,6 +15,9 @@ namespace Walrus;
 public readonly record struct PortableSegment(
     Guid Topic, PartitionNumber Partition, SegmentNumber Segment, SegmentEpoch Epoch, Offset First)
 {
+    /// <summary>Maximum size of a fetch between nodes. A single larger batch is still returned.</summary>
+    internal const int PieceBytesMax = 1024 * 1024;
+
     /// <summary>The size of the header, which is at the start of the file.</summary>
     public const int HeaderBytes = 64;
 
@@ -60,10 +63,10 @@ public readonly record struct PortableSegment(
         int number = reader.Int32();
         long epoch = reader.Int64();
         long first = reader.Int64();
-        if (partition is < 0 or >= Limits.TopicPartitionsMax
-            || number is < 1 or > Limits.SegmentNumberMax
-            || epoch is < 0 or > Limits.MetadataNumberMax
-            || first is < 0 or > Limits.MetadataNumberMax)
+        if (partition is < 0 or >= PartitionNumber.PartitionsMax
+            || number is < 1 or > SegmentNumber.ValueMax
+            || epoch is < 0 or > Offset.NumberMax
+            || first is < 0 or > Offset.NumberMax)
         {
             return false;
         }

@@ -55,7 +55,7 @@ public readonly record struct LogPosition(LogPositionKind Kind, long Value = 0)
     };
 
     private static LogPosition? Of(LogPositionKind kind, string? digits) =>
-        long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long value) && value <= Limits.MetadataNumberMax
+        long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long value) && value <= Offset.NumberMax
             ? new LogPosition(kind, value)
             : null;
 }

@@ -95,7 +95,7 @@ public static class RecordBatchReader
         if (!rest.TryTake(1, out _) || !rest.TryNumber(out long timeDelta) || !rest.TryNumber(out long offsetDelta) || offsetDelta < 0
             || offset > long.MaxValue - offsetDelta
             || !rest.TryField(out ReadOnlyMemory<byte>? key) || !rest.TryField(out ReadOnlyMemory<byte>? value)
-            || !rest.TryNumber(out long count) || count < 0 || count > Limits.EntryHeadersMax)
+            || !rest.TryNumber(out long count) || count < 0 || count > BatchLimits.EntryHeadersMax)
         {
             return false;
         }

@@ -41,7 +41,7 @@ public static class RecordBatchWriter
     public static int OverheadBytes => HeaderBytes;
 
     /// <summary>Encodes the records as one batch, in order.</summary>
-    /// <param name="records">1 to <see cref="Limits.BatchEntriesMax"/> records.</param>
+    /// <param name="records">1 to 1,000,000 records.</param>
     /// <param name="producer">
     /// The idempotent producer and the first record's sequence number. If null, the broker does not deduplicate retries.
     /// </param>
@@ -54,7 +54,7 @@ public static class RecordBatchWriter
     {
         ArgumentNullException.ThrowIfNull(records);
         ArgumentOutOfRangeException.ThrowIfLessThan(records.Count, 1, nameof(records));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(records.Count, Limits.BatchEntriesMax, nameof(records));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(records.Count, BatchLimits.EntriesMax, nameof(records));
         byte[] batch = new byte[Measure(records, keepsOffsets)];
         _ = WriteInto(batch, records, producer, keepsOffsets, attributes);
         return batch;

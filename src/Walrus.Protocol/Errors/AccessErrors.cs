@@ -9,7 +9,7 @@ public static class AccessErrors
     /// <summary>The AUTH message is not a single base64 token.</summary>
     public const string AuthRequiresBase64 = "AUTH requires one message in base64";
 
-    /// <summary>The AUTH message is longer than <see cref="Limits.LoginBytesMax"/>.</summary>
+    /// <summary>The AUTH message is longer than 32 KiB.</summary>
     public const string LoginTooLong = "the message of the login is too long";
 
     /// <summary>The prefix of all errors for clients that must log in first.</summary>

@@ -17,7 +17,7 @@ public static class ErrorTexts
     /// <summary>The error for a frame of length 0. It is also the prefix of the <see cref="FrameTooLong"/> message.</summary>
     public const string InvalidFrameLength = "invalid frame length";
 
-    /// <summary>The REGISTER partition count is not a number from 1 to <see cref="Limits.TopicPartitionsMax"/>.</summary>
+    /// <summary>The REGISTER partition count is not a number from 1 to 1,024.</summary>
     public const string InvalidPartitionCount = "invalid partition count";
 
     /// <summary>The error for a PUT request with no space after the topic. With that space, an empty payload is valid.</summary>
@@ -41,7 +41,7 @@ public static class ErrorTexts
     /// <summary>The FETCH partition is not a decimal number from 0 to 2^31-1.</summary>
     public const string FetchRequiresNumericPartition = "FETCH requires a numeric partition";
 
-    /// <summary>The FETCH topic ID is not a decimal number from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>The FETCH topic ID is not a decimal number from 1 to 1,152,921,504,606,846,976.</summary>
     public const string FetchRequiresNumericTopicId = "FETCH requires a numeric topic id";
 
     /// <summary>The error for a TRIM request without the segment argument.</summary>
@@ -95,7 +95,7 @@ public static class ErrorTexts
     /// <summary>The node argument is missing.</summary>
     public static string RequiresNode(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a node";
 
-    /// <summary>The node argument is not a number from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>The node argument is not a number from 1 to 1,152,921,504,606,846,976.</summary>
     public static string RequiresNumericNode(RequestKind kind) => $"{RequestKinds.WordOf(kind)} requires a numeric node";
 
     /// <summary>The settings are malformed, unknown or out of range.</summary>
@@ -117,12 +117,12 @@ public static class ErrorTexts
     /// <summary>The topic name is invalid or reserved. An overlong name is truncated in the message.</summary>
     public static string InvalidTopicName(ReadOnlySpan<byte> name)
     {
-        if (name.Length <= Limits.NameCharsMax)
+        if (name.Length <= NameRules.CharsMax)
         {
             return string.Concat("invalid topic name ", Encoding.UTF8.GetString(name));
         }
 
-        int end = Limits.NameCharsMax;
+        int end = NameRules.CharsMax;
         while (end > 0 && (name[end] & 0xC0) == 0x80)
         {
             end--;

@@ -3,20 +3,20 @@ namespace Walrus.Protocol;
 /// <summary>The stable error messages of consumer group requests.</summary>
 public static class GroupErrors
 {
-    /// <summary>The <c>max</c> argument of TAKE or RECEIVE is not a number from 1 to <see cref="Limits.GroupEntriesMax"/>.</summary>
+    /// <summary>The <c>max</c> argument of TAKE or RECEIVE is not a number from 1 to 1,000.</summary>
     public const string InvalidEntryCount = "invalid entry count";
 
-    /// <summary>The <c>wait</c> argument is not a number of milliseconds from 0 to <see cref="Limits.GroupWaitMax"/>.</summary>
+    /// <summary>The <c>wait</c> argument is not a number of milliseconds from 0 to 10 seconds.</summary>
     public const string InvalidWait = "invalid wait time";
 
     /// <summary>
-    /// The visibility timeout is not a number of milliseconds from <see cref="Limits.GroupVisibilityMin"/> to
-    /// <see cref="Limits.GroupVisibilityMax"/>.
+    /// The visibility timeout is not a number of milliseconds from 10 milliseconds to
+    /// 12 hours.
     /// </summary>
     public const string InvalidVisibility = "invalid visibility time";
 
     /// <summary>
-    /// The request is too long, or has more than <see cref="Limits.GroupReceiptsMax"/> receipts (tokens that identify deliveries).
+    /// The request is too long, or has more than 1,000 receipts (tokens that identify deliveries).
     /// </summary>
     public const string TooManyReceipts = "too many receipts";
 
@@ -58,7 +58,7 @@ public static class GroupErrors
 
     /// <summary>The group name is invalid or reserved. An overlong name is truncated in the message.</summary>
     public static string InvalidGroupName(string name) =>
-        name.Length <= Limits.NameCharsMax ? $"invalid group name {name}" : $"invalid group name {name[..Limits.NameCharsMax]}...";
+        name.Length <= NameRules.CharsMax ? $"invalid group name {name}" : $"invalid group name {name[..NameRules.CharsMax]}...";
 
     /// <summary>The group name has characters that are allowed only from cluster format level 1.</summary>
     public static string NameNeedsLevel(CursorName name) =>
@@ -66,7 +66,9 @@ public static class GroupErrors
 
     /// <summary>A receipt (the token that RECEIVE returns with each entry) is malformed.</summary>
     public static string InvalidReceipt(string receipt) =>
-        receipt.Length <= Limits.ReceiptCharsMax ? $"invalid receipt {receipt}" : $"invalid receipt {receipt[..Limits.ReceiptCharsMax]}...";
+        receipt.Length <= QueueLimits.ReceiptCharsMax
+            ? $"invalid receipt {receipt}"
+            : $"invalid receipt {receipt[..QueueLimits.ReceiptCharsMax]}...";
 
     /// <summary>The group was never created, or was deleted.</summary>
     public static string UnknownGroup(TopicName topic, CursorName group) => $"unknown group {group} of topic {topic}";

@@ -16,7 +16,7 @@ public enum FrameReadStatus
     InvalidLength,
 
     /// <summary>
-    /// The declared length exceeds <see cref="Limits.DroppedFrameBytesMax"/>. Respond with an error and close the connection.
+    /// The declared length exceeds 64 MiB. Respond with an error and close the connection.
     /// </summary>
     Fatal,
 }
@@ -33,11 +33,11 @@ public sealed class FrameReader
     private bool _isFatal;
 
     /// <summary>Creates a reader for a new stream.</summary>
-    /// <param name="frameBytesMax">The maximum body length in bytes, from 1 to <see cref="Limits.DroppedFrameBytesMax"/>.</param>
+    /// <param name="frameBytesMax">The maximum body length in bytes, from 1 to 64 MiB.</param>
     public FrameReader(int frameBytesMax)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(frameBytesMax, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(frameBytesMax, Limits.DroppedFrameBytesMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(frameBytesMax, FrameLimits.DroppedFrameBytesMax);
         _frameBytesMax = frameBytesMax;
     }
 
@@ -108,7 +108,7 @@ public sealed class FrameReader
     {
         RefusedLength = length;
         buffer = buffer.Slice(FrameWriter.HeaderBytes);
-        if (length > Limits.DroppedFrameBytesMax)
+        if (length > FrameLimits.DroppedFrameBytesMax)
         {
             _isFatal = true;
             IsMidFrame = true;

@@ -56,7 +56,7 @@ public static class DeliveredEntries
     public static IReadOnlyList<DeliveredEntry>? TryParse(ReadOnlyMemory<byte> bytes)
     {
         ReadOnlyMemory<byte> rest = bytes;
-        if (!TryLine(ref rest, out string line) || !TryNumber(line, Limits.GroupEntriesMax, out long count))
+        if (!TryLine(ref rest, out string line) || !TryNumber(line, QueueLimits.EntriesMax, out long count))
         {
             return null;
         }

@@ -31,29 +31,29 @@ public sealed record GroupRequest
     /// <summary>The group's name; empty for GROUPS.</summary>
     public CursorName Group { get; init; }
 
-    /// <summary>For TAKE and RECEIVE, the maximum number of entries to return: 1 to <see cref="Limits.GroupEntriesMax"/>.</summary>
+    /// <summary>For TAKE and RECEIVE, the maximum number of entries to return: 1 to 1,000.</summary>
     public int EntriesMax { get; init; } = 1;
 
     /// <summary>
-    /// TAKE, RECEIVE: how long to wait for the first entry, in whole milliseconds, at most <see cref="Limits.GroupWaitMax"/>.
+    /// TAKE, RECEIVE: how long to wait for the first entry, in whole milliseconds, at most 10 seconds.
     /// </summary>
     public TimeSpan Wait { get; init; }
 
     /// <summary>
-    /// RECEIVE, EXTEND: the visibility timeout in whole milliseconds, from <see cref="Limits.GroupVisibilityMin"/> to
-    /// <see cref="Limits.GroupVisibilityMax"/>.
+    /// RECEIVE, EXTEND: the visibility timeout in whole milliseconds, from 10 milliseconds to
+    /// 12 hours.
     /// </summary>
     public TimeSpan Visibility { get; init; }
 
     /// <summary>
-    /// For ACK, RELEASE and EXTEND, the tokens that identify the deliveries: 1 to <see cref="Limits.GroupReceiptsMax"/>, not yet validated.
+    /// For ACK, RELEASE and EXTEND, the tokens that identify the deliveries: 1 to 1,000, not yet validated.
     /// </summary>
     public IReadOnlyList<string> Receipts { get; init; } = [];
 
     /// <summary>For SEEK, whether to move the group to the log start, the log end or a given offset.</summary>
     public SeekPlace Place { get; init; }
 
-    /// <summary>SEEK: the target offset, up to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>SEEK: the target offset, up to 1,152,921,504,606,846,976.</summary>
     public long Offset { get; init; }
 
     /// <summary>SEEK: the partition; null for all of them. Not checked against the topic.</summary>
@@ -81,7 +81,7 @@ public sealed record GroupRequest
     public bool RunsAlone { get; init; }
 
     /// <summary>
-    /// RELEASE: the delay that replaces the group's backoff, in whole milliseconds, at most <see cref="Limits.GroupVisibilityMax"/>. Needs
+    /// RELEASE: the delay that replaces the group's backoff, in whole milliseconds, at most 12 hours. Needs
     /// format level 5.
     /// </summary>
     public TimeSpan? Delay { get; init; }

@@ -15,7 +15,7 @@ public readonly struct Request
     public TopicName Topic { get; init; }
 
     /// <summary>
-    /// For REGISTER, the new topic's partition count: 1 to <see cref="Limits.TopicPartitionsMax"/>; 1 when the client omitted it.
+    /// For REGISTER, the new topic's partition count: 1 to 1,024; 1 when the client omitted it.
     /// </summary>
     public int Partitions { get; init; }
 
@@ -61,7 +61,7 @@ public readonly struct Request
     public ProducerStamp Producer { get; init; }
 
     /// <summary>
-    /// For PRODUCE, the byte length of each entry in <see cref="Payload"/>. There are 1 to <see cref="Limits.ProducerBatchEntriesMax"/>
+    /// For PRODUCE, the byte length of each entry in <see cref="Payload"/>. There are 1 to 10,000
     /// lengths, which add up to the payload's length. Each entry is valid UTF-8.
     /// </summary>
     public ReadOnlyMemory<int> Lengths { get; init; }

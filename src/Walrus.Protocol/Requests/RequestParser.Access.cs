@@ -12,8 +12,8 @@ public static partial class RequestParser
     private static Request ParseAuth(in ReadOnlySequence<byte> arguments)
     {
         // An oversized token is passed on, so that the node logs its size.
-        int bytesMax = Limits.LoginBytesMax * (new SequenceReader<byte>(arguments).IsNext("OAUTHBEARER "u8) ? 8 : 1);
-        if (arguments.Length > Base64.GetMaxEncodedToUtf8Length(bytesMax) + Limits.NameCharsMax)
+        int bytesMax = FrameLimits.LoginBytesMax * (new SequenceReader<byte>(arguments).IsNext("OAUTHBEARER "u8) ? 8 : 1);
+        if (arguments.Length > Base64.GetMaxEncodedToUtf8Length(bytesMax) + NameRules.CharsMax)
         {
             return Request.Rejected(AccessErrors.LoginTooLong);
         }

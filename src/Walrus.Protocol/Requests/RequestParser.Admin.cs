@@ -13,7 +13,7 @@ public static partial class RequestParser
     {
         bool isLarge = kind is RequestKind.ImportSchema or RequestKind.RegisterSchema or RequestKind.CheckSchema
             or RequestKind.MirrorOffsets or RequestKind.RetryDeadLetters;
-        int bytesMax = isLarge ? 2 * Limits.SchemaBytesMax : AdminBytesMax;
+        int bytesMax = isLarge ? 2 * SchemaLimits.BytesMax : AdminBytesMax;
         if (json.Length > bytesMax)
         {
             return InvalidAdmin(kind, $"the argument is longer than {bytesMax} bytes");

@@ -21,8 +21,8 @@ public static partial class RequestParser
 
     private static Request ParseAppendAt(TopicName topic, in ReadOnlySequence<byte> body, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest)
     {
-        bool hasId = TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out long id);
-        bool hasEnd = TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out long end);
+        bool hasId = TryNumber(NextWord(ref rest), Offset.NumberMax, out long id);
+        bool hasEnd = TryNumber(NextWord(ref rest), Offset.NumberMax, out long end);
         ReadOnlySpan<byte> mode = NextWord(ref rest);
         bool isMirrored = mode.SequenceEqual("MIRROR"u8);
         return hasId && hasEnd && (isMirrored || mode.SequenceEqual("RESTORE"u8))
@@ -50,7 +50,7 @@ public static partial class RequestParser
             && TryNumber(segmentWord, int.MaxValue, out long segment)
             && TryNumber(indexWord, long.MaxValue, out long index)
             && TryNumber(bytesWord, int.MaxValue, out long bytes) && bytes > 0
-            && (idWord.IsEmpty || (TryNumber(idWord, Limits.MetadataNumberMax, out id) && id >= TopicId.First.Value))
+            && (idWord.IsEmpty || (TryNumber(idWord, Offset.NumberMax, out id) && id >= TopicId.First.Value))
             && (option.IsEmpty || skipsHidden || readsUncommitted) && IsBlank(rest)
             ? new Request
             {

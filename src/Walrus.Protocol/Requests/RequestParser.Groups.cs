@@ -8,7 +8,7 @@ public static partial class RequestParser
 {
     // The maximum size of a group command's arguments: the topic, the group, the numbers, the receipt tokens and an escaped reason.
     private const int GroupBytesMax =
-        1_024 + (Limits.GroupReceiptsMax * (Limits.ReceiptCharsMax + 1)) + (3 * GroupRequest.ReasonBytesMax);
+        1_024 + (QueueLimits.ReceiptsMax * (QueueLimits.ReceiptCharsMax + 1)) + (3 * GroupRequest.ReasonBytesMax);
 
     /// <summary>Parses the space-separated arguments of a group command.</summary>
     private static Request ParseGroup(RequestKind kind, in ReadOnlySequence<byte> arguments, TopicNameCache? names)
@@ -62,7 +62,7 @@ public static partial class RequestParser
     {
         if (kind is RequestKind.Receive or RequestKind.Extend)
         {
-            if (!TryTime(words[0], Limits.GroupVisibilityMin, Limits.GroupVisibilityMax, out TimeSpan visibility))
+            if (!TryTime(words[0], QueueLimits.VisibilityMin, QueueLimits.VisibilityMax, out TimeSpan visibility))
             {
                 return (null, GroupErrors.InvalidVisibility);
             }
@@ -87,7 +87,7 @@ public static partial class RequestParser
         else if (kind == RequestKind.Release
             && words is [_, .., var option] && option.StartsWith(GroupRequest.DelayPrefix, StringComparison.Ordinal))
         {
-            if (!TryTime(option[GroupRequest.DelayPrefix.Length..], TimeSpan.Zero, Limits.GroupVisibilityMax, out TimeSpan delay))
+            if (!TryTime(option[GroupRequest.DelayPrefix.Length..], TimeSpan.Zero, QueueLimits.VisibilityMax, out TimeSpan delay))
             {
                 return (null, GroupErrors.InvalidDelay);
             }
@@ -132,7 +132,7 @@ public static partial class RequestParser
 
         if (words.Length > 0)
         {
-            if (!TryNumber(words[0], Limits.GroupEntriesMax, out long max) || max == 0)
+            if (!TryNumber(words[0], QueueLimits.EntriesMax, out long max) || max == 0)
             {
                 return (null, GroupErrors.InvalidEntryCount);
             }
@@ -142,7 +142,7 @@ public static partial class RequestParser
 
         if (words.Length > 1)
         {
-            if (!TryTime(words[1], TimeSpan.Zero, Limits.GroupWaitMax, out TimeSpan wait))
+            if (!TryTime(words[1], TimeSpan.Zero, QueueLimits.WaitMax, out TimeSpan wait))
             {
                 return (null, GroupErrors.InvalidWait);
             }
@@ -155,14 +155,14 @@ public static partial class RequestParser
 
     private static (GroupRequest? Request, string? Error) ReadReceipts(GroupRequest request, ReadOnlySpan<string> words)
     {
-        if (words.Length > Limits.GroupReceiptsMax)
+        if (words.Length > QueueLimits.ReceiptsMax)
         {
             return (null, GroupErrors.TooManyReceipts);
         }
 
         foreach (string word in words)
         {
-            if (word.Length is 0 or > Limits.ReceiptCharsMax)
+            if (word.Length is 0 or > QueueLimits.ReceiptCharsMax)
             {
                 return (null, GroupErrors.InvalidReceipt(word));
             }
@@ -183,7 +183,7 @@ public static partial class RequestParser
         {
             "start" => SeekPlace.Start,
             "end" => SeekPlace.End,
-            _ => TryNumber(words[0], Limits.MetadataNumberMax, out offset) ? SeekPlace.Offset : null,
+            _ => TryNumber(words[0], Offset.NumberMax, out offset) ? SeekPlace.Offset : null,
         };
         long partition = 0;
         return place is not { } found ? (null, GroupErrors.InvalidPlace)

@@ -31,7 +31,7 @@ public static partial class RequestParser
         }
 
         long index = 0;
-        return (IsBlank(rest) || TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out index)) && IsBlank(rest)
+        return (IsBlank(rest) || TryNumber(NextWord(ref rest), Offset.NumberMax, out index)) && IsBlank(rest)
             ? new Request
             {
                 Kind = RequestKind.Trim,
@@ -63,7 +63,7 @@ public static partial class RequestParser
             return Request.Rejected(ErrorTexts.RequiresNode(kind));
         }
 
-        if (!TryNumber(word, Limits.MetadataNumberMax, out long node) || node == 0)
+        if (!TryNumber(word, Offset.NumberMax, out long node) || node == 0)
         {
             return Request.Rejected(ErrorTexts.RequiresNumericNode(kind));
         }

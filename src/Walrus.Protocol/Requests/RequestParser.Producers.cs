@@ -19,7 +19,7 @@ public static partial class RequestParser
         }
 
         if (!TryNumber(partitionWord, int.MaxValue, out long partition)
-            || !TryNumber(producerWord, Limits.MetadataNumberMax, out long producer) || producer < 1
+            || !TryNumber(producerWord, Offset.NumberMax, out long producer) || producer < 1
             || !TryNumber(epochWord, short.MaxValue, out long epoch)
             || !TryNumber(sequenceWord, int.MaxValue, out long sequence))
         {
@@ -45,7 +45,7 @@ public static partial class RequestParser
     {
         ReadOnlySpan<byte> rest = list.IsSingleSegment ? list.FirstSpan : list.ToArray();
         int count = rest.Count(Comma) + 1;
-        if (count > Limits.ProducerBatchEntriesMax)
+        if (count > ProducerLimits.ProducerBatchEntriesMax)
         {
             return null;
         }

@@ -166,7 +166,7 @@ public static partial class RequestParser
 
         if (kind == RequestKind.Register && !IsBlank(rest))
         {
-            bool isCount = TryNumber(NextWord(ref rest), Limits.TopicPartitionsMax, out long partitions) && partitions >= 1;
+            bool isCount = TryNumber(NextWord(ref rest), PartitionNumber.PartitionsMax, out long partitions) && partitions >= 1;
             return !isCount ? Request.Rejected(ErrorTexts.InvalidPartitionCount)
                 : IsBlank(rest) ? new Request { Kind = kind, Topic = topic, Partitions = (int)partitions }
                 : Request.Rejected(ErrorTexts.TooManyArguments(kind));
@@ -203,7 +203,7 @@ public static partial class RequestParser
         }
 
         long id = TopicId.None.Value;
-        if (!IsBlank(rest) && (!TryNumber(NextWord(ref rest), Limits.MetadataNumberMax, out id) || id < TopicId.First.Value))
+        if (!IsBlank(rest) && (!TryNumber(NextWord(ref rest), Offset.NumberMax, out id) || id < TopicId.First.Value))
         {
             return Request.Rejected(ErrorTexts.FetchRequiresNumericTopicId);
         }

@@ -27,7 +27,7 @@ public static partial class RequestWriter
     /// <param name="topic">The topic.</param>
     /// <param name="partition">The partition, from 0.</param>
     /// <param name="producer">The producer, and the sequence number of the first entry.</param>
-    /// <param name="entries">1 to <see cref="Limits.ProducerBatchEntriesMax"/> entries, each valid UTF-8.</param>
+    /// <param name="entries">1 to 10,000 entries, each valid UTF-8.</param>
     public static void WriteProduce(
         IBufferWriter<byte> output, TopicName topic, int partition, ProducerStamp producer, IReadOnlyList<ReadOnlyMemory<byte>> entries)
     {
@@ -35,7 +35,7 @@ public static partial class RequestWriter
         ArgumentNullException.ThrowIfNull(entries);
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
         ArgumentOutOfRangeException.ThrowIfLessThan(entries.Count, 1, nameof(entries));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(entries.Count, Limits.ProducerBatchEntriesMax, nameof(entries));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(entries.Count, ProducerLimits.ProducerBatchEntriesMax, nameof(entries));
         int payloadBytes = 0;
         for (int index = 0; index < entries.Count; index++)
         {

@@ -51,7 +51,7 @@ public sealed class TopicNameCache
     internal static bool TryParse(ReadOnlySpan<byte> bytes, out TopicName name)
     {
         // Check the length before allocating a string, because a malicious name can be as long as a frame.
-        if (bytes.Length > Limits.NameCharsMax || !Utf8.IsValid(bytes))
+        if (bytes.Length > NameRules.CharsMax || !Utf8.IsValid(bytes))
         {
             name = default;
             return false;
@@ -66,7 +66,7 @@ public sealed class TopicNameCache
 
     private static bool SpellWide(ReadOnlySpan<byte> bytes, string name)
     {
-        Span<byte> encoded = stackalloc byte[Limits.NameCharsMax];
+        Span<byte> encoded = stackalloc byte[NameRules.CharsMax];
         return Encoding.UTF8.TryGetBytes(name, encoded, out int count) && bytes.SequenceEqual(encoded[..count]);
     }
 

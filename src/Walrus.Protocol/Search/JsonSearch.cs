@@ -27,7 +27,7 @@ internal static partial class JsonSearch
         try
         {
             // Disposing a large document would leave a buffer of its size in the array pool, for each thread.
-            JsonDocument json = JsonDocument.Parse(bytes, new JsonDocumentOptions { MaxDepth = Limits.SchemaDepthMax });
+            JsonDocument json = JsonDocument.Parse(bytes, new JsonDocumentOptions { MaxDepth = SchemaLimits.DepthMax });
             using JsonDocument? pooled = bytes.Length <= BytePool.RetainedBytesMax ? json : null;
             return conditions.All(condition => Has(json.RootElement, StepsOf(condition.Name), condition.Value));
         }

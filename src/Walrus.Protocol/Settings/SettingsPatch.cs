@@ -10,25 +10,25 @@ namespace Walrus.Protocol;
 [JsonConverter(typeof(SettingsPatchConverter))]
 public sealed record SettingsPatch
 {
-    /// <summary>The number of replicas of each new segment, from 1 to <see cref="Limits.ReplicationFactorMax"/>.</summary>
+    /// <summary>The number of replicas of each new segment, from 1 to 7.</summary>
     public SettingChange<int> ReplicationFactor { get; init; }
 
     /// <summary>When appends are acknowledged.</summary>
     public SettingChange<AckMode> Acks { get; init; }
 
-    /// <summary>The entry count at which a segment rolls over, from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>The entry count at which a segment rolls over, from 1 to 1,152,921,504,606,846,976.</summary>
     public SettingChange<long> SegmentEntries { get; init; }
 
-    /// <summary>The size in bytes at which a segment rolls over, from 1 to <see cref="Limits.MetadataNumberMax"/>.</summary>
+    /// <summary>The size in bytes at which a segment rolls over, from 1 to 1,152,921,504,606,846,976.</summary>
     public SettingChange<long> SegmentBytes { get; init; }
 
     /// <summary>
-    /// The retention time, in whole milliseconds up to <see cref="Limits.RetentionAgeMax"/>; zero keeps entries of any age.
+    /// The retention time, in whole milliseconds up to 36,525 days; zero keeps entries of any age.
     /// </summary>
     public SettingChange<TimeSpan> RetentionAge { get; init; }
 
     /// <summary>
-    /// The retention size per partition in bytes, up to <see cref="Limits.MetadataNumberMax"/>; 0 keeps any number of bytes.
+    /// The retention size per partition in bytes, up to 1,152,921,504,606,846,976; 0 keeps any number of bytes.
     /// </summary>
     public SettingChange<long> RetentionBytes { get; init; }
 
@@ -49,11 +49,11 @@ public sealed record SettingsPatch
 
     /// <summary>The error message for the first value that is out of range, or null if all values are in range.</summary>
     public string? Problem =>
-        Outside(SettingNames.ReplicationFactor, ReplicationFactor.Value, 1, Limits.ReplicationFactorMax)
-        ?? Outside(SettingNames.SegmentEntries, SegmentEntries.Value, 1, Limits.MetadataNumberMax)
-        ?? Outside(SettingNames.SegmentBytes, SegmentBytes.Value, 1, Limits.MetadataNumberMax)
-        ?? Outside(SettingNames.RetentionAge, RetentionAge.Value?.TotalMilliseconds, 0, Limits.RetentionAgeMax.TotalMilliseconds)
-        ?? Outside(SettingNames.RetentionBytes, RetentionBytes.Value, 0, Limits.MetadataNumberMax);
+        Outside(SettingNames.ReplicationFactor, ReplicationFactor.Value, 1, NodeId.ReplicationFactorMax)
+        ?? Outside(SettingNames.SegmentEntries, SegmentEntries.Value, 1, Offset.NumberMax)
+        ?? Outside(SettingNames.SegmentBytes, SegmentBytes.Value, 1, Offset.NumberMax)
+        ?? Outside(SettingNames.RetentionAge, RetentionAge.Value?.TotalMilliseconds, 0, EntryTimestamp.RetentionAgeMax.TotalMilliseconds)
+        ?? Outside(SettingNames.RetentionBytes, RetentionBytes.Value, 0, Offset.NumberMax);
 
     /// <summary>Adds a setting to <see cref="Configs"/>.</summary>
     public SettingsPatch WithConfig(string name, string? value) =>

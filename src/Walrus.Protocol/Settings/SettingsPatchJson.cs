@@ -12,6 +12,12 @@ namespace Walrus.Protocol;
 /// </summary>
 public static class SettingsPatchJson
 {
+    /// <summary>Maximum size of the JSON in a settings request.</summary>
+    internal const int BytesMax = 4_096;
+
+    /// <summary>Maximum characters of an unknown setting name quoted in an error.</summary>
+    internal const int SettingNameCharsShown = 40;
+
     private const string NoObject = "not a JSON object of settings";
     private const string DryRun = "dry_run";
 
@@ -55,16 +61,16 @@ public static class SettingsPatchJson
     }
 
     /// <summary>
-    /// Parses and validates a patch. Input above <see cref="Limits.SettingsJsonBytesMax"/> is rejected. On failure,
+    /// Parses and validates a patch. Input above 4 KiB is rejected. On failure,
     /// <paramref name="error"/> is a user-facing message.
     /// </summary>
     public static bool TryRead(
         in ReadOnlySequence<byte> json, [NotNullWhen(true)] out SettingsPatch? patch, [NotNullWhen(false)] out string? error)
     {
         patch = null;
-        if (json.Length > Limits.SettingsJsonBytesMax)
+        if (json.Length > BytesMax)
         {
-            error = $"longer than {Limits.SettingsJsonBytesMax} bytes";
+            error = $"longer than {BytesMax} bytes";
             return false;
         }
 
@@ -189,7 +195,7 @@ public static class SettingsPatchJson
         : TimeSpan.FromMilliseconds(number);
 
     private static string Shown(string name) =>
-        name.Length <= Limits.SettingNameCharsShown ? name : name[..Limits.SettingNameCharsShown] + "...";
+        name.Length <= SettingNameCharsShown ? name : name[..SettingNameCharsShown] + "...";
 
     private static void WriteNumber(Utf8JsonWriter json, string name, bool isGiven, long? value)
     {

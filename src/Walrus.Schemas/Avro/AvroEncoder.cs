@@ -175,7 +175,7 @@ internal sealed class AvroEncoder(SchemaBudget budget)
 
     private void WriteBytes(byte[] bytes, bool hasLength)
     {
-        SchemaException.Require(_bytes.Count + bytes.Length <= Limits.DecodedBytesMax, "the encoded value exceeds 8 MiB");
+        SchemaException.Require(_bytes.Count + bytes.Length <= Schema.DecodedBytesMax, "the encoded value exceeds 8 MiB");
         if (hasLength)
         {
             _bytes.AddZigzag(bytes.Length);

@@ -148,7 +148,7 @@ internal sealed class AvroParser(
         string space = type.Namespace;
         into.WriteString("name", CheckName(type.ShortName, $"a type \"{json.Find("type")}\""));
         Require(PrimitiveOf(name) is null, $"'{name}' is the name of a primitive type and cannot be redefined");
-        Require(name.Length <= Limits.SubjectBytesMax, $"the name of a type exceeds {Limits.SubjectBytesMax} characters");
+        Require(name.Length <= SchemaLimits.SubjectBytesMax, $"the name of a type exceeds {SchemaLimits.SubjectBytesMax} characters");
         Require(_defined.Add(name), $"the type '{name}' is defined twice");
         type.Aliases = [.. StringsOf(json, "aliases", name).Select(alias => Reserve(Qualify(alias, space)))];
         named[name] = type;

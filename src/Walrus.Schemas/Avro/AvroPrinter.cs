@@ -56,7 +56,7 @@ internal sealed class AvroPrinter(Utf8JsonWriter into, Func<AvroType, string, st
 
     private void Print(AvroType type, string space)
     {
-        SchemaException.Require(into.CurrentDepth <= Limits.SchemaDepthMax, "the resolved schema is nested too deeply");
+        SchemaException.Require(into.CurrentDepth <= SchemaLimits.DepthMax, "the resolved schema is nested too deeply");
         if (type.Kind == AvroKind.Union)
         {
             into.WriteStartArray();

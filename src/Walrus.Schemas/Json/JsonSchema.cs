@@ -25,7 +25,7 @@ internal sealed class JsonSchema(string text, JsonRules root) : Schema(text)
         try
         {
             // A JsonDocument would index the tokens, which takes up to twelve times the payload's size.
-            Utf8JsonReader from = new(PayloadReader.CheckUtf8(payload), new JsonReaderOptions { MaxDepth = Limits.SchemaDepthMax });
+            Utf8JsonReader from = new(PayloadReader.CheckUtf8(payload), new JsonReaderOptions { MaxDepth = SchemaLimits.DepthMax });
             while (from.Read())
             {
                 CopyToken(ref from, into);

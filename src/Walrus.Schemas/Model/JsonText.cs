@@ -14,7 +14,7 @@ internal static class JsonText
         try
         {
             // The copy removes repeated keys. It also fails on an invalid string escape, so that later reads cannot.
-            JsonDocumentOptions options = new() { MaxDepth = Limits.SchemaDepthMax, CommentHandling = JsonCommentHandling.Skip };
+            JsonDocumentOptions options = new() { MaxDepth = SchemaLimits.DepthMax, CommentHandling = JsonCommentHandling.Skip };
             return JsonElement.Parse(Write(writer => Copy(JsonElement.Parse(text, options), writer, sorts: false)), options);
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
@@ -26,12 +26,12 @@ internal static class JsonText
     /// <summary>Parses a value to encode. A repeated key is an error, because one of its values would be lost.</summary>
     public static JsonElement ParseValue(ReadOnlyMemory<byte> json)
     {
-        SchemaException.Require(json.Length <= Limits.DecodedBytesMax, $"the JSON exceeds {Limits.DecodedBytesMax} bytes");
+        SchemaException.Require(json.Length <= Schema.DecodedBytesMax, $"the JSON exceeds {Schema.DecodedBytesMax} bytes");
         try
         {
             JsonElement value = JsonElement.Parse(
                 PayloadReader.CheckUtf8(json.Span.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json),
-                new JsonDocumentOptions { MaxDepth = Limits.SchemaDepthMax, AllowDuplicateProperties = false });
+                new JsonDocumentOptions { MaxDepth = SchemaLimits.DepthMax, AllowDuplicateProperties = false });
 
             // Writing fails on an invalid string escape, so that later reads cannot.
             using Utf8JsonWriter check = new(Stream.Null);
@@ -46,7 +46,7 @@ internal static class JsonText
 
     /// <summary>Parses JSON that this assembly has written, and whose depth is therefore bounded.</summary>
     public static JsonElement ParseOwn(string json) =>
-        JsonElement.Parse(json, new JsonDocumentOptions { MaxDepth = 4 * Limits.SchemaDepthMax });
+        JsonElement.Parse(json, new JsonDocumentOptions { MaxDepth = 4 * SchemaLimits.DepthMax });
 
     /// <summary>Creates a writer that leaves non-ASCII text readable. Its output is never embedded in HTML.</summary>
     public static Utf8JsonWriter CreateWriter(IBufferWriter<byte> into) =>
@@ -132,9 +132,9 @@ internal static class JsonText
     /// <summary>Throws if the JSON written so far exceeds the depth or size limit for a decoded record.</summary>
     public static void CheckLimits(Utf8JsonWriter writer)
     {
-        if (writer.CurrentDepth > Limits.SchemaDepthMax || writer.BytesCommitted + writer.BytesPending > Limits.DecodedBytesMax)
+        if (writer.CurrentDepth > SchemaLimits.DepthMax || writer.BytesCommitted + writer.BytesPending > Schema.DecodedBytesMax)
         {
-            throw new SchemaException($"the decoded value exceeds {Limits.DecodedBytesMax} bytes or {Limits.SchemaDepthMax} levels");
+            throw new SchemaException($"the decoded value exceeds {Schema.DecodedBytesMax} bytes or {SchemaLimits.DepthMax} levels");
         }
     }
 }

@@ -7,6 +7,9 @@ namespace Walrus.Schemas;
 /// <summary>A parsed schema.</summary>
 public abstract class Schema
 {
+    /// <summary>Maximum size of the JSON that a key or value decodes to.</summary>
+    public const int DecodedBytesMax = 8 * 1024 * 1024;
+
     private protected Schema(string text) => Text = text;
 
     /// <summary>The canonical text. Schemas that differ only in white space and comments have the same canonical text.</summary>
@@ -77,9 +80,9 @@ public abstract class Schema
         using Utf8JsonWriter writer = JsonText.CreateWriter(bytes);
         try
         {
-            if (payload.Length > Limits.DecodedBytesMax)
+            if (payload.Length > DecodedBytesMax)
             {
-                throw new SchemaException($"the payload exceeds {Limits.DecodedBytesMax} bytes");
+                throw new SchemaException($"the payload exceeds {DecodedBytesMax} bytes");
             }
 
             Decode(payload, writer, form);

@@ -8,6 +8,9 @@ namespace Walrus.Schemas;
 /// </summary>
 public sealed class SchemaBudget(long bytesMax, long stepsMax)
 {
+    /// <summary>Maximum comparisons in one schema compatibility check. Also the maximum Protobuf fields in one decoded record.</summary>
+    public const int StepsMax = 2_000_000;
+
     /// <summary>The default memory limit of one parsed schema with its references, and of one compatibility check.</summary>
     public const int DefaultBytes = 64 * 1024 * 1024;
 
@@ -15,14 +18,14 @@ public sealed class SchemaBudget(long bytesMax, long stepsMax)
     /// The recursion limit. Higher than the nesting limit of schema text, because references to named types add depth without nesting the
     /// text.
     /// </summary>
-    private const int DepthMax = 4 * Limits.SchemaDepthMax;
+    private const int DepthMax = 4 * SchemaLimits.DepthMax;
     private const int CharsPerStep = 128;
 
     private int _depth;
 
     /// <summary>Creates the budget for a new request.</summary>
     public SchemaBudget()
-        : this(DefaultBytes, Limits.SchemaStepsMax)
+        : this(DefaultBytes, StepsMax)
     {
     }
 

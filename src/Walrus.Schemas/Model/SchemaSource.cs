@@ -5,6 +5,9 @@ namespace Walrus.Schemas;
 /// </summary>
 public sealed class SchemaSource(SchemaType type, string text, IReadOnlyList<KeyValuePair<string, SchemaSource>>? references = null)
 {
+    /// <summary>Maximum number of schemas that one schema references, directly or indirectly.</summary>
+    private const int DependenciesMax = 1_000;
+
     /// <summary>The format.</summary>
     public SchemaType Type => type;
 
@@ -28,8 +31,8 @@ public sealed class SchemaSource(SchemaType type, string text, IReadOnlyList<Key
             {
                 SchemaException.Require(referenced.Type == type, $"the reference '{name}' is a schema of another type");
                 SchemaException.Require(
-                    depth < Limits.SchemaDepthMax && seen.Count <= Limits.SchemaDependenciesMax,
-                    $"the schema depends on more than {Limits.SchemaDependenciesMax} schemas, or {Limits.SchemaDepthMax} levels of them");
+                    depth < SchemaLimits.DepthMax && seen.Count <= DependenciesMax,
+                    $"the schema depends on more than {DependenciesMax} schemas, or {SchemaLimits.DepthMax} levels of them");
                 Visit(referenced, depth + 1);
                 ordered.Add((name, referenced.Text));
             }

@@ -22,7 +22,7 @@ internal sealed class ProtoSymbol(ProtoSymbol? parent, string name)
     /// <summary>Adds a declaration of the name <paramref name="child"/> in this scope, and returns its symbol.</summary>
     public ProtoSymbol Declare(string child, ProtoDeclaration declaration)
     {
-        SchemaException.Require(Length <= Limits.SubjectBytesMax * 2, "a message's name is too long or nested too deeply");
+        SchemaException.Require(Length <= SchemaLimits.SubjectBytesMax * 2, "a message's name is too long or nested too deeply");
         _children ??= new(StringComparer.Ordinal);
         ProtoSymbol symbol = _children[child] = FindChild(child) ?? new ProtoSymbol(this, child);
         symbol.Declarations.Add(declaration);

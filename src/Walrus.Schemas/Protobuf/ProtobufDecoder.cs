@@ -9,7 +9,7 @@ namespace Walrus.Schemas;
 internal sealed class ProtobufDecoder(Utf8JsonWriter into)
 {
     /// <summary>Has twice the usual steps, because each value is read once to index it and once to write it.</summary>
-    private readonly SchemaBudget _budget = new(SchemaBudget.DefaultBytes, 2L * Limits.SchemaStepsMax);
+    private readonly SchemaBudget _budget = new(SchemaBudget.DefaultBytes, 2L * SchemaBudget.StepsMax);
 
     private ProtobufWire Wire => field ??= new ProtobufWire(_budget);
 

@@ -141,11 +141,11 @@ internal sealed class ProtobufDescriptorReader(ProtoEdition edition)
     private sealed class Encoded(ProtobufWire wire, ReadOnlyMemory<byte> bytes, int depth)
     {
         /// <summary>The deepest message can still have a map entry with its fields.</summary>
-        private const int DepthMax = Limits.SchemaDepthMax + 2;
+        private const int DepthMax = SchemaLimits.DepthMax + 2;
 
         private readonly ILookup<int, WireValue> _values = depth <= DepthMax
             ? wire.Read(bytes).ToLookup(static value => value.Number)
-            : throw new SchemaException($"messages are nested more than {Limits.SchemaDepthMax} levels deep");
+            : throw new SchemaException($"messages are nested more than {SchemaLimits.DepthMax} levels deep");
 
         public string Name() => CheckName(Text(1));
 

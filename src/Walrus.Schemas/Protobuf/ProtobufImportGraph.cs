@@ -4,7 +4,7 @@ namespace Walrus.Schemas;
 internal sealed class ProtobufImportGraph(List<(string Name, string Text)> references, SchemaBudget budget)
 {
     /// <summary>Leaves room for the well-known files below the deepest chain of references.</summary>
-    private const int DepthMax = 2 * Limits.SchemaDepthMax;
+    private const int DepthMax = 2 * SchemaLimits.DepthMax;
 
     private readonly ILookup<string, (string Name, string Text)> _references =
         references.ToLookup(static reference => reference.Name, StringComparer.OrdinalIgnoreCase);

@@ -128,9 +128,9 @@ internal sealed class ProtobufLexer
     public void Nest(Action parse, int levels = 1)
     {
         _depth += levels;
-        if (_depth > Limits.SchemaDepthMax)
+        if (_depth > SchemaLimits.DepthMax)
         {
-            throw Error($"the text is nested more than {Limits.SchemaDepthMax} levels deep");
+            throw Error($"the text is nested more than {SchemaLimits.DepthMax} levels deep");
         }
 
         _budget.Reserve(levels * BytesPerBlock);

@@ -126,7 +126,7 @@ internal sealed class ProtobufOptionInterpreter(ProtobufLinker linker, ProtobufR
 
     private List<OptionValue> FromBytes(ReadOnlyMemory<byte> bytes, ProtoMessage type, int depth)
     {
-        SchemaException.Require(depth <= Limits.SchemaDepthMax, "an option is nested too deeply");
+        SchemaException.Require(depth <= SchemaLimits.DepthMax, "an option is nested too deeply");
         List<OptionValue> values = [];
         foreach (WireValue read in _wire.Read(bytes).Where(one => depth > 0 || one.Number != UninterpretedOptionNumber))
         {

@@ -295,7 +295,7 @@ internal sealed class ProtobufPrinter(ProtoFile file, ProtobufResolver names, bo
     private void Body(Action print)
     {
         Write(" {\n");
-        SchemaException.Require(++_depth <= Limits.SchemaDepthMax, "messages are nested too deeply");
+        SchemaException.Require(++_depth <= SchemaLimits.DepthMax, "messages are nested too deeply");
         print();
         _depth--;
         Line("}");
@@ -307,9 +307,9 @@ internal sealed class ProtobufPrinter(ProtoFile file, ProtobufResolver names, bo
 
     private void Write(string text)
     {
-        if (_text.Append(text).Length > Limits.SchemaBytesMax)
+        if (_text.Append(text).Length > SchemaLimits.BytesMax)
         {
-            throw new SchemaException($"the schema exceeds {Limits.SchemaBytesMax} bytes when it is printed with full type names");
+            throw new SchemaException($"the schema exceeds {SchemaLimits.BytesMax} bytes when it is printed with full type names");
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Walrus.Schemas;
 /// </summary>
 internal sealed class ProtobufStandardJson(Utf8JsonWriter into, ProtoFile schema, JsonForm form)
 {
-    private readonly SchemaBudget _budget = new(SchemaBudget.DefaultBytes, 2L * Limits.SchemaStepsMax);
+    private readonly SchemaBudget _budget = new(SchemaBudget.DefaultBytes, 2L * SchemaBudget.StepsMax);
 
     public void Decode(ProtoMessage message, ReadOnlyMemory<byte> bytes) => WriteMessage(message, FieldsOf(message, bytes));
 

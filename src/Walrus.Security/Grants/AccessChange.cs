@@ -5,6 +5,9 @@ namespace Walrus.Security;
 /// <summary>One change to the users and grants (ACLs) of a cluster.</summary>
 public abstract record AccessChange
 {
+    /// <summary>Maximum user and ACL changes per command.</summary>
+    public const int ChangesMax = 1_000;
+
     private protected AccessChange()
     {
     }
@@ -46,7 +49,7 @@ public enum AccessRejection
     /// <summary>Authentication would be required, but no administrator would remain.</summary>
     NoAdministrator = 3,
 
-    /// <summary>There are <see cref="Limits.UsersMax"/> users or <see cref="Limits.GrantsMax"/> grants already.</summary>
+    /// <summary>There are <see cref="AccessTable.UsersMax"/> users or <see cref="AccessTable.GrantsMax"/> grants already.</summary>
     TooMany = 4,
 }
 
@@ -60,7 +63,7 @@ public static class AccessChanges
     public static (AccessTable Table, AccessRejection Rejection) Apply(
         AccessTable table, long expected, ImmutableArray<AccessChange> changes)
     {
-        if (changes.Length is 0 or > Limits.AccessChangesMax || !changes.All(IsValid))
+        if (changes.Length is 0 or > AccessChange.ChangesMax || !changes.All(IsValid))
         {
             return (table, AccessRejection.Invalid);
         }
@@ -72,7 +75,7 @@ public static class AccessChanges
         }
 
         AccessRejection rejection = expected != table.Version ? AccessRejection.Changed
-            : after.Users.Count > Limits.UsersMax || after.Grants.Count > Limits.GrantsMax ? AccessRejection.TooMany
+            : after.Users.Count > AccessTable.UsersMax || after.Grants.Count > AccessTable.GrantsMax ? AccessRejection.TooMany
             : after.Mode == AccessMode.Required && !after.HasAdministrator ? AccessRejection.NoAdministrator
             : AccessRejection.None;
         return (rejection == AccessRejection.None ? after with { Version = table.Version + 1 } : table, rejection);

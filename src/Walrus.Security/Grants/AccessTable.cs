@@ -15,6 +15,12 @@ public enum AccessMode : byte
 /// <summary>An immutable snapshot of a cluster's users and grants (ACLs).</summary>
 public sealed record AccessTable
 {
+    /// <summary>Maximum users per cluster. Each takes about 300 bytes on every node.</summary>
+    public const int UsersMax = 10_000;
+
+    /// <summary>Maximum ACL entries per cluster.</summary>
+    public const int GrantsMax = 20_000;
+
     /// <summary>
     /// The maximum number of deleted user names that are remembered in order to reject their certificates and tokens. At the limit, the
     /// oldest name is evicted, so deleting a user never fails.

@@ -17,10 +17,13 @@ public enum LoginBy : byte
 
 /// <summary>A user that can log in.</summary>
 /// <param name="Name">
-/// The name: up to <see cref="Limits.UserNameBytesMax"/> bytes without colons or control characters, and not <c>*</c>.
+/// The name: up to <see cref="NameBytesMax"/> bytes without colons or control characters, and not <c>*</c>.
 /// </param>
 public sealed record User(string Name)
 {
+    /// <summary>Maximum UTF-8 length of a user name or ACL host.</summary>
+    public const int NameBytesMax = 249;
+
     /// <summary>
     /// The user's password credentials, newest first, at most one per SCRAM mechanism. Empty if the user logs in only with certificates or
     /// tokens.
@@ -54,8 +57,8 @@ public sealed record User(string Name)
         && LoginBy <= LoginBy.Token
         && Credentials.All(credential => credential.IsValid)
         && Credentials.Select(credential => credential.Mechanism).Distinct().Count() == Credentials.Length
-        && SentBytesMax is null or (> 0 and <= Limits.MetadataNumberMax)
-        && ReceivedBytesMax is null or (> 0 and <= Limits.MetadataNumberMax);
+        && SentBytesMax is null or (> 0 and <= Offset.NumberMax)
+        && ReceivedBytesMax is null or (> 0 and <= Offset.NumberMax);
 
     /// <summary>Returns the credential for a SCRAM mechanism, or null.</summary>
     public ScramCredential? Find(ScramMechanism mechanism) => Credentials.FirstOrDefault(credential => credential.Mechanism == mechanism);

@@ -21,9 +21,9 @@ public sealed class ScramClient(ScramMechanism mechanism, string user, string pa
         string[] attributes = text.Split(',');
         if (ScramText.Value(attributes, 0, 'r') is not { } joint || !joint.StartsWith(nonce, StringComparison.Ordinal)
             || joint.Length == nonce.Length
-            || ScramText.Base64(ScramText.Value(attributes, 1, 's')) is not { Length: > 0 and <= Limits.SaltBytesMax } salt
+            || ScramText.Base64(ScramText.Value(attributes, 1, 's')) is not { Length: > 0 and <= ScramCredential.SaltBytesMax } salt
             || !int.TryParse(ScramText.Value(attributes, 2, 'i'), NumberStyles.None, CultureInfo.InvariantCulture, out int iterations)
-            || iterations is < Limits.PasswordIterationsMin or > Limits.PasswordIterationsMax)
+            || iterations is < ScramCredential.PasswordIterationsMin or > ScramCredential.PasswordIterationsMax)
         {
             return null;
         }

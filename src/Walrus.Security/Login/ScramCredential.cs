@@ -7,20 +7,32 @@ namespace Walrus.Security;
 public sealed record ScramCredential(
     ScramMechanism Mechanism, int Iterations, ImmutableArray<byte> Salt, ImmutableArray<byte> StoredKey, ImmutableArray<byte> ServerKey)
 {
+    /// <summary>Default PBKDF2 iteration count. Hashing a password with it takes about 6 ms.</summary>
+    public const int PasswordIterationsDefault = 8192;
+
+    /// <summary>Minimum PBKDF2 iteration count (RFC 7677).</summary>
+    public const int PasswordIterationsMin = 4096;
+
+    /// <summary>Maximum PBKDF2 iteration count. With SASL/PLAIN, the broker pays this cost at every login.</summary>
+    public const int PasswordIterationsMax = 100_000;
+
+    /// <summary>Maximum salt length. Generated salts have 16 bytes.</summary>
+    public const int SaltBytesMax = 64;
+
     /// <summary>The salt length for new credentials, in bytes.</summary>
     public const int SaltBytes = 16;
 
     /// <summary>Whether the mechanism, iteration count, salt and key lengths are valid.</summary>
     public bool IsValid =>
         Mechanism is ScramMechanism.Sha256 or ScramMechanism.Sha512
-        && Iterations is >= Limits.PasswordIterationsMin and <= Limits.PasswordIterationsMax
-        && Salt.Length is >= 1 and <= Limits.SaltBytesMax
+        && Iterations is >= PasswordIterationsMin and <= PasswordIterationsMax
+        && Salt.Length is >= 1 and <= SaltBytesMax
         && StoredKey.Length == Mechanism.BytesOf()
         && ServerKey.Length == Mechanism.BytesOf();
 
     /// <summary>Derives a credential from a password and a random salt of <see cref="SaltBytes"/> bytes.</summary>
     public static ScramCredential Of(
-        ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations = Limits.PasswordIterationsDefault) =>
+        ScramMechanism mechanism, string password, ReadOnlySpan<byte> salt, int iterations = PasswordIterationsDefault) =>
         OfStretched(mechanism, mechanism.Stretch(password, salt, iterations), salt, iterations);
 
     /// <summary>Derives a credential from a salted password (the PBKDF2 output), as Kafka's admin clients send it.</summary>

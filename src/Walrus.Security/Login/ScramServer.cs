@@ -58,7 +58,7 @@ public sealed class ScramServer(ScramMechanism mechanism, CredentialLookup find,
             _credential is { } known
                 ? known.Salt.AsSpan()
                 : mechanism.Sign(secret, ScramText.Bytes(user)).AsSpan(0, ScramCredential.SaltBytes));
-        string answer = $"r={_nonce},s={salt},i={_credential?.Iterations ?? Limits.PasswordIterationsDefault}";
+        string answer = $"r={_nonce},s={salt},i={_credential?.Iterations ?? ScramCredential.PasswordIterationsDefault}";
         _begun = $"{parts[2]},{answer}";
         return new LoginStep(LoginState.GoesOn, ScramText.Bytes(answer));
     }

@@ -15,7 +15,7 @@ internal static class ScramText
     /// <summary>Decodes a message. Returns null if it is too long or not valid UTF-8.</summary>
     public static string? Read(ReadOnlySpan<byte> message)
     {
-        if (message.Length > Limits.LoginBytesMax)
+        if (message.Length > FrameLimits.LoginBytesMax)
         {
             return null;
         }

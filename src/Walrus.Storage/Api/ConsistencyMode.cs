@@ -9,6 +9,9 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed record ConsistencyMode
 {
+    /// <summary>The most entries that an at-least-once consumer can be configured to read between writes of its position.</summary>
+    internal const int CursorPersistEveryMax = 1_000_000;
+
     private ConsistencyMode(int persistEvery) => PersistEvery = persistEvery;
 
     /// <summary>
@@ -32,12 +35,12 @@ public sealed record ConsistencyMode
     public bool IsStrict => PersistEvery == 0;
 
     /// <inheritdoc cref="PersistEvery"/>
-    /// <param name="persistEvery">From 1 to <see cref="Limits.CursorPersistEveryMax"/>.</param>
+    /// <param name="persistEvery">From 1 to 1,000,000.</param>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public static ConsistencyMode AtLeastOnce(int persistEvery)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(persistEvery, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(persistEvery, Limits.CursorPersistEveryMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(persistEvery, CursorPersistEveryMax);
         return new ConsistencyMode(persistEvery);
     }
 

@@ -5,6 +5,15 @@ namespace Walrus.Storage;
 /// <summary>Controls when appends are flushed to disk. With every schedule, acknowledged appends survive a process crash.</summary>
 public sealed record FsyncSchedule
 {
+    /// <summary>Maximum bytes written to the journal but not yet flushed, if the fsync policy does not flush every append.</summary>
+    internal const long UnflushedBytesMax = 32L * 1024 * 1024;
+
+    /// <summary>Minimum fsync interval. Flushing every append is cheaper than a shorter interval.</summary>
+    internal static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>Maximum fsync interval.</summary>
+    internal static readonly TimeSpan IntervalMax = TimeSpan.FromHours(1);
+
     private FsyncSchedule(bool isEach, TimeSpan? interval)
     {
         IsEach = isEach;
@@ -15,7 +24,7 @@ public sealed record FsyncSchedule
     public static FsyncSchedule SyncEach { get; } = new(true, null);
 
     /// <summary>
-    /// Flushes only on shutdown, on request, and before the unflushed data reaches <see cref="Limits.UnflushedBytesMax"/> bytes. An OS
+    /// Flushes only on shutdown, on request, and before the unflushed data reaches 32 MiB bytes. An OS
     /// crash or power loss may lose unflushed appends.
     /// </summary>
     public static FsyncSchedule NoFsync { get; } = new(false, null);
@@ -30,8 +39,8 @@ public sealed record FsyncSchedule
     /// <exception cref="ArgumentOutOfRangeException">The interval is not between 1 ms and 1 hour.</exception>
     public static FsyncSchedule Every(TimeSpan interval)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(interval, Limits.FsyncIntervalMin);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(interval, Limits.FsyncIntervalMax);
+        ArgumentOutOfRangeException.ThrowIfLessThan(interval, IntervalMin);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(interval, IntervalMax);
         return new FsyncSchedule(false, interval);
     }
 
@@ -57,8 +66,8 @@ public sealed record FsyncSchedule
 
     private static FsyncSchedule? EveryOrNull(string number, TimeSpan unit) =>
         int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int units)
-            && unit * units >= Limits.FsyncIntervalMin
-            && unit * units <= Limits.FsyncIntervalMax
+            && unit * units >= IntervalMin
+            && unit * units <= IntervalMax
             ? Every(unit * units)
             : null;
 }

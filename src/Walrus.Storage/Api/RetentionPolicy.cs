@@ -15,7 +15,7 @@ public sealed record RetentionPolicy
     /// <summary>
     /// The maximum time since an entry was stored, regardless of its timestamp. Rounded down to milliseconds. Null means unlimited.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">Below 1 ms or above <see cref="Limits.RetentionAgeMax"/>.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">Below 1 ms or above 36,525 days.</exception>
     public TimeSpan? AgeMax
     {
         get => _ageMax;
@@ -24,7 +24,7 @@ public sealed record RetentionPolicy
             if (value is { } age)
             {
                 ArgumentOutOfRangeException.ThrowIfLessThan(age, TimeSpan.FromMilliseconds(1), nameof(AgeMax));
-                ArgumentOutOfRangeException.ThrowIfGreaterThan(age, Limits.RetentionAgeMax, nameof(AgeMax));
+                ArgumentOutOfRangeException.ThrowIfGreaterThan(age, EntryTimestamp.RetentionAgeMax, nameof(AgeMax));
                 value = TimeSpan.FromMilliseconds(Math.Floor(age.TotalMilliseconds));
             }
 
@@ -34,7 +34,7 @@ public sealed record RetentionPolicy
 
     /// <summary>
     /// The size limit of a partition, in stored bytes (after any compression). Null means unlimited. The oldest entries are removed in
-    /// steps of about <see cref="Limits.PackIndexStrideBytes"/>, as long as at least this many bytes remain. A partition may therefore keep
+    /// steps of about 64 KiB, as long as at least this many bytes remain. A partition may therefore keep
     /// slightly more.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is not positive.</exception>

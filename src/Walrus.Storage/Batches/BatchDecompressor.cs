@@ -19,10 +19,10 @@ internal enum DecompressFault
     BadEntries,
 }
 
-/// <summary>Decompresses and validates untrusted batches. Output is limited to <see cref="Limits.BatchBytesMax"/>.</summary>
+/// <summary>Decompresses and validates untrusted batches. Output is limited to <see cref="BatchLimits.BytesMax"/>.</summary>
 internal sealed class BatchDecompressor(Codecs codecs)
 {
-    private const int EntriesBytesMax = Limits.BatchBytesMax - BatchHeader.Bytes;
+    private const int EntriesBytesMax = BatchLimits.BytesMax - BatchHeader.Bytes;
     private const int GuessBytesMin = 64 * 1024;
     private const int GuessFactor = 4;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
+using Walrus.Storage.Packs;
 
 namespace Walrus.Storage;
 
@@ -54,10 +55,10 @@ public sealed class BatchFilter : IDisposable
         while (!batches.IsEmpty)
         {
             ReadOnlySpan<byte> kept = FilterFirst(ref batches, keeps);
-            if (!kept.IsEmpty && !_joiner.TryAdd(kept, Limits.PackJoinedPlainBytesMax))
+            if (!kept.IsEmpty && !_joiner.TryAdd(kept, PackEncoding.JoinedPlainBytesMax))
             {
                 Flush(output);
-                if (!_joiner.TryAdd(kept, Limits.PackJoinedPlainBytesMax))
+                if (!_joiner.TryAdd(kept, PackEncoding.JoinedPlainBytesMax))
                 {
                     output.Write(kept);
                 }

@@ -36,7 +36,7 @@ public enum IntakeFault
     /// <summary>An entry exceeds <see cref="IntakeRules.CompressedEntryBytesMax"/>.</summary>
     EntryTooLarge,
 
-    /// <summary>An entry has more than <see cref="Limits.EntryHeadersMax"/> headers.</summary>
+    /// <summary>An entry has more than 1,000 headers.</summary>
     Headers,
 }
 
@@ -118,7 +118,7 @@ public sealed class BatchIntake : IDisposable
             BatchFault.None => Judge(span, header, rules),
             BatchFault.BadCrc => IntakeFault.Checksum,
             BatchFault.BadCount => IntakeFault.Entries,
-            _ => span.Length > Limits.BatchBytesMax ? IntakeFault.TooLarge : IntakeFault.NoBatch,
+            _ => span.Length > BatchLimits.BytesMax ? IntakeFault.TooLarge : IntakeFault.NoBatch,
         };
         if (fault != IntakeFault.None)
         {

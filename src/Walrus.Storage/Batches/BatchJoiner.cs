@@ -73,12 +73,12 @@ internal sealed class BatchJoiner : IDisposable
         header.BaseOffset >= _header.NextOffset
         && header.LastOffset - _header.BaseOffset < int.MaxValue
         && header.PartitionLeaderEpoch == _header.PartitionLeaderEpoch
-        && _header.Count + (long)header.Count <= Limits.BatchEntriesMax
+        && _header.Count + (long)header.Count <= BatchLimits.EntriesMax
         && _bytes + (long)header.TotalBytes <= bytesMax;
 
     private bool TryJoin(ReadOnlySpan<byte> batch, in BatchHeader header)
     {
-        EnsureRoom((int)Math.Min(_bytes + batch.Length + ((long)EntryGrowthBytesMax * header.Count), Limits.BatchBytesMax));
+        EnsureRoom((int)Math.Min(_bytes + batch.Length + ((long)EntryGrowthBytesMax * header.Count), BatchLimits.BytesMax));
         SpanWriter writer = new(_buffer.AsSpan(_bytes));
         long timeShift = unchecked(header.BaseTimestamp.UnixMilliseconds - _header.BaseTimestamp.UnixMilliseconds);
         int offsetShift = (int)(header.BaseOffset - _header.BaseOffset);

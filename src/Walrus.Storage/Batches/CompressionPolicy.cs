@@ -9,6 +9,9 @@ internal readonly record struct PackPressure(int FullFiles, int FilesMax, long C
 /// <summary>Decides whether to compress a batch while the journal is archived into data files.</summary>
 internal static class CompressionPolicy
 {
+    /// <summary>Minimum fraction (1/n) that compression must save for a batch to be stored compressed.</summary>
+    public const int SavingMinShare = 10;
+
     /// <summary>
     /// True if archiving can afford to compress: at least half of the journal's capacity is free. Otherwise archiving skips compression, to
     /// catch up before appends block.
@@ -24,5 +27,5 @@ internal static class CompressionPolicy
     /// True if compression saved at least a tenth of the size. A smaller saving does not justify decompressing the batch on every read.
     /// </summary>
     public static bool IsWorthIt(int plainBytes, int compressedBytes) =>
-        compressedBytes <= plainBytes - (plainBytes / Limits.CompressionSavingMinShare);
+        compressedBytes <= plainBytes - (plainBytes / SavingMinShare);
 }

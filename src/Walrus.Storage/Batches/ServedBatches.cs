@@ -58,7 +58,7 @@ public sealed class ServedBatches : IDisposable
         ServedBatches served = new();
         using RecordBuffer plain = new();
         PooledBytes.Grow(ref served._buffer, batches.Length);
-        while (served._checkedBytes < Limits.BatchBytesMax
+        while (served._checkedBytes < BatchLimits.BytesMax
             && BatchHeader.TryRead(batches, out BatchHeader header)
             && served.TryAdd(batches[..header.TotalBytes], header, served._bytes == 0 ? int.MaxValue : bytesMax - served._bytes, plain))
         {

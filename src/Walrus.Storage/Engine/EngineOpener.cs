@@ -24,6 +24,15 @@ namespace Walrus.Storage;
 /// </summary>
 internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<StoreIdentity> newIdentity, EngineWorkers? workers = null)
 {
+    /// <summary>Minimum configurable I/O rate for merging and rewriting data files in the background.</summary>
+    public const long BackgroundBytesPerSecondMin = 64 * 1024;
+
+    /// <summary>Minimum retention check interval.</summary>
+    public static readonly TimeSpan RetentionIntervalMin = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Maximum retention check interval.</summary>
+    public static readonly TimeSpan RetentionIntervalMax = TimeSpan.FromDays(1);
+
     private readonly EngineWorkers _workers = workers ?? new ThreadWorkers();
     private readonly StoreFolders _folders = new(Path.TrimEndingDirectorySeparator(Path.GetFullPath(options.StoreDirectory)));
 
@@ -122,21 +131,21 @@ internal sealed class EngineOpener(LogOptions options, IFileSystem files, Func<S
             ArgumentOutOfRangeException.ThrowIfGreaterThan(level, FormatLevel.Newest, nameof(options.Level));
         }
 
-        ArgumentOutOfRangeException.ThrowIfLessThan(options.JournalFileBytes, Limits.JournalFileBytesMin);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.JournalFileBytes, Limits.JournalFileBytesMax);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.JournalFileBytes, LogOptions.JournalFileBytesMin);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.JournalFileBytes, LogOptions.JournalFileBytesMax);
         ArgumentOutOfRangeException.ThrowIfNotEqual(options.JournalFileBytes % JournalFileHeader.Bytes, 0);
-        ArgumentOutOfRangeException.ThrowIfLessThan(options.JournalFilesMax, Limits.JournalFilesMin);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.JournalFilesMax, Limits.JournalFilesMax);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.JournalFilesMax, LogOptions.JournalFileCountMin);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.JournalFilesMax, LogOptions.JournalFileCountMax);
 
-        ArgumentOutOfRangeException.ThrowIfLessThan(options.RetentionInterval, Limits.RetentionIntervalMin);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.RetentionInterval, Limits.RetentionIntervalMax);
-        ArgumentOutOfRangeException.ThrowIfLessThan(options.BackgroundBytesPerSecond, Limits.BackgroundBytesPerSecondMin);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.RetentionInterval, RetentionIntervalMin);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.RetentionInterval, RetentionIntervalMax);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.BackgroundBytesPerSecond, BackgroundBytesPerSecondMin);
 
         // Each journal file must have space for the metadata checkpoint, a batch of half the file size, and one "file archived"
         // (PackPublished) record per journal file. This limits the number of journal files.
         ArgumentOutOfRangeException.ThrowIfGreaterThan(
             JournalWriter.ReserveBytes(options.JournalFilesMax, options.JournalFileBytes),
-            options.JournalFileBytes / Limits.CheckpointShareOfFile / 2,
+            options.JournalFileBytes / StoreCatalog.CheckpointShareOfFile / 2,
             nameof(options.JournalFilesMax));
     }
 

@@ -30,7 +30,7 @@ public sealed partial class LogEngine
     }
 
     /// <summary>
-    /// The maximum batch size in bytes, including overhead: <see cref="Limits.BatchBytesMax"/> or half a journal file, whichever is less.
+    /// The maximum batch size in bytes, including overhead: 17 MiB or half a journal file, whichever is less.
     /// </summary>
-    public int BatchBytesMax => Math.Min(Limits.BatchBytesMax, _context.Writer.RecordBytesMax);
+    public int BatchBytesMax => Math.Min(BatchLimits.BytesMax, _context.Writer.RecordBytesMax);
 }

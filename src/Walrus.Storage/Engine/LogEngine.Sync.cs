@@ -25,7 +25,7 @@ public sealed partial class LogEngine
 
     /// <summary>The synchronous version of <see cref="CreateTopicAsync(TopicName, int, CancellationToken)"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// <paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.
+    /// <paramref name="partitions"/> is not from 1 to 1,024.
     /// </exception>
     /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
@@ -38,7 +38,7 @@ public sealed partial class LogEngine
     }
 
     /// <summary>The synchronous version of <see cref="CreateTopicAsync(TopicName, Offset, bool, CancellationToken)"/>.</summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond <see cref="Limits.StartOffsetMax"/>.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond 4,611,686,018,427,387,904.</exception>
     /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public Topic CreateTopic(TopicName name, Offset start, bool isEssential = false)
@@ -81,7 +81,7 @@ public sealed partial class LogEngine
     private static void CheckTopic(TopicName name, int partitions)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(partitions, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(partitions, Limits.TopicPartitionsMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(partitions, PartitionNumber.PartitionsMax);
         CheckName(name);
     }
 
@@ -90,7 +90,7 @@ public sealed partial class LogEngine
         if (!name.IsPlain)
         {
             throw new ArgumentException(
-                $"'{name}' is not a valid topic name. Use 1 to {Limits.NameCharsMax} ASCII letters, digits, '.', '_' or '-'. "
+                $"'{name}' is not a valid topic name. Use 1 to {NameRules.CharsMax} ASCII letters, digits, '.', '_' or '-'. "
                     + "The names '.' and '..' are reserved.",
                 nameof(name));
         }
@@ -98,7 +98,7 @@ public sealed partial class LogEngine
 
     private static void CheckTopic(TopicName name, Offset start)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(start.Value, Limits.StartOffsetMax, nameof(start));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(start.Value, StartOffsetMax, nameof(start));
         CheckName(name);
     }
 

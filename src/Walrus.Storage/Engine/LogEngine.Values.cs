@@ -20,7 +20,7 @@ public sealed partial class LogEngine
     /// awaited, and the last call wins. If a later append to any partition survives a crash, so does this value. Cancellation stops only
     /// the wait, not the write.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">More than <see cref="Limits.ValueBytesMax"/> bytes.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">More than 4 KiB bytes.</exception>
     /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public ValueTask SetValueAsync(ValueName name, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
@@ -31,7 +31,7 @@ public sealed partial class LogEngine
     /// becomes durable at the next flush.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The value exceeds <see cref="Limits.ValueBytesMax"/> bytes, or the durability is not a defined enum value.
+    /// The value exceeds 4 KiB bytes, or the durability is not a defined enum value.
     /// </exception>
     /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
@@ -43,7 +43,7 @@ public sealed partial class LogEngine
     /// The synchronous version of <see cref="SetValueAsync(ValueName, ReadOnlyMemory{byte}, Durability, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The value exceeds <see cref="Limits.ValueBytesMax"/> bytes, or the durability is not a defined enum value.
+    /// The value exceeds 4 KiB bytes, or the durability is not a defined enum value.
     /// </exception>
     /// <exception cref="TooManyValuesException">The store's limit on the number of values or on metadata size is reached.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
@@ -52,16 +52,16 @@ public sealed partial class LogEngine
 
     /// <summary>
     /// Starts a write group, which lasts until the result is disposed. This thread's calls within the group are written to the journal in
-    /// order and share one flush. They need more flushes if they exceed <see cref="Limits.FlushGroupBytesMax"/> or the journal rolls to its
+    /// order and share one flush. They need more flushes if they exceed 8 MiB or the journal rolls to its
     /// next file. Use the asynchronous methods, and await their tasks after disposing the group. Do not block inside the group: the engine
-    /// would stall until <see cref="Limits.WriteGroupPatience"/> expires and ends the group.
+    /// would stall until 1 second expires and ends the group.
     /// </summary>
     public WriteGroup BeginGroup() => new(_context.Committer.Together);
 
     private SetValueCommand NewSetValue(ValueName name, ReadOnlySpan<byte> value, Durability durability)
     {
         ArgumentException.ThrowIfNullOrEmpty(name.Value, nameof(name));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, Limits.ValueBytesMax, nameof(value));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, ValueBytesMax, nameof(value));
         return Enum.IsDefined(durability)
             ? new SetValueCommand(name, value.ToArray(), durability, _context.Catalog)
             : throw new ArgumentOutOfRangeException(nameof(durability), durability, "Unknown durability value.");

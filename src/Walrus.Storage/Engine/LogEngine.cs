@@ -9,6 +9,18 @@ namespace Walrus.Storage;
 /// </remarks>
 public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 {
+    /// <summary>Maximum size of a value in the storage engine's durable key-value store.</summary>
+    internal const int ValueBytesMax = 4 * 1024;
+
+    /// <summary>Maximum entries in the storage engine's durable key-value store. Every metadata checkpoint contains all entries.</summary>
+    internal const int ValuesMax = 1_024;
+
+    /// <summary>Maximum start offset of a new topic.</summary>
+    internal const long StartOffsetMax = 1L << 62;
+
+    /// <summary>Capacity of each engine event subscriber's queue.</summary>
+    internal const int EventsPerWatcherMax = 1_024;
+
     private readonly Lazy<Task> _closing;
     private readonly EngineContext _context;
 
@@ -87,7 +99,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// differs.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// <paramref name="partitions"/> is not from 1 to <see cref="Limits.TopicPartitionsMax"/>.
+    /// <paramref name="partitions"/> is not from 1 to 1,024.
     /// </exception>
     /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
@@ -104,7 +116,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
     /// <paramref name="isEssential"/> lets the topic use a reserve beyond the store's normal metadata size limit. Set it only for topics
     /// without which other topics could not be deleted, such as a cluster's Raft log.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond <see cref="Limits.StartOffsetMax"/>.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="start"/> is beyond 4,611,686,018,427,387,904.</exception>
     /// <exception cref="TooManyTopicsException">The store's metadata size limit allows no further topic.</exception>
     /// <exception cref="StorageException">The engine has failed or is closed, or the disk is full.</exception>
     public async ValueTask<Topic> CreateTopicAsync(
@@ -148,7 +160,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Applies backpressure: completes when an append would not block. Waits while the append queue is full, the journal is nearly full, or
-    /// the disk would need more than <see cref="Limits.JournalBehindTime"/> to write the pending journal data. Servers should await this
+    /// the disk would need more than 20 milliseconds to write the pending journal data. Servers should await this
     /// before reading more requests.
     /// </summary>
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken = default) =>
@@ -156,7 +168,7 @@ public sealed partial class LogEngine : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Streams engine events, starting with the recovery result. A subscriber that lags by more than
-    /// <see cref="Limits.EventsPerWatcherMax"/> events receives <see cref="EngineEvent.EventsDropped"/>. The subscription starts when
+    /// 1,024 events receives <see cref="EngineEvent.EventsDropped"/>. The subscription starts when
     /// enumeration starts.
     /// </summary>
     public IAsyncEnumerable<EngineEvent> WatchAsync(CancellationToken cancellationToken = default) =>

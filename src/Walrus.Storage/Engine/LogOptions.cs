@@ -6,6 +6,30 @@ namespace Walrus.Storage;
 /// <summary>How to open a <see cref="LogEngine"/>. Read once, at open.</summary>
 public sealed partial record LogOptions
 {
+    /// <summary>Default journal file size.</summary>
+    internal const long JournalFileBytesDefault = 64L * 1024 * 1024;
+
+    /// <summary>Minimum journal file size. A file must fit its header, a metadata checkpoint and one batch.</summary>
+    internal const long JournalFileBytesMin = 64L * 1024;
+
+    /// <summary>Maximum journal file size. Byte positions in a journal file must fit in 31 bits.</summary>
+    internal const long JournalFileBytesMax = 1024L * 1024 * 1024;
+
+    /// <summary>Default number of journal files (256 MiB in total).</summary>
+    internal const int JournalFileCountDefault = 4;
+
+    /// <summary>Minimum number of journal files: one is written while another is archived.</summary>
+    internal const int JournalFileCountMin = 2;
+
+    /// <summary>Maximum number of journal files.</summary>
+    internal const int JournalFileCountMax = 1_024;
+
+    /// <summary>Default I/O rate limit for merging and rewriting data files in the background.</summary>
+    internal const long BackgroundBytesPerSecondDefault = 128L * 1024 * 1024;
+
+    /// <summary>Default retention check interval.</summary>
+    internal static readonly TimeSpan RetentionIntervalDefault = TimeSpan.FromSeconds(30);
+
     /// <summary>
     /// The store's directory, which is created if it is missing. Files in it that do not belong to the engine are not touched, and are
     /// listed in <see cref="RecoveryReport.ForeignFiles"/>.
@@ -31,10 +55,10 @@ public sealed partial record LogOptions
     /// The size of a journal file in bytes, a multiple of 4096. Applies to newly created files. A file of another size is recreated when it
     /// is recycled.
     /// </summary>
-    public long JournalFileBytes { get; init; } = Limits.JournalFileBytesDefault;
+    public long JournalFileBytes { get; init; } = JournalFileBytesDefault;
 
     /// <summary>The maximum number of journal files. Appends wait if all are full and not yet archived.</summary>
-    public int JournalFilesMax { get; init; } = Limits.JournalFilesDefault;
+    public int JournalFilesMax { get; init; } = JournalFileCountDefault;
 
     /// <summary>
     /// The format level (on-disk format version) for a new store, and the upgrade target for an older store. Null means the newest level.
@@ -63,10 +87,10 @@ public sealed partial record LogOptions
     public bool MayUseIoUring { get; init; } = true;
 
     /// <summary>How often retention limits are checked. Expired entries may remain for up to about this long.</summary>
-    public TimeSpan RetentionInterval { get; init; } = Limits.RetentionIntervalDefault;
+    public TimeSpan RetentionInterval { get; init; } = RetentionIntervalDefault;
 
     /// <summary>The I/O rate limit for merging and rewriting packs (immutable data files) in the background.</summary>
-    public long BackgroundBytesPerSecond { get; init; } = Limits.BackgroundBytesPerSecondDefault;
+    public long BackgroundBytesPerSecond { get; init; } = BackgroundBytesPerSecondDefault;
 
     /// <summary>The thresholds for merging data files and for freeing their deleted ranges by hole punching. Tests lower them.</summary>
     internal Packing.Merging.MergeThresholds Merging { get; init; } = new();
@@ -80,7 +104,7 @@ public sealed partial record LogOptions
     /// <summary>
     /// The limit on unflushed bytes when the engine does not measure disk throughput, as on a simulated disk. Tests lower it.
     /// </summary>
-    internal long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;
+    internal long UnpacedBytesMax { get; init; } = FsyncSchedule.UnflushedBytesMax;
 
     /// <summary>Injects disk faults for an application's tests. Null injects none.</summary>
     public DiskFaults? Faults { get; init; }

@@ -7,12 +7,15 @@ namespace Walrus.Storage.Files;
 /// </summary>
 internal sealed unsafe class AlignedBuffer(nint address, int bytes) : IDisposable
 {
+    /// <summary>Alignment of buffers, positions and lengths for direct I/O.</summary>
+    public const int DirectIoBlockBytes = 4096;
+
     private readonly bool _ownsMemory;
     private byte* _start = (byte*)address;
 
     /// <summary>Allocates memory that the buffer owns.</summary>
     public AlignedBuffer(int bytes)
-        : this((nint)NativeMemory.AlignedAlloc((nuint)bytes, Limits.DirectIoBlockBytes), bytes) => _ownsMemory = true;
+        : this((nint)NativeMemory.AlignedAlloc((nuint)bytes, DirectIoBlockBytes), bytes) => _ownsMemory = true;
 
     public Span<byte> Span
     {

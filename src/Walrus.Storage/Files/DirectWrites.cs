@@ -24,7 +24,7 @@ internal sealed class DirectWrites(SafeFileHandle handle) : IDisposable
     /// </exception>
     public int Write(long position, AlignedBuffer buffer, int count)
     {
-        const int BlockMask = Limits.DirectIoBlockBytes - 1;
+        const int BlockMask = AlignedBuffer.DirectIoBlockBytes - 1;
         int whole = count & ~BlockMask;
         if (_isRejected || whole == 0 || (position & BlockMask) != 0)
         {

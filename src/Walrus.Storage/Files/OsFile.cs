@@ -7,6 +7,9 @@ namespace Walrus.Storage.Files;
 /// <summary>An OS file that owns <paramref name="handle"/>. Thread-safe, including disposal.</summary>
 internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
 {
+    /// <summary>Size of each read-ahead request to the kernel.</summary>
+    public const int ReadAheadPieceBytes = 1024 * 1024;
+
     /// <summary>
     /// The size of the writes that zero-fill a journal file. Linux caches a file in pages as large as the write or read-ahead that first
     /// touched them. Every later flush walks a whole page, and /proc/PID/io counts all of it as written.
@@ -146,9 +149,9 @@ internal sealed class OsFile(SafeFileHandle handle, string path) : IFile
         }
 
         // The kernel limits how much one posix_fadvise call prefetches, so split the range. Errors are ignored.
-        for (long end = position + bytes; position < end; position += Limits.ReadAheadPieceBytes)
+        for (long end = position + bytes; position < end; position += ReadAheadPieceBytes)
         {
-            _ = LibC.Advise(handle, position, Math.Min(Limits.ReadAheadPieceBytes, end - position), LibC.AdviceWillNeed);
+            _ = LibC.Advise(handle, position, Math.Min(ReadAheadPieceBytes, end - position), LibC.AdviceWillNeed);
         }
     }
 

@@ -10,6 +10,11 @@ namespace Walrus.Storage.Files;
 /// </summary>
 internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create createUring) : IFileSystem
 {
+    /// <summary>
+    /// If the kernel's read-ahead setting for the disk is at least this large, the storage engine disables its own read-ahead.
+    /// </summary>
+    public const long ReadAheadKernelBytes = 1024 * 1024;
+
     // Open files with full sharing, so that inspection tools can read them. The store's lock file keeps a second engine out.
     private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
@@ -91,7 +96,7 @@ internal sealed class OsFileSystem(JournalBackendInUse start, SharedUring.Create
     public void FlushDirectory(string directory) => FileFlush.Directory(directory);
 
     /// <inheritdoc/>
-    public bool WantsReadAhead(string directory) => KernelReadAhead.BytesBelow(directory) < Limits.ReadAheadKernelBytes;
+    public bool WantsReadAhead(string directory) => KernelReadAhead.BytesBelow(directory) < ReadAheadKernelBytes;
 
     /// <inheritdoc/>
     public long FreeBytes(string directory) => Guard("read the free space of", directory, () => DiskSpace.Of(directory).FreeBytes);

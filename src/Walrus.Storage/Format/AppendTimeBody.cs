@@ -2,7 +2,7 @@ namespace Walrus.Storage.Format;
 
 /// <summary>
 /// A journal record that stores when a partition's entries were appended, for time-based retention. It applies to all entries up to the
-/// next such record, with a precision of <see cref="Limits.StoredTimeStep"/>. Layout: i64 first offset, i64 append time, i64 current
+/// next such record, with a precision of <see cref="StoredTimeStep"/>. Layout: i64 first offset, i64 append time, i64 current
 /// retention clock, i64 current wall clock.
 /// </summary>
 /// <param name="From">The first offset.</param>
@@ -12,6 +12,9 @@ namespace Walrus.Storage.Format;
 /// <param name="At">The retention clock and the wall clock when this record was written.</param>
 internal readonly record struct AppendTimeBody(Offset From, long Time, StoreInstant At) : IRecordBody<AppendTimeBody>
 {
+    /// <summary>The precision with which the store records when entries were appended, for time-based retention.</summary>
+    public static readonly TimeSpan StoredTimeStep = TimeSpan.FromSeconds(1);
+
     public const int FixedBytes = 4 * sizeof(long);
 
     public int Bytes => FixedBytes;
@@ -57,7 +60,7 @@ internal readonly record struct AppendTimeRange(Offset From, long Begin, long La
     public int Bytes => FixedBytes;
 
     /// <summary>An upper bound for the append times of the entries in this range.</summary>
-    public long End => Last + (long)Limits.StoredTimeStep.TotalMilliseconds;
+    public long End => Last + (long)AppendTimeBody.StoredTimeStep.TotalMilliseconds;
 
     public static AppendTimeRange Read(ref SpanReader reader) => new(reader.Offset(), reader.Int64(), reader.Int64());
 

@@ -9,6 +9,9 @@ namespace Walrus.Storage.Format;
 /// </summary>
 internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 {
+    /// <summary>Largest buffer that a batch builder retains between batches.</summary>
+    public const int BufferBytesKept = 128 * 1024;
+
     private const int EmptyBytes = RecordFrame.Bytes + BatchHeader.Bytes;
     private const int BufferBytesFirst = 16 * 1024;
 
@@ -75,7 +78,7 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
 
     /// <summary>Adds an entry without key and headers; copies <paramref name="value"/>.</summary>
     /// <exception cref="EntryTooLargeException">
-    /// The batch would exceed <see cref="Limits.BatchBytesMax"/> or <see cref="Limits.BatchEntriesMax"/>.
+    /// The batch would exceed <see cref="BatchLimits.BytesMax"/> or <see cref="BatchLimits.EntriesMax"/>.
     /// </exception>
     public void Add(EntryTimestamp timestamp, ReadOnlySpan<byte> value) => Add(timestamp, hasKey: false, default, value, headers: null);
 
@@ -161,13 +164,13 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
         MaxTimestamp = mark.MaxTimestamp;
     }
 
-    /// <summary>Discards all entries. Keeps the buffer for reuse, unless it exceeds <see cref="Limits.BatchBufferBytesKept"/>.</summary>
+    /// <summary>Discards all entries. Keeps the buffer for reuse, unless it exceeds <see cref="BufferBytesKept"/>.</summary>
     public void Reset()
     {
         Count = 0;
         Producer = null;
         _end = EmptyBytes;
-        if (_buffer.Length > Limits.BatchBufferBytesKept)
+        if (_buffer.Length > BufferBytesKept)
         {
             PooledBytes.Return(ref _buffer, pool);
         }
@@ -187,9 +190,9 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     private static long HeadersBytes(IReadOnlyList<EntryHeader>? headers)
     {
         int count = headers?.Count ?? 0;
-        if (count > Limits.EntryHeadersMax)
+        if (count > BatchLimits.EntryHeadersMax)
         {
-            throw new EntryTooLargeException("The number of an entry's headers", count, Limits.EntryHeadersMax);
+            throw new EntryTooLargeException("The number of an entry's headers", count, BatchLimits.EntryHeadersMax);
         }
 
         long bytes = VarInt.Length(count);
@@ -226,15 +229,15 @@ internal sealed class BatchBuilder(ArrayPool<byte> pool) : IDisposable
     private SpanWriter BeginEntry(long body, long timestampDelta)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (Count == Limits.BatchEntriesMax)
+        if (Count == BatchLimits.EntriesMax)
         {
-            throw new EntryTooLargeException("The number of entries in a batch", Count + 1L, Limits.BatchEntriesMax);
+            throw new EntryTooLargeException("The number of entries in a batch", Count + 1L, BatchLimits.EntriesMax);
         }
 
         long end = _end + VarInt.Length(body) + body;
         if (end > RecordFrame.RecordBytesMax)
         {
-            throw new EntryTooLargeException("The size of a batch in bytes", end - RecordFrame.Bytes, Limits.BatchBytesMax);
+            throw new EntryTooLargeException("The size of a batch in bytes", end - RecordFrame.Bytes, BatchLimits.BytesMax);
         }
 
         MakeRoom((int)end - _end);

@@ -13,7 +13,7 @@ internal enum BatchFault
     BadMagic,
 
     /// <summary>
-    /// The declared length is smaller than a batch header, exceeds <see cref="Limits.BatchBytesMax"/>, or is smaller than the input.
+    /// The declared length is smaller than a batch header, exceeds <see cref="BatchLimits.BytesMax"/>, or is smaller than the input.
     /// </summary>
     BadLength,
 
@@ -54,7 +54,7 @@ internal static class BatchCheck
         return total switch
         {
             _ when batch[16] != BatchHeader.Magic => BatchFault.BadMagic,
-            < BatchHeader.Bytes or > Limits.BatchBytesMax => BatchFault.BadLength,
+            < BatchHeader.Bytes or > BatchLimits.BytesMax => BatchFault.BadLength,
             _ when total != batch.Length => total > batch.Length ? BatchFault.Truncated : BatchFault.BadLength,
             _ when Crc32C.Compute(batch[BatchHeader.PrefixBytes..]) != BinaryPrimitives.ReadUInt32BigEndian(batch[17..]) =>
                 BatchFault.BadCrc,
@@ -85,7 +85,7 @@ internal static class BatchCheck
     }
 
     private static bool IsCountPossible(in BatchHeader header) =>
-        header.Count is > 0 and <= Limits.BatchEntriesMax
+        header.Count is > 0 and <= BatchLimits.EntriesMax
         && header.LastOffsetDelta >= header.Count - 1
         && header.LastOffsetDelta < int.MaxValue;
 }

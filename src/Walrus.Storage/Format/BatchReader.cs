@@ -29,7 +29,7 @@ internal ref struct BatchReader
     /// <summary>True after a parse error. Earlier entries were valid.</summary>
     public bool IsMalformed { get; private set; }
 
-    /// <summary>True if the parse error is an entry with more than <see cref="Limits.EntryHeadersMax"/> headers.</summary>
+    /// <summary>True if the parse error is an entry with more than <see cref="BatchLimits.EntryHeadersMax"/> headers.</summary>
     internal bool HasTooManyHeaders { get; private set; }
 
     /// <summary>Advances to the next entry. Returns false at the end of the batch or at the first malformed entry.</summary>
@@ -77,7 +77,7 @@ internal ref struct BatchReader
             return false;
         }
 
-        if (headerCount > Limits.EntryHeadersMax)
+        if (headerCount > BatchLimits.EntryHeadersMax)
         {
             HasTooManyHeaders = true;
             return false;

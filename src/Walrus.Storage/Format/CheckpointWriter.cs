@@ -2,7 +2,7 @@ namespace Walrus.Storage.Format;
 
 /// <summary>
 /// Splits a checkpoint into the bodies of <see cref="RecordKind.CheckpointPart"/> records. Each body holds a zero-based u32 part number, a
-/// u8 flag (1 in the last part, otherwise 0), and whole items. A body has at most <see cref="Limits.CheckpointPartBytesMax"/> bytes.
+/// u8 flag (1 in the last part, otherwise 0), and whole items. A body has at most <see cref="RecordFrame.CheckpointPartBytesMax"/> bytes.
 /// </summary>
 internal static class CheckpointWriter
 {
@@ -42,7 +42,7 @@ internal static class CheckpointWriter
         {
             int end = first;
             int bytes = PartHeaderBytes;
-            while (end < items.Count && bytes + items[end].Bytes <= Limits.CheckpointPartBytesMax)
+            while (end < items.Count && bytes + items[end].Bytes <= RecordFrame.CheckpointPartBytesMax)
             {
                 bytes += items[end].Bytes;
                 end++;

@@ -51,9 +51,9 @@ internal readonly record struct JournalFileHeader(
         bool isPossible = !fields.IsFailed
             && read.Generation.Value <= uint.MaxValue
             && read.OldestLive <= read.Generation
-            && read.FileBytes is >= Bytes and <= Limits.JournalFileBytesMax
+            && read.FileBytes is >= Bytes and <= LogOptions.JournalFileBytesMax
             && (read.Previous == default || read.Previous.Generation < read.Generation)
-            && read.Previous.Offset <= (int)Limits.JournalFileBytesMax;
+            && read.Previous.Offset <= (int)LogOptions.JournalFileBytesMax;
         header = isPossible ? read : default;
         return isPossible ? HeaderCheck.Good : HeaderCheck.BadValue;
     }

@@ -6,16 +6,19 @@ namespace Walrus.Storage.Format;
 /// </summary>
 internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
 {
+    /// <summary>The maximum number of packs (immutable data files) that one merge combines.</summary>
+    public const int MergedMax = 16;
+
     private readonly PackId[] _replaced;
 
     /// <summary>
-    /// Creates the record of a merge or deletion of 1 to <see cref="Limits.PacksMergedMax"/> data files. <paramref name="by"/> is the
+    /// Creates the record of a merge or deletion of 1 to <see cref="MergedMax"/> data files. <paramref name="by"/> is the
     /// merged file, or null for a deletion.
     /// </summary>
     public PacksReplacedBody(IReadOnlyList<PackId> replaced, PackPublishedBody? by)
     {
         ArgumentOutOfRangeException.ThrowIfZero(replaced.Count);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(replaced.Count, Limits.PacksMergedMax);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(replaced.Count, MergedMax);
         _replaced = [.. replaced];
         By = by;
     }
@@ -35,7 +38,7 @@ internal readonly struct PacksReplacedBody : IRecordBody<PacksReplacedBody>
     public static PacksReplacedBody Read(ref SpanReader reader)
     {
         int count = reader.Int32();
-        if (count is < 1 or > Limits.PacksMergedMax)
+        if (count is < 1 or > MergedMax)
         {
             reader.Fail();
             return default;

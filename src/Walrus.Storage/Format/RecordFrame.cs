@@ -14,6 +14,9 @@ namespace Walrus.Storage.Format;
 /// </summary>
 internal static class RecordFrame
 {
+    /// <summary>Maximum body size of each journal record into which a snapshot of the store's metadata is split.</summary>
+    public const int CheckpointPartBytesMax = 32 * 1024;
+
     /// <summary>The size of the header that precedes every stored record.</summary>
     public const int Bytes = 32;
 
@@ -21,7 +24,7 @@ internal static class RecordFrame
     public const int Alignment = 8;
 
     /// <summary>The maximum size of a stored record: its header plus the largest allowed batch.</summary>
-    public const int RecordBytesMax = Bytes + Limits.BatchBytesMax;
+    public const int RecordBytesMax = Bytes + BatchLimits.BytesMax;
 
     /// <summary>The byte offset, in a record header, of the field that holds the journal file's generation (sequence number).</summary>
     public const int GenerationAt = 16;
@@ -104,7 +107,7 @@ internal static class RecordFrame
 
         // No record other than a batch is longer than a checkpoint part. Without this limit, fake record headers inside client data could
         // make the search for the next valid record compute checksums for hours.
-        int kindMax = kind == RecordKind.Batch ? RecordBytesMax : Bytes + Limits.CheckpointPartBytesMax;
+        int kindMax = kind == RecordKind.Batch ? RecordBytesMax : Bytes + CheckpointPartBytesMax;
         if (length < (uint)LengthMin(kind) || length > (uint)Math.Clamp(recordBytesMax, 0, kindMax))
         {
             return FrameCheck.BadLength;

@@ -19,7 +19,7 @@ internal readonly record struct TopicConfiguredBody(PartitionId FirstPartition, 
         long bytes = reader.Int64();
         byte consumed = reader.Byte();
         if (reader.IsFailed || first == PartitionId.None || bytes < 0 || consumed > 1
-            || ageMilliseconds < 0 || ageMilliseconds > (long)Limits.RetentionAgeMax.TotalMilliseconds)
+            || ageMilliseconds < 0 || ageMilliseconds > (long)EntryTimestamp.RetentionAgeMax.TotalMilliseconds)
         {
             reader.Fail();
             return new TopicConfiguredBody(first, RetentionPolicy.Keep);

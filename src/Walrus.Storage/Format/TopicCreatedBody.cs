@@ -17,9 +17,9 @@ internal readonly record struct TopicCreatedBody(TopicName Name, PartitionId Fir
     {
         TopicCreatedBody body = new(reader.TopicName(), new PartitionId(reader.UInt32()), reader.Int32(), reader.Offset());
         bool isPossible = body.FirstPartition != PartitionId.None
-            && body.Partitions is >= 1 and <= Limits.TopicPartitionsMax
+            && body.Partitions is >= 1 and <= PartitionNumber.PartitionsMax
             && body.FirstPartition.Value <= uint.MaxValue - (uint)body.Partitions
-            && body.Start.Value <= Limits.StartOffsetMax;
+            && body.Start.Value <= LogEngine.StartOffsetMax;
         return reader.Checked(body, isPossible);
     }
 

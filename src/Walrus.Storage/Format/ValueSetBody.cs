@@ -18,7 +18,7 @@ internal readonly record struct ValueSetBody(ValueName Name, ReadOnlyMemory<byte
     {
         ValueName name = reader.ValueName();
         int length = reader.Int32();
-        return new ValueSetBody(name, reader.Bytes(reader.Checked(length, length <= Limits.ValueBytesMax)).ToArray());
+        return new ValueSetBody(name, reader.Bytes(reader.Checked(length, length <= LogEngine.ValueBytesMax)).ToArray());
     }
 
     /// <inheritdoc/>

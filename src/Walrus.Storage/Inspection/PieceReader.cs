@@ -102,7 +102,7 @@ internal sealed class PieceReader(IFileSystem files, ChecksumSeed salt, BatchDec
     {
         if (_record.Length < bytes)
         {
-            _record = new byte[Math.Max(bytes, Limits.CoalescedBatchBytesMax)];
+            _record = new byte[Math.Max(bytes, Staging.CoalescedBatchBytesMax)];
         }
 
         return _record.AsMemory(0, bytes);

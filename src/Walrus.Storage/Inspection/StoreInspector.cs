@@ -92,6 +92,6 @@ internal sealed class StoreInspector(IFileSystem files, InspectionOptions option
     {
         long largest =
             survey.Journals.Where(file => file.Check == HeaderCheck.Good).Select(file => file.Header.FileBytes).DefaultIfEmpty(0).Max();
-        return Math.Clamp(largest, Limits.JournalFileBytesDefault, Limits.JournalFileBytesMax);
+        return Math.Clamp(largest, LogOptions.JournalFileBytesDefault, LogOptions.JournalFileBytesMax);
     }
 }

@@ -237,7 +237,7 @@ internal sealed class StoreScanner(IFileSystem files, StoreFolders folders, Canc
                 JournalFileState.Unreadable when Identity is null =>
                     $"the journal file's header is corrupt ({file.Check}) and no valid records follow",
                 JournalFileState.Unreadable when file.Check == HeaderCheck.BadVersion => "the file has an unsupported format version",
-                _ when file.Length is < Limits.JournalFileBytesMin or > Limits.JournalFileBytesMax =>
+                _ when file.Length is < LogOptions.JournalFileBytesMin or > LogOptions.JournalFileBytesMax =>
                     $"invalid journal file size {file.Length}: the file is truncated or is not a journal file",
                 _ => null,
             };

@@ -7,6 +7,9 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
 {
+    /// <summary>Capacity of the append request pool.</summary>
+    public const int PooledRequestsMax = 4_096;
+
     private const int Fresh = 0;
     private const int Awaited = 1;
     private const int Done = 2;
@@ -90,10 +93,10 @@ internal sealed class AppendRequest : IValueTaskSource<AppendResult>, IAwakened
         }
     }
 
-    /// <summary>An engine's pool of reusable append requests. Keeps at most <see cref="Limits.PooledRequestsMax"/>.</summary>
+    /// <summary>An engine's pool of reusable append requests. Keeps at most <see cref="PooledRequestsMax"/>.</summary>
     internal sealed class Pool
     {
-        private readonly FreeList<AppendRequest> _free = new(Limits.PooledRequestsMax);
+        private readonly FreeList<AppendRequest> _free = new(PooledRequestsMax);
 
         /// <summary>Runs the continuations of completed requests.</summary>
         public AwakeningQueue Awakening { get; } = new();

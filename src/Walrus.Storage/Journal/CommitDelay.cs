@@ -6,6 +6,20 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class CommitDelay
 {
+    /// <summary>
+    /// The minimum number of writers in a group commit for which the next commit is briefly delayed, so that those writers can share a
+    /// flush again.
+    /// </summary>
+    public const int GatherWaitersMin = 8;
+
+    /// <summary>How many times a delayed group commit polls without seeing a new writer before it proceeds (about 100 µs).</summary>
+    public const int GatherLooksMax = 100;
+
+    /// <summary>
+    /// The maximum number of group commits that run without waiting for more writers, after such waits repeatedly gained none.
+    /// </summary>
+    public const int GatherGroupsSkippedMax = 64;
+
     private long _target;
     private long _seen;
     private TimeSpan _timeout;
@@ -20,7 +34,7 @@ internal sealed class CommitDelay
     /// </summary>
     public bool Begin(int waiters, long groupBytes, TimeSpan groupTime, long stagedBytes)
     {
-        if (waiters < Limits.GatherWaitersMin || groupBytes == 0)
+        if (waiters < GatherWaitersMin || groupBytes == 0)
         {
             return false;
         }
@@ -65,7 +79,7 @@ internal sealed class CommitDelay
             return true;
         }
 
-        return ++_idlePolls < Limits.GatherLooksMax || EndLate();
+        return ++_idlePolls < GatherLooksMax || EndLate();
     }
 
     private bool EndLate()
@@ -77,7 +91,7 @@ internal sealed class CommitDelay
         else
         {
             _groupsToSkip = _skipNext;
-            _skipNext = Math.Min(_skipNext * 2, Limits.GatherGroupsSkippedMax);
+            _skipNext = Math.Min(_skipNext * 2, GatherGroupsSkippedMax);
         }
 
         return false;

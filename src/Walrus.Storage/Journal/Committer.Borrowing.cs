@@ -11,7 +11,8 @@ internal sealed partial class Committer
 
     private readonly Action _step;
 
-    private bool IsLoadLight => _lastWaiters < Limits.GatherWaitersMin && Budget.Bytes <= BorrowedBytesMax && !_isStarved && !_stopping;
+    private bool IsLoadLight =>
+        _lastWaiters < CommitDelay.GatherWaitersMin && Budget.Bytes <= BorrowedBytesMax && !_isStarved && !_stopping;
 
     private bool TryBorrowCaller() => IsLoadLight && !_isGroupRunning && _worker.TryBorrowCaller(_step);
 

@@ -88,7 +88,7 @@ internal sealed partial class Committer
 
     private void TakeQueued()
     {
-        bool isAlone = Together.TryEnter(Limits.WriteGroupPatience);
+        bool isAlone = Together.TryEnter(WriteGroupPatience);
         lock (_queueGate)
         {
             _hasQueued = false;
@@ -138,7 +138,7 @@ internal sealed partial class Committer
             _ = _pending.Dequeue();
             _group.Add(work);
             needsFlush |= work.NeedsFlush;
-            if (_flusher.UnflushedBytes > Limits.FlushGroupBytesMax && needsFlush)
+            if (_flusher.UnflushedBytes > FlushGroupBytesMax && needsFlush)
             {
                 break;
             }

@@ -13,6 +13,17 @@ namespace Walrus.Storage.Journal;
 /// </remarks>
 internal sealed partial class Committer : IDisposable
 {
+    /// <summary>
+    /// Bytes that one group commit writes before it flushes, so that a small durable append does not wait long behind a bulk load.
+    /// </summary>
+    private const long FlushGroupBytesMax = 8L * 1024 * 1024;
+
+    /// <summary>
+    /// How long the journal waits for a caller to finish queueing writes that must share one flush. The limit keeps a bug in the caller
+    /// from stopping the engine.
+    /// </summary>
+    public static readonly TimeSpan WriteGroupPatience = TimeSpan.FromSeconds(1);
+
     private readonly JournalWriter _writer;
     private readonly Flusher _flusher;
     private readonly EngineHealth _health;
@@ -82,7 +93,7 @@ internal sealed partial class Committer : IDisposable
 
     /// <summary>
     /// The lock that a caller holds while it queues commands that must share one group commit. The committer waits for this lock before it
-    /// starts a group, for at most <see cref="Limits.WriteGroupPatience"/>.
+    /// starts a group, for at most <see cref="WriteGroupPatience"/>.
     /// </summary>
     public Lock Together { get; } = new();
 

@@ -9,6 +9,14 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class DiskFullRetryWriter
 {
+    /// <summary>
+    /// How long a journal write waits for free disk space on a copy-on-write file system, where even an overwrite needs new space.
+    /// </summary>
+    private static readonly TimeSpan JournalRoomPatience = TimeSpan.FromMinutes(5);
+
+    /// <summary>Retry interval while a journal write waits for free space.</summary>
+    private static readonly TimeSpan JournalRoomLookDelay = TimeSpan.FromMilliseconds(100);
+
     private readonly object _rest = new();
 
     /// <summary>Called on the writing thread after each disk-full error. Must not block.</summary>
@@ -25,12 +33,12 @@ internal sealed class DiskFullRetryWriter
                 file.Write(position, bytes);
                 return;
             }
-            catch (DiskFullException) when (file.IsCopyOnWrite && Stopwatch.GetElapsedTime(began) < Limits.JournalRoomPatience)
+            catch (DiskFullException) when (file.IsCopyOnWrite && Stopwatch.GetElapsedTime(began) < JournalRoomPatience)
             {
                 OnLacking?.Invoke();
                 lock (_rest)
                 {
-                    _ = Monitor.Wait(_rest, Limits.JournalRoomLookDelay); // Never pulsed: this is a timed wait.
+                    _ = Monitor.Wait(_rest, JournalRoomLookDelay); // Never pulsed: this is a timed wait.
                 }
             }
         }

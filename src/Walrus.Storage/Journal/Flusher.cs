@@ -109,7 +109,7 @@ internal sealed class Flusher(JournalWriter writer, EngineHealth health, Storage
     /// </summary>
     public void FlushGroup()
     {
-        WritebackPacer? paced = VolatileBytes >= Limits.JournalBehindBytesMin ? writer.Current.WritesBehind : null;
+        WritebackPacer? paced = VolatileBytes >= DiskThroughputEstimator.JournalBehindBytesMin ? writer.Current.WritesBehind : null;
         long since = time.GetTimestamp();
         Flush();
         paced?.CountWait(time.GetElapsedTime(since));

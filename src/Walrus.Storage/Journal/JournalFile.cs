@@ -1,3 +1,4 @@
+using Walrus.Storage.Files;
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Format;
 
@@ -121,7 +122,7 @@ internal sealed class JournalFile(
     /// <exception cref="StorageException">The file cannot be written.</exception>
     public void DrainPages()
     {
-        DrainTo(Limits.DirectIoBlockBytes);
+        DrainTo(AlignedBuffer.DirectIoBlockBytes);
         WritesBehind?.BeginPieces();
     }
 

@@ -15,6 +15,12 @@ namespace Walrus.Storage.Journal;
 /// </remarks>
 internal sealed unsafe class JournalStage : IDisposable
 {
+    /// <summary>Size of the journal write buffer. Must be a power of two. Sized to fit the L2 cache.</summary>
+    public const int StageBytes = 1024 * 1024;
+
+    /// <summary>The largest journal record that goes through the write buffer. Larger records are written directly to the file.</summary>
+    public const int StagedRecordBytesMax = 64 * 1024;
+
     private readonly IJournalFile? _file;
     private readonly byte[]? _memory;
     private readonly byte* _bytes;
@@ -39,7 +45,7 @@ internal sealed unsafe class JournalStage : IDisposable
     }
 
     /// <summary>The size of the backing file.</summary>
-    public static long FileBytes => Limits.JournalStageBytes + Limits.JournalStagedRecordBytesMax;
+    public static long FileBytes => StageBytes + StagedRecordBytesMax;
 
     /// <summary>True if the buffer is file-backed and survives a process crash.</summary>
     public bool IsFileBacked => _file is not null;
@@ -56,10 +62,10 @@ internal sealed unsafe class JournalStage : IDisposable
     public void Keep(int position, int bytes)
     {
         int at = Index(position);
-        int over = at + bytes - Limits.JournalStageBytes;
+        int over = at + bytes - StageBytes;
         if (over > 0)
         {
-            new Span<byte>(_bytes + Limits.JournalStageBytes, over).CopyTo(new Span<byte>(_bytes, over));
+            new Span<byte>(_bytes + StageBytes, over).CopyTo(new Span<byte>(_bytes, over));
         }
 
         KeepBehind(position, 0, bytes);
@@ -81,7 +87,7 @@ internal sealed unsafe class JournalStage : IDisposable
     public ReadOnlySpan<byte> Piece(int position, int bytes)
     {
         int at = Index(position);
-        return new ReadOnlySpan<byte>(_bytes + at, Math.Min(bytes, Limits.JournalStageBytes - at));
+        return new ReadOnlySpan<byte>(_bytes + at, Math.Min(bytes, StageBytes - at));
     }
 
     /// <summary>Copies buffered bytes. The caller must check afterwards that they were not overwritten concurrently.</summary>
@@ -91,7 +97,7 @@ internal sealed unsafe class JournalStage : IDisposable
         while (!into.IsEmpty)
         {
             int at = Index(position);
-            int count = Math.Min(into.Length, Limits.JournalStageBytes - at);
+            int count = Math.Min(into.Length, StageBytes - at);
             if (_memory is null)
             {
                 _file!.Read(at, into[..count]);
@@ -121,5 +127,5 @@ internal sealed unsafe class JournalStage : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _file?.Dispose();
 
-    private int Index(int position) => (position - _origin) & (Limits.JournalStageBytes - 1);
+    private int Index(int position) => (position - _origin) & (StageBytes - 1);
 }

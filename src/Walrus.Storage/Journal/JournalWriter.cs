@@ -21,6 +21,18 @@ internal sealed class JournalWriter(
     TimeProvider time,
     EngineEvents events)
 {
+    /// <summary>Minimum bytes per journal file reserved for trim and delete records, so that they succeed on a full disk.</summary>
+    public const int JournalFreeingReserveBytes = 2 * 1024;
+
+    /// <summary>Fraction (1/n) of a journal file reserved for trim and delete records.</summary>
+    public const int FreeingShareOfFile = 64;
+
+    /// <summary>
+    /// The fraction (1/n) at the end of the active journal file that ordinary appends leave free while the next file is not ready. Raft and
+    /// the engine's key-value store can still write there.
+    /// </summary>
+    private const int HeadroomShareOfFile = 16;
+
     private readonly WritebackPacer _behind = new(time);
     private readonly OpenBatchBuffer _note = new(stage);
     private readonly int _reserveBytes = ReserveBytes(ring.FilesEverMax, ring.FileBytes);
@@ -96,10 +108,10 @@ internal sealed class JournalWriter(
     public long UnflushedBytesMax => Current.WritesBehind?.UnflushedBytesMax ?? UnpacedBytesMax;
 
     /// <summary>The value of <see cref="UnflushedBytesMax"/> when disk throughput is not measured.</summary>
-    public long UnpacedBytesMax { get; init; } = Limits.UnflushedBytesMax;
+    public long UnpacedBytesMax { get; init; } = FsyncSchedule.UnflushedBytesMax;
 
     /// <summary>The append queue size at which backpressure starts. Adapts to disk throughput to limit flush latency.</summary>
-    public long QueueBytesMax => Current.WritesBehind?.QueueBytes ?? Limits.StagedBytesMax;
+    public long QueueBytesMax => Current.WritesBehind?.QueueBytes ?? StagingBudget.StagedBytesMax;
 
     /// <inheritdoc cref="WritebackPacer.IsDiskLate"/>
     public bool IsDiskLate => _behind.IsDiskLate;
@@ -145,7 +157,7 @@ internal sealed class JournalWriter(
     /// </summary>
     public bool IsJournalNearlyFull(long queuedBytes) =>
         !ring.IsNextReady
-        && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / Limits.JournalHeadroomShareOfFile);
+        && Current.End + queuedBytes + _reserveBytes > ring.FileBytes - (ring.FileBytes / HeadroomShareOfFile);
 
     /// <summary>
     /// Appends a journal record and returns its byte position. The caller must first ensure that it fits, and must call
@@ -158,7 +170,7 @@ internal sealed class JournalWriter(
     {
         int at = _next;
         int bytes = frame.Length + body.Length;
-        if (bytes > Limits.JournalStagedRecordBytesMax)
+        if (bytes > JournalStage.StagedRecordBytesMax)
         {
             WriteLarge(frame, body);
             return at;
@@ -182,7 +194,7 @@ internal sealed class JournalWriter(
 
         // Leave one maximum-size record of the buffer unused. If a record is only partly copied to the journal file, its start must not be
         // overwritten, because recovery needs the whole record from the buffer.
-        if (_next + RecordFrame.PaddedBytes(recordBytes) - Current.Written > Limits.JournalStageBytes - Limits.JournalStagedRecordBytesMax)
+        if (_next + RecordFrame.PaddedBytes(recordBytes) - Current.Written > JournalStage.StageBytes - JournalStage.StagedRecordBytesMax)
         {
             Current.Publish(_next);
             Current.DrainPages();
@@ -316,7 +328,7 @@ internal sealed class JournalWriter(
     }
 
     private static int FreeingReserveBytes(long fileBytes) =>
-        (int)Math.Max(Limits.JournalFreeingReserveBytes, fileBytes / Limits.JournalFreeingShareOfFile);
+        (int)Math.Max(JournalFreeingReserveBytes, fileBytes / FreeingShareOfFile);
 
     /// <summary>Bytes at the end of the file that a record must leave free.</summary>
     private int ReservedBytes(JournalReserve reserve) => reserve switch

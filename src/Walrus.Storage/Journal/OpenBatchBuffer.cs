@@ -15,11 +15,14 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class OpenBatchBuffer(JournalStage stage)
 {
+    /// <summary>Maximum size of the record batch in which the journal's write buffer collects consecutive single-entry appends.</summary>
+    public const int JournalOpenBatchBytesMax = 16 * 1024;
+
     /// <summary>The write buffer space needed for a record batch that appends can still join.</summary>
-    public const int PlaceBytes = RecordAt + Limits.JournalOpenBatchBytesMax;
+    public const int PlaceBytes = RecordAt + JournalOpenBatchBytesMax;
 
     private const int ExtentBytes = sizeof(int) + sizeof(uint);
-    private const int ExtentsAt = Limits.JournalOpenBatchBytesMax;
+    private const int ExtentsAt = JournalOpenBatchBytesMax;
     private const int RecordAt = ExtentsAt + (2 * ExtentBytes);
 
     private int _position;
@@ -92,7 +95,7 @@ internal sealed class OpenBatchBuffer(JournalStage stage)
     private static int CoveredBytes(ReadOnlySpan<byte> place, int turn)
     {
         ReadOnlySpan<byte> extent = place[ExtentAt(turn)..];
-        int bytes = Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(extent), 0, Limits.JournalOpenBatchBytesMax);
+        int bytes = Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(extent), 0, JournalOpenBatchBytesMax);
         return Crc32C.Compute(place.Slice(RecordAt, bytes)) == BinaryPrimitives.ReadUInt32LittleEndian(extent[sizeof(int)..]) ? bytes : 0;
     }
 }

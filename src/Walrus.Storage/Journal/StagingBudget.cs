@@ -10,6 +10,9 @@ namespace Walrus.Storage.Journal;
 /// <param name="isRingShort">Returns true while appends should wait for the next journal file.</param>
 internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingShort)
 {
+    /// <summary>Maximum queued bytes not yet written to the journal. Further appends wait.</summary>
+    public const long StagedBytesMax = 64L * 1024 * 1024;
+
     private readonly ChangeSignal _room = new();
     private Task _lastInLine = Task.CompletedTask;
     private long _bytes;
@@ -37,7 +40,7 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
     /// <summary>Wakes the callers that wait for commit queue capacity. Call after <see cref="Return"/>.</summary>
     public void SignalRoom()
     {
-        if (Bytes <= Limits.StagedBytesMax)
+        if (Bytes <= StagedBytesMax)
         {
             _room.Raise();
         }
@@ -60,7 +63,7 @@ internal sealed class StagingBudget(Func<long> queueBytesMax, Func<bool> isRingS
     private Task RingChange() => _room.Next() is var change && isRingShort() ? change : Task.CompletedTask;
 
     /// <summary>An oversized request is admitted when the queue is empty.</summary>
-    private static bool Fits(long staged, int bytes) => staged + bytes <= Limits.StagedBytesMax || staged == 0;
+    private static bool Fits(long staged, int bytes) => staged + bytes <= StagedBytesMax || staged == 0;
 
     /// <summary>
     /// Tries once to reserve queue capacity. Returns false if the queue is full or another thread changed the count concurrently.

@@ -9,6 +9,12 @@ namespace Walrus.Storage.Journal;
 /// </summary>
 internal sealed class WritebackPacer(TimeProvider time) : PoolJob
 {
+    /// <summary>The limit on unflushed journal bytes is lowered on a slow disk, but never below this value.</summary>
+    public const long UnflushedBytesMin = 8L * 1024 * 1024;
+
+    /// <summary>The upper limit for how many bytes journal writes may run ahead of disk writeback before appends wait.</summary>
+    public const int JournalBehindBytesMax = 10 * 1024 * 1024;
+
     private const int PiecesOfWindow = 5;
 
     /// <summary>Chunks are page-aligned for every supported page size.</summary>
@@ -43,14 +49,16 @@ internal sealed class WritebackPacer(TimeProvider time) : PoolJob
     public int QueueBytes => _pace.Bytes;
 
     /// <summary>The number of bytes not yet written back to the disk above which appends wait.</summary>
-    public int WindowBytes => Math.Min(_pace.Bytes, Limits.JournalBehindBytesMax);
+    public int WindowBytes => Math.Min(_pace.Bytes, JournalBehindBytesMax);
 
     /// <summary>
     /// The number of unflushed bytes above which appends wait for a flush. The limit stays at its maximum on disks where every flush is
     /// slow, because a lower limit would only reduce throughput there.
     /// </summary>
     public long UnflushedBytesMax =>
-        _canFlushQuickly ? Math.Clamp(2L * _pace.Bytes, Limits.UnflushedBytesMin, Limits.UnflushedBytesMax) : Limits.UnflushedBytesMax;
+        _canFlushQuickly
+            ? Math.Clamp(2L * _pace.Bytes, UnflushedBytesMin, FsyncSchedule.UnflushedBytesMax)
+            : FsyncSchedule.UnflushedBytesMax;
 
     private int PieceBytes => (WindowBytes / PiecesOfWindow) & -PageBytesMax;
 

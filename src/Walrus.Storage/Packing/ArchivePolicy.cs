@@ -23,18 +23,30 @@ internal readonly record struct JournalFileStats(long FileBytes, long LiveBytes,
 /// Thresholds for keeping a full journal file as long-term storage instead of rewriting it: the minimum average size of its contiguous
 /// single-partition ranges, and of its batches.
 /// </summary>
-internal sealed record ArchiveThresholds(int StretchBytesMin = Limits.KeptStretchBytesMin, int BatchBytesMin = Limits.KeptBatchBytesMin)
+internal sealed record ArchiveThresholds(
+    int StretchBytesMin = ArchivePolicy.KeptStretchBytesMin, int BatchBytesMin = ArchiveThresholds.KeptBatchBytesMin)
 {
+    /// <summary>
+    /// Minimum average batch size for a full journal file to be kept as long-term storage. With smaller batches, rewriting the file to
+    /// merge them is worthwhile.
+    /// </summary>
+    public const int KeptBatchBytesMin = 512;
+
+    /// <summary>
+    /// Minimum percentage of live data for a full journal file to be kept as long-term storage instead of being rewritten.
+    /// </summary>
+    private const int KeptLivePercentMin = 50;
+
     /// <summary>
     /// The percentage of a full journal file that must be undeleted entries for the file to be kept instead of rewritten.
     /// </summary>
-    public int LivePercentMin { get; init; } = Limits.KeptLivePercentMin;
+    public int LivePercentMin { get; init; } = KeptLivePercentMin;
 
     /// <summary>
     /// Applies while appends wait for journal space. If a full journal file's runs of data for one partition average at least this many
     /// bytes, the file is kept as it is. This saves copying it to a new file sorted by partition.
     /// </summary>
-    public int LateStretchBytesMin { get; init; } = Limits.KeptLateStretchBytesMin;
+    public int LateStretchBytesMin { get; init; } = ArchivePolicy.KeptLateStretchBytesMin;
 
     /// <summary>The least rate of a bulk load. Below it, writing each record twice takes little of any disk's bandwidth.</summary>
     public long BulkBytesPerSecondMin { get; init; } = 4 * 1024 * 1024;
@@ -55,6 +67,24 @@ internal sealed record ArchiveThresholds(int StretchBytesMin = Limits.KeptStretc
 /// </summary>
 internal static class ArchivePolicy
 {
+    /// <summary>
+    /// A full journal file is kept as long-term storage, instead of being rewritten in partition order, only if its contiguous
+    /// single-partition ranges average at least this many bytes.
+    /// </summary>
+    public const int KeptStretchBytesMin = 16 * 1024;
+
+    /// <summary>
+    /// The lower threshold that replaces <see cref="KeptStretchBytesMin"/> while appends wait for journal space, so that more journal files
+    /// are kept instead of being rewritten.
+    /// </summary>
+    public const int KeptLateStretchBytesMin = 8 * 1024;
+
+    /// <summary>
+    /// While appends wait for journal space, a full journal file with up to this many partitions is kept as long-term storage instead of
+    /// being rewritten, however fragmented it is.
+    /// </summary>
+    private const int KeptLatePartitionsMax = 4;
+
     /// <summary>True if saving the second write of each record matters more than the cheaper flushes of a recycled file.</summary>
     public static bool IsBulk(in JournalLoad load, ArchiveThresholds bounds) =>
         load.FileBytes >= bounds.BulkFileBytesMin
@@ -75,7 +105,7 @@ internal static class ArchivePolicy
         long stretchBytes = file.LiveBytes / file.Stretches;
         return file.IsLate
             ? stretchBytes >= bounds.LateStretchBytesMin
-                || (file.Partitions <= Limits.KeptLatePartitionsMax && stretchBytes >= bounds.BatchBytesMin)
+                || (file.Partitions <= KeptLatePartitionsMax && stretchBytes >= bounds.BatchBytesMin)
             : !file.Compresses && stretchBytes >= bounds.StretchBytesMin && file.LiveBytes / file.Batches >= bounds.BatchBytesMin;
     }
 }

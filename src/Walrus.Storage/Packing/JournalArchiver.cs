@@ -1,4 +1,5 @@
 using Walrus.Storage.Journal;
+using Walrus.Storage.Packs;
 using Walrus.Storage.Topics;
 using Walrus.Storage.Workers;
 
@@ -10,6 +11,14 @@ namespace Walrus.Storage.Packing;
 /// </summary>
 internal sealed class JournalArchiver : IDisposable
 {
+    /// <summary>Retry interval after a disk-full error.</summary>
+    public static readonly TimeSpan RoomRetryDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Delay between the writes that archive a journal file, while the journal has free space. Avoids I/O bursts that would delay flushes.
+    /// </summary>
+    public static readonly TimeSpan PackRest = TimeSpan.FromMilliseconds(30);
+
     private readonly EngineContext _context;
     private readonly ArchiveWriter _history;
     private readonly EngineWorker _worker;
@@ -104,7 +113,7 @@ internal sealed class JournalArchiver : IDisposable
             _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(fault));
             _context.Committer.SpaceChanged(noRoomBecause: fault);
             _isPaused = true;
-            _ = _retry.Change(Limits.RoomRetryDelay, Timeout.InfiniteTimeSpan);
+            _ = _retry.Change(RoomRetryDelay, Timeout.InfiniteTimeSpan);
         }
         catch (EngineFailedException)
         {
@@ -175,7 +184,7 @@ internal sealed class JournalArchiver : IDisposable
             }
 
             _context.Events.Watched?.Raise(new EngineEvent.RoomLacking(rejection));
-            _ = _retry.Change(Limits.RoomRetryDelay, Timeout.InfiniteTimeSpan);
+            _ = _retry.Change(RoomRetryDelay, Timeout.InfiniteTimeSpan);
         }
         else if (hasChanged)
         {
@@ -231,7 +240,7 @@ internal sealed class JournalArchiver : IDisposable
         }
 
         // Archiving a file must not take longer than filling the next one.
-        TimeSpan timePerStep = _fillTime / Math.Max(Ring.FileBytes / Limits.PackWriteBytes, 1);
+        TimeSpan timePerStep = _fillTime / Math.Max(Ring.FileBytes / PackOutput.WriteBytes, 1);
 
         // A write returns once it is in the disk's cache, so the budget alone allows bursts that the next flush has to write out.
         TimeSpan spread = (timePerStep / 2) - stepDuration;
@@ -240,9 +249,9 @@ internal sealed class JournalArchiver : IDisposable
             delay = spread;
         }
 
-        if (timePerStep > Limits.PackRest)
+        if (timePerStep > PackRest)
         {
-            _ = _worker.Pause(Limits.PackRest);
+            _ = _worker.Pause(PackRest);
         }
         else if (delay > TimeSpan.Zero && timePerStep > stepDuration + delay)
         {

@@ -12,6 +12,12 @@ namespace Walrus.Storage.Packing;
 /// </summary>
 internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalog, PackSet packSet, Flusher flusher, RecentReads reads)
 {
+    /// <summary>
+    /// A full journal file can be kept as long-term storage. While consumers are reading, up to this many bytes of the newest such files
+    /// stay in the page cache.
+    /// </summary>
+    private const int KeptCachedBytes = 256 * 1024 * 1024;
+
     private readonly Queue<PackReader> _cached = new();
 
     /// <summary>
@@ -39,7 +45,7 @@ internal sealed class JournalFileRetainer(IFileSystem files, StoreCatalog catalo
     {
         pack.NotePageCache(isCached: true);
         _cached.Enqueue(pack);
-        long bytesMax = reads.Any ? Limits.KeptCachedBytes : 0;
+        long bytesMax = reads.Any ? KeptCachedBytes : 0;
         try
         {
             while (_cached.Count * fileBytes > bytesMax && _cached.TryDequeue(out PackReader? oldest))

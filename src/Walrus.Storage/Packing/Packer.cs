@@ -63,7 +63,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
         using PackWriter writer = new(target, packSet.Identity, id, source.Generation);
         using PackBatchWriter feed = new(writer, encoding);
         using RecordBuffer room = new();
-        long restAt = Limits.PackWriteBytes;
+        long restAt = PackOutput.WriteBytes;
         foreach ((PartitionLog log, JournalRun run) in runs)
         {
             feed.Begin(log.Id, run.First);
@@ -77,7 +77,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
 
                 if (writer.Position >= restAt)
                 {
-                    restAt = writer.Position + Limits.PackWriteBytes;
+                    restAt = writer.Position + PackOutput.WriteBytes;
                     rest();
                 }
             }
@@ -90,7 +90,7 @@ internal sealed class Packer(PackEncoding encoding, StoreCatalog catalog, PackSe
     /// <summary>Saves one copy of a batch that is too large to be merged.</summary>
     private bool TryCopyLarge(PackBatchWriter feed, JournalFile source, in BatchSlot slot, PartitionLog log)
     {
-        if (slot.IsCut || slot.RecordBytes - RecordFrame.Bytes <= Limits.PackJoinedPlainBytesMax)
+        if (slot.IsCut || slot.RecordBytes - RecordFrame.Bytes <= PackEncoding.JoinedPlainBytesMax)
         {
             return false;
         }

@@ -6,6 +6,15 @@ namespace Walrus.Storage.Packs;
 /// <summary>Holds the compression settings and state for writing packs.</summary>
 internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackPressure> pressure, StorageLog log)
 {
+    /// <summary>
+    /// Maximum uncompressed size of a record batch formed by joining small batches while writing a compressed data file. Kept small because
+    /// every read decompresses a whole batch.
+    /// </summary>
+    public const int PackJoinedBytesMax = 256 * 1024;
+
+    /// <summary>Maximum size of a record batch formed by joining small batches while writing an uncompressed data file.</summary>
+    public const int JoinedPlainBytesMax = 64 * 1024;
+
     private readonly BatchDecompressor _decompressor = new(codecs);
     private bool _isDistrusted;
 
@@ -15,7 +24,7 @@ internal sealed class PackEncoding(Codecs codecs, CodecChoice choice, Func<PackP
     public bool MayCompress => choice.Code != CompressionCode.None && !_isDistrusted && CompressionPolicy.HasTime(pressure());
 
     /// <summary>The maximum uncompressed size of a merged batch.</summary>
-    public static int JoinedBytesMax(bool compresses) => compresses ? Limits.PackJoinedBytesMax : Limits.PackJoinedPlainBytesMax;
+    public static int JoinedBytesMax(bool compresses) => compresses ? PackJoinedBytesMax : JoinedPlainBytesMax;
 
     /// <summary>Creates a compressor, or returns null if compression is off. The caller disposes it.</summary>
     public BatchCompressor? NewCompressor() => codecs.Find(choice.Code) is { } codec ? new BatchCompressor(codec, choice.Level) : null;

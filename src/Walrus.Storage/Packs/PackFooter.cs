@@ -63,7 +63,7 @@ internal static class PackFooter
                 : run.Position == at
                     && run.Bytes <= footerPosition - at
                     && run.Between == 0
-                    && (run.IndexItems - 1L) * Limits.PackIndexStrideBytes < run.Bytes;
+                    && (run.IndexItems - 1L) * PackIndexItem.StrideBytes < run.Bytes;
             if (run.Partition <= before || !isInPlace || !IsPossible(run))
             {
                 return false;

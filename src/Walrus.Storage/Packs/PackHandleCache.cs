@@ -2,9 +2,12 @@ using Walrus.Storage.Files;
 
 namespace Walrus.Storage.Packs;
 
-/// <summary>An LRU cache of pack file handles. Handles in use may exceed <see cref="Limits.OpenPackFilesMax"/>. Thread-safe.</summary>
+/// <summary>An LRU cache of pack file handles. Handles in use may exceed <see cref="OpenPackFilesMax"/>. Thread-safe.</summary>
 internal sealed class PackHandleCache(IFileSystem files) : IDisposable
 {
+    /// <summary>Maximum open pack file handles.</summary>
+    public const int OpenPackFilesMax = 256;
+
     private readonly Lock _gate = new();
     private readonly LinkedList<Handle> _open = [];
     private volatile bool _isDisposed;
@@ -150,7 +153,7 @@ internal sealed class PackHandleCache(IFileSystem files) : IDisposable
                 _node.List?.Remove(_node);
                 owner._open.AddFirst(_node);
                 _readers++;
-                owner.Close(Limits.OpenPackFilesMax);
+                owner.Close(OpenPackFilesMax);
                 return _file;
             }
         }

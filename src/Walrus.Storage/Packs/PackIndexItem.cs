@@ -3,12 +3,15 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// An item of a partition's sparse index in a pack file, written about every <see cref="Limits.PackIndexStrideBytes"/> bytes: <c>i64 base
+/// An item of a partition's sparse index in a pack file, written about every <see cref="StrideBytes"/> bytes: <c>i64 base
 /// offset, i64 position, i64 max timestamp</c>. If the batches stay in a journal file, each item describes one contiguous byte range
 /// instead: <c>i64 base offset, u32 position, u32 length, i64 max timestamp</c>.
 /// </summary>
 internal readonly record struct PackIndexItem(Offset Base, long Position, EntryTimestamp MaxTimestamp)
 {
+    /// <summary>Bytes between the items of the sparse offset index in a pack (an immutable data file).</summary>
+    public const int StrideBytes = 64 * 1024;
+
     /// <summary>The encoded size of one sparse index item.</summary>
     public const int ItemBytes = 3 * sizeof(long);
 

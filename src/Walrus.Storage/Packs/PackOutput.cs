@@ -6,11 +6,20 @@ using Walrus.Storage.Format;
 namespace Walrus.Storage.Packs;
 
 /// <summary>
-/// Double-buffered sequential output for a pack, in chunks of <see cref="Limits.PackWriteBytes"/>. Does not own the file and must be
+/// Double-buffered sequential output for a pack, in chunks of <see cref="WriteBytes"/>. Does not own the file and must be
 /// disposed first. Unusable after an I/O error.
 /// </summary>
 internal sealed class PackOutput : IDisposable
 {
+    /// <summary>Size of each write to a pack file.</summary>
+    public const int WriteBytes = 1024 * 1024;
+
+    /// <summary>
+    /// How many bytes of a pack (an immutable data file) are written between flushes. Otherwise a journal flush could have to wait until
+    /// the disk has written the whole pack from its cache.
+    /// </summary>
+    public const int FlushBytes = 16 * WriteBytes;
+
     /// <summary>A piece of this size is still in the CPU cache when its checksum is computed.</summary>
     private const int CachedBytesMax = 256 * 1024;
 
@@ -26,9 +35,9 @@ internal sealed class PackOutput : IDisposable
     public PackOutput(IFile file, in PackHeader header)
     {
         _file = file;
-        _memory = file is OutputFile ? new DirectIoMemory(2 * Limits.PackWriteBytes) : null;
-        _filling = _memory?.Take(Limits.PackWriteBytes) ?? new(Limits.PackWriteBytes);
-        _writing = _memory?.Take(Limits.PackWriteBytes) ?? new(Limits.PackWriteBytes);
+        _memory = file is OutputFile ? new DirectIoMemory(2 * WriteBytes) : null;
+        _filling = _memory?.Take(WriteBytes) ?? new(WriteBytes);
+        _writing = _memory?.Take(WriteBytes) ?? new(WriteBytes);
         header.Write(_filling.Span);
         _buffered = PackHeader.Bytes;
     }
@@ -45,7 +54,7 @@ internal sealed class PackOutput : IDisposable
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         while (!bytes.IsEmpty)
         {
-            int taken = Math.Min(bytes.Length, Limits.PackWriteBytes - _buffered);
+            int taken = Math.Min(bytes.Length, WriteBytes - _buffered);
             bytes[..taken].CopyTo(_filling.Span[_buffered..]);
             bytes = bytes[taken..];
             Advance(taken);
@@ -58,7 +67,7 @@ internal sealed class PackOutput : IDisposable
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         for (int done = 0; done < bytes;)
         {
-            int taken = Math.Min(Math.Min(bytes - done, CachedBytesMax), Limits.PackWriteBytes - _buffered);
+            int taken = Math.Min(Math.Min(bytes - done, CachedBytesMax), WriteBytes - _buffered);
             Span<byte> piece = _filling.Span.Slice(_buffered, taken);
             source.Read(position + done, piece);
             crc = Crc32C.Append(crc, piece);
@@ -153,7 +162,7 @@ internal sealed class PackOutput : IDisposable
     private void Advance(int bytes)
     {
         _buffered += bytes;
-        if (_buffered == Limits.PackWriteBytes)
+        if (_buffered == WriteBytes)
         {
             WriteBuffered();
         }
@@ -166,7 +175,7 @@ internal sealed class PackOutput : IDisposable
         (_filling, _writing) = (_writing, _filling);
         _written += _buffered;
         _buffered = 0;
-        if (_written % Limits.PackFlushBytes == 0)
+        if (_written % FlushBytes == 0)
         {
             _file.FinishWrites();
             _file.Flush();

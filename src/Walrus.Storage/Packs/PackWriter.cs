@@ -198,7 +198,7 @@ internal sealed class PackWriter : IDisposable
     /// <summary>Updates the current partition's sparse index and statistics for the next batch.</summary>
     private PackRun Count(in PackRun run, in BatchHeader batch, int storedBytes, int plainBytes, EntryTimestamp min, EntryTimestamp max)
     {
-        bool beginsStretch = run.IndexItems == 0 || Position - _index[^1].Position >= Limits.PackIndexStrideBytes;
+        bool beginsStretch = run.IndexItems == 0 || Position - _index[^1].Position >= PackIndexItem.StrideBytes;
         if (beginsStretch)
         {
             _index.Add(new PackIndexItem(batch.BaseOffset, Position, max));

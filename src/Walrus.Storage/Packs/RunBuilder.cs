@@ -41,7 +41,7 @@ internal sealed class RunBuilder(PartitionId partition, Offset first)
 
     public void Add(OffsetRange offsets, long position, int paddedBytes, EntryTimestamp latest)
     {
-        if (Index is [.., var last] && last.End == position && last.Bytes < Limits.PackIndexStrideBytes)
+        if (Index is [.., var last] && last.End == position && last.Bytes < PackIndexItem.StrideBytes)
         {
             Index[^1] = last with
             {

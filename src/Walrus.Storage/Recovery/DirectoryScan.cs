@@ -122,7 +122,7 @@ internal sealed class DirectoryScan(IFileSystem files, StoreFolders folders) : I
     {
         using IFile file = files.Open(path, FileOpening.ExistingReadOnly);
         long length = file.Length;
-        if (length is < Limits.JournalFileBytesMin or > Limits.JournalFileBytesMax)
+        if (length is < LogOptions.JournalFileBytesMin or > LogOptions.JournalFileBytesMax)
         {
             throw new StoreCorruptException(
                 path, length, $"invalid journal file size {length}: the file is truncated or is not a journal file");

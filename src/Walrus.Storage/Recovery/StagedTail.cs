@@ -29,7 +29,7 @@ internal sealed class StagedTail(byte[] bytes)
     /// </summary>
     public bool TryTake(int position, int end, Generation generation, ChecksumSeed salt, out FoundRecord record)
     {
-        ReadOnlySpan<byte> place = bytes.AsSpan(position & (Limits.JournalStageBytes - 1), Limits.JournalStagedRecordBytesMax);
+        ReadOnlySpan<byte> place = bytes.AsSpan(position & (JournalStage.StageBytes - 1), JournalStage.StagedRecordBytesMax);
         record = Check(place, generation, salt.At(position));
         if (!record.IsGood)
         {

@@ -29,7 +29,7 @@ internal static class SuspectFile
     {
         // Read no more per candidate position than a frame CRC can cover. Many candidates are not records, and larger reads would keep
         // refilling the buffer.
-        const int Covered = RecordFrame.Bytes + Limits.CheckpointPartBytesMax;
+        const int Covered = RecordFrame.Bytes + RecordFrame.CheckpointPartBytesMax;
         using var window = new JournalWindow(suspect.File, (int)suspect.File.Length);
         Generation newest = default;
         for (int position = JournalFileHeader.Bytes; position + RecordFrame.Bytes <= window.End; position += RecordFrame.Alignment)

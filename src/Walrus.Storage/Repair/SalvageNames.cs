@@ -29,7 +29,7 @@ internal sealed class SalvageNames(IEnumerable<TopicName> taken)
             string end = attempt == 1 ? suffix : string.Create(CultureInfo.InvariantCulture, $"{suffix}-{attempt}");
 
             // If the name is too long, shorten the stem and keep the suffix, which makes the name unique.
-            var name = new TopicName(stem[..Math.Min(stem.Length, Limits.NameCharsMax - end.Length)] + end);
+            var name = new TopicName(stem[..Math.Min(stem.Length, NameRules.CharsMax - end.Length)] + end);
             if (_taken.Add(name))
             {
                 return name;

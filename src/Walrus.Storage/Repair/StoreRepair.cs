@@ -110,7 +110,7 @@ internal sealed class StoreRepair(IFileSystem files, RepairOptions options, Func
     private static long FileBytes(StoreScanner survey) =>
         survey.Journals.Where(file => file.Check == HeaderCheck.Good)
             .Select(file => file.Header.FileBytes)
-            .DefaultIfEmpty(Limits.JournalFileBytesDefault)
+            .DefaultIfEmpty(LogOptions.JournalFileBytesDefault)
             .Max();
 
     private void CheckTarget()

@@ -4,6 +4,7 @@ using Walrus.Storage.Format;
 using Walrus.Storage.Journal;
 using Walrus.Storage.Packs;
 using Walrus.Storage.Recovery;
+using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Repair;
 
@@ -14,6 +15,9 @@ namespace Walrus.Storage.Repair;
 internal sealed class StoreWriter(
     IFileSystem files, StoreFolders folders, StoreIdentity identity, FormatLevel level, BatchDecompressor decompressor) : IDisposable
 {
+    /// <summary>Target size of each data file (pack) written when a corrupt store is repaired.</summary>
+    public const long RepairPackBytes = 256L * 1024 * 1024;
+
     private readonly List<PackPublishedBody> _packs = [];
     private readonly List<string> _made = [];
     private PackWriter? _pack;
@@ -64,7 +68,7 @@ internal sealed class StoreWriter(
 
     private void Add(PartitionId partition, ReadOnlySpan<byte> batch)
     {
-        if (_packBytes >= Limits.RepairPackBytes)
+        if (_packBytes >= RepairPackBytes)
         {
             EndPack();
         }
@@ -144,9 +148,9 @@ internal sealed class StoreWriter(
         var checkpoint = new Checkpoint(plan.NextPartition, NextPack, plan.Values, _packs, plan.Topics);
         IReadOnlyList<byte[]> records = CheckpointWriter.Records(checkpoint.Items(), generation, flushedTo: default, identity.Salt);
         long checkpointBytes = records.Sum(record => (long)record.Length);
-        while (checkpointBytes > fileBytes / Limits.CheckpointShareOfFile && fileBytes < Limits.JournalFileBytesMax)
+        while (checkpointBytes > fileBytes / StoreCatalog.CheckpointShareOfFile && fileBytes < LogOptions.JournalFileBytesMax)
         {
-            fileBytes = Math.Min(fileBytes * 2, Limits.JournalFileBytesMax);
+            fileBytes = Math.Min(fileBytes * 2, LogOptions.JournalFileBytesMax);
         }
 
         if (checkpointBytes > fileBytes / 2)

@@ -7,9 +7,12 @@ namespace Walrus.Storage.Scanning;
 /// <summary>A sliding read buffer over a file. Not thread-safe. Does not own the file.</summary>
 internal abstract class ByteWindow(long end) : IDisposable
 {
+    /// <summary>Read buffer size during recovery.</summary>
+    public const int RecoveryWindowBytes = 4 * 1024 * 1024;
+
     protected const int PageBytes = 4096;
 
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(end, PageBytes, Limits.RecoveryWindowBytes));
+    private byte[] _buffer = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(end, PageBytes, RecoveryWindowBytes));
     private long _start;
     private int _length;
 

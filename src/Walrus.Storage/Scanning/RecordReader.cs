@@ -66,7 +66,7 @@ internal sealed class RecordReader(ByteWindow window, Generation generation, Fil
         if (check == FrameCheck.Truncated)
         {
             // The checksum of a non-batch record covers its whole body, so read more bytes and check again.
-            bytes = window.From(position, RecordFrame.Bytes + Limits.CheckpointPartBytesMax);
+            bytes = window.From(position, RecordFrame.Bytes + RecordFrame.CheckpointPartBytesMax);
             check = RecordFrame.TryPeek(bytes, generation, salt.At(position), RecordFrame.RecordBytesMax, out frame);
         }
 

@@ -58,7 +58,7 @@ internal sealed class EngineEvents(TimeProvider time)
     {
         long dropped = 0;
         Channel<EngineEvent> watch = Channel.CreateBounded<EngineEvent>(
-            new BoundedChannelOptions(Limits.EventsPerWatcherMax) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true },
+            new BoundedChannelOptions(LogEngine.EventsPerWatcherMax) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true },
             _ => Interlocked.Increment(ref dropped));
         Add(watch);
         try

@@ -21,7 +21,10 @@ internal sealed class DirectAppend(
     AppendTimeRecorder times,
     BatchBuilder builder)
 {
-    private const int SharedEntryBytesMax = Limits.JournalOpenBatchBytesMax / 4;
+    /// <summary>Buffered bytes that trigger a write to the journal file.</summary>
+    public const int JournalDrainBytes = 256 * 1024;
+
+    private const int SharedEntryBytesMax = OpenBatchBuffer.JournalOpenBatchBytesMax / 4;
 
     // The partition of the last batch, the position at which its append began, and whether it is still open.
     private PartitionIndex? _index;
@@ -44,14 +47,15 @@ internal sealed class DirectAppend(
         try
         {
             OpenBatchBuffer? note = MayShare(index, entries, bytesMax) ? writer.Note : null;
-            if (note is null || builder.RecordBytes + bytesMax > Limits.JournalOpenBatchBytesMax || index.IsTimeDue(now))
+            if (note is null || builder.RecordBytes + bytesMax > OpenBatchBuffer.JournalOpenBatchBytesMax || index.IsTimeDue(now))
             {
                 committer.CloseBatch();
             }
 
             if (!_isOpen)
             {
-                if (!MayWrite(index, note is null ? RecordFrame.Bytes + BatchHeader.Bytes + bytesMax : Limits.JournalOpenBatchBytesMax))
+                int needed = note is null ? RecordFrame.Bytes + BatchHeader.Bytes + bytesMax : OpenBatchBuffer.JournalOpenBatchBytesMax;
+                if (!MayWrite(index, needed))
                 {
                     return false;
                 }
@@ -190,7 +194,7 @@ internal sealed class DirectAppend(
             committer.AfterGroup?.Invoke(false);
         }
 
-        if (file.End - file.Written > Limits.JournalDrainBytes)
+        if (file.End - file.Written > JournalDrainBytes)
         {
             drainer.RunSoon();
         }

@@ -12,6 +12,9 @@ namespace Walrus.Storage.Topics;
 /// <summary>Services shared by an engine's partitions and background workers.</summary>
 internal sealed class EngineContext
 {
+    /// <summary>Capacity of the batch builder pool.</summary>
+    public const int PooledBatchesMax = 512;
+
     public required TimeProvider Time { get; init; }
 
     public required EngineWorkers Workers { get; init; }
@@ -66,11 +69,11 @@ internal sealed class EngineContext
 
     public AppendRequest.Pool Requests { get; } = new();
 
-    public FreeList<StagedBatch> FreeBatches { get; } = new(Limits.PooledBatchesMax);
+    public FreeList<StagedBatch> FreeBatches { get; } = new(PooledBatchesMax);
 
-    public FreeList<BatchAppendCommand> FreeReadyAppends { get; } = new(Limits.PooledBatchesMax);
+    public FreeList<BatchAppendCommand> FreeReadyAppends { get; } = new(PooledBatchesMax);
 
-    public FreeList<ReplicaAppendCommand> FreeReplicaAppends { get; } = new(Limits.PooledBatchesMax);
+    public FreeList<ReplicaAppendCommand> FreeReplicaAppends { get; } = new(PooledBatchesMax);
 
     public StagingBudget Budget => Committer.Budget;
 

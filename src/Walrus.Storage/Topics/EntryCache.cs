@@ -7,13 +7,16 @@ namespace Walrus.Storage.Topics;
 /// </summary>
 internal sealed class EntryCache
 {
+    /// <summary>Number of decoded batches cached for single-entry reads.</summary>
+    public const int CacheBatches = 32;
+
     /// <summary>The cache's associativity. A lower value lets concurrent readers evict each other's batches.</summary>
     private const int Ways = 8;
 
-    private readonly Batch?[] _batches = new Batch?[Limits.EntryCacheBatches];
+    private readonly Batch?[] _batches = new Batch?[CacheBatches];
 
     /// <summary>The number of insertions into each cache set, which determines the slot to replace next (FIFO).</summary>
-    private readonly int[] _insertions = new int[Limits.EntryCacheBatches / Ways];
+    private readonly int[] _insertions = new int[CacheBatches / Ways];
 
     /// <summary>Returns the cached entry at or after the offset, unless the partition was truncated since it was cached.</summary>
     public Entry? Find(PartitionId partition, TruncationHistory cuts, Offset at)
@@ -43,7 +46,7 @@ internal sealed class EntryCache
         Volatile.Write(ref _batches[PlaceOf(set, Interlocked.Increment(ref _insertions[set]))], new Batch(partition, cuts, entries));
     }
 
-    private static int SetOf(PartitionId partition) => (int)(partition.Value % (Limits.EntryCacheBatches / Ways));
+    private static int SetOf(PartitionId partition) => (int)(partition.Value % (CacheBatches / Ways));
 
     private static int PlaceOf(int set, int number) => (set * Ways) + (number & (Ways - 1));
 

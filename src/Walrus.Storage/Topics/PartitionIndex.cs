@@ -12,7 +12,7 @@ namespace Walrus.Storage.Topics;
 /// </summary>
 internal sealed class PartitionIndex(PartitionId partition, Offset start, Offset end, PartitionLayout found) : FlushedLog
 {
-    private static readonly ulong TimeStep = (ulong)Limits.StoredTimeStep.TotalMilliseconds;
+    private static readonly ulong TimeStep = (ulong)AppendTimeBody.StoredTimeStep.TotalMilliseconds;
 
     /// <summary>Prevents the flusher from publishing a durable end that a concurrent truncation has removed.</summary>
     private readonly Lock _endGate = new();

@@ -7,6 +7,9 @@ namespace Walrus.Storage;
 /// <content>The partition's cursors.</content>
 public sealed partial class PartitionLog
 {
+    /// <summary>Maximum cursors per partition.</summary>
+    internal const int CursorsMax = 1_000;
+
     /// <summary>Null until the first cursor exists. An empty table takes 500 bytes, and a node's replicas have no cursors.</summary>
     private ConcurrentDictionary<CursorName, Cursor>? _cursors;
 
@@ -41,12 +44,12 @@ public sealed partial class PartitionLog
         if (!name.IsPlain)
         {
             throw new ArgumentException(
-                $"'{name}' is not a valid cursor name. Use 1 to {Limits.NameCharsMax} ASCII letters, digits, '.', '_' or '-'. "
+                $"'{name}' is not a valid cursor name. Use 1 to {NameRules.CharsMax} ASCII letters, digits, '.', '_' or '-'. "
                     + "The names '.' and '..' are reserved.",
                 nameof(name));
         }
 
-        if (CursorTable.Count >= Limits.PartitionCursorsMax || !_context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfCursor(name)))
+        if (CursorTable.Count >= CursorsMax || !_context.Catalog.TryReserveCheckpointSpace(CheckpointSize.OfCursor(name)))
         {
             throw new TooManyTopicsException(Topic);
         }

@@ -15,7 +15,7 @@ public sealed partial class PartitionLog
     /// <remarks>
     /// Compression and offset gaps require the store's format level (on-disk format version) to be at least 1. The input may fill at most
     /// half a journal file, counting 40 extra bytes per batch. Journal files must therefore be at least twice the size of
-    /// <see cref="Limits.PackJoinedBytesMax"/> and of the source's largest append.
+    /// 256 KiB and of the source's largest append.
     /// </remarks>
     /// <exception cref="BatchRefusedException">A batch is invalid. Nothing was written.</exception>
     /// <exception cref="EntryTooLargeException">The batches exceed the size limit. Nothing was written.</exception>
@@ -83,7 +83,7 @@ public sealed partial class PartitionLog
     {
         ThrowIfNotAppendable();
         if (batch.Gap < 0
-            || (batch.Gap > 0 && (_context.Writer.Level < StoreLevels.Holes || batch.Gap > Limits.StartOffsetMax - End.Value)))
+            || (batch.Gap > 0 && (_context.Writer.Level < StoreLevels.Holes || batch.Gap > LogEngine.StartOffsetMax - End.Value)))
         {
             throw new BatchRefusedException(
                 Topic,

@@ -28,7 +28,7 @@ public sealed partial class PartitionLog
     public async IAsyncEnumerable<Entry> TailAsync(
         Offset from, Visibility visibility, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await foreach (ReadResult batch in TailBatchesAsync(from, Limits.ReadBytesDefault, visibility, cancellationToken))
+        await foreach (ReadResult batch in TailBatchesAsync(from, ReadBytesDefault, visibility, cancellationToken))
         {
             foreach (Entry entry in batch.ToEntries())
             {

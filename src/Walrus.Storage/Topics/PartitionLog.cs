@@ -12,6 +12,9 @@ namespace Walrus.Storage;
 /// </summary>
 public sealed partial class PartitionLog
 {
+    /// <summary>Default size limit of a batch read.</summary>
+    internal const int ReadBytesDefault = 1024 * 1024;
+
     private readonly PartitionReader _reader;
     private readonly EngineContext _context;
 
@@ -88,8 +91,8 @@ public sealed partial class PartitionLog
     }
 
     /// <summary>
-    /// Appends entries atomically as one batch. The batch is limited to <see cref="Limits.BatchEntriesMax"/> entries, to
-    /// <see cref="Limits.BatchBytesMax"/> bytes and to half a journal file. Otherwise behaves like
+    /// Appends entries atomically as one batch. The batch is limited to 1,000,000 entries, to
+    /// 17 MiB bytes and to half a journal file. Otherwise behaves like
     /// <see cref="AppendAsync(ReadOnlySpan{byte}, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="ArgumentException">The batch is empty.</exception>

@@ -61,7 +61,7 @@ internal sealed partial class PartitionReader
     {
         while (from < end)
         {
-            using ReadResult read = Read(from, Limits.ReadBytesDefault, Visibility.Written);
+            using ReadResult read = Read(from, PartitionLog.ReadBytesDefault, Visibility.Written);
             if (read.Outcome != ReadOutcome.Entries)
             {
                 if (from < index.Start)

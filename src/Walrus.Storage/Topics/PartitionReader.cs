@@ -20,6 +20,15 @@ internal sealed partial class PartitionReader(
     PackReadAhead ahead,
     RecentReads reads)
 {
+    /// <summary>How many bytes of adjacent journal records a read copies and verifies at a time. Fits the L2 cache.</summary>
+    public const int ReadStretchBytes = 64 * 1024;
+
+    /// <summary>A single-entry read caches the other entries of its batch only if the batch is at most this large.</summary>
+    public const int EntryCacheBatchBytesMax = 1024 * 1024;
+
+    /// <summary>Minimum size of a read from a pack (an immutable data file): twice the interval of its sparse index.</summary>
+    private const int PackReadBytesMin = 128 * 1024;
+
     /// <summary>
     /// Reads from an offset. With <paramref name="mayBeCompressed"/>, batches may stay compressed, so their entries cannot be enumerated.
     /// </summary>
@@ -64,7 +73,7 @@ internal sealed partial class PartitionReader(
         }
 
         using ReadResult read = Read(at, bytesMax: 1, visibility);
-        Entry[] entries = read.FirstEntries(read.Bytes <= Limits.EntryCacheBatchBytesMax ? int.MaxValue : 1);
+        Entry[] entries = read.FirstEntries(read.Bytes <= EntryCacheBatchBytesMax ? int.MaxValue : 1);
         if (entries.Length > 1 && ReferenceEquals(index.Layout.Cuts, cuts))
         {
             // No truncation happened during the read, so the entries can be cached.
@@ -164,7 +173,7 @@ internal sealed partial class PartitionReader(
         int start = slots[0].Position;
         int count = 1;
         int next = start + RecordFrame.PaddedBytes(slots[0].RecordBytes);
-        while (count < slots.Length && slots[count].Position == next && next - start < Limits.ReadStretchBytes)
+        while (count < slots.Length && slots[count].Position == next && next - start < ReadStretchBytes)
         {
             next += RecordFrame.PaddedBytes(slots[count].RecordBytes);
             count++;
@@ -231,7 +240,7 @@ internal sealed partial class PartitionReader(
 
         // The offset to report if corruption is found.
         Offset intactTo = from;
-        long wanted = Math.Max(StoredBytes(packed.Run, bytesMax), Limits.PackReadBytesMin);
+        long wanted = Math.Max(StoredBytes(packed.Run, bytesMax), PackReadBytesMin);
         byte[] buffer = BytePool.Rent((int)wanted);
         try
         {
@@ -316,7 +325,7 @@ internal sealed partial class PartitionReader(
     {
         packed.LastPlace = new PackReadPosition(next, nextPosition);
         long bytesLeftMin = packed.Run.End - nextPosition - packed.Run.Between;
-        PackedRun? following = bytesLeftMin < Limits.ReadAheadBytes ? index.Layout.FindPacked(packed.Next) : null;
+        PackedRun? following = bytesLeftMin < PackReadAhead.ReadAheadBytes ? index.Layout.FindPacked(packed.Next) : null;
         ahead.Note(packed, position, nextPosition, following);
     }
 

@@ -6,6 +6,9 @@ namespace Walrus.Storage.Topics;
 /// <summary>A partition's record accumulator. Encodes concurrent appends into shared batches, in lock acquisition order.</summary>
 internal sealed class Staging(PartitionLog log, EngineContext context)
 {
+    /// <summary>Maximum size of a record batch that the storage engine builds by combining separate appends.</summary>
+    public const int CoalescedBatchBytesMax = 256 * 1024;
+
     private readonly Lock _gate = new();
     private StagedBatch? _open;
 
@@ -34,9 +37,9 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
             throw new ArgumentException("A batch must contain at least one entry.", nameof(batch));
         }
 
-        if (batch.Length > Limits.BatchEntriesMax)
+        if (batch.Length > BatchLimits.EntriesMax)
         {
-            throw new EntryTooLargeException("The batch's entry count", batch.Length, Limits.BatchEntriesMax);
+            throw new EntryTooLargeException("The batch's entry count", batch.Length, BatchLimits.EntriesMax);
         }
 
         long total = 0;
@@ -141,19 +144,19 @@ internal sealed class Staging(PartitionLog log, EngineContext context)
     /// <summary>Returns <paramref name="bytes"/> if a batch can hold that many, and throws otherwise.</summary>
     private int CheckSize(long bytes, string what)
     {
-        long max = Math.Min(Limits.BatchBytesMax, context.Writer.RecordBytesMax) - RecordFrame.Bytes - BatchHeader.Bytes;
+        long max = Math.Min(BatchLimits.BytesMax, context.Writer.RecordBytesMax) - RecordFrame.Bytes - BatchHeader.Bytes;
         return bytes <= max ? (int)bytes : throw new EntryTooLargeException($"{what}'s size in bytes", bytes, max);
     }
 
     /// <summary>Returns the open batch if the entries can join it. Otherwise opens a new batch, which the caller must queue.</summary>
     private StagedBatch OpenFor(int bytes, int entries, ProducerStamp? producer, out bool isNew)
     {
-        int max = Math.Min(Limits.CoalescedBatchBytesMax, context.Writer.RecordBytesMax);
+        int max = Math.Min(CoalescedBatchBytesMax, context.Writer.RecordBytesMax);
         int barriers = context.Committer.Barriers;
         isNew = _open is null
             || _open.Barriers != barriers
             || _open.Builder.RecordBytes + bytes > max
-            || _open.Builder.Count + entries > Limits.BatchEntriesMax
+            || _open.Builder.Count + entries > BatchLimits.EntriesMax
             || !_open.Builder.MayJoin(producer);
         if (isNew)
         {

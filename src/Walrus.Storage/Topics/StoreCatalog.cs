@@ -12,10 +12,19 @@ namespace Walrus.Storage.Topics;
 /// </summary>
 internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
 {
+    /// <summary>Maximum fraction (1/n) of a journal file for the snapshot of store metadata at its start.</summary>
+    public const int CheckpointShareOfFile = 4;
+
+    /// <summary>
+    /// Maximum fraction (1/n) of a journal file that the append times of offset ranges, which time-based retention needs, may take in the
+    /// metadata checkpoint at the start of the file. One range for each partition may exceed it.
+    /// </summary>
+    private const int StoredTimesShareOfFile = 64;
+
     private readonly ConcurrentDictionary<TopicName, Topic> _topics = new();
     private readonly ConcurrentDictionary<PartitionId, PartitionLog> _partitions = new();
     private readonly long _checkpointBytesMax =
-        Math.Min(journalFileBytes / Limits.CheckpointShareOfFile, BytesWithPacksMax(journalFileBytes, reserveBytes));
+        Math.Min(journalFileBytes / CheckpointShareOfFile, BytesWithPacksMax(journalFileBytes, reserveBytes));
 
     // Data files (packs) count against this higher checkpoint size limit, so that topics and cursors cannot use up the space needed to list
     // those files.
@@ -178,7 +187,7 @@ internal sealed class StoreCatalog(long journalFileBytes, int reserveBytes = 0)
     private int SpansMax()
     {
         long bytesPerSpan = (long)CheckpointItem.Stored.TotalBytes * Math.Max(1, _partitions.Count);
-        long share = Math.Max(journalFileBytes / Limits.StoredTimesShareOfFile, bytesPerSpan);
+        long share = Math.Max(journalFileBytes / StoredTimesShareOfFile, bytesPerSpan);
         long free = _checkpointBytesWithPacksMax - Interlocked.Read(ref _checkpointBytes);
         return (int)Math.Max(0, Math.Min(share, free) / bytesPerSpan);
     }

@@ -1,4 +1,10 @@
 using System.Globalization;
+using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Native.Connections;
+using Walrus.Broker.Hosting;
+using Walrus.Cluster;
+using Walrus.Node.Options;
+using Walrus.Storage;
 
 namespace Walrus.ArchitectureTests.Bounds;
 
@@ -9,29 +15,33 @@ public sealed class DocumentedLimitTests
 
     public static TheoryData<string, string, string[]> Rows => new()
     {
-        { "`--max-frame-bytes BYTES`", $"{Limits.FrameBytesDefault}", [$"{Limits.FrameBytesMin} to {Limits.FrameBytesMax}"] },
-        { "`--max-connections N`", $"{Limits.ConnectionsDefault}", [] },
+        { "`--max-frame-bytes BYTES`", $"{FrameLimits.BytesDefault}", [$"{FrameLimits.BytesMin} to {FrameLimits.BytesMax}"] },
+        { "`--max-connections N`", $"{NodeOptions.ConnectionsDefault}", [] },
         {
             "`--idle-frame-timeout TIME`",
-            $"{Limits.FrameIdleDefault.TotalSeconds}s",
-            [$"`{Limits.FrameIdleMin.TotalMilliseconds}ms` to `{Limits.FrameIdleMax.TotalMinutes}m`"]
+            $"{NodeOptions.FrameIdleDefault.TotalSeconds}s",
+            [$"`{ClientFlags.FrameIdleMin.TotalMilliseconds}ms` to `{ClientFlags.FrameIdleMax.TotalMinutes}m`"]
         },
         {
             "`--journal-file-bytes BYTES`",
-            $"{Limits.JournalFileBytesDefault}",
-            [$"{Limits.JournalFileBytesMin} to {Limits.JournalFileBytesMax}"]
+            $"{LogOptions.JournalFileBytesDefault}",
+            [$"{LogOptions.JournalFileBytesMin} to {LogOptions.JournalFileBytesMax}"]
         },
-        { "`--journal-files N`", $"{Limits.JournalFilesDefault}", [$"{Limits.JournalFilesMin} to {Limits.JournalFilesMax}"] },
+        {
+            "`--journal-files N`",
+            $"{LogOptions.JournalFileCountDefault}",
+            [$"{LogOptions.JournalFileCountMin} to {LogOptions.JournalFileCountMax}"]
+        },
         {
             @"`--fsync each\|none\|INTERVAL`",
             "each",
-            [$"`{Limits.FsyncIntervalMin.TotalMilliseconds}ms` to `{Limits.FsyncIntervalMax.TotalSeconds}s`"]
+            [$"`{FsyncSchedule.IntervalMin.TotalMilliseconds}ms` to `{FsyncSchedule.IntervalMax.TotalSeconds}s`"]
         },
-        { "`WALRUS_MAX_SEGMENT_ENTRIES`", $"{Limits.SegmentEntriesDefault}", [] },
+        { "`WALRUS_MAX_SEGMENT_ENTRIES`", $"{TopicConfiguration.SegmentEntriesDefault}", [] },
         {
             "`WALRUS_MONITOR_CHECK_MS`",
-            $"{Limits.MonitorIntervalDefault.TotalMilliseconds}",
-            [$"at least {Limits.MonitorIntervalMin.TotalMilliseconds}"]
+            $"{NodeOptions.MonitorIntervalDefault.TotalMilliseconds}",
+            [$"at least {EnvironmentSettings.MonitorIntervalMin.TotalMilliseconds}"]
         },
     };
 
@@ -53,11 +63,11 @@ public sealed class DocumentedLimitTests
     public void LimitsPage_NativeConnection_HasTheLimitsOfTheWindow()
     {
         string page = Repository.Read("docs/limits.md");
-        string requests = Text(Limits.RequestsInFlightMax);
-        int reads = Limits.CursorReadsInFlightMax;
+        string requests = Text(WindowLimits.RequestsInFlightMax);
+        int reads = WindowLimits.CursorReadsInFlightMax;
 
-        page.ShouldContain($"| {requests} and {Mebibytes(Limits.RequestBytesInFlightMax)}, including {reads} reads");
-        page.ShouldContain($"| {Mebibytes(Limits.ReplyBytesInFlightMax)}, and the responses to those {reads} reads");
+        page.ShouldContain($"| {requests} and {Mebibytes(WindowLimits.RequestBytesInFlightMax)}, including {reads} reads");
+        page.ShouldContain($"| {Mebibytes(WindowLimits.ReplyBytesInFlightMax)}, and the responses to those {reads} reads");
     }
 
     [Fact]
@@ -65,21 +75,21 @@ public sealed class DocumentedLimitTests
     {
         string section = Section("## Stopping");
 
-        section.ShouldContain($"({Limits.ShutdownDrainMax.TotalSeconds} s at most");
-        section.ShouldContain($"({Limits.ShutdownCloseMax.TotalSeconds} s at most)");
+        section.ShouldContain($"({NodeHost.ShutdownDrainMax.TotalSeconds} s at most");
+        section.ShouldContain($"({NodeHost.ShutdownCloseMax.TotalSeconds} s at most)");
     }
 
     [Theory]
-    [InlineData("Records in a batch", Limits.BatchEntriesMax)]
-    [InlineData("Headers of a record", Limits.EntryHeadersMax)]
-    [InlineData("Partitions of a topic", Limits.TopicPartitionsMax)]
-    [InlineData("Replicas of a partition", Limits.ReplicationFactorMax)]
-    [InlineData("Nodes of a cluster", Limits.ClusterNodesMax)]
-    [InlineData("HTTP connections", Limits.HttpConnectionsMax)]
+    [InlineData("Records in a batch", BatchLimits.EntriesMax)]
+    [InlineData("Headers of a record", BatchLimits.EntryHeadersMax)]
+    [InlineData("Partitions of a topic", PartitionNumber.PartitionsMax)]
+    [InlineData("Replicas of a partition", NodeId.ReplicationFactorMax)]
+    [InlineData("Nodes of a cluster", NodeId.ClusterNodesMax)]
+    [InlineData("HTTP connections", Listeners.HttpConnectionsMax)]
     [InlineData("Members of a Kafka group", Kafka.KafkaLimits.GroupMembersMax)]
-    [InlineData("Locked records of a queue", Limits.GroupInFlightMax)]
+    [InlineData("Locked records of a queue", QueueLimits.InFlightMax)]
     [InlineData("One transaction", Kafka.KafkaLimits.TransactionPartitionsMax)]
-    [InlineData("Subject name", Limits.SubjectBytesMax)]
+    [InlineData("Subject name", SchemaLimits.SubjectBytesMax)]
     public void LimitsPage_Row_BeginsWithTheEnforcedLimit(string name, int limit) =>
         Repository.Read("docs/limits.md").ShouldContain($"| {name} | {Text(limit)}");
 

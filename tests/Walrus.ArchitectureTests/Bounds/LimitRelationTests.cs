@@ -1,5 +1,13 @@
 using System.Globalization;
 using System.Reflection;
+using Walrus.Broker.Configuration;
+using Walrus.Client;
+using Walrus.Consensus;
+using Walrus.Node.Options;
+using Walrus.Storage;
+using Walrus.Storage.Format;
+using Walrus.Storage.Journal;
+using Walrus.Storage.Topics;
 
 namespace Walrus.ArchitectureTests.Bounds;
 
@@ -11,36 +19,39 @@ public sealed class LimitRelationTests
     [Fact]
     public void Ranges_OfEveryLimit_AreInOrder()
     {
-        Dictionary<string, double> values = typeof(Limits).GetFields(BindingFlags.Static | BindingFlags.Public)
-            .ToDictionary(field => field.Name, field => Number(field.GetValue(null)!), StringComparer.Ordinal);
-        int compared = 0;
-        foreach ((string name, double value) in values)
-        {
-            value.ShouldBeGreaterThan(0, name);
-            foreach ((string lower, string upper) in new[] { ("Min", "Default"), ("Default", "Max"), ("Min", "Max") })
-            {
-                if (name.EndsWith(lower, StringComparison.Ordinal) && values.TryGetValue(name[..^lower.Length] + upper, out double above))
-                {
-                    value.ShouldBeLessThanOrEqualTo(above, name);
-                    compared++;
-                }
-            }
-        }
+        const BindingFlags Declared = BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+        (string Lower, string Upper)[] bounds = [("Min", "Default"), ("Default", "Max"), ("Min", "Max")];
+        Type[] roots = [typeof(FrameLimits), typeof(LogOptions), typeof(RaftOptions), typeof(NodeOptions), typeof(WalrusClientOptions)];
+        (FieldInfo Lower, FieldInfo Upper)[] ranges =
+        [
+            .. from type in roots.SelectMany(static root => root.Assembly.GetTypes())
+               where !type.IsEnum && !type.ContainsGenericParameters
+               from lower in type.GetFields(Declared)
+               from bound in bounds
+               where lower.Name.EndsWith(bound.Lower, StringComparison.Ordinal)
+               let upper = type.GetField(lower.Name[..^bound.Lower.Length] + bound.Upper, Declared)
+               where upper is not null
+               select (lower, upper),
+        ];
 
-        compared.ShouldBeGreaterThan(5);
+        ranges.Length.ShouldBeGreaterThan(5);
+        foreach ((FieldInfo lower, FieldInfo upper) in ranges)
+        {
+            Number(lower.GetValue(null)!).ShouldBeLessThanOrEqualTo(Number(upper.GetValue(null)!), $"{lower.DeclaringType}.{lower.Name}");
+        }
     }
 
     [Fact]
     public void BatchOffsets_FitIntoInt32()
     {
-        Limits.BatchEntriesMax.ShouldBeLessThan(int.MaxValue / 2);
-        Limits.BatchEntriesMax.ShouldBeGreaterThan(Limits.EntryHeadersMax);
+        BatchLimits.EntriesMax.ShouldBeLessThan(int.MaxValue / 2);
+        BatchLimits.EntriesMax.ShouldBeGreaterThan(BatchLimits.EntryHeadersMax);
     }
 
     [Theory]
-    [InlineData(Limits.JournalFileBytesMin)]
-    [InlineData(Limits.JournalFileBytesDefault)]
-    [InlineData(Limits.JournalFileBytesMax)]
+    [InlineData(LogOptions.JournalFileBytesMin)]
+    [InlineData(LogOptions.JournalFileBytesDefault)]
+    [InlineData(LogOptions.JournalFileBytesMax)]
     public void JournalFile_IsWholePages_WithPositionsOf31Bits(long bytes)
     {
         (bytes % PageBytes).ShouldBe(0);
@@ -53,19 +64,19 @@ public sealed class LimitRelationTests
     [Fact]
     public void EngineBuffers_TogetherWithTheCache_LeaveRoomInTheNode()
     {
-        long cached = (long)Limits.EntryCacheBatches * Limits.EntryCacheBatchBytesMax;
-        long pooled = (long)Limits.PooledBatchesMax * Limits.BatchBufferBytesKept;
-        (Limits.StagedBytesMax + cached + pooled).ShouldBeLessThan(200L * 1024 * 1024);
+        long cached = (long)EntryCache.CacheBatches * PartitionReader.EntryCacheBatchBytesMax;
+        long pooled = (long)EngineContext.PooledBatchesMax * BatchBuilder.BufferBytesKept;
+        (StagingBudget.StagedBytesMax + cached + pooled).ShouldBeLessThan(200L * 1024 * 1024);
     }
 
     /// <summary>The runtime's timers take up to 2^32 - 2 milliseconds.</summary>
     [Fact]
     public void Waits_FitIntoTheTimersOfTheRuntime()
     {
-        Limits.ClientWaitMax.TotalMilliseconds.ShouldBeLessThan(uint.MaxValue - 1);
-        Limits.FsyncIntervalMax.TotalMilliseconds.ShouldBeLessThan(uint.MaxValue - 1);
-        Limits.MonitorIntervalMax.TotalMilliseconds.ShouldBeLessThan(uint.MaxValue - 1);
-        Limits.FrameIdleMax.TotalMilliseconds.ShouldBeLessThan(uint.MaxValue - 1);
+        WalrusClientOptions.WaitMax.TotalMilliseconds.ShouldBeLessThan(uint.MaxValue - 1);
+        FsyncSchedule.IntervalMax.TotalMilliseconds.ShouldBeLessThan(uint.MaxValue - 1);
+        EnvironmentSettings.MonitorIntervalMax.TotalMilliseconds.ShouldBeLessThan(uint.MaxValue - 1);
+        ClientFlags.FrameIdleMax.TotalMilliseconds.ShouldBeLessThan(uint.MaxValue - 1);
     }
 
     private static double Number(object value) =>

@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using Walrus.Storage.Packing.Retention;
 
 namespace Walrus.ArchitectureTests.Words;
 
@@ -15,7 +16,7 @@ public sealed class WordTests
 
     [Theory]
     [InlineData("Its patience ends.", true)]
-    [InlineData("Limits.TenderPatience is a timeout.", false)]
+    [InlineData("StoreMaintenance.TenderPatience is a timeout.", false)]
     public void CheckVocabulary_OfALine_FindsWholeWordsOnly(string line, bool found) =>
         WordRules.CheckVocabulary([("src/A.cs", line)]).Any().ShouldBe(found);
 

@@ -18,7 +18,7 @@ internal enum BatchShape
 
 internal static class Batches
 {
-    public const int ValueBytes = Limits.FrameBytesMax - (64 * 1024);
+    public const int ValueBytes = FrameLimits.BytesMax - (64 * 1024);
 
     private static readonly ConcurrentDictionary<BatchShape, byte[]> Encoded = [];
 
@@ -33,11 +33,11 @@ internal static class Batches
 
     private static IEnumerable<JsonNode> RecordsOf(BatchShape shape) => shape switch
     {
-        BatchShape.ManyRecords => Enumerable.Range(0, Limits.BatchEntriesMax).Select(static _ => new JsonObject { ["v"] = "x" }),
+        BatchShape.ManyRecords => Enumerable.Range(0, BatchLimits.EntriesMax).Select(static _ => new JsonObject { ["v"] = "x" }),
         BatchShape.ManyHeaders => Enumerable.Range(0, 1_500).Select(static _ => new JsonObject { ["v"] = "x", ["h"] = Headers() }),
         _ => [new JsonObject { ["v"] = new string('\u0001', ValueBytes) }],
     };
 
     private static JsonObject Headers() =>
-        new(Enumerable.Range(0, Limits.EntryHeadersMax).Select(static number => KeyValuePair.Create($"{number}", (JsonNode?)"v")));
+        new(Enumerable.Range(0, BatchLimits.EntryHeadersMax).Select(static number => KeyValuePair.Create($"{number}", (JsonNode?)"v")));
 }

@@ -28,7 +28,7 @@ internal sealed class BudgetNode : IAsyncDisposable
     /// <summary>The number of native groups, and of share groups, that read each stored batch.</summary>
     public const int ReaderGroups = 24;
 
-    public static readonly string AllPartitions = string.Join(',', Enumerable.Range(0, Limits.TopicPartitionsMax));
+    public static readonly string AllPartitions = string.Join(',', Enumerable.Range(0, PartitionNumber.PartitionsMax));
 
     private const int HeapBytes = 768 * 1024 * 1024;
 
@@ -71,8 +71,8 @@ internal sealed class BudgetNode : IAsyncDisposable
     public async Task CreateTopicsAsync()
     {
         using RawConnection native = await RawConnection.ConnectAsync(Process.Client);
-        string large = $"'max.message.bytes':'{Limits.FrameBytesMax}'";
-        await CreateTopicAsync(native, Wide, Limits.TopicPartitionsMax, "");
+        string large = $"'max.message.bytes':'{FrameLimits.BytesMax}'";
+        await CreateTopicAsync(native, Wide, PartitionNumber.PartitionsMax, "");
         await CreateTopicAsync(native, Jobs, 1, "");
         await CreateTopicAsync(native, SmallProducer.Topic, 1, "");
         await CreateTopicAsync(native, Sink, 1, $"{large},'segment.bytes':'134217728','retention.bytes':'1'");

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Walrus.Broker.Frontends.Http.Api;
 using static Walrus.Broker.Tests.Budget.BudgetNode;
 
 namespace Walrus.Broker.Tests.Budget;
@@ -38,7 +39,7 @@ internal static class HttpLoads
     public static IEnumerable<Load> All()
     {
         IEnumerable<string> pages = Enum.GetValues<BatchShape>()
-            .Select(static shape => $"api/v1/topics/{Batches.TopicOf(shape)}/entries?limit=500&value_bytes={Limits.PageValueBytesMax}");
+            .Select(static shape => $"api/v1/topics/{Batches.TopicOf(shape)}/entries?limit=500&value_bytes={EntryPage.PageValueBytesMax}");
         foreach (string path in Queries.Concat(pages))
         {
             yield return Load.Of($"http GET {path}", Wire.Http, Clients, () => Request("GET", path, ""));
@@ -48,7 +49,7 @@ internal static class HttpLoads
         yield return Post("subjects/posted/versions", static () => new JsonObject
         {
             ["schemaType"] = "JSON",
-            ["schema"] = Encoding.ASCII.GetString(SchemaOf(0, Limits.SchemaBytesMax - 1024)),
+            ["schema"] = Encoding.ASCII.GetString(SchemaOf(0, SchemaLimits.BytesMax - 1024)),
         });
     }
 

@@ -26,7 +26,7 @@ internal sealed class KafkaFrames(ApiKey key)
 {
     private const int StringBytes = 32_000;
     private const int TopicResource = 2;
-    private const int Partitions = Limits.TopicPartitionsMax;
+    private const int Partitions = PartitionNumber.PartitionsMax;
 
     private readonly short _version = ApiVersionTable.Find((short)key)!.Value.Max;
     private readonly Layout _layout = LayoutFile.All[(int)key];

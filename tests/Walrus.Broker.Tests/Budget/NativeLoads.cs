@@ -11,17 +11,18 @@ internal static class NativeLoads
     private const int Clients = 64;
     private const int ReaderClients = 48;
 
-    private static readonly string Name = new('n', Limits.NameCharsMax);
+    private static readonly string Name = new('n', NameRules.CharsMax);
     private static readonly string Text = new('t', 60_000);
     private static readonly string Queue = $"'topic':'{Wide}','group':'{ShareGroup}'";
     private static readonly string Schema =
         $"'schema':{{'type':'JSON','text':'{Convert.ToBase64String(SchemaOf(0, 45_000))}','references':[]}}";
-    private static readonly string Receipts = string.Join(' ', Enumerable.Repeat(new string('1', Limits.ReceiptCharsMax), 1_000));
-    private static readonly string Ends = string.Join(',', Enumerable.Range(0, Limits.TopicPartitionsMax).Select(static at => $"'{at}':0"));
+    private static readonly string Receipts = string.Join(' ', Enumerable.Repeat(new string('1', QueueLimits.ReceiptCharsMax), 1_000));
+    private static readonly string Ends =
+        string.Join(',', Enumerable.Range(0, PartitionNumber.PartitionsMax).Select(static at => $"'{at}':0"));
 
     private static readonly (RequestKind Kind, string Request)[] Commands =
     [
-        (RequestKind.Invalid, new string('X', Limits.FrameBytesDefault)),
+        (RequestKind.Invalid, new string('X', FrameLimits.BytesDefault)),
         (RequestKind.Register, $"REGISTER {Name} 1024"),
         (RequestKind.Put, $"PUT {Sink} {new string('x', Batches.ValueBytes)}"),
         (RequestKind.State, $"STATE {Wide}"),

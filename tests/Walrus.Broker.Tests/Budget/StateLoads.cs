@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Walrus.Broker.Tests.Outages;
+using Walrus.Cluster;
 using Walrus.EndToEnd.Tests.Kafka.Recorded;
 using Walrus.Kafka;
 using Walrus.Security;
@@ -50,9 +51,9 @@ internal sealed class StateLoads(BudgetNode node) : IDisposable
     private static string Repeat(int count, Func<int, string> item) => string.Join(',', Enumerable.Range(0, count).Select(item));
 
     private static string WidePartitions(string fields) =>
-        $"'topics':[{{'name':'{Wide}','partitions':[{Repeat(Limits.TopicPartitionsMax, at => $"{{'index':{at},{fields}}}")}]}}]";
+        $"'topics':[{{'name':'{Wide}','partitions':[{Repeat(PartitionNumber.PartitionsMax, at => $"{{'index':{at},{fields}}}")}]}}]";
 
-    private string NewName(int length = Limits.NameCharsMax) => $"n{Interlocked.Increment(ref _next)}-".PadRight(length, 'n');
+    private string NewName(int length = NameRules.CharsMax) => $"n{Interlocked.Increment(ref _next)}-".PadRight(length, 'n');
 
     private async Task FillAsync(string kind, Func<KafkaLine, Task> addAsync)
     {
@@ -104,7 +105,7 @@ internal sealed class StateLoads(BudgetNode node) : IDisposable
         const int RegistryFull = 42209;
         for (int number = 0; number < RoundsMax; number++)
         {
-            string schema = Encoding.ASCII.GetString(SchemaOf(Interlocked.Increment(ref _next), Limits.SchemaBytesMax - 1024));
+            string schema = Encoding.ASCII.GetString(SchemaOf(Interlocked.Increment(ref _next), SchemaLimits.BytesMax - 1024));
             using HttpResponseMessage response = await node.Http.PostAsJsonAsync(
                 new Uri($"http://{node.Process.Http}/subjects/subject-{number / 2}/versions"), new { schemaType = "JSON", schema });
             if (response.StatusCode != HttpStatusCode.OK)
@@ -167,14 +168,14 @@ internal sealed class StateLoads(BudgetNode node) : IDisposable
     private async Task FillDeliveriesAsync()
     {
         using RawConnection native = await RawConnection.ConnectAsync(node.Process.Client);
-        string records = Repeat(Limits.GroupInFlightMax, static _ => "{'v':'x'}");
+        string records = Repeat(QueueLimits.InFlightMax, static _ => "{'v':'x'}");
         using (KafkaLine kafka = await KafkaLine.ConnectAsync(node.Process.Client))
         {
             await CallAsync(kafka, ApiKey.Produce, 9, $"'acks':-1,{WireCluster.Partition($"'records':{{'records':[{records}]}}", Jobs)}");
         }
 
         // The existing groups ask again when the node has no room for new ones.
-        const int Groups = Limits.GroupsInFlightMax / Limits.GroupInFlightMax;
+        const int Groups = StateBudgets.GroupsInFlightMax / QueueLimits.InFlightMax;
         int group = 0;
         await FillAsync("native_deliveries", async _ =>
         {

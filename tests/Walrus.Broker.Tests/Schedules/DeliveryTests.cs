@@ -116,7 +116,8 @@ public sealed class DeliveryTests
     public async Task Record_WithoutSpaceForTheAddedHeader_IsPassedAndCanBeDiscarded()
     {
         await using Workbench bench = await Workbench.StartAsync(new() { Topics = [new(Orders), new(Later)] });
-        Dictionary<string, string?> headers = Enumerable.Range(0, Limits.EntryHeadersMax).ToDictionary(at => $"h{at}", string? (_) => "");
+        Dictionary<string, string?> headers =
+            Enumerable.Range(0, BatchLimits.EntryHeadersMax).ToDictionary(at => $"h{at}", string? (_) => "");
         await bench.Kit.SeedAsync(Later, new WalrusRecord("key", "full") { Headers = headers });
         await bench.Kit.SeedAsync(Later, "next");
 

@@ -285,7 +285,7 @@ public sealed class RegistryApiTests : IAsyncLifetime, IDisposable
             POST exporters {} -> 42205 exporters
             PUT subjects {} -> 404
             """);
-        (await _registry.RegisterAsync("a", $"{{'type':'int','doc':'{new string('x', Limits.SchemaBytesMax)}'}}")).ShouldStartWith("42209");
+        (await _registry.RegisterAsync("a", $"{{'type':'int','doc':'{new string('x', SchemaLimits.BytesMax)}'}}")).ShouldStartWith("42209");
         using HttpClient http = new() { BaseAddress = _broker.HttpAddress };
         using StringContent form = new("""{"schema":"\"int\""}""");
         ((int)(await http.PostAsync("subjects/a/versions", form)).StatusCode).ShouldBe(415);

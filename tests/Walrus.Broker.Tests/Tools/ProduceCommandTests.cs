@@ -15,7 +15,7 @@ public sealed class ProduceCommandTests
         lines.Insert(9, "no key");
         lines.Insert(99, $"over the topic limit:{new string('x', 30_000)}");
         lines.Insert(199, $"over the line limit:{new string('x', 3_000_000)}");
-        lines.Insert(299, $"k:{new string('x', Limits.FrameBytesDefault - 2)}");
+        lines.Insert(299, $"k:{new string('x', FrameLimits.BytesDefault - 2)}");
 
         string output = await bench.CliAsync("produce orders -q -K :", string.Join('\n', lines), code: 1);
 

@@ -96,7 +96,7 @@ public sealed class InvalidRecordTests : TypedClientFixture
             "past" => new(key, []) { Timestamp = now.AddDays(-1) },
             "headers" => new(key, [])
             {
-                Headers = new(Enumerable.Repeat(KeyValuePair.Create("a", default(ReadOnlyMemory<byte>?)), Limits.EntryHeadersMax + 1)),
+                Headers = new(Enumerable.Repeat(KeyValuePair.Create("a", default(ReadOnlyMemory<byte>?)), BatchLimits.EntryHeadersMax + 1)),
             },
             _ => new(key, new byte[500]),
         };

@@ -87,7 +87,7 @@ public sealed class ProducerAndReaderTests : TypedClientFixture
     [Fact]
     public async Task Batch_WithAnOversizedRecord_StoresNothing()
     {
-        await Should.ThrowAsync<ArgumentException>(() => ProduceAsync(new byte[1], new byte[Limits.FrameBytesMax]));
+        await Should.ThrowAsync<ArgumentException>(() => ProduceAsync(new byte[1], new byte[FrameLimits.BytesMax]));
 
         (await Connection.Producer.ProduceAsync(Topic, "key", "first")).Offset.ShouldBe(0);
     }

@@ -1,3 +1,5 @@
+using Walrus.Cli.Bench.Nodes;
+using Walrus.Cli.Bench.Plan;
 using Walrus.Cli.Bench.Run;
 using Walrus.Testing;
 
@@ -10,10 +12,10 @@ public sealed class BenchBoundTests
     public void Answers_AreWaitedForUntilTheDrainIsOver()
     {
         ManualTime time = new();
-        BenchWindow window = new(time, TimeSpan.Zero, Limits.BenchDurationMax);
-        time.Advance(Limits.BenchDurationMax);
+        BenchWindow window = new(time, TimeSpan.Zero, BenchPlan.DurationMax);
+        time.Advance(BenchPlan.DurationMax);
         window.Contains(time.GetTimestamp()).ShouldBeFalse();
-        time.Advance(Limits.BenchDrainMax);
+        time.Advance(BenchWindow.DrainMax);
         window.IsDrained(time.GetTimestamp()).ShouldBeFalse();
         time.Advance(TimeSpan.FromTicks(1));
         window.IsDrained(time.GetTimestamp()).ShouldBeTrue();
@@ -23,16 +25,16 @@ public sealed class BenchBoundTests
     public void Close_EndsAWindowNowAndNeverLater()
     {
         ManualTime time = new();
-        BenchWindow window = new(time, TimeSpan.Zero, Limits.BenchNodeInterval);
-        time.Advance(Limits.BenchPause);
+        BenchWindow window = new(time, TimeSpan.Zero, ClusterUsageMonitor.NodeInterval);
+        time.Advance(BenchLoad.BenchPause);
         window.Close();
-        window.Length.ShouldBe(Limits.BenchPause);
-        time.Advance(Limits.BenchNodeInterval);
+        window.Length.ShouldBe(BenchLoad.BenchPause);
+        time.Advance(ClusterUsageMonitor.NodeInterval);
         window.Close();
-        window.Length.ShouldBe(Limits.BenchPause);
+        window.Length.ShouldBe(BenchLoad.BenchPause);
     }
 
     [Fact]
     public void Lanes_AreFewEnoughForTheirEntries() =>
-        ((long)Limits.BenchLanesMax * Limits.BenchEntryBytesMin).ShouldBeLessThan(16 * 1024 * 1024);
+        ((long)BenchPlan.LanesMax * StampedEntry.BytesMin).ShouldBeLessThan(16 * 1024 * 1024);
 }

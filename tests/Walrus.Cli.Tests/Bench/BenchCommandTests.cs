@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Walrus.Cli.Bench.Plan;
+using Walrus.Cli.Bench.Run;
 using Walrus.Cli.Common;
 using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Tests.Broker;
@@ -32,13 +34,13 @@ public sealed class BenchCommandTests
     }
 
     [Theory]
-    [InlineData("--connections", Limits.BenchConnectionsMax)]
-    [InlineData("--depth", Limits.BenchDepthMax)]
-    [InlineData("--size", Limits.BenchEntryBytesMax)]
-    [InlineData("--topics", Limits.BenchTopicsMax)]
-    [InlineData("--batch", Limits.BenchBatchEntriesMax)]
-    [InlineData("--rate", Limits.BenchRateMax)]
-    [InlineData("--entries", Limits.BenchEntriesMax)]
+    [InlineData("--connections", BenchOptions.ConnectionsMax)]
+    [InlineData("--depth", BenchOptions.DepthMax)]
+    [InlineData("--size", StampedEntry.BytesMax)]
+    [InlineData("--topics", BenchOptions.TopicsMax)]
+    [InlineData("--batch", BenchLoad.BenchBatchEntriesMax)]
+    [InlineData("--rate", BenchOptions.RateMax)]
+    [InlineData("--entries", BenchOptions.EntriesMax)]
     public async Task Numbers_BeyondTheirLimit_AreRefused(string option, int limit)
     {
         CliResult result = await CliHarness.RunOnceAsync("bench", "produce", option, (limit + 1L).ToString());
@@ -311,7 +313,7 @@ public sealed class BenchCommandTests
         return broker;
     }
 
-    /// <summary>Counts at most a second between two readings, so that a stall does not use up <see cref="Limits.BenchDrainMax"/>.</summary>
+    /// <summary>Counts at most a second between two readings, so that a stall does not use up <see cref="BenchWindow.DrainMax"/>.</summary>
     private sealed class ClockWithoutStalls : LongConnectTimeout
     {
         private readonly Lock _gate = new();

@@ -7,7 +7,7 @@ namespace Walrus.Cli.Tests.Bench;
 public sealed class LatencyHistogramTests
 {
     private static readonly Arbitrary<long[]> Latencies = Gen.Choose(0, 40)
-        .SelectMany(power => Gen.Choose(0, int.MaxValue).Select(low => ((1L << power) + low) % Limits.BenchLatencyMax.Ticks))
+        .SelectMany(power => Gen.Choose(0, int.MaxValue).Select(low => ((1L << power) + low) % LatencyHistogram.LatencyMax.Ticks))
         .NonEmptyListOf().Select(list => list.ToArray()).ToArbitrary();
 
     [Theory]
@@ -40,10 +40,10 @@ public sealed class LatencyHistogramTests
         histogram.AtQuantile(0.5).ShouldBe(TimeSpan.Zero);
         histogram.Record(TimeSpan.FromTicks(-5));
         histogram.AtQuantile(1).ShouldBe(TimeSpan.Zero);
-        histogram.Record(Limits.BenchLatencyMax * 3);
+        histogram.Record(LatencyHistogram.LatencyMax * 3);
         histogram.Count.ShouldBe(2);
-        histogram.Max.ShouldBe(Limits.BenchLatencyMax * 3);
-        histogram.AtQuantile(1).ShouldBeInRange(Limits.BenchLatencyMax, Limits.BenchLatencyMax * 1.01);
+        histogram.Max.ShouldBe(LatencyHistogram.LatencyMax * 3);
+        histogram.AtQuantile(1).ShouldBeInRange(LatencyHistogram.LatencyMax, LatencyHistogram.LatencyMax * 1.01);
     }
 
     [Fact]
@@ -81,11 +81,11 @@ public sealed class LatencyHistogramTests
     [Fact]
     public void Series_PutsEachIntoTheIntervalInWhichItBegan_AndLeavesOthersOut()
     {
-        LatencySeries series = new(TimeSpan.FromSeconds(Limits.BenchIntervals));
+        LatencySeries series = new(TimeSpan.FromSeconds(LatencySeries.BenchIntervals));
         series.Record(TimeSpan.FromSeconds(-1), TimeSpan.FromSeconds(9));
         series.Record(TimeSpan.FromSeconds(1.5), TimeSpan.FromMilliseconds(3));
         series.Record(TimeSpan.FromSeconds(1.9), TimeSpan.FromMilliseconds(5));
-        series.Record(TimeSpan.FromSeconds(Limits.BenchIntervals), TimeSpan.FromSeconds(9));
+        series.Record(TimeSpan.FromSeconds(LatencySeries.BenchIntervals), TimeSpan.FromSeconds(9));
         LatencyInterval only = series.Intervals().ShouldHaveSingleItem();
         only.Began.ShouldBe(TimeSpan.FromSeconds(1), TimeSpan.FromMicroseconds(1));
         only.Count.ShouldBe(2);

@@ -1,4 +1,5 @@
 using FsCheck.Fluent;
+using Walrus.Cli.Bench.Plan;
 using Walrus.Cli.Bench.Run;
 using Walrus.Testing;
 
@@ -11,7 +12,7 @@ public sealed class PaceTests
 
     [Fact]
     public void Schedule_AnyRate_IsEvenAndCountsWhatItSays() =>
-        Prop.ForAll(Gen.Choose(1, Limits.BenchRateMax).ToArbitrary(), Gen.Choose(0, int.MaxValue).ToArbitrary(), (rate, number) =>
+        Prop.ForAll(Gen.Choose(1, BenchOptions.RateMax).ToArbitrary(), Gen.Choose(0, int.MaxValue).ToArbitrary(), (rate, number) =>
         {
             const long TicksPerSecond = 1_000_000_000;
             OpenLoopSchedule schedule = new(17, rate, TicksPerSecond);
@@ -63,7 +64,7 @@ public sealed class PaceTests
         time.Advance(Second * 2);
         (await pace.NextAsync(CancellationToken.None)).ShouldNotBeNull();
         pace.Unsent.ShouldBe(9);
-        time.Advance(Limits.BenchDrainMax);
+        time.Advance(BenchWindow.DrainMax);
         (await pace.NextAsync(CancellationToken.None)).ShouldBeNull();
         pace.Unsent.ShouldBe(9);
     }
@@ -119,10 +120,10 @@ public sealed class PaceTests
     [Fact]
     public void Entry_TellsWhenItWasToBeSent()
     {
-        StampedEntry entry = new(Limits.BenchEntryBytesMin);
+        StampedEntry entry = new(StampedEntry.BytesMin);
         StampedEntry.StampOf(entry.With(1234567890123).Span).ShouldBe(1234567890123);
         StampedEntry.StampOf("short"u8).ShouldBeNull();
         StampedEntry.StampOf("no stamp, but long enough"u8).ShouldBeNull();
-        Should.Throw<ArgumentOutOfRangeException>(() => new StampedEntry(Limits.BenchEntryBytesMin - 1));
+        Should.Throw<ArgumentOutOfRangeException>(() => new StampedEntry(StampedEntry.BytesMin - 1));
     }
 }

@@ -13,22 +13,22 @@ public sealed class ImportBoundTests
 
     [Fact]
     public async Task SourceIdentity_ByteInsideTheHead_Counts() =>
-        (await IdentityOf(Limits.ImportSourceHeadBytes - 1)).HeadSha256.ShouldNotBe((await IdentityOf(changedAt: null)).HeadSha256);
+        (await IdentityOf(SourceIdentity.SourceHeadBytes - 1)).HeadSha256.ShouldNotBe((await IdentityOf(changedAt: null)).HeadSha256);
 
     [Fact]
     public async Task SourceIdentity_ByteBehindTheHead_DoesNotCount()
     {
-        SourceIdentity identity = await IdentityOf(Limits.ImportSourceHeadBytes);
+        SourceIdentity identity = await IdentityOf(SourceIdentity.SourceHeadBytes);
 
         identity.HeadSha256.ShouldBe((await IdentityOf(changedAt: null)).HeadSha256);
-        identity.HeadBytes.ShouldBe(Limits.ImportSourceHeadBytes);
+        identity.HeadBytes.ShouldBe(SourceIdentity.SourceHeadBytes);
     }
 
     [Fact]
     public void StateFile_AsLongAsTheBound_IsRead()
     {
         using TempDirectory directory = new();
-        ImportStateFile file = Padded(directory, Limits.ImportStateBytesMax);
+        ImportStateFile file = Padded(directory, ImportStateFile.BytesMax);
 
         file.Load().ShouldNotBeNull().Topic.ShouldBe("logs");
     }
@@ -37,7 +37,7 @@ public sealed class ImportBoundTests
     public void StateFile_AByteLonger_IsRefused()
     {
         using TempDirectory directory = new();
-        ImportStateFile file = Padded(directory, Limits.ImportStateBytesMax + 1);
+        ImportStateFile file = Padded(directory, ImportStateFile.BytesMax + 1);
 
         CliException refused = Should.Throw<CliException>(() => file.Load());
         refused.Message.ShouldMention(file.Path, "too long");
@@ -47,7 +47,7 @@ public sealed class ImportBoundTests
     {
         using TempDirectory directory = new();
         string path = directory.File("in");
-        byte[] content = new byte[Limits.ImportSourceHeadBytes + 100];
+        byte[] content = new byte[SourceIdentity.SourceHeadBytes + 100];
         if (changedAt is { } at)
         {
             content[at] = 1;

@@ -1,3 +1,4 @@
+using Walrus.Cli.Commands;
 using Walrus.Cli.Tests.Broker;
 using static Walrus.Cli.Tests.Commands.OneShotTests;
 
@@ -116,7 +117,7 @@ public sealed class OperatorCommandTests
     [InlineData(2, "joining", "none", 4)]
     [InlineData(2, "alive", "learner", 4)]
     [InlineData(2, "alive", "voter", 0)]
-    [InlineData(Limits.ClusterVotersMax, "alive", "learner", 0)]
+    [InlineData(NodeId.ClusterVotersMax, "alive", "learner", 0)]
     public async Task ClusterStatus_WhileAWipedNodeHasNoVote_ExitsWithFour_ButNotForAWarning(
         int voters, string status, string role, int code)
     {
@@ -336,7 +337,7 @@ public sealed class OperatorCommandTests
 
         (await harness.RunAsync("node", "remove", "3", "--addr", broker.Address)).Code.ShouldBe(0);
 
-        clock.Waits.Count(wait => wait == Limits.CliRemovalPollInterval).ShouldBe(2);
+        clock.Waits.Count(wait => wait == NodeCommand.RemovalPollInterval).ShouldBe(2);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text;
 using Walrus.Cli.Common;
+using Walrus.Cli.Infrastructure;
 using Walrus.Cli.Terminal;
 using Walrus.Cli.Tests.Broker;
 
@@ -13,16 +14,16 @@ public sealed class TerminalTests
         using var stream = new MemoryStream();
         var output = new ByteOutput(stream);
 
-        output.Write(new byte[Limits.OutputBufferBytes - 1]);
+        output.Write(new byte[ByteOutput.BufferBytes - 1]);
         await output.FlushIfFullAsync(CancellationToken.None);
         stream.Length.ShouldBe(0);
         output.Write("ö");
         await output.FlushIfFullAsync(CancellationToken.None);
-        stream.Length.ShouldBe(Limits.OutputBufferBytes + 1);
+        stream.Length.ShouldBe(ByteOutput.BufferBytes + 1);
         output.WriteLine("x"u8);
         await output.FlushAsync(CancellationToken.None);
 
-        Encoding.UTF8.GetString(stream.ToArray().AsSpan(Limits.OutputBufferBytes - 1)).ShouldBe("öx\n");
+        Encoding.UTF8.GetString(stream.ToArray().AsSpan(ByteOutput.BufferBytes - 1)).ShouldBe("öx\n");
     }
 
     [Fact]
@@ -69,18 +70,18 @@ public sealed class TerminalTests
             "topics", "--timeout", "2m", "--addr", string.Join(',', new[] { broker.Address, other.Address }.Take(addresses)));
 
         result.Code.ShouldBe(0);
-        clock.Waits.Contains(Limits.CliConnectTimeout).ShouldBe(isLimited);
+        clock.Waits.Contains(CommandSession.CliConnectTimeout).ShouldBe(isLimited);
     }
 
     [Fact]
     public async Task Connecting_WaitsNoLongerThanAPersonDoes()
     {
         await using var broker = new FakeBroker();
-        (await WaitsOf("topics")).ShouldContain(Limits.CliConnectTimeout);
+        (await WaitsOf("topics")).ShouldContain(CommandSession.CliConnectTimeout);
 
         var waits = await WaitsOf("topics", "--timeout", "4s");
         waits.ShouldContain(TimeSpan.FromSeconds(4));
-        waits.ShouldNotContain(Limits.CliConnectTimeout);
+        waits.ShouldNotContain(CommandSession.CliConnectTimeout);
 
         async Task<IEnumerable<TimeSpan>> WaitsOf(params string[] args)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using Walrus.Backup;
 using Walrus.Cli.Import;
 using Walrus.Cli.Tests.Broker;
 using Walrus.Cli.Tests.Commands;
@@ -13,17 +14,17 @@ public sealed class ImportTimingTests
     {
         var pauses = new RetryPause(TimeSpan.FromSeconds(10));
 
-        pauses.Next(TimeSpan.Zero).ShouldBe(Limits.ImportRetryPauseMin);
-        pauses.Next(TimeSpan.Zero).ShouldBe(Limits.ImportRetryPauseMin * 2);
+        pauses.Next(TimeSpan.Zero).ShouldBe(RetryPause.PauseMin);
+        pauses.Next(TimeSpan.Zero).ShouldBe(RetryPause.PauseMin * 2);
         for (var more = 0; more < 10; more++)
         {
             pauses.Next(TimeSpan.Zero);
         }
 
-        pauses.Next(TimeSpan.FromSeconds(8)).ShouldBe(Limits.ImportRetryPauseMax);
+        pauses.Next(TimeSpan.FromSeconds(8)).ShouldBe(RetryingClient.ImportRetryPauseMax);
         pauses.Next(TimeSpan.FromSeconds(8.1)).ShouldBeNull();
         pauses.Reset();
-        pauses.Next(TimeSpan.FromSeconds(9)).ShouldBe(Limits.ImportRetryPauseMin);
+        pauses.Next(TimeSpan.FromSeconds(9)).ShouldBe(RetryPause.PauseMin);
     }
 
     /// <summary>
@@ -61,7 +62,7 @@ public sealed class ImportTimingTests
 
         result.Code.ShouldBe(0, result.Error);
         broker.Entries("logs").ShouldBe(["a", "b", "c"]);
-        clock.Waits.ShouldContain(Limits.ImportSettle);
+        clock.Waits.ShouldContain(BatchImporter.ImportSettle);
     }
 
     [Theory]
@@ -69,7 +70,7 @@ public sealed class ImportTimingTests
     [InlineData(false, 0)]
     public async Task StateFile_DuringAnImport_IsWrittenWhenItsIntervalIsOver(bool isOver, long lines)
     {
-        lines.ShouldBeOneOf(0, Limits.ImportWindowLines);
+        lines.ShouldBeOneOf(0, LineBatch.WindowLines);
         using var directory = new TempDirectory();
         var file = directory.File("in");
         await File.WriteAllTextAsync(file, string.Concat(Enumerable.Range(0, 9_000).Select(line => $"{line}\n")));
@@ -80,7 +81,7 @@ public sealed class ImportTimingTests
         {
             if (text == "PUT logs 5000" && isOver)
             {
-                clock.MoveOn(Limits.ImportStateInterval);
+                clock.MoveOn(ImportRunner.StateInterval);
             }
 
             if (text == "PUT logs 8999")
@@ -102,7 +103,7 @@ public sealed class ImportTimingTests
     public void Batch_IsFull_AtItsLinesOrItsBytes()
     {
         var batch = new LineBatch();
-        for (var line = 0; line < Limits.ImportWindowLines; line++)
+        for (var line = 0; line < LineBatch.WindowLines; line++)
         {
             batch.HasRoomFor(1).ShouldBeTrue();
             batch.Add("x"u8, line + 1);
@@ -111,8 +112,8 @@ public sealed class ImportTimingTests
         batch.HasRoomFor(0).ShouldBeFalse();
 
         batch.Clear(firstLine: 7, sourceStart: 70);
-        batch.HasRoomFor(2 * Limits.ImportWindowBytes).ShouldBeTrue();
-        batch.Add(new byte[Limits.ImportWindowBytes - 3], sourceEnd: 100);
+        batch.HasRoomFor(2 * LineBatch.WindowBytes).ShouldBeTrue();
+        batch.Add(new byte[LineBatch.WindowBytes - 3], sourceEnd: 100);
         batch.HasRoomFor(3).ShouldBeTrue();
         batch.HasRoomFor(4).ShouldBeFalse();
         (batch.SourceStartOf(0), batch.SourceEndOf(0)).ShouldBe((70, 100));
@@ -123,13 +124,13 @@ public sealed class ImportTimingTests
     {
         using var directory = new TempDirectory();
         var file = directory.File("in");
-        var content = Encoding.UTF8.GetBytes(new string('x', Limits.ImportSourceHeadBytes - 1) + "y\nrest\n");
+        var content = Encoding.UTF8.GetBytes(new string('x', SourceIdentity.SourceHeadBytes - 1) + "y\nrest\n");
         await File.WriteAllBytesAsync(file, content);
         await using var broker = new FakeBroker();
         (await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume")).Code.ShouldBe(0);
         var modified = File.GetLastWriteTimeUtc(file);
 
-        content[Limits.ImportSourceHeadBytes - 1] = (byte)'z';
+        content[SourceIdentity.SourceHeadBytes - 1] = (byte)'z';
         await File.WriteAllBytesAsync(file, content);
         File.SetLastWriteTimeUtc(file, modified);
         var result = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--resume");
@@ -144,7 +145,7 @@ public sealed class ImportTimingTests
         using var directory = new TempDirectory();
         var file = directory.File("in");
         await File.WriteAllTextAsync(file, "a\n");
-        await File.WriteAllBytesAsync(directory.File("state"), new byte[Limits.ImportStateBytesMax + 1]);
+        await File.WriteAllBytesAsync(directory.File("state"), new byte[ImportStateFile.BytesMax + 1]);
         await using var broker = new FakeBroker();
 
         var result = await OneShotTests.Run(broker, "import", file, "--topic", "logs", "--state-file", directory.File("state"));

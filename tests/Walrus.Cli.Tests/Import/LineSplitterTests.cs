@@ -90,7 +90,7 @@ public sealed class LineSplitterTests
         }
 
         splitter.Next(out _).ShouldBe(LineStep.TooLong);
-        fed.ShouldBeLessThan(1_000_000 + (2 * Limits.LineReadBytes));
+        fed.ShouldBeLessThan(1_000_000 + (2 * LineSplitter.ReadBytes));
     }
 
     [Fact]

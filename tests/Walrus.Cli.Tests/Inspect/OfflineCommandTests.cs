@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Walrus.Cli.Tests.Commands;
 using Walrus.Storage;
+using Walrus.Storage.Journal;
 using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Inspect;
@@ -168,7 +169,7 @@ public sealed class OfflineCommandTests : IDisposable
     public async Task Export_OfABrokersTopic_WritesItsSegmentsInOrder(string name, int code, string entries, string error)
     {
         await using (var engine =
-            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin }))
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = LogOptions.JournalFileBytesMin }))
         {
             (string Name, int Start, string[] Values)[] segments =
             [
@@ -200,7 +201,7 @@ public sealed class OfflineCommandTests : IDisposable
     public async Task Export_OfABrokersTopicWhoseFirstSegmentIsLost_SaysSo()
     {
         await using (var engine =
-            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin }))
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = LogOptions.JournalFileBytesMin }))
         {
             _ = await (await engine.CreateTopicAsync(new TopicName("__seg.1.0.1"))).Partitions[0].AppendAsync(Value(7));
             _ = await (await engine.CreateTopicAsync(
@@ -217,7 +218,7 @@ public sealed class OfflineCommandTests : IDisposable
     [Fact]
     public async Task Export_OfWhatLiesBehindATornEnd_WritesItAndSaysWhatIsMissing()
     {
-        const int Length = 2 * Limits.JournalStagedRecordBytesMax; // Not in the stage, which would have what the file lacks.
+        const int Length = 2 * JournalStage.StagedRecordBytesMax; // Not in the stage, which would have what the file lacks.
         await using (var engine =
             await LogEngine.OpenAsync(new LogOptions { Directory = Root, Fsync = FsyncSchedule.NoFsync, JournalFileBytes = 1024 * 1024 }))
         {
@@ -254,7 +255,7 @@ public sealed class OfflineCommandTests : IDisposable
         unknown.Error.ShouldMention("no topic 'others'", $"`walrus-cli inspect {Root}`");
 
         await using var engine =
-            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = LogOptions.JournalFileBytesMin });
         var inUse = await CliHarness.RunOnceAsync("export", "logs", "--data-dir", Root);
         (inUse.Code, inUse.Out).ShouldBe((1, ""));
         inUse.Error.ShouldMention("in use", $"{Environment.ProcessId}");
@@ -264,7 +265,7 @@ public sealed class OfflineCommandTests : IDisposable
     public async Task Inspect_RunningEngine_SaysSoAndRepairRefuses()
     {
         await using var engine =
-            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = LogOptions.JournalFileBytesMin });
         var result = await CliHarness.RunOnceAsync("inspect", Root);
         result.Code.ShouldBe(0, result.Out);
         result.Out.ShouldMention("in use", $"{Environment.ProcessId}");
@@ -278,7 +279,7 @@ public sealed class OfflineCommandTests : IDisposable
     private async Task MakeAsync()
     {
         await using var engine =
-            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = Limits.JournalFileBytesMin });
+            await LogEngine.OpenAsync(new LogOptions { Directory = Root, JournalFileBytes = LogOptions.JournalFileBytesMin });
         var log = (await engine.CreateTopicAsync(new TopicName("logs"))).Partitions[0];
         for (var i = 0; i < 20; i++)
         {

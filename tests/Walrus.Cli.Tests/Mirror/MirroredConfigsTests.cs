@@ -29,7 +29,7 @@ public sealed class MirroredConfigsTests
 
     [Fact]
     public void TombstoneRetention_OfMinusOne_IsUnlimited() =>
-        MirroredConfigs.TombstoneRetention(Topic("cleanup.policy=compact delete.retention.ms=-1")).ShouldBe(Limits.RetentionAgeMax);
+        MirroredConfigs.TombstoneRetention(Topic("cleanup.policy=compact delete.retention.ms=-1")).ShouldBe(EntryTimestamp.RetentionAgeMax);
 
     [Fact]
     public void FindResets_OfDefaults_OmitsCopiedAndTieringConfigs() =>

@@ -111,8 +111,8 @@ public sealed class PartitionMirrorTests
     }
 
     [Theory]
-    [InlineData(Limits.BatchBytesMax, 0)]
-    [InlineData(1, Limits.EntryHeadersMax + 1)]
+    [InlineData(BatchLimits.BytesMax, 0)]
+    [InlineData(1, BatchLimits.EntryHeadersMax + 1)]
     public void Take_OfAnOversizedRecord_CopiesTheEarlierOnesAndStops(int bytes, int headers)
     {
         PartitionMirror partition = Resume(Created, isCompacted: false);

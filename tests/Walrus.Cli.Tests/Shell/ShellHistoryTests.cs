@@ -20,7 +20,7 @@ public sealed class ShellHistoryTests
             "  secret",
             "",
             "GET größe",
-            new string('x', Limits.ShellHistoryLineCharsMax + 1),
+            new string('x', ShellHistory.LineCharsMax + 1),
         })
         {
             history.Add(line);
@@ -38,12 +38,12 @@ public sealed class ShellHistoryTests
     {
         using var directory = new TempDirectory();
         var path = directory.File("history");
-        File.WriteAllLines(path, Enumerable.Range(0, (3 * Limits.ShellHistoryLines) + 5).Select(number => $"line {number}"));
+        File.WriteAllLines(path, Enumerable.Range(0, (3 * ShellHistory.HistoryLines) + 5).Select(number => $"line {number}"));
 
         var history = ShellHistory.Load(path);
 
-        history.Lines.Count.ShouldBe(Limits.ShellHistoryLines);
-        history.Lines[^1].ShouldBe($"line {(3 * Limits.ShellHistoryLines) + 4}");
+        history.Lines.Count.ShouldBe(ShellHistory.HistoryLines);
+        history.Lines[^1].ShouldBe($"line {(3 * ShellHistory.HistoryLines) + 4}");
         File.ReadAllLines(path).ShouldBe(history.Lines);
     }
 

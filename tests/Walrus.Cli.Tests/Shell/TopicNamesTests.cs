@@ -15,13 +15,13 @@ public sealed class TopicNamesTests
             new TopicNames(_ => Task.FromResult<IReadOnlyList<TopicSummary>>([new TopicSummary($"topic{++asked}", 1)]), time);
 
         names.Refresh();
-        time.Advance(Limits.ShellTopicsAgeMax - TimeSpan.FromTicks(1));
+        time.Advance(TopicNames.ShellTopicsAgeMax - TimeSpan.FromTicks(1));
         names.Refresh();
         names.Known.ShouldBe(["topic1"]);
 
         names.Refresh(haveChanged: true);
         names.Known.ShouldBe(["topic2"]);
-        time.Advance(Limits.ShellTopicsAgeMax);
+        time.Advance(TopicNames.ShellTopicsAgeMax);
         names.Refresh();
         names.Known.ShouldBe(["topic3"]);
     }

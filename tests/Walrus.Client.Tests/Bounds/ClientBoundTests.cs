@@ -16,14 +16,14 @@ public sealed class ClientBoundTests
     public void InFlight_OfAClientByDefault_IsTheBoundAndNotOneMore()
     {
         RequestQueue queue = new(new WalrusClientOptions().MaxInFlight, timeoutTicks: 100);
-        for (int i = 0; i <= Limits.ClientInFlightRequestsDefault; i++)
+        for (int i = 0; i <= WalrusClientOptions.InFlightRequestsDefault; i++)
         {
             Put(queue, payloadBytes: 1);
         }
 
         using FrameBuffer output = new(1024);
         queue.TakeForWriting(output, int.MaxValue, now: 0);
-        Frames(output).ShouldBe(Limits.ClientInFlightRequestsDefault);
+        Frames(output).ShouldBe(WalrusClientOptions.InFlightRequestsDefault);
 
         output.Clear();
         queue.Accept(new Answer(ResponseKind.Ok, [], 0, string.Empty), 0);
@@ -43,40 +43,40 @@ public sealed class ClientBoundTests
             largest = Math.Max(largest, ahead.Window);
         }
 
-        largest.ShouldBe(Limits.ClientReadAheadEntriesDefault);
+        largest.ShouldBe(ReadOptions.AheadEntriesDefault);
     }
 
     /// <summary>A reader that fills all places would make the client's other requests wait behind its whole window.</summary>
     [Fact]
     public void ReadAhead_OfOneReaderByDefault_LeavesPlacesForOthers() =>
-        Limits.ClientReadAheadEntriesDefault.ShouldBeLessThan(Limits.ClientInFlightRequestsDefault);
+        ReadOptions.AheadEntriesDefault.ShouldBeLessThan(WalrusClientOptions.InFlightRequestsDefault);
 
     [Fact]
     public void Write_ReachesItsTargetWithTheLastFrameAndNoFurther()
     {
         const int PayloadBytes = 1_000;
         RequestQueue queue = new(inFlightMax: 10_000, timeoutTicks: 100);
-        int requests = (Limits.ClientWriteBytesTarget / PayloadBytes) + 10;
+        int requests = (Connection.WriteBytesTarget / PayloadBytes) + 10;
         for (int i = 0; i < requests; i++)
         {
             Put(queue, PayloadBytes);
         }
 
-        using FrameBuffer output = new(Limits.ClientWriteBytesTarget);
-        queue.TakeForWriting(output, Limits.ClientWriteBytesTarget, now: 0);
+        using FrameBuffer output = new(Connection.WriteBytesTarget);
+        queue.TakeForWriting(output, Connection.WriteBytesTarget, now: 0);
 
         int frameBytes = sizeof(uint) + "PUT logs ".Length + PayloadBytes;
-        output.WrittenBytes.ShouldBeInRange(Limits.ClientWriteBytesTarget, Limits.ClientWriteBytesTarget + frameBytes - 1);
+        output.WrittenBytes.ShouldBeInRange(Connection.WriteBytesTarget, Connection.WriteBytesTarget + frameBytes - 1);
         queue.HasWaiting.ShouldBeTrue();
     }
 
     /// <summary>Requests and answers around the sizes of the client's two buffers, through a real connection.</summary>
     [Theory]
-    [InlineData(Limits.ClientReceiveBytes - 4)]
-    [InlineData(Limits.ClientReceiveBytes)]
-    [InlineData(Limits.ClientReceiveBytes + 1)]
-    [InlineData(Limits.ClientWriteBytesTarget)]
-    [InlineData((4 * Limits.ClientWriteBytesTarget) + 1)]
+    [InlineData(Connection.ReceiveBytes - 4)]
+    [InlineData(Connection.ReceiveBytes)]
+    [InlineData(Connection.ReceiveBytes + 1)]
+    [InlineData(Connection.WriteBytesTarget)]
+    [InlineData((4 * Connection.WriteBytesTarget) + 1)]
     public async Task Entry_AroundTheBuffers_ComesAndGoesWhole(int bytes)
     {
         string payload = string.Concat(Enumerable.Range(0, bytes).Select(i => (char)('a' + (i % 23))));
@@ -98,17 +98,17 @@ public sealed class ClientBoundTests
     [Fact]
     public void ReceiveBuffer_AfterALargeAnswer_ShrinksBackToTheBound()
     {
-        using ReceiveBuffer buffer = new(Limits.ClientReceiveBytes);
+        using ReceiveBuffer buffer = new(Connection.ReceiveBytes);
         int initial = buffer.Room().Length;
-        initial.ShouldBeGreaterThanOrEqualTo(Limits.ClientReceiveBytes);
-        for (int received = 0; received < 16 * Limits.ClientReceiveBytes;)
+        initial.ShouldBeGreaterThanOrEqualTo(Connection.ReceiveBytes);
+        for (int received = 0; received < 16 * Connection.ReceiveBytes;)
         {
             int room = buffer.Room().Length;
             buffer.Received(room);
             received += room;
         }
 
-        buffer.Unused.Length.ShouldBeGreaterThanOrEqualTo(16 * Limits.ClientReceiveBytes);
+        buffer.Unused.Length.ShouldBeGreaterThanOrEqualTo(16 * Connection.ReceiveBytes);
         buffer.UsedUpTo(0);
 
         buffer.Room().Length.ShouldBe(initial);
@@ -122,7 +122,7 @@ public sealed class ClientBoundTests
 
     private static int Frames(FrameBuffer output)
     {
-        FrameReader reader = new(Limits.FrameBytesDefault);
+        FrameReader reader = new(FrameLimits.BytesDefault);
         ReadOnlySequence<byte> rest = new(output.WrittenMemory);
         int frames = 0;
         while (reader.TryRead(ref rest, out _) == FrameReadStatus.Frame)

@@ -61,7 +61,7 @@ public sealed class SilentNodeTests
             Servers = [first.Address, live.Address],
             RequestTimeout = Never,
             ConnectTimeout = Never,
-            DeliveryTimeout = Limits.ProducerDeliveryMax,
+            DeliveryTimeout = WalrusProducerOptions.DeliveryMax,
             TimeProvider = _time,
         });
         if (freezesBeforeTheLookup)

@@ -92,7 +92,7 @@ public sealed class FailoverControllerTests
         cluster.SetAway(1);
         DateTimeOffset start = time.GetUtcNow();
         await RunUntilAsync(controller, () => !cluster.Proposed.IsEmpty, time);
-        (time.GetUtcNow() - start).ShouldBeGreaterThanOrEqualTo(Limits.LeaderSilenceMax);
+        (time.GetUtcNow() - start).ShouldBeGreaterThanOrEqualTo(ClusterTimeouts.LeaderSilenceMax);
         Chain(cluster).First.Leader.ShouldBe(Life(1));
     }
 

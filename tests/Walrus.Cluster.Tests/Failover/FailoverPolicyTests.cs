@@ -4,7 +4,7 @@ namespace Walrus.Cluster.Tests.Failover;
 
 public sealed class FailoverPolicyTests
 {
-    private static readonly TimeSpan Silent = Limits.LeaderSilenceMax;
+    private static readonly TimeSpan Silent = ClusterTimeouts.LeaderSilenceMax;
 
     [Fact]
     public void Decide_EverybodyAnswersInItsLife_SealsNothing() => Decide(Logs()).ShouldBeEmpty();

@@ -42,7 +42,7 @@ internal sealed class InstantPeers : ISegmentPeers
 
     public ValueTask<ReplicaEnds?> FindEndsAsync(
         NodeId node, SegmentId segment, CancellationToken cancellationToken) => new(
-        Read(node, new ReadRequest(segment, new Offset(Limits.MetadataNumberMax), null, 1))?.Header
+        Read(node, new ReadRequest(segment, new Offset(Offset.NumberMax), null, 1))?.Header
             is { Status: ReplicaReadStatus.AtEnd } end
             ? new ReplicaEnds(end.Committed, end.End, end.Committed)
             : null);

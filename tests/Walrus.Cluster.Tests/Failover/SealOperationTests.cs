@@ -49,7 +49,7 @@ public sealed class SealOperationTests
             int before = Volatile.Read(ref refused);
             Task<bool> vain = AttemptAsync();
             await Wait.UntilAsync(() => Volatile.Read(ref refused) > before);
-            time.Advance(Limits.SealAttemptMax);
+            time.Advance(SealOperation.AttemptMax);
             (await vain.Soon()).ShouldBeFalse();
         }
 
@@ -59,7 +59,7 @@ public sealed class SealOperationTests
         int asked = Volatile.Read(ref refused);
         Task<bool> other = AttemptAsync();
         await Wait.UntilAsync(() => Volatile.Read(ref refused) > asked);
-        time.Advance(Limits.SealAttemptMax);
+        time.Advance(SealOperation.AttemptMax);
         (await other.Soon()).ShouldBeFalse();
         lines.Events.ShouldBe([WaitsForDiskSpaceEvent, TooFewReplicasEvent], "the disk has room by now");
         peers.Complete = static (_, header) => new SealResponse(SealStatus.Sealed, new Offset(10), header.Epoch);

@@ -67,8 +67,8 @@ public sealed class ClusterCommandTests
     /// them along, and no cursor of that part moved again.
     /// </summary>
     [Theory]
-    [InlineData(1, Limits.ReplicationFactorDefault)]
-    [InlineData(Limits.ReplicationFactorMax, Limits.ReplicationFactorMax)]
+    [InlineData(1, TopicConfiguration.ReplicationFactorDefault)]
+    [InlineData(NodeId.ReplicationFactorMax, NodeId.ReplicationFactorMax)]
     public void SettingsOf_AnInternalTopic_HaveEnoughCopiesWhateverTheDefaultIs(int byDefault, int copies)
     {
         Scene scene = Scene.Of(1);
@@ -80,8 +80,8 @@ public sealed class ClusterCommandTests
 
     [Theory]
     [InlineData(1, true)]
-    [InlineData(Limits.ReplicationFactorMax, true)]
-    [InlineData(Limits.ReplicationFactorMax + 1, false)]
+    [InlineData(NodeId.ReplicationFactorMax, true)]
+    [InlineData(NodeId.ReplicationFactorMax + 1, false)]
     [InlineData(0, false)]
     public void Configuration_ReplicationFactorAtTheBound_IsValid(int copies, bool valid) =>
         new TopicConfiguration { ReplicationFactor = copies }.IsValid.ShouldBe(valid);
@@ -89,17 +89,17 @@ public sealed class ClusterCommandTests
     [Fact]
     public void Configuration_EachFieldOutOfRange_IsInvalid()
     {
-        new TopicConfiguration { SegmentEntriesMax = Limits.MetadataNumberMax }.IsValid.ShouldBeTrue();
-        new TopicConfiguration { SegmentEntriesMax = Limits.MetadataNumberMax + 1 }.IsValid.ShouldBeFalse();
+        new TopicConfiguration { SegmentEntriesMax = Offset.NumberMax }.IsValid.ShouldBeTrue();
+        new TopicConfiguration { SegmentEntriesMax = Offset.NumberMax + 1 }.IsValid.ShouldBeFalse();
         new TopicConfiguration { SegmentBytesMax = 0 }.IsValid.ShouldBeFalse();
         new TopicConfiguration { Acks = (AckPolicy)3 }.IsValid.ShouldBeFalse();
         new TopicConfiguration { Retention = new RetentionBounds(TimeSpan.Zero, null) }.IsValid.ShouldBeFalse();
-        new TopicConfiguration { Retention = new RetentionBounds(Limits.RetentionAgeMax, 1) }.IsValid.ShouldBeTrue();
-        new TopicConfiguration { Retention = new RetentionBounds(Limits.RetentionAgeMax + TimeSpan.FromDays(1), 1) }
+        new TopicConfiguration { Retention = new RetentionBounds(EntryTimestamp.RetentionAgeMax, 1) }.IsValid.ShouldBeTrue();
+        new TopicConfiguration { Retention = new RetentionBounds(EntryTimestamp.RetentionAgeMax + TimeSpan.FromDays(1), 1) }
             .IsValid.ShouldBeFalse();
         new TopicConfiguration { Retention = new RetentionBounds(null, 0) }.IsValid.ShouldBeFalse();
-        TopicSettings.Default.ReplicationFactor.ShouldBe(Limits.ReplicationFactorDefault);
-        TopicSettings.Default.SegmentBytesMax.ShouldBe(Limits.SegmentBytesDefault);
+        TopicSettings.Default.ReplicationFactor.ShouldBe(TopicConfiguration.ReplicationFactorDefault);
+        TopicSettings.Default.SegmentBytesMax.ShouldBe(TopicSettings.SegmentBytesDefault);
         TopicSettings.Default.IsValid.ShouldBeTrue();
     }
 }

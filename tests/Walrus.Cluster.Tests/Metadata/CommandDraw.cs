@@ -8,7 +8,7 @@ namespace Walrus.Cluster.Tests.Metadata;
 internal sealed class CommandDraw(System.Random random)
 {
     private static readonly string[] Names = ["a", "b", "c", "__walrus_cursors"];
-    private static readonly long[] Odd = [0, 1, 2, 127, 128, 1L << 40, Limits.MetadataNumberMax - 1, Limits.MetadataNumberMax];
+    private static readonly long[] Odd = [0, 1, 2, 127, 128, 1L << 40, Offset.NumberMax - 1, Offset.NumberMax];
 
     /// <summary>One command for <paramref name="state"/>.</summary>
     public MetadataCommand Next(ClusterMetadata state) => random.Next(35) switch
@@ -25,7 +25,7 @@ internal sealed class CommandDraw(System.Random random)
         11 or 12 => Begin(state),
         13 or 14 or 15 or 16 => Complete(state),
         17 or 18 => SetReplicas(state),
-        19 => new ReserveProducers(random.Next(0, Limits.ProducerIdBlock + 2)),
+        19 => new ReserveProducers(random.Next(0, ProducerTransitions.IdBlock + 2)),
         20 => Mark(state),
         22 or 23 => Advance(state),
         24 => AddPartitions(state),
@@ -107,7 +107,7 @@ internal sealed class CommandDraw(System.Random random)
     private AdvanceStarts Advance(ClusterMetadata state) => new(
     [
         .. Enumerable.Range(0, random.Next(1, 4)).Select(_ => AnyPartition(state)).Distinct().Order().Select(id => new PartitionStart(
-            id, new Offset(Math.Clamp((state.FindPartition(id)?.Last.Base.Value ?? 0) + random.Next(-8, 6), 0, Limits.MetadataNumberMax)))),
+            id, new Offset(Math.Clamp((state.FindPartition(id)?.Last.Base.Value ?? 0) + random.Next(-8, 6), 0, Offset.NumberMax)))),
     ]);
 
     private MetadataCommand Compaction(ClusterMetadata state)
@@ -193,7 +193,7 @@ internal sealed class CommandDraw(System.Random random)
         RegisterNode register = Scene.Register(node, store: Chance(90) ? node : random.Next(1, 9));
         return register with
         {
-            Incarnation = new Incarnation(Math.Clamp(known + random.Next(-1, 2), 1, Limits.MetadataNumberMax)),
+            Incarnation = new Incarnation(Math.Clamp(known + random.Next(-1, 2), 1, Offset.NumberMax)),
             ReplacesStore = Chance(10),
         };
     }
@@ -227,7 +227,7 @@ internal sealed class CommandDraw(System.Random random)
         NodeIncarnation proposer = segment is null || Chance(10) ? AnyLife(state)
             : segment.Coordinator.IsNone ? segment.Leader
             : segment.Coordinator;
-        long end = Math.Clamp((segment?.Base.Value ?? 0) + random.Next(Chance(10) ? -5 : 0, 10), 0, Limits.MetadataNumberMax);
+        long end = Math.Clamp((segment?.Base.Value ?? 0) + random.Next(Chance(10) ? -5 : 0, 10), 0, Offset.NumberMax);
         return Scene.Complete(partition, number.Value, (int)AnyEpoch(state, partition, number).Value, proposer, end, Assignment(state)) with
         {
             Holes = Chance(10) ? random.Next(4) : 0,

@@ -11,7 +11,7 @@ public sealed class MetadataBoundTests
 
     [Fact]
     public void Default_Bounds_AreTheLimits() => MetadataBounds.Default.ShouldBe(
-        new MetadataBounds(Limits.ClusterTopicsMax, Limits.ClusterNodesMax, Limits.ClusterSegmentsRolloverMax, Limits.ClusterSegmentsMax));
+        new MetadataBounds(MetadataRules.TopicsMax, NodeId.ClusterNodesMax, MetadataRules.SegmentsRolloverMax, MetadataRules.SegmentsMax));
 
     [Fact]
     public void RegisterNode_AtTheBound_IsTakenAndOneMoreIsNot()
@@ -21,7 +21,7 @@ public sealed class MetadataBoundTests
         third.Result.IsSuccess.ShouldBeTrue();
         MetadataResult fourth = MetadataRules.Apply(third.State, Register(4), Small).Result;
         fourth.Rejection.ShouldBe(MetadataError.TooManyNodes);
-        MetadataErrorTexts.Describe(fourth).ShouldContain($"{Limits.ClusterNodesMax}");
+        MetadataErrorTexts.Describe(fourth).ShouldContain($"{NodeId.ClusterNodesMax}");
         MetadataRules.Apply(third.State, Register(3, incarnation: 2), Small).Result.IsSuccess.ShouldBeTrue();
     }
 
@@ -34,7 +34,7 @@ public sealed class MetadataBoundTests
         state = MetadataRules.Apply(state, Create("b", On(1)), Small).State;
         MetadataResult third = MetadataRules.Apply(state, Create("c", On(1)), Small).Result;
         third.Rejection.ShouldBe(MetadataError.TooManyTopics);
-        MetadataErrorTexts.Describe(third).ShouldContain($"{Limits.ClusterTopicsMax}");
+        MetadataErrorTexts.Describe(third).ShouldContain($"{MetadataRules.TopicsMax}");
     }
 
     /// <summary>Clean rollovers end first, so that a partition whose leader died still gets its next segment.</summary>
@@ -62,25 +62,25 @@ public sealed class MetadataBoundTests
         state = MetadataRules.Apply(state, Create("a", On(1))).State;
         SegmentMetadata last = state.FindPartition(Partition(1))!.Last with
         {
-            Number = new SegmentNumber(Limits.SegmentNumberMax),
-            LeaderEpoch = new LeaderEpoch(Limits.SegmentNumberMax),
+            Number = new SegmentNumber(SegmentNumber.ValueMax),
+            LeaderEpoch = new LeaderEpoch(SegmentNumber.ValueMax),
         };
         state = state.With(Partition(1), new PartitionMetadata([last]));
         MetadataInvariants.Check(state).ShouldBeEmpty();
-        MetadataRules.Apply(state, Complete(Partition(1), Limits.SegmentNumberMax, 1, Life(1), 1, On(1))).Result.Rejection
+        MetadataRules.Apply(state, Complete(Partition(1), SegmentNumber.ValueMax, 1, Life(1), 1, On(1))).Result.Rejection
             .ShouldBe(MetadataError.TooManySegments);
         RoundTrip(state).ShouldNotBeNull();
     }
 
     [Theory]
-    [InlineData(Limits.NodeNameCharsMax, true)]
-    [InlineData(Limits.NodeNameCharsMax + 1, false)]
+    [InlineData(NodeMetadata.NodeNameCharsMax, true)]
+    [InlineData(NodeMetadata.NodeNameCharsMax + 1, false)]
     [InlineData(0, false)]
     public void IsName_ByLength_HoldsAtTheBound(int length, bool valid) => NodeMetadata.IsName(new string('n', length)).ShouldBe(valid);
 
     [Theory]
-    [InlineData(Limits.NodeHostCharsMax, 65_535, true)]
-    [InlineData(Limits.NodeHostCharsMax + 1, 1, false)]
+    [InlineData(NodeAddress.HostCharsMax, 65_535, true)]
+    [InlineData(NodeAddress.HostCharsMax + 1, 1, false)]
     [InlineData(0, 1, false)]
     [InlineData(1, 0, false)]
     [InlineData(1, 65_536, false)]
@@ -145,7 +145,7 @@ public sealed class MetadataBoundTests
             EntryTimestamp time = new(1_800_000_000_000 + (number * 60_000L));
             return new AttachedSegment(
                 new(number), new((number - 1) * Records), new(number * Records), 0, new(900_000_000, new SegmentTimes(time, time)),
-                new SegmentObject(1, Limits.MetadataNumberMax - number, 900_010_000, 430, time));
+                new SegmentObject(1, Offset.NumberMax - number, 900_010_000, 430, time));
         }
     }
 

@@ -83,15 +83,15 @@ public sealed class NodeCommandTests
     public void RegisterNode_AtTheHighestIdAndStoreNumber_IsTakenAndOneMoreIsNot()
     {
         Scene scene = Scene.Of(1);
-        RegisterNode highest = Register(2) with { Node = new NodeId(Limits.NodeIdMax) };
-        scene.Refuses(highest with { Node = new NodeId(Limits.NodeIdMax + 1) }, MetadataError.InvalidValue);
+        RegisterNode highest = Register(2) with { Node = new NodeId(NodeId.NodeIdMax) };
+        scene.Refuses(highest with { Node = new NodeId(NodeId.NodeIdMax + 1) }, MetadataError.InvalidValue);
         scene.Does(highest);
-        NodeMetadata node = scene.State.FindNode(highest.Node)! with { StoreNumber = Limits.NodeStoresMax - 1 };
+        NodeMetadata node = scene.State.FindNode(highest.Node)! with { StoreNumber = NodeId.NodeStoresMax - 1 };
         RegisterNode replaced = highest with { Incarnation = new Incarnation(2), Store = Store(60), ReplacesStore = true };
 
         MetadataTransition last = MetadataRules.Apply(scene.State.With(node), replaced);
-        last.State.FindNode(highest.Node)!.StoreNumber.ShouldBe(Limits.NodeStoresMax);
-        Reread(last.State).FindNode(highest.Node)!.StoreNumber.ShouldBe(Limits.NodeStoresMax);
+        last.State.FindNode(highest.Node)!.StoreNumber.ShouldBe(NodeId.NodeStoresMax);
+        Reread(last.State).FindNode(highest.Node)!.StoreNumber.ShouldBe(NodeId.NodeStoresMax);
         MetadataRules.Apply(last.State, replaced with { Incarnation = new Incarnation(3), Store = Store(61) }).Result.Rejection
             .ShouldBe(MetadataError.InvalidValue);
     }
@@ -113,8 +113,8 @@ public sealed class NodeCommandTests
         Scene scene = Scene.Of(1);
         scene.Refuses(Register(2) with { Incarnation = default }, MetadataError.InvalidValue);
         scene.Refuses(Register(2) with { Store = default }, MetadataError.InvalidValue);
-        scene.Refuses(Register(2) with { Node = new NodeId(Limits.NodeIdMax + 1) }, MetadataError.InvalidValue);
-        scene.Does(Register(2) with { Node = new NodeId(Limits.NodeIdMax) });
+        scene.Refuses(Register(2) with { Node = new NodeId(NodeId.NodeIdMax + 1) }, MetadataError.InvalidValue);
+        scene.Does(Register(2) with { Node = new NodeId(NodeId.NodeIdMax) });
         scene.Refuses(Register(0, store: 9), MetadataError.TooManyNodes);
         MetadataRules.Apply(scene.State, Register(2) with { Name = "two words" }).Result.Rejection.ShouldBe(MetadataError.InvalidValue);
         MetadataRules.Apply(scene.State, Register(-2)).Result.Rejection.ShouldBe(MetadataError.InvalidValue);

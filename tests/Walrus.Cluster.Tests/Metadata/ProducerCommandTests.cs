@@ -9,23 +9,23 @@ public sealed class ProducerCommandTests
     [Fact]
     public void ReserveProducers_Repeated_NeverGivesAnIdTwice()
     {
-        _scene.Does(new ReserveProducers(Limits.ProducerIdBlock))
-            .ShouldBe([new ProducersReserved(new ProducerId(1), Limits.ProducerIdBlock)]);
-        _scene.Do(new ReserveProducers(5)).Count.ShouldBe(1 + Limits.ProducerIdBlock);
-        _scene.Do(new ReserveProducers(1)).Count.ShouldBe(6 + Limits.ProducerIdBlock);
+        _scene.Does(new ReserveProducers(ProducerTransitions.IdBlock))
+            .ShouldBe([new ProducersReserved(new ProducerId(1), ProducerTransitions.IdBlock)]);
+        _scene.Do(new ReserveProducers(5)).Count.ShouldBe(1 + ProducerTransitions.IdBlock);
+        _scene.Do(new ReserveProducers(1)).Count.ShouldBe(6 + ProducerTransitions.IdBlock);
         ClusterMetadata restored = SnapshotCodec.Read(_scene.Snapshot()).ShouldNotBeNull();
-        restored.NextProducer.ShouldBe(new ProducerId(7 + Limits.ProducerIdBlock));
+        restored.NextProducer.ShouldBe(new ProducerId(7 + ProducerTransitions.IdBlock));
     }
 
     [Theory]
     [InlineData(0)]
-    [InlineData(Limits.ProducerIdBlock + 1)]
+    [InlineData(ProducerTransitions.IdBlock + 1)]
     public void ReserveProducers_OfAnotherCountThanThereIs_IsRefused(int count) =>
         MetadataRules.Apply(_scene.State, new ReserveProducers(count)).Result.Rejection.ShouldBe(MetadataError.InvalidValue);
 
     [Fact]
     public void ReserveProducers_AtTheEndOfAllNumbers_IsRefused() => MetadataRules
-        .Apply(_scene.State with { NextProducer = new ProducerId(Limits.MetadataNumberMax) }, new ReserveProducers(1)).Result.Rejection
+        .Apply(_scene.State with { NextProducer = new ProducerId(Offset.NumberMax) }, new ReserveProducers(1)).Result.Rejection
         .ShouldBe(MetadataError.InvalidValue);
 
     [Fact]

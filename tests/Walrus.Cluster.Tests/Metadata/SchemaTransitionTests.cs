@@ -19,8 +19,8 @@ public sealed class SchemaTransitionTests
     [Fact]
     public void ChangeSchemas_BeyondTheTotalSize_IsRejectedUntilASchemaIsRemoved()
     {
-        const int Count = Limits.SchemaRegistryBytesMax / Limits.SchemaBytesMax;
-        string text = new('x', Limits.SchemaBytesMax);
+        const int Count = SchemaLimits.RegistryBytesMax / SchemaLimits.BytesMax;
+        string text = new('x', SchemaLimits.BytesMax);
         ClusterMetadata full = Enumerable.Range(0, Count)
             .Aggregate(
                 Scene.Of(1, level: 2).State, (state, revision) => MetadataRules.Apply(state, Add(revision, revision + 1, text)).State);

@@ -88,8 +88,8 @@ public sealed class SealedSegmentTests
         ReplicaSet.TryCreate([]).ShouldBeNull();
         ReplicaSet.TryCreate([new NodeId(1), new NodeId(1)]).ShouldBeNull();
         ReplicaSet.TryCreate([new NodeId(0)]).ShouldBeNull();
-        ReplicaSet.TryCreate(Enumerable.Range(1, Limits.ReplicationFactorMax).Select(id => new NodeId(id))).ShouldNotBeNull();
-        ReplicaSet.TryCreate(Enumerable.Range(1, Limits.ReplicationFactorMax + 1).Select(id => new NodeId(id))).ShouldBeNull();
+        ReplicaSet.TryCreate(Enumerable.Range(1, NodeId.ReplicationFactorMax).Select(id => new NodeId(id))).ShouldNotBeNull();
+        ReplicaSet.TryCreate(Enumerable.Range(1, NodeId.ReplicationFactorMax + 1).Select(id => new NodeId(id))).ShouldBeNull();
         Nodes(3, 1, 2).ShouldBe(Nodes(1, 2, 3));
         Nodes(3, 1).ToString().ShouldBe("{1 3}");
     }

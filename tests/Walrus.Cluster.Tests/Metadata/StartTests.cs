@@ -46,8 +46,8 @@ public sealed class StartTests
     }
 
     [Theory]
-    [InlineData(Limits.StartsAtOnceMax, MetadataError.None)]
-    [InlineData(Limits.StartsAtOnceMax + 1, MetadataError.Malformed)]
+    [InlineData(StartTransition.StartsAtOnceMax, MetadataError.None)]
+    [InlineData(StartTransition.StartsAtOnceMax + 1, MetadataError.Malformed)]
     [InlineData(0, MetadataError.InvalidValue)]
     public void AdvanceStarts_ByHowMany_AreTakenUpToTheBound(int count, MetadataError refusal) =>
         _scene.Do(

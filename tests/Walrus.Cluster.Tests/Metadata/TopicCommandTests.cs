@@ -86,7 +86,7 @@ public sealed class TopicCommandTests
     public void CreateTopic_PartitionsAtTheBound_AreTakenAndOneMoreIsNot()
     {
         Scene scene = Scene.Of(1);
-        SegmentAssignment[] most = [.. Enumerable.Repeat(On(1), Limits.TopicPartitionsMax)];
+        SegmentAssignment[] most = [.. Enumerable.Repeat(On(1), PartitionNumber.PartitionsMax)];
         scene.Does(Create("many", most));
         scene.Refuses(Create("none"), MetadataError.InvalidPartitionCount);
         MetadataRules.Apply(scene.State, Create("more", [.. most, On(1)])).Result.Rejection.ShouldBe(MetadataError.InvalidPartitionCount);

@@ -153,7 +153,7 @@ public sealed class SegmentPlacementTests
 
         ImmutableArray<PlacementCandidate> loads = PlacementFacts.From(scene.State, All).Candidates;
         (loads.Max(load => load.Leaderships) - loads.Min(load => load.Leaderships))
-            .ShouldBeLessThanOrEqualTo(1 + Limits.LeadershipSlackSegments);
+            .ShouldBeLessThanOrEqualTo(1 + SegmentPlacement.LeadershipSlackSegments);
         (loads.Max(load => load.Replicas) - loads.Min(load => load.Replicas)).ShouldBeLessThanOrEqualTo(2);
     }
 
@@ -189,9 +189,9 @@ public sealed class SegmentPlacementTests
     [Fact]
     public void AfterRollover_MoreCopiesThanTheLimit_StaysWithinIt()
     {
-        Scene scene = Scene.Of(Limits.ReplicationFactorMax + 2);
+        Scene scene = Scene.Of(NodeId.ReplicationFactorMax + 2);
         SegmentPlacement.ForTopic(PlacementFacts.From(scene.State, All), 1, int.MaxValue)!.Value[0].Replicas.Count
-            .ShouldBe(Limits.ReplicationFactorMax);
+            .ShouldBe(NodeId.ReplicationFactorMax);
     }
 
     [Theory]

@@ -108,7 +108,7 @@ public sealed class ZonePlacementTests
     }
 
     private static ImmutableArray<ReplicaMove> Repairs(Scene scene, ClusterHealth health, long[] down) => RepairPolicy.Decide(
-        scene.State, node => TimeSpan.FromSeconds(down.Contains(node.Value) ? 1 : 0), Limits.ReplicaAwayMax, 100, health: health);
+        scene.State, node => TimeSpan.FromSeconds(down.Contains(node.Value) ? 1 : 0), ReplicaRepair.AwayMax, 100, health: health);
 
     private static Scene WithSegments(string racks, SegmentAssignment assignment)
     {

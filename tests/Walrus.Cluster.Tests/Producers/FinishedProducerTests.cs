@@ -173,16 +173,16 @@ public sealed class FinishedProducerTests : IDisposable
     {
         ProducerTable table = new();
         table.Stored(new(Stamp(1, 0), 1), Offset.Zero, default);
-        for (int producer = 2; producer <= Limits.ProducersPerPartitionMax + 1; producer++)
+        for (int producer = 2; producer <= ProducerTable.ProducersPerPartitionMax + 1; producer++)
         {
             table.Stored(ProducerBatch.Of(new TransactionMarker(new(producer), default, 1, true)), new(producer), new(producer * 1_000L));
-            if (producer == Limits.ProducersPerPartitionMax)
+            if (producer == ProducerTable.ProducersPerPartitionMax)
             {
                 table.Compact(new Offset(producer + 1));
             }
         }
 
-        (table.Count + table.Displaced).ShouldBe(Limits.ProducersPerPartitionMax + 1);
+        (table.Count + table.Displaced).ShouldBe(ProducerTable.ProducersPerPartitionMax + 1);
         ((int[])[1, 2, 5_000]).Select(producer => table.Contains(new(producer))).ShouldBe([true, false, true]);
     }
 

@@ -29,7 +29,7 @@ public sealed class LeaderSequencesTests : IDisposable
     {
         Store(First);
         _time.JumpWallClock(TimeSpan.FromDays(days));
-        for (int producer = 2; producer <= 5 * Limits.ProducersKeptSilentMax; producer++)
+        for (int producer = 2; producer <= 5 * ProducerTable.ProducersKeptSilentMax; producer++)
         {
             Store(First with { Id = new ProducerId(producer) });
         }

@@ -21,7 +21,7 @@ public sealed class ProducerBudgetTests : IDisposable
         Append(leader, 11).ShouldBe(SequenceVerdict.TooManyProducers);
         Append(leader, 1).ShouldBe(SequenceVerdict.Duplicate);
 
-        _time.Advance(Limits.ProducerIdleMin);
+        _time.Advance(ProducerLimits.IdleMin);
         leader.Budget.SetBytes(leader.RemoveIdle(new Offset(100)));
         Append(leader, 11).ShouldBe(SequenceVerdict.Append);
     }
@@ -35,7 +35,7 @@ public sealed class ProducerBudgetTests : IDisposable
         _time.Advance(TimeSpan.FromDays(30));
         leader.RemoveIdle(new Offset(4_000));
 
-        leader.Count.ShouldBe(Limits.ProducersKeptSilentMax);
+        leader.Count.ShouldBe(ProducerTable.ProducersKeptSilentMax);
         leader.FindStableEnd(new Offset(4_000)).ShouldBe(new Offset(5));
         Append(leader, 3_000).ShouldBe(SequenceVerdict.Duplicate);
     }
@@ -57,7 +57,7 @@ public sealed class ProducerBudgetTests : IDisposable
     [Fact]
     public void NewProducer_InAFullPartition_IsRejected() =>
         new ProducerBudget(new StateBudget("producers", long.MaxValue, NullLogger.Instance))
-            .TryAdd(Limits.ProducersPerPartitionMax).ShouldBeFalse();
+            .TryAdd(ProducerTable.ProducersPerPartitionMax).ShouldBeFalse();
 
     private LeaderSequences Lead(StateBudget budget) => new(new(), new(_time), _meter, _time) { Budget = new(budget) };
 

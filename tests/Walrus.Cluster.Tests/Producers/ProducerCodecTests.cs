@@ -52,9 +52,9 @@ public sealed class ProducerCodecTests
     public void Table_AsLargeAsCanBe_FitsItsBound()
     {
         ProducerTable table = new();
-        for (int producer = 1; producer <= Limits.ProducersPerPartitionMax; producer++)
+        for (int producer = 1; producer <= ProducerTable.ProducersPerPartitionMax; producer++)
         {
-            for (int run = 0; run < Limits.ProducerRunsKept; run++)
+            for (int run = 0; run < ProducerRecord.RunsKept; run++)
             {
                 table.Stored(
                     new(Stamp(producer, 1_000_000 + (1_000 * run)), 1_000),
@@ -64,7 +64,7 @@ public sealed class ProducerCodecTests
         }
 
         byte[] bytes = ProducerTableCodec.Encode(table, FormatLevel.Newest, Now);
-        bytes.Length.ShouldBeLessThan(Limits.ProducerStateBytesMax);
+        bytes.Length.ShouldBeLessThan(ProducerTableCodec.StateBytesMax);
         ProducerTableCodec.Encode(ProducerTableCodec.Decode(bytes, Now.Elapsed).ShouldNotBeNull(), FormatLevel.Newest, Now).ShouldBe(bytes);
     }
 
@@ -72,14 +72,14 @@ public sealed class ProducerCodecTests
     public void Table_OfManyProducersAtLevel0_HasThoseThatWroteLast()
     {
         ProducerTable table = new();
-        for (int producer = 1; producer <= Limits.ProducersKeptSilentMax + 10; producer++)
+        for (int producer = 1; producer <= ProducerTable.ProducersKeptSilentMax + 10; producer++)
         {
             table.Stored(new(Stamp(producer, 0), 1), new Offset(producer), TimeSpan.FromSeconds(producer));
         }
 
         ProducerTable read =
             ProducerTableCodec.Decode(ProducerTableCodec.Encode(table, FormatLevel.First, Now), Now.Elapsed).ShouldNotBeNull();
-        read.Count.ShouldBe(Limits.ProducersKeptSilentMax);
+        read.Count.ShouldBe(ProducerTable.ProducersKeptSilentMax);
         read.All.Min(pair => pair.Key.Value).ShouldBe(11);
     }
 
@@ -189,7 +189,7 @@ public sealed class ProducerCodecTests
 
     [Theory]
     [InlineData(0)]
-    [InlineData(Limits.ProducerBatchEntriesMax + 1)]
+    [InlineData(ProducerLimits.ProducerBatchEntriesMax + 1)]
     public void Entries_OfAnotherCountThanTakes_AreNotSound(int count) =>
         new SequencedEntries(Stamp(1, 0), new int[count], ReadOnlyMemory<byte>.Empty).IsSound.ShouldBeFalse();
 

@@ -95,41 +95,41 @@ public sealed class ProducerTableTests
             Store(table, Stamp(1, batch), 1, batch * 2);
         }
 
-        table.All.Single().Value.Runs.Count.ShouldBe(Limits.ProducerRunsKept);
-        table.Cut(new Offset((40 - Limits.ProducerBatchesInFlightMax) * 2));
-        for (int batch = 40 - (2 * Limits.ProducerBatchesInFlightMax); batch < 40 - Limits.ProducerBatchesInFlightMax; batch++)
+        table.All.Single().Value.Runs.Count.ShouldBe(ProducerRecord.RunsKept);
+        table.Cut(new Offset((40 - ProducerLimits.BatchesInFlightMax) * 2));
+        for (int batch = 40 - (2 * ProducerLimits.BatchesInFlightMax); batch < 40 - ProducerLimits.BatchesInFlightMax; batch++)
         {
             table.Decide(Stamp(1, batch), 1, Now)
                 .ShouldBe(new SequenceDecision(SequenceVerdict.Duplicate) { Offset = new Offset(batch * 2) });
         }
 
-        table.Decide(Stamp(1, 40 - Limits.ProducerBatchesInFlightMax), 1, Now).Verdict.ShouldBe(SequenceVerdict.Append);
+        table.Decide(Stamp(1, 40 - ProducerLimits.BatchesInFlightMax), 1, Now).Verdict.ShouldBe(SequenceVerdict.Append);
     }
 
     [Fact]
     public void Runs_SideBySide_BecomeOneOfBoundedLength()
     {
         ProducerTable table = new();
-        int half = Limits.ProducerRunEntriesMax / 2;
+        int half = SequenceRun.ProducerRunEntriesMax / 2;
         for (int batch = 0; batch < 3; batch++)
         {
             Store(table, Stamp(1, batch * half), half, (long)batch * half);
         }
 
         SequenceRun run = table.All.Single().Value.Runs.ShouldHaveSingleItem();
-        run.ShouldBe(new SequenceRun(new SequenceNumber(half), Limits.ProducerRunEntriesMax, new Offset(half)));
+        run.ShouldBe(new SequenceRun(new SequenceNumber(half), SequenceRun.ProducerRunEntriesMax, new Offset(half)));
         table.Decide(Stamp(1, 0), half, Now).Verdict.ShouldBe(SequenceVerdict.OutOfOrder);
     }
 
     [Fact]
     public void Table_OfAsManyAsItTakes_KnowsAllAndThenForgetsTheLongestSilent()
     {
-        ProducerTable table = Crowd(Limits.ProducersPerPartitionMax);
+        ProducerTable table = Crowd(ProducerTable.ProducersPerPartitionMax);
         Store(table, Stamp(1, 1), 1, 1_000_000); // The first is not the longest silent any more.
 
         table.Decide(Stamp(1_000_000, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.Append);
 
-        (table.Count, table.Displaced).ShouldBe((Limits.ProducersPerPartitionMax, 1));
+        (table.Count, table.Displaced).ShouldBe((ProducerTable.ProducersPerPartitionMax, 1));
         table.Decide(Stamp(1, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.Duplicate);
         table.Decide(Stamp(2, 1), 1, Now).Verdict.ShouldBe(SequenceVerdict.UnknownProducer);
         table.Decide(Stamp(3, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.Duplicate);
@@ -138,9 +138,9 @@ public sealed class ProducerTableTests
     [Fact]
     public void Table_WhoseProducersAreSilentForLong_ForgetsThemAsOthersCome()
     {
-        const int crowd = 4 * Limits.ProducersKeptSilentMax;
+        const int crowd = 4 * ProducerTable.ProducersKeptSilentMax;
         ProducerTable table = Crowd(crowd);
-        TimeSpan late = Now + Limits.ProducerIdleMin;
+        TimeSpan late = Now + ProducerLimits.IdleMin;
 
         table.Decide(Stamp(1_000_000, 0), 1, late - TimeSpan.FromTicks(1)).Verdict.ShouldBe(SequenceVerdict.Append);
         table.Count.ShouldBe(crowd + 1, "nothing is forgotten before its time");
@@ -156,7 +156,7 @@ public sealed class ProducerTableTests
     [Fact]
     public void Table_OfFewProducers_KnowsThemHoweverLongTheyAreSilent()
     {
-        ProducerTable table = Crowd(Limits.ProducersKeptSilentMax - 1);
+        ProducerTable table = Crowd(ProducerTable.ProducersKeptSilentMax - 1);
         table.Decide(Stamp(1_000_000, 0), 1, Now + TimeSpan.FromDays(365)).Verdict.ShouldBe(SequenceVerdict.Append);
         table.Decide(Stamp(1, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.Duplicate);
     }
@@ -166,13 +166,13 @@ public sealed class ProducerTableTests
     {
         ProducerTable table = new();
         table.Decide(Stamp(1, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.Append);
-        for (int producer = 2; producer <= Limits.ProducersPerPartitionMax + 5; producer++)
+        for (int producer = 2; producer <= ProducerTable.ProducersPerPartitionMax + 5; producer++)
         {
             Store(table, Stamp(producer, 0), 1, producer);
         }
 
         table.Decide(Stamp(1, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.UnderWay);
-        table.Count.ShouldBe(Limits.ProducersPerPartitionMax);
+        table.Count.ShouldBe(ProducerTable.ProducersPerPartitionMax);
     }
 
     [Fact]
@@ -184,8 +184,8 @@ public sealed class ProducerTableTests
             late.Stored(new(Stamp(1_000_000 + producer, 0), 1), new Offset(1_000_000 + producer), Now + TimeSpan.FromSeconds(1));
         }
 
-        late.Merge(Crowd(Limits.ProducersPerPartitionMax));
-        (late.Count, late.Displaced).ShouldBe((Limits.ProducersPerPartitionMax, 10));
+        late.Merge(Crowd(ProducerTable.ProducersPerPartitionMax));
+        (late.Count, late.Displaced).ShouldBe((ProducerTable.ProducersPerPartitionMax, 10));
         late.Decide(Stamp(1_000_001, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.Duplicate);
         late.Decide(Stamp(10, 1), 1, Now).Verdict.ShouldBe(SequenceVerdict.UnknownProducer);
         late.Decide(Stamp(11, 0), 1, Now).Verdict.ShouldBe(SequenceVerdict.Duplicate);

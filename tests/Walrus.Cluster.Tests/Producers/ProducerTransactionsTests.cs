@@ -55,8 +55,9 @@ public sealed class ProducerTransactionsTests
         ProducerTable table = Replay([Batch(Stamp)], 0, 1);
         TransactionMarker marker = Marker(Stamp, ProducerTable.AbandonedNumber).Marker!.Value;
 
-        table.DecideMarker(marker, Limits.TransactionAbandonedAfter - TimeSpan.FromTicks(1)).Verdict.ShouldBe(SequenceVerdict.Duplicate);
-        table.DecideMarker(marker, Limits.TransactionAbandonedAfter).Verdict.ShouldBe(SequenceVerdict.Append);
+        table.DecideMarker(marker, ProducerLimits.TransactionAbandonedAfter - TimeSpan.FromTicks(1)).Verdict
+            .ShouldBe(SequenceVerdict.Duplicate);
+        table.DecideMarker(marker, ProducerLimits.TransactionAbandonedAfter).Verdict.ShouldBe(SequenceVerdict.Append);
     }
 
     private static ProducerTable Reloaded(ProducerTable table) =>

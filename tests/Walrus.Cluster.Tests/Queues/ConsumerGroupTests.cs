@@ -130,7 +130,7 @@ public sealed class ConsumerGroupTests
 
         long began = cluster.Time.GetTimestamp();
         Values(await Take(cluster[1], 1)).ShouldBe([2]);
-        cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.RoutePauseMin);
+        cluster.Time.GetElapsedTime(began).ShouldBeLessThan(ClusterTimeouts.RoutePauseMin);
     });
 
     /// <summary>
@@ -143,7 +143,7 @@ public sealed class ConsumerGroupTests
     public void ReceiveAsync_WhoseOwnerChangesWhileItWaits_WaitsForTheRestOfItsTime(int seconds) => Run(async cluster =>
     {
         long began = cluster.Time.GetTimestamp();
-        Task<QueueRpcResponse> waiting = Receive(cluster[2], 1, Limits.GroupWaitMax);
+        Task<QueueRpcResponse> waiting = Receive(cluster[2], 1, QueueLimits.WaitMax);
         await Pause(cluster, TimeSpan.FromSeconds(seconds));
         cluster.Roll(Moves, 3);
         cluster.TellAll();
@@ -151,7 +151,7 @@ public sealed class ConsumerGroupTests
         QueueRpcResponse read = await waiting;
 
         read.Status.ShouldBe(CursorStatus.Empty, read.Reason);
-        cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.GroupWaitMax, Limits.GroupWaitMax + TimeSpan.FromSeconds(1));
+        cluster.Time.GetElapsedTime(began).ShouldBeInRange(QueueLimits.WaitMax, QueueLimits.WaitMax + TimeSpan.FromSeconds(1));
     });
 
     [Fact]
@@ -274,7 +274,7 @@ public sealed class ConsumerGroupTests
         isLost = false;
         for (int i = 0; i < 5; i++)
         {
-            await Pause(cluster, Limits.CursorLoadPause);
+            await Pause(cluster, CoordinatorRuntime.CursorLoadPause);
             cluster.TellAll();
         }
 

@@ -20,7 +20,7 @@ public sealed class GroupBoundTests
         QueueBudget budget = new();
         for (int group = 0; group < 5_000; group++)
         {
-            budget.Add(budget.Fit(Limits.GroupInFlightMax, tracked: 0));
+            budget.Add(budget.Fit(QueueLimits.InFlightMax, tracked: 0));
         }
 
         budget.Fit(100, tracked: 0).ShouldBe(64);
@@ -31,7 +31,7 @@ public sealed class GroupBoundTests
     public void Deliveries_AtTheNodesLimit_FillTheirBudgetAndCountARejection()
     {
         QueueBudget budget = new() { Total = new StateBudgets(0, NullLogger.Instance).NativeDeliveries };
-        budget.Add(Limits.GroupsInFlightMax - 3);
+        budget.Add(StateBudgets.GroupsInFlightMax - 3);
 
         budget.Add(budget.Fit(10, tracked: 0));
         (budget.Bytes, budget.Total.Rejections).ShouldBe((budget.Total.Limit, 0));
@@ -42,17 +42,17 @@ public sealed class GroupBoundTests
     [Fact]
     public void ReceiveAsync_BeyondWhatMayBeInFlight_IsRefusedUntilSomethingIsAcknowledged() => Run(async cluster =>
     {
-        cluster.Put(Logs, new byte[Limits.GroupInFlightMax + 2]);
+        cluster.Put(Logs, new byte[QueueLimits.InFlightMax + 2]);
         foreach (FakeNode node in cluster.Nodes)
         {
-            node.Reader.EntriesMax = Limits.GroupEntriesMax;
+            node.Reader.EntriesMax = QueueLimits.EntriesMax;
         }
 
         DeliveryReceipt last = default;
-        for (int received = 0; received < Limits.GroupInFlightMax;)
+        for (int received = 0; received < QueueLimits.InFlightMax;)
         {
-            QueueRpcResponse read = await Receive(cluster[2], Limits.GroupEntriesMax);
-            read.Deliveries.Length.ShouldBeLessThanOrEqualTo(Limits.GroupEntriesMax);
+            QueueRpcResponse read = await Receive(cluster[2], QueueLimits.EntriesMax);
+            read.Deliveries.Length.ShouldBeLessThanOrEqualTo(QueueLimits.EntriesMax);
             received += read.Deliveries.Length;
             last = read.Deliveries[^1].Receipt;
         }
@@ -76,7 +76,7 @@ public sealed class GroupBoundTests
         SegmentId segment = new(Logs, Segment(1));
         for (int i = 0; i < 4; i++)
         {
-            cluster.TryCommit(segment, cluster.Append(segment, new byte[(Limits.GroupAnswerBytes / 2) + 1]));
+            cluster.TryCommit(segment, cluster.Append(segment, new byte[(QueueRpcRequest.GroupAnswerBytes / 2) + 1]));
         }
 
         (await Receive(cluster[2], 9)).Deliveries.Length.ShouldBe(2, "the second reaches the bound");
@@ -87,8 +87,8 @@ public sealed class GroupBoundTests
     public void Room_OfANode_EndsWithWhatAllGroupsKeepInMind()
     {
         QueueBudget budget = new();
-        budget.Room.ShouldBe(Limits.GroupsInFlightMax);
-        budget.Add(Limits.GroupsInFlightMax);
+        budget.Room.ShouldBe(StateBudgets.GroupsInFlightMax);
+        budget.Add(StateBudgets.GroupsInFlightMax);
         budget.Room.ShouldBe(0);
         budget.Add(-1);
         budget.Room.ShouldBe(1);
@@ -109,10 +109,10 @@ public sealed class GroupBoundTests
                 ownership,
                 new QueueRpcRequest(QueueVerb.Receive, new QueueKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility }))
                     .Deliveries.Length.ShouldBe(2);
-            parts.Groups.Room.ShouldBe(Limits.GroupsInFlightMax - 2);
+            parts.Groups.Room.ShouldBe(StateBudgets.GroupsInFlightMax - 2);
         }
 
-        parts.Groups.Room.ShouldBe(Limits.GroupsInFlightMax);
+        parts.Groups.Room.ShouldBe(StateBudgets.GroupsInFlightMax);
         parts.Budget.Bytes.ShouldBe(0);
     });
 
@@ -126,7 +126,7 @@ public sealed class GroupBoundTests
             new(node.View, node.Reader, new ReadAheadBudget(), cluster.Time, new CursorLog(NullLogger.Instance, new NodeId(1)));
         using CursorCoordinator ownership =
             new(new OwnedSegment(Moves, cluster.Scene.Chain(2).Last, node.View, node.Appender), new CursorTable(isWhole: true), parts);
-        parts.Groups.Add(Limits.GroupsInFlightMax);
+        parts.Groups.Add(StateBudgets.GroupsInFlightMax);
         QueueKey key = new(Topic, Billing);
         Task<QueueRpcResponse> waiting = Ask(
             ownership,
@@ -155,15 +155,15 @@ public sealed class GroupBoundTests
             ownership,
             new QueueRpcRequest(QueueVerb.Receive, new QueueKey(Topic, Billing)) { EntriesMax = 2, Visibility = Visibility }))
                 .Deliveries.Length.ShouldBe(2);
-        cluster.Time.Advance(Limits.CursorIdleMax);
+        cluster.Time.Advance(CursorRequestQueue.IdleMax);
         ownership.Sweep();
-        parts.Groups.Room.ShouldBe(Limits.GroupsInFlightMax - 2);
+        parts.Groups.Room.ShouldBe(StateBudgets.GroupsInFlightMax - 2);
 
         cluster.Scene.Does(new DeleteTopic(Topic));
         cluster.TellAll();
         ownership.Sweep();
 
-        parts.Groups.Room.ShouldBe(Limits.GroupsInFlightMax);
+        parts.Groups.Room.ShouldBe(StateBudgets.GroupsInFlightMax);
     });
 
     [Fact]
@@ -219,7 +219,7 @@ public sealed class GroupBoundTests
     public void Group_BeyondThoseOfATopic_IsRefusedAndOthersGoOn() => Run(async cluster =>
     {
         cluster.Put(Logs, 1, 2);
-        for (int i = 0; i < Limits.GroupsPerTopicMax; i++)
+        for (int i = 0; i < CursorCoordinator.GroupsPerTopicMax; i++)
         {
             (await cluster[1].Groups.SeekAsync(Logs, new CursorName($"g{i}"), Offset.Zero, CancellationToken.None)).Status
                 .ShouldBe(CursorStatus.Done);
@@ -227,7 +227,7 @@ public sealed class GroupBoundTests
 
         QueueRpcResponse read = await Receive(cluster[2], 1);
         read.Status.ShouldBe(CursorStatus.Refused);
-        read.Reason.ShouldMention($"{Limits.GroupsPerTopicMax} groups");
+        read.Reason.ShouldMention($"{CursorCoordinator.GroupsPerTopicMax} groups");
         (await cluster[2].Groups.SeekAsync(Logs, Billing, Offset.Zero, CancellationToken.None)).Status.ShouldBe(CursorStatus.Refused);
         (await cluster[2].Groups.TakeAsync(Topic, new CursorName("g0"), 1, TimeSpan.Zero, CancellationToken.None)).Status
             .ShouldBe(CursorStatus.Done);
@@ -241,18 +241,18 @@ public sealed class GroupBoundTests
     {
         Task<QueueRpcResponse>[] waiting =
         [
-            .. Enumerable.Range(0, Limits.GroupWaitsForwardedMax)
+            .. Enumerable.Range(0, QueueLongPolls.GroupWaitsForwardedMax)
                 .Select(_ =>
-                    cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask()),
+                    cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, QueueLimits.WaitMax, CancellationToken.None).AsTask()),
         ];
         Task<QueueRpcResponse> beyond =
-            cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, Limits.GroupWaitMax, CancellationToken.None).AsTask();
+            cluster[2].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, QueueLimits.WaitMax, CancellationToken.None).AsTask();
         await Pause(cluster, TimeSpan.FromSeconds(1));
         (await beyond).Status.ShouldBe(CursorStatus.Empty);
         waiting.ShouldAllBe(wait => !wait.IsCompleted);
         cluster.Put(Logs, 1);
         (await await Task.WhenAny(waiting)).Status.ShouldBe(CursorStatus.Done);
-        (await Task.WhenAll(waiting)).Count(read => read.Status == CursorStatus.Empty).ShouldBe(Limits.GroupWaitsForwardedMax - 1);
+        (await Task.WhenAll(waiting)).Count(read => read.Status == CursorStatus.Empty).ShouldBe(QueueLongPolls.GroupWaitsForwardedMax - 1);
     });
 
     [Fact]
@@ -266,7 +266,7 @@ public sealed class GroupBoundTests
         await cluster[1].Groups.ReleaseAsync(Topic, Billing, Receipts(second), CancellationToken.None);
         for (int i = 0; i < 2; i++)
         {
-            cluster.Time.Advance(Limits.GroupIdleMax);
+            cluster.Time.Advance(ActiveQueue.GroupIdleMax);
             cluster[1].Host.Reconcile(cluster.Scene.State);
         }
 
@@ -284,7 +284,7 @@ public sealed class GroupBoundTests
         cluster.Create("wide", 1, 1, 1);
         TopicId wide = new(3);
         FakeReader reader = cluster[1].Reader;
-        reader.BeforeOf = partition => reader.Fails(partition) ? Task.Delay(Limits.ReadWaitMax, cluster.Time) : Task.CompletedTask;
+        reader.BeforeOf = partition => reader.Fails(partition) ? Task.Delay(PartitionReader.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         reader.Fails = partition => partition.Topic == wide && partition.Number.Value < 2;
         long began = cluster.Time.GetTimestamp();
         for (byte value = 1; value < 9; value++)
@@ -294,10 +294,10 @@ public sealed class GroupBoundTests
             read.Status.ShouldBe(CursorStatus.Done, read.Reason);
         }
 
-        cluster.Time.GetElapsedTime(began).ShouldBeLessThan(3 * Limits.PartitionReadPatience, "each of the two is waited for once");
+        cluster.Time.GetElapsedTime(began).ShouldBeLessThan(3 * TopicReads.PartitionReadPatience, "each of the two is waited for once");
         cluster.Put(wide.Of(0), 9);
         reader.Fails = _ => false;
-        (await ReceiveWide(Limits.GroupWaitMax)).Deliveries.ShouldHaveSingleItem().Entry.Value.ToArray()
+        (await ReceiveWide(QueueLimits.WaitMax)).Deliveries.ShouldHaveSingleItem().Entry.Value.ToArray()
             .ShouldBe([9], "one that is back is read");
 
         Task<QueueRpcResponse> ReceiveWide(TimeSpan wait) =>
@@ -357,7 +357,7 @@ public sealed class GroupBoundTests
         TimeSpan wait = TimeSpan.FromSeconds(2);
         (await cluster[1].Groups.ReceiveAsync(Topic, Billing, 1, Visibility, wait, CancellationToken.None)).Status
             .ShouldBe(CursorStatus.Empty);
-        (cluster[1].Reader.Looks - reads).ShouldBeLessThan((int)(3 * (wait / Limits.GroupWatchPause)));
+        (cluster[1].Reader.Looks - reads).ShouldBeLessThan((int)(3 * (wait / ActiveQueue.GroupWatchPause)));
     });
 
     [Fact]
@@ -368,23 +368,23 @@ public sealed class GroupBoundTests
         [
             new(QueueVerb.Receive, key)
             {
-                EntriesMax = Limits.GroupEntriesMax,
-                Wait = Limits.GroupWaitMax,
-                Visibility = Limits.GroupVisibilityMax,
+                EntriesMax = QueueLimits.EntriesMax,
+                Wait = QueueLimits.WaitMax,
+                Visibility = QueueLimits.VisibilityMax,
             },
-            new(QueueVerb.Acknowledge, key) { Receipts = [.. new DeliveryReceipt[Limits.GroupReceiptsMax]] },
+            new(QueueVerb.Acknowledge, key) { Receipts = [.. new DeliveryReceipt[QueueLimits.ReceiptsMax]] },
         ];
         QueueRpcRequest[] bad =
         [
-            good[0] with { EntriesMax = Limits.GroupEntriesMax + 1 },
+            good[0] with { EntriesMax = QueueLimits.EntriesMax + 1 },
             good[0] with { EntriesMax = 0 },
-            good[0] with { Wait = Limits.GroupWaitMax + TimeSpan.FromMilliseconds(1) },
-            good[0] with { Visibility = Limits.GroupVisibilityMax + TimeSpan.FromMilliseconds(1) },
-            good[1] with { Receipts = [.. new DeliveryReceipt[Limits.GroupReceiptsMax + 1]] },
+            good[0] with { Wait = QueueLimits.WaitMax + TimeSpan.FromMilliseconds(1) },
+            good[0] with { Visibility = QueueLimits.VisibilityMax + TimeSpan.FromMilliseconds(1) },
+            good[1] with { Receipts = [.. new DeliveryReceipt[QueueLimits.ReceiptsMax + 1]] },
         ];
         good.ShouldAllBe(question => QueueRequestCodec.Decode(QueueRequestCodec.Encode(question)) != null);
         bad.ShouldAllBe(question => QueueRequestCodec.Decode(QueueRequestCodec.Encode(question)) == null);
-        Limits.GroupVisibilityMin.ShouldBeLessThan(Limits.GroupVisibilityMax);
+        QueueLimits.VisibilityMin.ShouldBeLessThan(QueueLimits.VisibilityMax);
     }
 
     private static void Run(Func<FakeCluster, Task> test) => FakeCluster.Run(() => FakeCluster.WithCursors(3), test);

@@ -56,9 +56,9 @@ public sealed class GroupCodecTests
     public void Receipt_OfAnything_ComesBackAsOneWord() => ForAnything(random =>
     {
         DeliveryReceipt receipt = AnyReceipt(random);
-        TopicId topic = new(random.NextInt64(Limits.MetadataNumberMax));
+        TopicId topic = new(random.NextInt64(Offset.NumberMax));
         string text = receipt.ToText(topic);
-        text.Length.ShouldBeLessThanOrEqualTo(Limits.ReceiptCharsMax);
+        text.Length.ShouldBeLessThanOrEqualTo(QueueLimits.ReceiptCharsMax);
         text.ShouldNotContain(" ");
         DeliveryReceipt.TryParse(text, out TopicId of, out DeliveryReceipt read).ShouldBeTrue();
         of.ShouldBe(topic);
@@ -198,12 +198,12 @@ public sealed class GroupCodecTests
         new(new TopicId(random.Next(1, 4)), new CursorName(new string((char)('a' + random.Next(3)), 2)));
 
     private static DeliveryStamp AnyStamp(System.Random random) =>
-        new(new SegmentNumber(random.Next(1, 9)), random.NextInt64(1, Limits.MetadataNumberMax));
+        new(new SegmentNumber(random.Next(1, 9)), random.NextInt64(1, Offset.NumberMax));
 
     private static PartitionNumber AnyPartition(System.Random random) => new(random.Next(3));
 
     private static DeliveryReceipt AnyReceipt(System.Random random) =>
-        new(AnyPartition(random), new Offset(random.NextInt64(Limits.MetadataNumberMax)), AnyStamp(random));
+        new(AnyPartition(random), new Offset(random.NextInt64(Offset.NumberMax)), AnyStamp(random));
 
     private static AckedPart AnyPart(System.Random random) =>
         AckedPart.Of(

@@ -23,7 +23,7 @@ public sealed class GroupLongPollsTests
             (await waiting).Status.ShouldBe(CursorStatus.Empty);
             (await WaitAsync(cluster[node])).Status.ShouldBe(CursorStatus.Empty, "nobody waits there any more");
 
-            cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.GroupEndWaitsPause);
+            cluster.Time.GetElapsedTime(began).ShouldBeLessThan(QueueLongPolls.GroupEndWaitsPause);
             other.IsCompleted.ShouldBeFalse();
             cluster.Put(Partition(1), 1);
             (await other).Deliveries.ShouldHaveSingleItem();
@@ -45,7 +45,7 @@ public sealed class GroupLongPollsTests
 
         (await waiting).Status.ShouldBe(CursorStatus.Empty);
 
-        cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.GroupEndWaitsPause, Limits.GroupEndWaitsPause * 2);
+        cluster.Time.GetElapsedTime(began).ShouldBeInRange(QueueLongPolls.GroupEndWaitsPause, QueueLongPolls.GroupEndWaitsPause * 2);
         await drained.CancelAsync();
         await ending;
     });
@@ -62,11 +62,11 @@ public sealed class GroupLongPollsTests
 
             (await waiting).Status.ShouldBe(CursorStatus.Unavailable);
 
-            cluster.Time.GetElapsedTime(began).ShouldBeLessThan(Limits.RouteWaitMax + Limits.RouteAnswerMin);
+            cluster.Time.GetElapsedTime(began).ShouldBeLessThan(ClusterTimeouts.RouteWaitMax + ClusterTimeouts.RouteAnswerMin);
             await drained.CancelAsync();
             await ending;
         });
 
     private static Task<QueueRpcResponse> WaitAsync(FakeNode node) =>
-        node.Groups.TakeAsync(new TopicId(1), new CursorName("billing"), 1, Limits.GroupWaitMax, CancellationToken.None).AsTask();
+        node.Groups.TakeAsync(new TopicId(1), new CursorName("billing"), 1, QueueLimits.WaitMax, CancellationToken.None).AsTask();
 }

@@ -6,6 +6,8 @@ namespace Walrus.Cluster.Tests.Reading;
 /// <summary>Entries that are asked for one by one, of batches that a read takes apart whole.</summary>
 public sealed class EntryLookupTests
 {
+    private const int ClientReadAheadEntriesMax = 4_096;
+
     private static readonly PartitionId Logs = Partition(1);
 
     [Fact]
@@ -20,7 +22,7 @@ public sealed class EntryLookupTests
         }
 
         reader.EntriesTakenApart.ShouldBe(20_000);
-        reader.BytesMax.ShouldBe(Limits.EntryLookupReadBytes);
+        reader.BytesMax.ShouldBe(EntryLookup.ReadBytes);
     }
 
     [Fact]
@@ -30,7 +32,7 @@ public sealed class EntryLookupTests
         TaskCompletionSource arrival = new();
         BatchReader reader = new(batchEntries: 5_000, end: 20_000) { Arrival = arrival.Task };
         EntryLookup lookup = new(reader);
-        Task<EntryRead>[] asked = [.. Enumerable.Range(0, Limits.ClientReadAheadEntriesMax).Select(at => FindAsync(lookup, at).AsTask())];
+        Task<EntryRead>[] asked = [.. Enumerable.Range(0, ClientReadAheadEntriesMax).Select(at => FindAsync(lookup, at).AsTask())];
         arrival.SetResult();
         (await Task.WhenAll(asked)).Select(read => read.Entry!.Offset.Value)
             .ShouldBe(Enumerable.Range(0, asked.Length).Select(at => (long)at));
@@ -45,7 +47,7 @@ public sealed class EntryLookupTests
         EntryLookup lookup = new(reader);
         Task<EntryRead> first = FindAsync(lookup, 0).AsTask();
         reader.Arrival = Task.CompletedTask;
-        (await FindAsync(lookup, Limits.ClientReadAheadEntriesMax)).Status.ShouldBe(PartitionReadStatus.Entries);
+        (await FindAsync(lookup, ClientReadAheadEntriesMax)).Status.ShouldBe(PartitionReadStatus.Entries);
         first.IsCompleted.ShouldBeFalse();
         arrival.SetResult();
         (await first).Entry!.Offset.ShouldBe(Offset.Zero);
@@ -97,9 +99,9 @@ public sealed class EntryLookupTests
         RecentEntries recent = new();
         SegmentId segment = new(Logs, Segment(1));
         const int EntryBytes = 1024 * 1024;
-        recent.Keep(segment, Entries(0, 1 + (int)(Limits.RecentStretchBytesMax / EntryBytes), EntryBytes - 96));
-        recent.Find(segment, new Offset((Limits.RecentStretchBytesMax / EntryBytes) - 1)).ShouldNotBeNull();
-        recent.Find(segment, new Offset(Limits.RecentStretchBytesMax / EntryBytes)).ShouldBeNull();
+        recent.Keep(segment, Entries(0, 1 + (int)(RecentEntries.StretchBytesMax / EntryBytes), EntryBytes - 96));
+        recent.Find(segment, new Offset((RecentEntries.StretchBytesMax / EntryBytes) - 1)).ShouldNotBeNull();
+        recent.Find(segment, new Offset(RecentEntries.StretchBytesMax / EntryBytes)).ShouldBeNull();
     }
 
     [Fact]
@@ -107,20 +109,20 @@ public sealed class EntryLookupTests
     {
         RecentEntries recent = new();
         SegmentId segment = new(Logs, Segment(1));
-        for (int i = 0; i < Limits.RecentStretchesMax; i++)
+        for (int i = 0; i < RecentEntries.StretchesMax; i++)
         {
             recent.Keep(segment, Entries(i * 2, 2, 10));
         }
 
         recent.Find(segment, Offset.Zero).ShouldNotBeNull();
-        recent.Keep(segment, Entries(Limits.RecentStretchesMax * 2, 2, 10));
+        recent.Keep(segment, Entries(RecentEntries.StretchesMax * 2, 2, 10));
         recent.Find(segment, Offset.Zero).ShouldNotBeNull("it was used a moment ago");
         recent.Find(segment, new Offset(2)).ShouldBeNull();
 
-        int large = (int)(Limits.RecentReadsBytesMax / Limits.RecentStretchBytesMax);
+        int large = (int)(RecentEntries.ReadsBytesMax / RecentEntries.StretchBytesMax);
         for (int i = 0; i < large; i++)
         {
-            recent.Keep(segment, Entries(1_000 + (i * 2), 2, (int)(Limits.RecentStretchBytesMax / 2) - 96));
+            recent.Keep(segment, Entries(1_000 + (i * 2), 2, (int)(RecentEntries.StretchBytesMax / 2) - 96));
         }
 
         recent.Find(segment, Offset.Zero).ShouldBeNull();

@@ -21,7 +21,8 @@ public sealed class LongQuestionTests
         nodes[1].Replicas.Make(logs, Offset.Zero, new Offset(5));
         ISegmentPeers peers = nodes[2].Peers;
         Task<ReplicaReadHeader?> question =
-            peers.WaitAsync(new NodeId(1), new WaitRequest(logs, new Offset(5), Limits.SegmentWaitMax), CancellationToken.None).AsTask();
+            peers.WaitAsync(
+                new NodeId(1), new WaitRequest(logs, new Offset(5), ClusterTimeouts.SegmentWaitMax), CancellationToken.None).AsTask();
 
         nodes[2].Peers.StopWaiting();
 

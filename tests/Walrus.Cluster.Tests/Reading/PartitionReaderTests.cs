@@ -105,7 +105,7 @@ public sealed class PartitionReaderTests
         read.IsCompleted.ShouldBeFalse("what its leader has acknowledged, nobody here knows");
 
         nodes.Cluster.SetAway(1, isAway: false);
-        time.Advance(Limits.ReadPause);
+        time.Advance(ClusterTimeouts.ReadPause);
 
         (await read.Soon()).Status.ShouldBe(PartitionReadStatus.AtEnd);
     }
@@ -144,7 +144,7 @@ public sealed class PartitionReaderTests
         await time.WaitForArmedAsync(1).Soon(); // It has asked, and pauses.
         read.IsCompleted.ShouldBeFalse("the proposal may have been accepted, and its successor may have acknowledged more");
         nodes[1].Replicas[Id(4)].IsClosed = false;
-        time.Advance(Limits.ReadPause);
+        time.Advance(ClusterTimeouts.ReadPause);
         (await read.Soon()).Status.ShouldBe(PartitionReadStatus.AtEnd);
     }
 

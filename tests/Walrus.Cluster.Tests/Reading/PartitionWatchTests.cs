@@ -114,13 +114,13 @@ public sealed class PartitionWatchTests
         ManualTime time = new();
         RemoteWatermarks remote = new(peers, new HighWatermarks(new FakeCluster(Of(1)).ViewOf(1), peers, replicas, time), time);
 
-        for (int topic = 1; topic <= Limits.SegmentWaitsMax + 3; topic++)
+        for (int topic = 1; topic <= RemoteWatermarks.SegmentWaitsMax + 3; topic++)
         {
             remote.Watch(new NodeId(1), WatchPurpose.NoReplica, new(new SegmentId(Partition(topic), Segment(1)), default), FormatLevel.One);
         }
 
-        await Wait.UntilAsync(() => Volatile.Read(ref longPolls) + Volatile.Read(ref immediate) == Limits.SegmentWaitsMax + 3);
-        longPolls.ShouldBe(Limits.SegmentWaitsMax);
+        await Wait.UntilAsync(() => Volatile.Read(ref longPolls) + Volatile.Read(ref immediate) == RemoteWatermarks.SegmentWaitsMax + 3);
+        longPolls.ShouldBe(RemoteWatermarks.SegmentWaitsMax);
     }
 
     private static PartitionWatch WatchBoth(TestNode node)

@@ -78,7 +78,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         Task<Offset?> later = ends.FindAsync(Logs, CancellationToken.None).AsTask();
         await _time.WaitForArmedAsync(2).Soon(); // Its patience, and the pause before it asks again.
         Volatile.Write(ref leads, true);
-        _time.Advance(Limits.ReadPause);
+        _time.Advance(ClusterTimeouts.ReadPause);
         (await later.Soon()).ShouldBe(new Offset(7));
 
         Volatile.Write(ref leads, false);
@@ -105,7 +105,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         Task<Offset?> later = ends.FindAsync(Logs, CancellationToken.None).AsTask();
         await _time.WaitForArmedAsync(2).Soon();
         Volatile.Write(ref leads, true);
-        _time.Advance(Limits.ReadPause);
+        _time.Advance(ClusterTimeouts.ReadPause);
         (await later.Soon()).ShouldBe(new Offset(7), "the next failover is waited for");
     }
 
@@ -138,7 +138,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         PartitionReader reader = new(ClusterOf(AckPolicy.Quorum).ViewOf(2), _peers, _replicas, log, _time);
 
         Task<TimeSearch> search = reader.FindTimeAsync(Logs, timestamp, CancellationToken.None).AsTask();
-        await Wait.UntilAsync(() => search.IsCompleted, _time, Limits.ReadPause);
+        await Wait.UntilAsync(() => search.IsCompleted, _time, ClusterTimeouts.ReadPause);
 
         (await search).Status.ShouldBe(fate);
     }
@@ -146,7 +146,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
     private async Task<Offset?> FindAsync(CommittedEnds ends)
     {
         Task<Offset?> end = ends.FindAsync(Logs, CancellationToken.None).AsTask();
-        await Wait.UntilAsync(() => end.IsCompleted, _time, Limits.ReadPause);
+        await Wait.UntilAsync(() => end.IsCompleted, _time, ClusterTimeouts.ReadPause);
         return await end;
     }
 
@@ -162,7 +162,7 @@ public sealed class UnprovenEndTests : IAsyncLifetime
         using ReadLog log = ReadLog.Of(new NodeMeters(new NodeId(reader)), NullLoggerFactory.Instance);
         PartitionReader partitions = new(ClusterOf(acks).ViewOf(reader), _peers, _replicas, log, _time);
         Task<PartitionRead> read = partitions.ReadAsync(Logs, Offset.Zero, 1024, CancellationToken.None).AsTask();
-        await Wait.UntilAsync(() => read.IsCompleted, _time, Limits.ReadPause);
+        await Wait.UntilAsync(() => read.IsCompleted, _time, ClusterTimeouts.ReadPause);
         return await read;
     }
 }

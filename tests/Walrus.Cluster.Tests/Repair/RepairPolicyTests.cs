@@ -19,17 +19,17 @@ public sealed class RepairPolicyTests
         Scene scene = Sealed(4, On(1, 2, 3));
         scene.Does(Register(3, incarnation: 2, store: 50) with { ReplacesStore = true });
         Decide(scene).ShouldBeEmpty();
-        Decide(scene, (3, Limits.ReplicaAwayMax)).ShouldHaveSingleItem().Wanted.ShouldBe(Nodes(1, 2, 4), "unless it goes again, for long");
+        Decide(scene, (3, ReplicaRepair.AwayMax)).ShouldHaveSingleItem().Wanted.ShouldBe(Nodes(1, 2, 4), "unless it goes again, for long");
     }
 
     [Fact]
     public void Decide_ReplicaAwayForTooLong_IsReplaced() =>
-        Decide(Sealed(4, On(1, 2, 3)), (3, Limits.ReplicaAwayMax)).ShouldHaveSingleItem().Wanted.ShouldBe(Nodes(1, 2, 4));
+        Decide(Sealed(4, On(1, 2, 3)), (3, ReplicaRepair.AwayMax)).ShouldHaveSingleItem().Wanted.ShouldBe(Nodes(1, 2, 4));
 
     [Fact]
     public void Decide_ReplicaAwayForTooLongAndNobodyInItsPlace_StaysNamed()
     {
-        ReplicaMove? move = Decide(Sealed(3, On(1, 2, 3)), (3, Limits.ReplicaAwayMax)).SingleOrDefault();
+        ReplicaMove? move = Decide(Sealed(3, On(1, 2, 3)), (3, ReplicaRepair.AwayMax)).SingleOrDefault();
         (move?.Wanted ?? Nodes(1, 2, 3)).ShouldBe(Nodes(1, 2, 3));
     }
 
@@ -62,7 +62,7 @@ public sealed class RepairPolicyTests
         scene.Does(new DrainNode(new NodeId(2), true));
         scene.Does(new DrainNode(new NodeId(3), true));
         Decide(scene).ShouldBeEmpty();
-        Decide(scene, (3, Limits.ReplicaAwayMax)).ShouldBeEmpty();
+        Decide(scene, (3, ReplicaRepair.AwayMax)).ShouldBeEmpty();
 
         scene.Does(Register(4));
         scene.Does(new ActivateNode(Life(4)));
@@ -104,7 +104,7 @@ public sealed class RepairPolicyTests
     }
 
     [Fact]
-    public void Decide_NobodyWhoHasItAnswers_MovesNothing() => Decide(Sealed(4, On(1)), (1, Limits.ReplicaAwayMax)).ShouldBeEmpty();
+    public void Decide_NobodyWhoHasItAnswers_MovesNothing() => Decide(Sealed(4, On(1)), (1, ReplicaRepair.AwayMax)).ShouldBeEmpty();
 
     [Fact]
     public void Decide_MoreThanAskedFor_IsBounded()
@@ -121,7 +121,7 @@ public sealed class RepairPolicyTests
     }
 
     private static ImmutableArray<ReplicaMove> Decide(Scene scene, params (int Node, TimeSpan Silence)[] silent) => RepairPolicy.Decide(
-        scene.State, node => silent.FirstOrDefault(item => item.Node == node.Value).Silence, Limits.ReplicaAwayMax, 16);
+        scene.State, node => silent.FirstOrDefault(item => item.Node == node.Value).Silence, ReplicaRepair.AwayMax, 16);
 
     /// <summary>One topic with one sealed segment.</summary>
     private static Scene Sealed(int nodes, SegmentAssignment place, int factor = 3)

@@ -27,7 +27,7 @@ public sealed class RepairTests
             new(nodes[3].View, nodes[3].Replicas, nodes[3].Replicas, nodes[3].Peers.Fill, TimeProvider.System, NullLoggerFactory.Instance);
         await RunUntilAsync(filler.RunAsync, () => nodes[3].Replicas.Gaps.Count == 0);
         nodes[3].Replicas.Find(Id)!.Value.End.ShouldBe(new Offset(60));
-        nodes[3].Replicas.FillBytesMax.ShouldBeInRange(50_000, Limits.SegmentPieceBytesMax + 60_000);
+        nodes[3].Replicas.FillBytesMax.ShouldBeInRange(50_000, PortableSegment.PieceBytesMax + 60_000);
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Walrus.Peers;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Repair;
@@ -38,14 +39,14 @@ public sealed class ReplicaRepairReportTests
     [Fact]
     public void Report_WithAsManySegmentsAsItNames_FitsIntoAFrame()
     {
-        SegmentId[] many = [.. Enumerable.Repeat(new SegmentId(Partition(1), Segment(1)), Limits.RepairReportSegmentsMax)];
+        SegmentId[] many = [.. Enumerable.Repeat(new SegmentId(Partition(1), Segment(1)), ReplicaRepairReport.SegmentsMax)];
         ReplicaRepairReport report =
             new(IsSettled: true, Lacking: many.Length, Waiting: 0, UnderWay: 0, Done: 0, Bytes: 0, Damaged: 0, Segments: [.. many]);
         byte[] bytes = report.Encode();
-        bytes.Length.ShouldBeLessThan(Limits.PeerFrameBytesMax);
-        ReplicaRepairReport.TryDecode(bytes)!.Segments.Length.ShouldBe(Limits.RepairReportSegmentsMax);
+        bytes.Length.ShouldBeLessThan(PeerOptions.PeerFrameBytesMax);
+        ReplicaRepairReport.TryDecode(bytes)!.Segments.Length.ShouldBe(ReplicaRepairReport.SegmentsMax);
         ReplicaRepairReport.TryDecode((report with { Segments = [.. many, many[0]] }).Encode()).ShouldBeNull();
-        Limits.RepairReportPatience.ShouldBeLessThan(Limits.RouteWaitMax, "the operator's request waits for it");
+        SegmentPeers.RepairReportPatience.ShouldBeLessThan(ClusterTimeouts.RouteWaitMax, "the operator's request waits for it");
     }
 
     [Fact]

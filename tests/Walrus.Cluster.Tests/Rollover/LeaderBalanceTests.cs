@@ -5,7 +5,7 @@ namespace Walrus.Cluster.Tests.Rollover;
 
 public sealed class LeaderBalanceTests
 {
-    private const int Tolerated = Limits.LeadershipSlackSegments + 1;
+    private const int Tolerated = SegmentPlacement.LeadershipSlackSegments + 1;
 
     [Fact]
     public void Balancing_WhenTwoNodesReturn_GivesEachItsShareOfEveryTopic()

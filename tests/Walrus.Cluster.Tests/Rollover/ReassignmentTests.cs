@@ -200,7 +200,7 @@ public sealed class ReassignmentTests
     private static List<ReplicaSet> Repair(Scene scene, int down = 0)
     {
         List<ReplicaSet> targets = [];
-        while (RepairPolicy.Decide(scene.State, Silence, Limits.ReplicaAwayMax, movesMax: 1) is [var move] && targets.Count < 10)
+        while (RepairPolicy.Decide(scene.State, Silence, ReplicaRepair.AwayMax, movesMax: 1) is [var move] && targets.Count < 10)
         {
             scene.Does(new SetReplicas(move.Segment.Partition, move.Segment.Number, move.Expected, move.Wanted));
             targets.Add(move.Wanted);

@@ -12,6 +12,10 @@ namespace Walrus.Cluster.Tests.Rollover;
 /// </summary>
 public sealed class RolloverMonitorTests
 {
+    private const int ProposalsPendingMax = 65_536;
+
+    private static readonly TimeSpan MonitorIntervalDefault = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
@@ -34,7 +38,7 @@ public sealed class RolloverMonitorTests
 
         Task look = setting.Monitor.LookAsync(CancellationToken.None);
         await setting.Time.WaitForArmedAsync(1).WaitAsync(Patience);
-        setting.Time.Advance(Limits.RolloverDrainMax - TimeSpan.FromTicks(1));
+        setting.Time.Advance(RolloverMonitor.DrainMax - TimeSpan.FromTicks(1));
         setting.Led.Reopened.ShouldBe(0);
         setting.Time.Advance(TimeSpan.FromTicks(1));
 
@@ -56,7 +60,7 @@ public sealed class RolloverMonitorTests
             setting.Led.Committed = new TaskCompletionSource();
             Task look = setting.Monitor.LookAsync(CancellationToken.None);
             await setting.Led.Draining.Task; // On a thread of the pool, for which the clock does not wait.
-            await Task.Delay(Limits.RolloverDrainMax / 2, setting.Time);
+            await Task.Delay(RolloverMonitor.DrainMax / 2, setting.Time);
             Task stop = setting.Monitor.HandOverAsync(CancellationToken.None);
 
             await look;
@@ -72,14 +76,14 @@ public sealed class RolloverMonitorTests
     [Fact]
     public async Task Run_WithAFullDisk_HandsOnSoonWhatTheNodeIsGivenMeanwhile()
     {
-        Setting setting = new(nodes: 3, Limits.MonitorIntervalDefault) { Full = Life(1).Node };
+        Setting setting = new(nodes: 3, MonitorIntervalDefault) { Full = Life(1).Node };
         using CancellationTokenSource stop = new();
         setting.Led.HasSegment = false;
         Task running = setting.Monitor.RunAsync(stop.Token);
-        await Wait.UntilAsync(() => setting.Time.IsArmedFor(Limits.FullDiskLookInterval)); // It has looked.
+        await Wait.UntilAsync(() => setting.Time.IsArmedFor(RolloverMonitor.FullDiskLookInterval)); // It has looked.
         setting.Led.HasSegment = true;
 
-        setting.Time.Advance(Limits.FullDiskLookInterval);
+        setting.Time.Advance(RolloverMonitor.FullDiskLookInterval);
         await Wait.UntilAsync(() => setting.Partition.First.IsSealed);
         await stop.CancelAsync();
         await running;
@@ -95,7 +99,7 @@ public sealed class RolloverMonitorTests
         while (!look.IsCompleted)
         {
             setting.Led.Reopened.ShouldBe(0);
-            setting.Time.Advance(Limits.RolloverRetryPause);
+            setting.Time.Advance(RolloverMonitor.RetryPause);
             await Task.Yield();
         }
 
@@ -123,7 +127,7 @@ public sealed class RolloverMonitorTests
         while (!look.IsCompleted)
         {
             setting.Proposer.Proposals.ShouldBeLessThanOrEqualTo(2);
-            setting.Time.Advance(Limits.RolloverRetryPause);
+            setting.Time.Advance(RolloverMonitor.RetryPause);
             await Task.Yield();
         }
 
@@ -173,7 +177,7 @@ public sealed class RolloverMonitorTests
 
     [Fact]
     public void Limits_OfRollovers_FitIntoWhatTheMetadataTakes() =>
-        Limits.RolloversAtOnceMax.ShouldBeLessThan(Limits.ProposalsPendingMax / 10);
+        RolloverMonitor.RolloversAtOnceMax.ShouldBeLessThan(ProposalsPendingMax / 10);
 
     private sealed class Setting
     {

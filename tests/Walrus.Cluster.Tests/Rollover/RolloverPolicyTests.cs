@@ -99,7 +99,7 @@ public sealed class RolloverPolicyTests
         scene.Does(new DrainNode(new NodeId(2), true));
         scene.Does(new DrainNode(new NodeId(3), true));
 
-        RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, Limits.SegmentEntriesDefault)], All)
+        RolloverPolicy.Decide(scene.State, Life(1), [Facts(1, TopicConfiguration.SegmentEntriesDefault)], All)
             .ShouldHaveSingleItem().Next.ShouldBe(On(1, 2, 3));
     }
 
@@ -130,14 +130,14 @@ public sealed class RolloverPolicyTests
 
         ImmutableArray<PlacementCandidate> loads = PlacementFacts.From(scene.State, All).Candidates;
         (loads.Max(load => load.Leaderships) - loads.Min(load => load.Leaderships))
-            .ShouldBeLessThanOrEqualTo(1 + Limits.LeadershipSlackSegments);
+            .ShouldBeLessThanOrEqualTo(1 + SegmentPlacement.LeadershipSlackSegments);
     }
 
     [Fact]
     public void Decide_TidyingManySegments_TakesSomeInEachLook()
     {
         Scene scene = Scene.Of(2);
-        int many = Limits.TidyRolloversPerLookMax + 5;
+        int many = RolloverPolicy.TidyRolloversPerLookMax + 5;
         for (int topic = 1; topic <= many; topic++)
         {
             scene.Does(Create($"t{topic}", On(1, 2)));
@@ -145,8 +145,8 @@ public sealed class RolloverPolicyTests
 
         scene.Does(new DrainNode(new NodeId(1), true));
         OpenSegmentFacts[] open = [.. Enumerable.Range(1, many).Select(topic => Facts(topic, 0))];
-        RolloverPolicy.Decide(scene.State, Life(1), open, All).Length.ShouldBe(Limits.TidyRolloversPerLookMax);
-        OpenSegmentFacts[] full = [.. open.Select(facts => facts with { Entries = Limits.SegmentEntriesDefault })];
+        RolloverPolicy.Decide(scene.State, Life(1), open, All).Length.ShouldBe(RolloverPolicy.TidyRolloversPerLookMax);
+        OpenSegmentFacts[] full = [.. open.Select(facts => facts with { Entries = TopicConfiguration.SegmentEntriesDefault })];
         RolloverPolicy.Decide(scene.State, Life(1), full, All).Length.ShouldBe(many);
     }
 
@@ -164,7 +164,7 @@ public sealed class RolloverPolicyTests
     public void Decide_AFullDisk_HandsEverythingOnAtOnce_ToNodesWithRoom()
     {
         Scene scene = Scene.Of(3);
-        int many = Limits.TidyRolloversPerLookMax + 5;
+        int many = RolloverPolicy.TidyRolloversPerLookMax + 5;
         for (int topic = 1; topic <= many; topic++)
         {
             scene.Does(Create($"t{topic}", On(1, 2, 3)));
@@ -185,7 +185,7 @@ public sealed class RolloverPolicyTests
     public void Decide_ManySegmentsWithAFollowerThatIsFull_ReplacesItInAllOfThemAtOnce()
     {
         Scene scene = Scene.Of(5);
-        int many = Limits.TidyRolloversPerLookMax + 5;
+        int many = RolloverPolicy.TidyRolloversPerLookMax + 5;
         for (int topic = 1; topic <= many; topic++)
         {
             scene.Does(Create($"t{topic}", On(1, 2, 3)));
@@ -231,7 +231,7 @@ public sealed class RolloverPolicyTests
     /// </summary>
     [Theory]
     [InlineData(5, RolloverReason.FollowerFull)]
-    [InlineData(Limits.SegmentEntriesDefault, RolloverReason.Entries)]
+    [InlineData(TopicConfiguration.SegmentEntriesDefault, RolloverReason.Entries)]
     public void Decide_AllFollowersWithFullDisks_RollsOverOnlyWhatIsCommitted(long entries, RolloverReason reason)
     {
         Scene scene = Scene.Of(5);

@@ -45,7 +45,7 @@ public sealed class AppendBackpressureTests
 
         RoutedAppend[] ends = await Task.WhenAll(waiting);
 
-        (cluster.Time.GetUtcNow() - began).ShouldBeLessThanOrEqualTo(Limits.RouteWaitMax + Limits.RouteProbeMax);
+        (cluster.Time.GetUtcNow() - began).ShouldBeLessThanOrEqualTo(ClusterTimeouts.RouteWaitMax + ClusterTimeouts.RouteProbeMax);
         ends.Select(end => end.Outcome).Distinct().ShouldBe([RoutingOutcome.Acknowledged, RoutingOutcome.Unavailable]);
         ends.Count(end => end.Outcome == RoutingOutcome.Acknowledged).ShouldBe(cluster.All(Logs).Length);
     });

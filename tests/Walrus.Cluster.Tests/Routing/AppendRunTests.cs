@@ -74,7 +74,7 @@ public sealed class AppendRunTests
 
         (await Put(cluster[2], 1)).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
 
-        (cluster.Time.GetUtcNow() - began).ShouldBeLessThan(Limits.RouteWaitMax / 4);
+        (cluster.Time.GetUtcNow() - began).ShouldBeLessThan(ClusterTimeouts.RouteWaitMax / 4);
         silence.SetResult();
         (await first).Outcome.ShouldBe(RoutingOutcome.Unavailable);
         Values(cluster).ShouldBe([1]);
@@ -102,7 +102,7 @@ public sealed class AppendRunTests
 
         (await Put(cluster[2], 2)).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
 
-        (cluster.Time.GetUtcNow() - began).ShouldBeLessThan(Limits.RouteWaitMax / 4);
+        (cluster.Time.GetUtcNow() - began).ShouldBeLessThan(ClusterTimeouts.RouteWaitMax / 4);
         (await refused).Outcome.ShouldBe(RoutingOutcome.Acknowledged);
         silence.SetResult();
         (await unanswered).Outcome.ShouldBe(RoutingOutcome.Unavailable);
@@ -172,19 +172,19 @@ public sealed class AppendRunTests
     {
         ManualTime time = new();
         RejectedAppendRuns broken = new(time);
-        for (int topic = 1; topic < Limits.BrokenRunsKept; topic++)
+        for (int topic = 1; topic < RejectedAppendRuns.BrokenRunsKept; topic++)
         {
             broken.Add(Life(2), Partition(topic), run: 7, AppendStatus.Busy);
         }
 
         time.Advance(TimeSpan.FromMinutes(1));
         broken.Find(Life(2), Partition(1), run: 7).ShouldBe(AppendStatus.Busy);
-        broken.Add(Life(2), Partition(Limits.BrokenRunsKept), run: 7, AppendStatus.RollingOver);
+        broken.Add(Life(2), Partition(RejectedAppendRuns.BrokenRunsKept), run: 7, AppendStatus.RollingOver);
 
         broken.Find(Life(2), Partition(1), run: 7).ShouldBeNull();
-        broken.Find(Life(2), Partition(Limits.BrokenRunsKept), run: 7).ShouldBe(AppendStatus.RollingOver);
-        broken.Find(Life(2), Partition(Limits.BrokenRunsKept), run: 8).ShouldBeNull();
-        broken.Find(Life(3), Partition(Limits.BrokenRunsKept), run: 7).ShouldBeNull();
+        broken.Find(Life(2), Partition(RejectedAppendRuns.BrokenRunsKept), run: 7).ShouldBe(AppendStatus.RollingOver);
+        broken.Find(Life(2), Partition(RejectedAppendRuns.BrokenRunsKept), run: 8).ShouldBeNull();
+        broken.Find(Life(3), Partition(RejectedAppendRuns.BrokenRunsKept), run: 7).ShouldBeNull();
     }
 
     /// <summary>Its sender has given that run up after a while, and begun another.</summary>

@@ -33,8 +33,8 @@ public sealed class LinkedRoutingTests : IAsyncLifetime
             PeerOptions options = new()
             {
                 Identity = new PeerIdentity(Home, new NodeId(id), new Incarnation(1), new PeerAddress($"10.0.0.{id}", 7000)),
-                IdleTimeout = Limits.PeerWaitMax,
-                HandshakeTimeout = Limits.PeerWaitMax,
+                IdleTimeout = PeerOptions.WaitMax,
+                HandshakeTimeout = PeerOptions.WaitMax,
             };
             PeerNetwork network = new(options, services, _memory, new System.Random(id), _time, NullLoggerFactory.Instance);
             calls.Join(network);

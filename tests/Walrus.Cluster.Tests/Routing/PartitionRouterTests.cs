@@ -109,8 +109,8 @@ public sealed class PartitionRouterTests
         TimeSpan took = cluster.Time.GetUtcNow() - began;
         end.Outcome.ShouldBe(RoutingOutcome.Unavailable);
         end.Reason.ShouldNotBeNull().ShouldContain(reason);
-        took.ShouldBeGreaterThanOrEqualTo(Limits.RouteWaitMax);
-        took.ShouldBeLessThan(Limits.RouteWaitMax + Limits.RouteAnswerMin);
+        took.ShouldBeGreaterThanOrEqualTo(ClusterTimeouts.RouteWaitMax);
+        took.ShouldBeLessThan(ClusterTimeouts.RouteWaitMax + ClusterTimeouts.RouteAnswerMin);
         Values(cluster).ShouldBeEmpty();
     });
 
@@ -163,8 +163,8 @@ public sealed class PartitionRouterTests
     public void AppendAsync_WhenTooMuchWaits_IsUnavailableAtOnce() => Run(async cluster =>
     {
         cluster[2].Calls.Fault = _ => LinkFault.Down;
-        byte[] large = new byte[Limits.FrameBytesMax];
-        int fitting = (int)(Limits.RouteWaitingBytesMax / (large.Length + AppendRequestCodec.HeaderBytes));
+        byte[] large = new byte[FrameLimits.BytesMax];
+        int fitting = (int)(RetryQueues.RouteWaitingBytesMax / (large.Length + AppendRequestCodec.HeaderBytes));
         Task<RoutedAppend>[] waiting =
         [
             .. Enumerable.Range(0, fitting + 1)
@@ -174,7 +174,7 @@ public sealed class PartitionRouterTests
         RoutedAppend refused = await waiting.Single(append => append.IsCompleted);
         refused.Outcome.ShouldBe(RoutingOutcome.Unavailable);
         refused.Reason.ShouldMention("too many", "waiting");
-        waiting.Length.ShouldBeLessThan(Limits.RouteWaitersMax);
+        waiting.Length.ShouldBeLessThan(RetryQueues.RouteWaitersMax);
     });
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class PartitionRouterTests
     {
         cluster[2].Calls.Fault = _ => LinkFault.Down;
         Task<RoutedAppend> waiting = Put(cluster[2], 1);
-        await Pause(cluster, Limits.RoutePauseMax);
+        await Pause(cluster, ClusterTimeouts.RoutePauseMax);
         await cluster[2].Router.DisposeAsync();
         RoutedAppend end = await waiting;
         end.Outcome.ShouldBe(RoutingOutcome.Unavailable);

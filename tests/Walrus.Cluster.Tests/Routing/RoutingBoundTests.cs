@@ -14,8 +14,8 @@ public sealed class RoutingBoundTests
     {
         cluster[1].Appender.Refuse = _ => new AppendOutcome(AppendStatus.RollingOver);
         (await Put(cluster[1])).Outcome.ShouldBe(RoutingOutcome.Unavailable);
-        int doublings = (int)Math.Ceiling(Math.Log2(Limits.RoutePauseMax / Limits.RoutePauseMin));
-        int most = (int)(Limits.RouteWaitMax / Limits.RoutePauseMax) + doublings + 2;
+        int doublings = (int)Math.Ceiling(Math.Log2(ClusterTimeouts.RoutePauseMax / ClusterTimeouts.RoutePauseMin));
+        int most = (int)(ClusterTimeouts.RouteWaitMax / ClusterTimeouts.RoutePauseMax) + doublings + 2;
         cluster[1].Appender.Calls.ShouldBeInRange(most / 2, most);
     });
 
@@ -35,10 +35,10 @@ public sealed class RoutingBoundTests
         isRolling = false;
         while (taken.Count < 3)
         {
-            await Task.Delay(Limits.RoutePauseMin, cluster.Time); // None is acknowledged yet, and all go.
+            await Task.Delay(ClusterTimeouts.RoutePauseMin, cluster.Time); // None is acknowledged yet, and all go.
         }
 
-        (taken[1] - taken[0]).ShouldBeGreaterThanOrEqualTo(Limits.RouteProbeMax, "the first goes alone");
+        (taken[1] - taken[0]).ShouldBeGreaterThanOrEqualTo(ClusterTimeouts.RouteProbeMax, "the first goes alone");
         acknowledged.SetResult();
         (await Task.WhenAll(waiting)).Select(end => end.Offset.Value).ShouldBe([0, 1, 2]);
     });

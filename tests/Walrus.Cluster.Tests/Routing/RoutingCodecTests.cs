@@ -1,4 +1,5 @@
 using FsCheck.Fluent;
+using Walrus.Peers;
 
 namespace Walrus.Cluster.Tests.Routing;
 
@@ -10,7 +11,7 @@ public sealed class RoutingCodecTests
     {
         AppendRequestHeader header = new(
             new PartitionId(
-                new TopicId(1 + (Math.Abs(topic % 1000))), new PartitionNumber(Math.Abs(partition % Limits.TopicPartitionsMax))),
+                new TopicId(1 + (Math.Abs(topic % 1000))), new PartitionNumber(Math.Abs(partition % PartitionNumber.PartitionsMax))),
             new SegmentNumber(1 + Math.Abs(segment % 1000)),
             topic & long.MaxValue);
         byte[] bytes = new byte[AppendRequestCodec.HeaderBytes + 3];
@@ -37,9 +38,9 @@ public sealed class RoutingCodecTests
     public void Answer_WithALongReason_IsCutBetweenCharacters()
     {
         ForwardedAppendResponse answer =
-            new(AppendStatus.Failed, default, default, default, new string('ü', Limits.PeerRefusalTextBytesMax));
+            new(AppendStatus.Failed, default, default, default, new string('ü', PeerReply.RefusalTextBytesMax));
         AppendResponseCodec.TryDecode(AppendResponseCodec.Encode(answer), out ForwardedAppendResponse read).ShouldBeTrue();
-        read.Reason.ShouldBe(new string('ü', Limits.PeerRefusalTextBytesMax / 2));
+        read.Reason.ShouldBe(new string('ü', PeerReply.RefusalTextBytesMax / 2));
     }
 
     [Fact]
@@ -66,10 +67,11 @@ public sealed class RoutingCodecTests
         AppendRequestHeader good = new(new PartitionId(new TopicId(1), new PartitionNumber(0)), new SegmentNumber(1));
         Reads(good).ShouldBeTrue();
         Reads(good with { Segment = new SegmentNumber(0) }).ShouldBeFalse();
-        Reads(good with { Segment = new SegmentNumber(Limits.SegmentNumberMax + 1) }).ShouldBeFalse();
+        Reads(good with { Segment = new SegmentNumber(SegmentNumber.ValueMax + 1) }).ShouldBeFalse();
         Reads(good with { Run = -1 }).ShouldBeFalse();
         Reads(good with { Partition = new PartitionId(new TopicId(0), new PartitionNumber(0)) }).ShouldBeFalse();
-        Reads(good with { Partition = new PartitionId(new TopicId(1), new PartitionNumber(Limits.TopicPartitionsMax)) }).ShouldBeFalse();
+        Reads(good with { Partition = new PartitionId(new TopicId(1), new PartitionNumber(PartitionNumber.PartitionsMax)) })
+            .ShouldBeFalse();
         Reads(good with { Partition = new PartitionId(new TopicId(1), new PartitionNumber(-1)) }).ShouldBeFalse();
     }
 

@@ -7,6 +7,8 @@ namespace Walrus.Cluster.Tests.Scrubbing;
 
 public sealed class ScrubberTests
 {
+    private static readonly TimeSpan ScrubEveryMin = TimeSpan.FromMilliseconds(100);
+
     private static readonly SegmentId Sound = new(Partition(1), Segment(1));
     private static readonly SegmentId Broken = new(Partition(1), Segment(2));
 
@@ -37,11 +39,11 @@ public sealed class ScrubberTests
     [Fact]
     public void Bounds_OfScrubbing_LeaveTheDiskToOthers()
     {
-        ScrubOptions.Default.ShouldBe(new ScrubOptions(Limits.ScrubBytesPerSecondDefault, Limits.ScrubEveryDefault));
-        Limits.ScrubBytesPerSecondDefault.ShouldBeLessThan(Limits.RepairBytesPerSecond);
-        (Limits.ScrubPieceBytes * 20L).ShouldBeLessThan(Limits.ScrubBytesPerSecondDefault, "pieces come many a second, not in bursts");
-        Limits.ScrubPauseMax.ShouldBeLessThan(Limits.ScrubEveryDefault);
-        Limits.ScrubEveryMin.ShouldBeLessThan(Limits.ScrubPauseMax);
+        ScrubOptions.Default.ShouldBe(new ScrubOptions(ScrubOptions.BytesPerSecondDefault, ScrubOptions.EveryDefault));
+        ScrubOptions.BytesPerSecondDefault.ShouldBeLessThan(SegmentPeers.RepairBytesPerSecond);
+        (Scrubber.ScrubPieceBytes * 20L).ShouldBeLessThan(ScrubOptions.BytesPerSecondDefault, "pieces come many a second, not in bursts");
+        Scrubber.ScrubPauseMax.ShouldBeLessThan(ScrubOptions.EveryDefault);
+        ScrubEveryMin.ShouldBeLessThan(Scrubber.ScrubPauseMax);
     }
 
     private static Scrubber Make(ISealedReplicas copies, ScrubOptions options) =>

@@ -212,8 +212,8 @@ public sealed class SealCoordinatorTests
         coordinator.Sealed(new NodeId(2), Promise(7), TimeSpan.Zero);
         coordinator.Sealed(new NodeId(3), Promise(7), TimeSpan.Zero);
         coordinator.TakeEffects().ShouldBeEmpty();
-        coordinator.Wake.ShouldBe(Limits.SealStragglerPatience);
-        coordinator.Tick(Limits.SealStragglerPatience);
+        coordinator.Wake.ShouldBe(ClusterTimeouts.SealStragglerPatience);
+        coordinator.Tick(ClusterTimeouts.SealStragglerPatience);
         coordinator.TakeEffects().ShouldHaveSingleItem().ShouldBe(new ProposeEnd(new Offset(7)));
     }
 
@@ -226,7 +226,7 @@ public sealed class SealCoordinatorTests
         coordinator.Sealed(new NodeId(1), null, TimeSpan.Zero);
         coordinator.Sealed(new NodeId(2), Promise(7), TimeSpan.Zero);
         coordinator.IsDone.ShouldBeFalse("an ack quorum is to have it, if that can be");
-        coordinator.Tick(Limits.SealCopiesPatience);
+        coordinator.Tick(SealCoordinator.CopiesPatience);
         coordinator.TakeEffects().ShouldContain(new ProposeEnd(new Offset(7)));
     }
 
@@ -234,7 +234,7 @@ public sealed class SealCoordinatorTests
     public void Sealed_ByHalfOfAnEvenSetThatNeedsAnAckQuorum_EndsOnlyWhenASpareHasItAll()
     {
         NodeId spare = new(3);
-        TimeSpan late = Limits.SealCopiesPatience;
+        TimeSpan late = SealCoordinator.CopiesPatience;
         SealCoordinator coordinator = HalfSealed(other: null);
         coordinator.WantsSpare.ShouldBeFalse("the other replica may only be starting again");
         coordinator.Tick(late);
@@ -253,7 +253,7 @@ public sealed class SealCoordinatorTests
     [Fact]
     public void Sealed_ByAReplicaThatComesBackWhileTheSpareIsEmpty_NamesNoSpare()
     {
-        TimeSpan late = Limits.SealCopiesPatience;
+        TimeSpan late = SealCoordinator.CopiesPatience;
         SealCoordinator coordinator = HalfSealed(other: null);
         coordinator.Tick(late);
         coordinator.AddSpare(new NodeId(3), late);
@@ -280,7 +280,7 @@ public sealed class SealCoordinatorTests
         coordinator.TakeEffects();
         coordinator.Sealed(new NodeId(1), Promise(7), TimeSpan.Zero);
         coordinator.KnownLengths.ShouldBe(0);
-        coordinator.Wake.ShouldBe(Limits.SealRetryMin);
+        coordinator.Wake.ShouldBe(ClusterTimeouts.SealRetryMin);
     }
 
     /// <summary>Of nodes 1 and 2, which both have to hold it, node 2 has promised 7 entries.</summary>

@@ -1,4 +1,5 @@
 using Walrus.Cluster.Tests.Failover;
+using Walrus.Peers;
 using static Walrus.Cluster.Tests.Scene;
 
 namespace Walrus.Cluster.Tests.Sealing;
@@ -11,16 +12,16 @@ public sealed class SegmentBoundTests
     [Fact]
     public void Pieces_AndTheLargestBatch_FitIntoAFrame()
     {
-        (Limits.BatchBytesMax + CompleteHeader.Bytes).ShouldBeLessThan(Limits.PeerFrameBytesMax);
-        (Limits.SegmentPieceBytesMax + CompleteHeader.Bytes).ShouldBeLessThan(Limits.PeerFrameBytesMax);
-        (Limits.SegmentPieceBytesMax * Limits.SegmentReadsServedMax).ShouldBeLessThanOrEqualTo(64 * 1024 * 1024);
+        (BatchLimits.BytesMax + CompleteHeader.Bytes).ShouldBeLessThan(PeerOptions.PeerFrameBytesMax);
+        (PortableSegment.PieceBytesMax + CompleteHeader.Bytes).ShouldBeLessThan(PeerOptions.PeerFrameBytesMax);
+        (PortableSegment.PieceBytesMax * ReadService.SegmentReadsServedMax).ShouldBeLessThanOrEqualTo(64 * 1024 * 1024);
     }
 
     [Fact]
     public void Waiting_ForEntries_EndsBeforeAnybodyGivesTheLinkUp()
     {
-        (Limits.SegmentWaitMax + Limits.SegmentReadPatience).ShouldBeLessThan(Limits.PeerWaitMax);
-        Limits.SegmentWaitRetry.ShouldBeLessThan(Limits.SegmentWaitMax);
+        (ClusterTimeouts.SegmentWaitMax + ClusterTimeouts.SegmentReadPatience).ShouldBeLessThan(PeerOptions.WaitMax);
+        RemoteWatermarks.SegmentWaitRetry.ShouldBeLessThan(ClusterTimeouts.SegmentWaitMax);
     }
 
     [Fact]
@@ -28,7 +29,7 @@ public sealed class SegmentBoundTests
     {
         TaskCompletionSource<bool> go = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using SemaphoreSlim ended = new(0);
-        using SegmentJobs runs = new(2, Limits.RepairRest, TimeProvider.System) { Ended = () => ended.Release() };
+        using SegmentJobs runs = new(2, GapFiller.RepairRest, TimeProvider.System) { Ended = () => ended.Release() };
         runs.TryBegin(Id, _ => go.Task).ShouldBeTrue();
         runs.TryBegin(Id, _ => go.Task).ShouldBeFalse("it has work already");
         runs.TryBegin(Id with { Number = Segment(2) }, _ => go.Task).ShouldBeTrue();
@@ -49,13 +50,13 @@ public sealed class SegmentBoundTests
         List<Exception> failed = [];
         TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using SegmentJobs runs =
-            new(2, Limits.RepairRest, time) { Failed = (_, defect) => failed.Add(defect), Ended = () => ended.TrySetResult() };
+            new(2, GapFiller.RepairRest, time) { Failed = (_, defect) => failed.Add(defect), Ended = () => ended.TrySetResult() };
         runs.TryBegin(Id, _ => throw new InvalidOperationException("a test's")).ShouldBeTrue();
         await ended.Task.Soon();
         (await runs.SweepAsync()).ShouldBeTrue();
         failed.ShouldHaveSingleItem().Message.ShouldBe("a test's");
         runs.TryBegin(Id, _ => Task.FromResult(true)).ShouldBeFalse("it rests");
-        time.Advance(Limits.RepairRest);
+        time.Advance(GapFiller.RepairRest);
         await runs.SweepAsync();
         runs.TryBegin(Id, _ => Task.FromResult(true)).ShouldBeTrue();
         await runs.StopAsync();

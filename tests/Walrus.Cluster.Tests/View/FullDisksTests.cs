@@ -19,7 +19,7 @@ public sealed class FullDisksTests
     [Fact]
     public async Task Others_HearThatADiskIsFull_AndThatThereIsRoomAgain()
     {
-        await using Node full = Start(1, new SimFileSystem(capacityBytes: 20 * Limits.JournalFileBytesMin));
+        await using Node full = Start(1, new SimFileSystem(capacityBytes: 20 * LogOptions.JournalFileBytesMin));
         await using Node other = Start(2, new SimFileSystem());
         _ = full.Network.SetPeer(new NodeId(2), Address(2));
         int changes = 0;
@@ -35,7 +35,7 @@ public sealed class FullDisksTests
         await UntilAsync(() => !full.Disks.IsFull(Life(1)));
         long since = _time.GetTimestamp();
         await UntilAsync(() => !other.Disks.IsFull(Life(1)), step: TimeSpan.FromSeconds(1));
-        _time.GetElapsedTime(since).ShouldBeGreaterThan(Limits.FullDiskRest - TimeSpan.FromSeconds(2), "it may be full again soon");
+        _time.GetElapsedTime(since).ShouldBeGreaterThan(FullDisks.DiskRest - TimeSpan.FromSeconds(2), "it may be full again soon");
         await UntilAsync(() => Volatile.Read(ref changes) >= 2); // Raised while others are told already.
         changes.ShouldBe(2);
     }
@@ -43,7 +43,7 @@ public sealed class FullDisksTests
     [Fact]
     public async Task ANodeThatComesLater_HearsOfAFullDisk()
     {
-        await using Node full = Start(1, new SimFileSystem(capacityBytes: 20 * Limits.JournalFileBytesMin));
+        await using Node full = Start(1, new SimFileSystem(capacityBytes: 20 * LogOptions.JournalFileBytesMin));
         await FillAsync(full.Engine);
         _ = full.Network.SetPeer(new NodeId(2), Address(2));
         await using Node other = Start(2, new SimFileSystem());
@@ -53,14 +53,14 @@ public sealed class FullDisksTests
     [Fact]
     public async Task ANotice_ThatWasLost_IsRepeated()
     {
-        await using Node full = Start(1, new SimFileSystem(capacityBytes: 20 * Limits.JournalFileBytesMin));
+        await using Node full = Start(1, new SimFileSystem(capacityBytes: 20 * LogOptions.JournalFileBytesMin));
         await using Node other = Start(2, new SimFileSystem());
         _ = full.Network.SetPeer(new NodeId(2), Address(2));
         await FillAsync(full.Engine);
         await UntilAsync(() => other.Disks.IsFull(Life(1)));
 
         await other.Disks.HandleAsync(Notice(1, 0), CancellationToken.None); // As if it had not heard.
-        await UntilAsync(() => other.Disks.IsFull(Life(1)), step: Limits.FullDiskNoticeInterval / 10);
+        await UntilAsync(() => other.Disks.IsFull(Life(1)), step: FullDisks.DiskNoticeInterval / 10);
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class FullDisksTests
         {
             Directory = "/data",
             Fsync = FsyncSchedule.SyncEach,
-            JournalFileBytes = Limits.JournalFileBytesMin,
+            JournalFileBytes = LogOptions.JournalFileBytesMin,
             JournalFilesMax = 3,
             Time = _time,
         };
@@ -152,7 +152,7 @@ public sealed class FullDisksTests
         PeerOptions links = new()
         {
             Identity = new PeerIdentity(Home, new NodeId(number), new Incarnation(1), Address(number)),
-            IdleTimeout = Limits.PeerWaitMax,
+            IdleTimeout = PeerOptions.WaitMax,
         };
         PeerNetwork network = new(links, services, _memory, new System.Random(number), _time, NullLoggerFactory.Instance);
         _memory.Listen(Address(number).ToEndPoint(), network.AcceptAsync);
@@ -186,7 +186,7 @@ public sealed class FullDisksTests
             _stop.Dispose();
             Task disposing = Network.DisposeAsync().AsTask();
             // What a failed test leaves in flight ends when time passes.
-            await Wait.UntilAsync(() => disposing.IsCompleted, _time, Limits.PeerDrainMax / 10);
+            await Wait.UntilAsync(() => disposing.IsCompleted, _time, PeerOptions.DrainMax / 10);
             await disposing;
             await Engine.DisposeAsync();
         }

@@ -23,7 +23,7 @@ internal sealed class MemoryStore : IRaftStore
 
     public MemberSet Founders { get; init; } = MemberSet.Empty;
 
-    public int EntryBytesMax { get; init; } = Limits.ProposalBytesMax;
+    public int EntryBytesMax { get; init; } = RaftLimits.ProposalBytesMax;
 
     public LogPosition Base { get; private set; }
 

@@ -15,7 +15,7 @@ internal static class RaftDisk
             {
                 Directory = root,
                 Fsync = fsync ?? FsyncSchedule.SyncEach,
-                JournalFileBytes = Limits.JournalFileBytesMin * 4,
+                JournalFileBytes = LogOptions.JournalFileBytesMin * 4,
                 JournalFilesMax = 3,
                 Time = time,
             },

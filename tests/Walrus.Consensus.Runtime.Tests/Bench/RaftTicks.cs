@@ -6,7 +6,7 @@ namespace Walrus.Consensus.Runtime.Tests.Bench;
 internal static class RaftTicks
 {
     /// <summary>The length of a tick.</summary>
-    public static TimeSpan Tick => Limits.RaftTickDefault;
+    public static TimeSpan Tick => RaftLimits.TickDefault;
 
     /// <summary>Completes when the host has looked at everything that it was given before. A host that has stopped has.</summary>
     public static Task<RaftResult> SettleAsync(this RaftHost host) => host.TransferLeadershipAsync(NodeId.None).Soon();

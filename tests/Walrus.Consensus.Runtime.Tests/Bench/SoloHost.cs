@@ -24,7 +24,7 @@ internal sealed class SoloHost : IAsyncDisposable
 
     /// <summary>A host of so many founders, itself being node 1.</summary>
     public static async Task<SoloHost> StartAsync(
-        int founders, Func<MemoryStore, RaftHostOptions, RaftHostOptions>? change = null, int entryBytesMax = Limits.ProposalBytesMax)
+        int founders, Func<MemoryStore, RaftHostOptions, RaftHostOptions>? change = null, int entryBytesMax = RaftLimits.ProposalBytesMax)
     {
         ManualTime time = new();
         MemberSet members = MemberSet.OfVoters([.. Enumerable.Range(1, founders).Select(Node)]);

@@ -25,6 +25,6 @@ public sealed class SnapshotPolicyTests
     {
         SnapshotPolicy policy = new();
         (policy.Entries, policy.Bytes, policy.RetainedEntries)
-            .ShouldBe((Limits.SnapshotEntriesDefault, Limits.SnapshotAfterBytesDefault, Limits.EntriesKeptDefault));
+            .ShouldBe((SnapshotPolicy.EntriesDefault, SnapshotPolicy.AfterBytesDefault, SnapshotPolicy.EntriesKeptDefault));
     }
 }

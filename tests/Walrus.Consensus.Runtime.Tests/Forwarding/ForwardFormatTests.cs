@@ -62,8 +62,8 @@ public sealed class ForwardFormatTests
         Refuses(ForwardFormat.WriteResponseHeader(Done with { Position = LogPosition.Zero }), at: 0, value: 1, "done at no place");
         ForwardFormat.TryReadAnswer([.. ForwardFormat.WriteResponseHeader(Done with { End = RaftOutcome.Busy }), 1], out _, out _)
             .ShouldBeFalse("busy, with a machine's answer");
-        ForwardFormat.TryReadAnswer([.. good, .. new byte[Limits.ForwardAnswerBytesMax]], out _, out _).ShouldBeTrue();
-        ForwardFormat.TryReadAnswer([.. good, .. new byte[Limits.ForwardAnswerBytesMax + 1]], out _, out _).ShouldBeFalse();
+        ForwardFormat.TryReadAnswer([.. good, .. new byte[ForwardFormat.AnswerBytesMax]], out _, out _).ShouldBeTrue();
+        ForwardFormat.TryReadAnswer([.. good, .. new byte[ForwardFormat.AnswerBytesMax + 1]], out _, out _).ShouldBeFalse();
     }
 
     private static void Refuses(byte[] good, int at, byte value, string because)

@@ -44,10 +44,10 @@ public sealed class ForwardServiceTests
         await using SoloHost solo = await StartAsync(3);
         await Loop.ProposalTests.ElectAsync(solo);
         _service.Join(solo.Host);
-        Task<PeerReply> taken = AskAsync(1, [1, .. new byte[Limits.ProposalBytesMax]]);
+        Task<PeerReply> taken = AskAsync(1, [1, .. new byte[RaftLimits.ProposalBytesMax]]);
         await solo.Host.SettleAsync();
         taken.IsCompleted.ShouldBeFalse();
-        Read(await AskAsync(1, [1, .. new byte[Limits.ProposalBytesMax + 1]])).End.ShouldBe(RaftOutcome.TooLarge);
+        Read(await AskAsync(1, [1, .. new byte[RaftLimits.ProposalBytesMax + 1]])).End.ShouldBe(RaftOutcome.TooLarge);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class ForwardServiceTests
         _service.Join(solo.Host);
         using CancellationTokenSource givenUp = new();
         List<Task<PeerReply>> open = [];
-        for (int i = 0; i < Limits.ForwardsHandledMax; i++)
+        for (int i = 0; i < ForwardService.ForwardsHandledMax; i++)
         {
             open.Add(AskAsync(1, [1, .. MapMachine.Put("x", i)], givenUp.Token));
         }
@@ -76,8 +76,8 @@ public sealed class ForwardServiceTests
     [Fact]
     public void Room_BoundsBytesButTakesOneOfAnySize()
     {
-        InFlightLimiter room = new(Limits.ForwardsHandledMax, Limits.ForwardBytesHandledMax);
-        const int Half = (int)(Limits.ForwardBytesHandledMax / 2);
+        InFlightLimiter room = new(ForwardService.ForwardsHandledMax, ForwardService.BytesHandledMax);
+        const int Half = (int)(ForwardService.BytesHandledMax / 2);
         room.TryEnter(Half).ShouldBeTrue();
         room.TryEnter(Half).ShouldBeTrue();
         room.TryEnter(1).ShouldBeFalse();

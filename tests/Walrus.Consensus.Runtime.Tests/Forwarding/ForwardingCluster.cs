@@ -42,7 +42,7 @@ internal sealed class ForwardingCluster : IAsyncDisposable
     public static PeerOptions OptionsOf(NodeId id) => new()
     {
         Identity = new PeerIdentity(new ClusterId(new Guid("0f3a6f0e-1111-2222-3333-444455556666")), id, new Incarnation(1), AddressOf(id)),
-        IdleTimeout = Limits.PeerWaitMax,
+        IdleTimeout = PeerOptions.WaitMax,
     };
 
     public static PeerAddress AddressOf(NodeId id) => new("10.0.0." + id, 7000);
@@ -50,7 +50,7 @@ internal sealed class ForwardingCluster : IAsyncDisposable
     /// <summary>A node that is up takes part in forwarding.</summary>
     public async Task JoinAsync(ClusterNode node)
     {
-        RaftClient client = new(Channel, Codec, Cluster.Time) { Timeout = Limits.PeerWaitMax };
+        RaftClient client = new(Channel, Codec, Cluster.Time) { Timeout = PeerOptions.WaitMax };
         PeerServices services = new();
         client.RegisterWith(services);
         PeerNetwork network = new(OptionsOf(node.Id), services, Memory, new Random(1), TimeProvider.System, NullLoggerFactory.Instance);

@@ -138,7 +138,7 @@ public sealed class ForwardingTests
         Func<byte[]?>[] broken =
         [
             () => throw new InvalidOperationException("a codec's mistake"),
-            () => new byte[Limits.ForwardAnswerBytesMax + 1],
+            () => new byte[ForwardFormat.AnswerBytesMax + 1],
             () => [1, 2, 3],
         ];
         for (int value = 0; value < broken.Length; value++)
@@ -170,7 +170,7 @@ public sealed class ForwardingTests
         Task<RaftResult> kept = cluster[follower].ProposeAsync(MapMachine.Put("x", 2), Never).AsTask();
         for (int tick = 0; tick < 100; tick++)
         {
-            cluster.Cluster.Time.Advance(Limits.ForwardPause);
+            cluster.Cluster.Time.Advance(RaftClient.ForwardPause);
             await follower.Host!.SettleAsync();
         }
 
@@ -211,7 +211,7 @@ public sealed class ForwardingTests
     {
         await using ForwardingCluster cluster = await ForwardingCluster.StartAsync(3);
         ClusterNode follower = await cluster.FollowerAsync();
-        RaftResult answer = await cluster[follower].ProposeAsync(new byte[Limits.ProposalBytesMax + 1], Never).Soon();
+        RaftResult answer = await cluster[follower].ProposeAsync(new byte[RaftLimits.ProposalBytesMax + 1], Never).Soon();
         (answer.End, answer.Leader).ShouldBe((RaftOutcome.TooLarge, cluster.Cluster.Leader!.Id));
     }
 }

@@ -42,7 +42,7 @@ public sealed class LeaderRedirectTests
         LeaderRedirect course = new(Node(1), isRepeatable: false);
         NodeId asked = Node(2);
         RaftStatus status = Status(Role.Follower, 2);
-        for (int hop = 0; hop < Limits.ForwardHopsMax; hop++)
+        for (int hop = 0; hop < LeaderRedirect.ForwardHopsMax; hop++)
         {
             NodeId other = asked == Node(2) ? Node(3) : Node(2);
             course.After(asked, new RaftResult(RaftOutcome.NotLeader, Leader: other)).ShouldBe(RedirectStep.Again);

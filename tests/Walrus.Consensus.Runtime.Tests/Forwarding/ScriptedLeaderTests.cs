@@ -22,11 +22,11 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
         RaftClient client = await StartAsync((node, _) => NotLeader(named: node == Node(2) ? Node(3) : Node(2)));
         using CancellationTokenSource bound = new();
         Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), bound.Token).AsTask();
-        await UntilAsync(() => _asked.Count >= Limits.ForwardHopsMax + 1);
+        await UntilAsync(() => _asked.Count >= LeaderRedirect.ForwardHopsMax + 1);
         await _solo!.Time.WaitForArmedAsync(2).Soon(); // The ticks' and the pause's.
         _asked.ShouldBe([Node(2), Node(3), Node(2), Node(3)]);
-        _solo.Time.Advance(Limits.ForwardPause);
-        await UntilAsync(() => _asked.Count >= 2 * (Limits.ForwardHopsMax + 1));
+        _solo.Time.Advance(RaftClient.ForwardPause);
+        await UntilAsync(() => _asked.Count >= 2 * (LeaderRedirect.ForwardHopsMax + 1));
         await bound.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(proposal.Soon());
     }
@@ -64,20 +64,20 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     {
         ManualTime wire = new();
         RaftClient client = await StartAsync(
-            (_, count) => count <= 2 ? null : Reply(new RaftResult(RaftOutcome.Stopped)), Limits.PeerSweepInterval, wire);
+            (_, count) => count <= 2 ? null : Reply(new RaftResult(RaftOutcome.Stopped)), PeerOptions.SweepInterval, wire);
         Task<RaftResult> proposal = client.ProposeAsync(MapMachine.Put("x", 1), CancellationToken.None).AsTask();
         await UntilAsync(() => _asked.Count == 1);
-        wire.Advance(2 * Limits.PeerSweepIntervalMax);
+        wire.Advance(2 * PeerOptions.SweepIntervalMax);
         (await proposal.Soon()).End.ShouldBe(RaftOutcome.Unknown);
         _asked.Count.ShouldBe(1);
         using CancellationTokenSource bound = new();
         Task<RaftResult> read = client.ReadIndexAsync(bound.Token).AsTask();
         await UntilAsync(() => _asked.Count == 2);
-        wire.Advance(2 * Limits.PeerSweepIntervalMax);
+        wire.Advance(2 * PeerOptions.SweepIntervalMax);
         await UntilAsync(() => _asked.Count >= 3, advances: true);
         await bound.CancelAsync();
         await Should.ThrowAsync<OperationCanceledException>(read.Soon());
-        Limits.ForwardTimeout.ShouldBeLessThan(Limits.PeerWaitMax);
+        RaftClient.ForwardTimeout.ShouldBeLessThan(PeerOptions.WaitMax);
     }
 
     [Theory]
@@ -117,7 +117,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     {
         await using SoloHost solo = await SoloHost.StartAsync(1);
         RaftClient client = new(ForwardingCluster.Channel, new MapAnswerCodec(), TimeProvider.System);
-        PeerOptions options = ForwardingCluster.OptionsOf(Node(1)) with { FrameBytesMax = Limits.ForwardAnswerBytesMax };
+        PeerOptions options = ForwardingCluster.OptionsOf(Node(1)) with { FrameBytesMax = ForwardFormat.AnswerBytesMax };
         await using PeerNetwork network =
             new(options, new PeerServices(), _memory, new Random(1), TimeProvider.System, NullLoggerFactory.Instance);
         Should.Throw<ArgumentException>(() => client.Join(network, solo.Host));
@@ -154,7 +154,7 @@ public sealed class ScriptedLeaderTests : IAsyncLifetime, IDisposable
     private async Task<RaftClient> StartAsync(Func<NodeId, int, PeerReply?> script, TimeSpan? timeout = null, TimeProvider? wire = null)
     {
         _solo = await SoloHost.StartAsync(3);
-        RaftClient client = new(ForwardingCluster.Channel, new MapAnswerCodec(), _solo.Time) { Timeout = timeout ?? Limits.PeerWaitMax };
+        RaftClient client = new(ForwardingCluster.Channel, new MapAnswerCodec(), _solo.Time) { Timeout = timeout ?? PeerOptions.WaitMax };
         PeerServices services = new();
         client.RegisterWith(services);
         PeerNetwork own = NewNetwork(Node(1), services, wire);

@@ -57,7 +57,7 @@ public sealed class PeerTransportTests
     [Fact]
     public async Task Cluster_OfNodesThatHaveLostStoresBefore_WorksOverTheLinksOfTheNodes()
     {
-        NodeId[] members = [RaftMember.Of(Node(1), 1), RaftMember.Of(Node(2), 0), RaftMember.Of(Node(3), Limits.NodeStoresMax)];
+        NodeId[] members = [RaftMember.Of(Node(1), 1), RaftMember.Of(Node(2), 0), RaftMember.Of(Node(3), NodeId.NodeStoresMax)];
         foreach (NodeId member in members)
         {
             await StartAsync(
@@ -192,7 +192,7 @@ public sealed class PeerTransportTests
     {
         await using SoloHost solo = await SoloHost.StartAsync(1);
         await using PeerNetwork network = new(
-            new PeerOptions { Identity = Identity(1), FrameBytesMax = Limits.MessageBytesMax - 1 },
+            new PeerOptions { Identity = Identity(1), FrameBytesMax = MessageReader.BytesMax - 1 },
             new PeerServices(),
             _memory,
             new Random(1),

@@ -7,7 +7,7 @@ public sealed class InboxTests
     [Fact]
     public void Messages_BeyondTheirNumber_AreDropped()
     {
-        for (int i = 0; i < Limits.RaftInboxMessagesMax; i++)
+        for (int i = 0; i < Inbox.MessagesMax; i++)
         {
             _inbox.TryAdd(Small).ShouldBeTrue();
         }
@@ -20,14 +20,14 @@ public sealed class InboxTests
     [Fact]
     public void Messages_BeyondTheirBytes_AreDroppedUntilThereIsRoom()
     {
-        Message large = new SnapshotChunk(new NodeId(2), new NodeId(1), new Term(1), Some, 0, new byte[Limits.SnapshotChunkBytesMax]);
+        Message large = new SnapshotChunk(new NodeId(2), new NodeId(1), new Term(1), Some, 0, new byte[MessageRules.SnapshotChunkBytesMax]);
         int taken = 0;
         while (_inbox.TryAdd(large))
         {
             taken++;
         }
 
-        taken.ShouldBe((int)(Limits.RaftInboxBytesMax / (Limits.SnapshotChunkBytesMax + Limits.LogEntryOverheadBytes)));
+        taken.ShouldBe((int)(Inbox.BytesMax / (MessageRules.SnapshotChunkBytesMax + LogEntry.OverheadBytes)));
         _inbox.TryTake(out Message? _).ShouldBeTrue();
         _inbox.TryAdd(large).ShouldBeTrue();
     }
@@ -35,7 +35,7 @@ public sealed class InboxTests
     [Fact]
     public async Task Requests_BeyondTheirNumber_Wait()
     {
-        for (int i = 0; i < Limits.RaftRequestsMax; i++)
+        for (int i = 0; i < Inbox.RequestsMax; i++)
         {
             (await _inbox.AddAsync(new ReadBarrierRequest(), CancellationToken.None)).ShouldBeTrue();
         }
@@ -73,5 +73,5 @@ public sealed class InboxTests
     private static Message Small => new TimeoutNow(new NodeId(2), new NodeId(1), new Term(1));
 
     private static Snapshot Some =>
-        new(new LogPosition(new LogIndex(1), new Term(1)), MemberSet.OfVoters(new NodeId(1)), Limits.SnapshotBytesMax, 0);
+        new(new LogPosition(new LogIndex(1), new Term(1)), MemberSet.OfVoters(new NodeId(1)), MessageRules.SnapshotBytesMax, 0);
 }

@@ -1,4 +1,5 @@
 using Walrus.Consensus.Runtime.Tests.Bench;
+using Walrus.Storage;
 using Walrus.Testing;
 
 namespace Walrus.Consensus.Runtime.Tests.Loop;
@@ -9,15 +10,15 @@ public sealed class OptionsTests
     public void Check_TheBounds_AreTaken()
     {
         Options().Check();
-        (Options() with { Tick = Limits.RaftTickMin }).Check();
-        (Options() with { Tick = Limits.RaftTickMax }).Check();
+        (Options() with { Tick = RaftHostOptions.TickMin }).Check();
+        (Options() with { Tick = RaftHostOptions.TickMax }).Check();
     }
 
     [Fact]
     public void Check_BeyondTheBounds_SaysWhich()
     {
-        Refused(Options() with { Tick = Limits.RaftTickMin - TimeSpan.FromTicks(1) }).ShouldContain("Tick");
-        Refused(Options() with { Tick = Limits.RaftTickMax + TimeSpan.FromTicks(1) }).ShouldContain("Tick");
+        Refused(Options() with { Tick = RaftHostOptions.TickMin - TimeSpan.FromTicks(1) }).ShouldContain("Tick");
+        Refused(Options() with { Tick = RaftHostOptions.TickMax + TimeSpan.FromTicks(1) }).ShouldContain("Tick");
         Refused(Options() with { Snapshots = new SnapshotPolicy { Entries = 0 } }).ShouldContain("Entries");
         Refused(Options() with { Snapshots = new SnapshotPolicy { Bytes = 0 } }).ShouldContain("Bytes");
         Refused(Options() with { Snapshots = new SnapshotPolicy { RetainedEntries = -1 } }).ShouldContain("RetainedEntries");
@@ -35,15 +36,15 @@ public sealed class OptionsTests
 
     [Fact]
     public void Outcome_OfADeposedLeadersProposal_IsWaitedForLongerThanAnElectionTakes() =>
-        Limits.OutcomeElectionTimes.ShouldBeGreaterThan(2, "an election begins after one to two election times");
+        PendingRequests.OutcomeElectionTimes.ShouldBeGreaterThan(2, "an election begins after one to two election times");
 
     [Fact]
     public void Batches_OfTheStore_FitAJournalOfDefaultSize()
     {
-        ((long)Limits.RaftBatchBytesMax).ShouldBeLessThan(Limits.JournalFileBytesDefault / 2);
-        LogTopic.EntryBytesMax((int)(Limits.JournalFileBytesDefault / 2)).ShouldBeGreaterThan(Limits.ProposalBytesMax);
-        Limits.RaftInputsAtOnceMax.ShouldBeGreaterThanOrEqualTo(
-            Limits.RaftInboxMessagesMax + Limits.RaftRequestsMax, "a burst is taken whole");
+        ((long)LogTopic.RaftBatchBytesMax).ShouldBeLessThan(LogOptions.JournalFileBytesDefault / 2);
+        LogTopic.EntryBytesMax((int)(LogOptions.JournalFileBytesDefault / 2)).ShouldBeGreaterThan(RaftLimits.ProposalBytesMax);
+        HostLoop.InputsAtOnceMax.ShouldBeGreaterThanOrEqualTo(
+            Inbox.MessagesMax + Inbox.RequestsMax, "a burst is taken whole");
     }
 
     private static RaftHostOptions Options() =>

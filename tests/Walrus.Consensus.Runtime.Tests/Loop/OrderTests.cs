@@ -49,7 +49,7 @@ public sealed class OrderTests
     public async Task Ticks_AfterANodeStoodStill_DoNotAllCount()
     {
         await using SoloHost solo = await StartAsync(3);
-        solo.Time.Advance(RaftTicks.Tick * (Limits.RaftTicksAtOnceMax - 1));
+        solo.Time.Advance(RaftTicks.Tick * (HostLoop.TicksAtOnceMax - 1));
         await solo.Host.SettleAsync();
         TaskCompletionSource hold = new();
         solo.Store.Hold = hold;

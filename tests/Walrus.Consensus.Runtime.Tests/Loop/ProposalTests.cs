@@ -51,7 +51,7 @@ public sealed class ProposalTests
     public async Task Propose_TooLargeForTheCoreOrTheStore_IsRefused()
     {
         await using SoloHost solo = await StartLeaderAsync();
-        (await solo.Host.ProposeAsync(new byte[Limits.ProposalBytesMax + 1]).Soon()).End.ShouldBe(RaftOutcome.TooLarge);
+        (await solo.Host.ProposeAsync(new byte[RaftLimits.ProposalBytesMax + 1]).Soon()).End.ShouldBe(RaftOutcome.TooLarge);
         await using SoloHost tight = await LeaderWithSmallEntriesAsync();
         (await tight.Host.ProposeAsync(new byte[101]).Soon()).End.ShouldBe(RaftOutcome.TooLarge);
         (await tight.Host.ProposeAsync(MapMachine.Put("x", 1)).Soon()).End.ShouldBe(RaftOutcome.Done);
@@ -76,7 +76,7 @@ public sealed class ProposalTests
         await using SoloHost solo = await StartAsync(3);
         await ElectAsync(solo);
         List<Task<RaftResult>> proposals = [];
-        for (int i = 0; i <= Limits.ProposalsPendingMax; i++)
+        for (int i = 0; i <= PendingRequests.ProposalsPendingMax; i++)
         {
             proposals.Add(solo.Host.ProposeAsync(ReadOnlyMemory<byte>.Empty).AsTask());
         }

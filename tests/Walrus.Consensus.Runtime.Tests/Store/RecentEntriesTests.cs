@@ -7,7 +7,7 @@ public sealed class RecentEntriesTests
     [Fact]
     public void Entries_AnyWritesAndConflicts_AreAsInAWholeLogOrAbsent() => Prop.ForAll<(byte Back, byte Count)[]>(steps =>
     {
-        RecentEntries recent = new(10 * Limits.LogEntryOverheadBytes);
+        RecentEntries recent = new(10 * LogEntry.OverheadBytes);
         List<LogEntry> whole = [];
         long term = 1;
         foreach ((byte back, byte count) in steps)
@@ -52,6 +52,7 @@ public sealed class RecentEntriesTests
         ]);
         recent.TryRead(new LogIndex(1), new LogIndex(1), 1, []).ShouldBeFalse();
         recent.TryRead(new LogIndex(2), new LogIndex(2), 1, []).ShouldBeTrue();
-        Limits.RecentEntriesBytesMax.ShouldBeGreaterThan(Limits.ApplyBytesDefault, "what was just committed is served from memory");
+        EngineStore.RecentEntriesBytesMax
+            .ShouldBeGreaterThan(RaftOptions.ApplyBytesDefault, "what was just committed is served from memory");
     }
 }

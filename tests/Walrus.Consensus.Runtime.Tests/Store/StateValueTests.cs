@@ -1,4 +1,5 @@
 using FsCheck.Fluent;
+using Walrus.Storage;
 using Walrus.Testing;
 
 namespace Walrus.Consensus.Runtime.Tests.Store;
@@ -34,7 +35,7 @@ public sealed class StateValueTests
     {
         StateValue state = Draw(new Random(seed));
         byte[] bytes = StateValueCodec.Encode(state);
-        bytes.Length.ShouldBeLessThanOrEqualTo(Limits.ValueBytesMax);
+        bytes.Length.ShouldBeLessThanOrEqualTo(LogEngine.ValueBytesMax);
         StateValueCodec.TryDecode(bytes, out StateValue? read).ShouldBeTrue();
         read.ShouldBe(state);
     }).ShouldHold();
@@ -62,9 +63,10 @@ public sealed class StateValueTests
     [Fact]
     public void Encode_LargestState_FitsAValue()
     {
-        MemberSet voters = MemberSet.OfVoters([.. Enumerable.Range(1, Limits.VotersMax).Select(id => new NodeId(id))]);
+        MemberSet voters = MemberSet.OfVoters([.. Enumerable.Range(1, MemberSet.VotersMax).Select(id => new NodeId(id))]);
         MemberSet all =
-            MemberSet.TryCreate(voters.Voters, Enumerable.Range(100, Limits.MembersMax - Limits.VotersMax).Select(id => new NodeId(id)))!;
+            MemberSet.TryCreate(
+                voters.Voters, Enumerable.Range(100, MemberSet.MembersMax - MemberSet.VotersMax).Select(id => new NodeId(id)))!;
         StateValue largest = Golden with
         {
             Founders = voters,
@@ -72,9 +74,9 @@ public sealed class StateValueTests
             Loss = new string('\u20ac', 10_000),
         };
         byte[] bytes = StateValueCodec.Encode(largest);
-        bytes.Length.ShouldBeLessThanOrEqualTo(Limits.ValueBytesMax);
+        bytes.Length.ShouldBeLessThanOrEqualTo(LogEngine.ValueBytesMax);
         StateValueCodec.TryDecode(bytes, out StateValue? read).ShouldBeTrue();
-        read!.Loss!.Length.ShouldBe(Limits.RaftLossCharsMax);
+        read!.Loss!.Length.ShouldBe(StateValueCodec.LossCharsMax);
     }
 
     [Theory]

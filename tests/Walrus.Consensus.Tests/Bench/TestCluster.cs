@@ -66,7 +66,7 @@ internal sealed class TestCluster
     /// <summary>Lets a node forget its leader; whom it asks then does not hear it.</summary>
     public void Forget(int id)
     {
-        Tick(id, Limits.ElectionTicksDefault);
+        Tick(id, RaftLimits.ElectionTicksDefault);
         Drop(message => message.From == Node(id));
     }
 

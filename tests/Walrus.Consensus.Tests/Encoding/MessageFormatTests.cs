@@ -102,25 +102,29 @@ public sealed class MessageFormatTests
 
     [Fact]
     public void Reader_LongerThanTheBound_Refuses() =>
-        MessageReader.TryRead(new byte[Limits.MessageBytesMax + 1], out _).ShouldBe(MessageReadOutcome.Malformed);
+        MessageReader.TryRead(new byte[MessageReader.BytesMax + 1], out _).ShouldBe(MessageReadOutcome.Malformed);
 
     [Fact]
     public void Bytes_OfTheLargestMessages_StayBelowTheBound()
     {
         LogEntry[] entries =
         [
-            .. Enumerable.Range(1, Limits.AppendEntriesMax).Select(index =>
+            .. Enumerable.Range(1, MessageRules.AppendEntriesMax).Select(index =>
                 new LogEntry(
-                    new LogIndex(index), new Term(1), EntryKind.Command, new byte[Limits.AppendBytesMax / Limits.AppendEntriesMax])),
+                    new LogIndex(index),
+                    new Term(1),
+                    EntryKind.Command,
+                    new byte[RaftOptions.AppendBytesMax / MessageRules.AppendEntriesMax])),
         ];
-        entries[^1] = new LogEntry(entries[^1].Index, new Term(1), EntryKind.Command, new byte[Limits.ProposalBytesMax]);
+        entries[^1] = new LogEntry(entries[^1].Index, new Term(1), EntryKind.Command, new byte[RaftLimits.ProposalBytesMax]);
         MessageWriter.Bytes(new AppendRequest(new NodeId(1), new NodeId(2), new Term(1), LogPosition.Zero, entries, LogIndex.Zero))
-            .ShouldBeLessThan(Limits.MessageBytesMax);
-        MemberSet members = MemberSet.TryCreate([new NodeId(1)], Enumerable.Range(2, Limits.MembersMax - 1).Select(id => new NodeId(id)))!;
-        Snapshot snapshot = new(new LogPosition(new LogIndex(1), new Term(1)), members, Limits.SnapshotBytesMax, 0);
+            .ShouldBeLessThan(MessageReader.BytesMax);
+        MemberSet members =
+            MemberSet.TryCreate([new NodeId(1)], Enumerable.Range(2, MemberSet.MembersMax - 1).Select(id => new NodeId(id)))!;
+        Snapshot snapshot = new(new LogPosition(new LogIndex(1), new Term(1)), members, MessageRules.SnapshotBytesMax, 0);
         MessageWriter.Bytes(
-            new SnapshotChunk(new NodeId(1), new NodeId(2), new Term(1), snapshot, 0, new byte[Limits.SnapshotChunkBytesMax]))
-                .ShouldBeLessThan(Limits.MessageBytesMax);
+            new SnapshotChunk(new NodeId(1), new NodeId(2), new Term(1), snapshot, 0, new byte[MessageRules.SnapshotChunkBytesMax]))
+                .ShouldBeLessThan(MessageReader.BytesMax);
     }
 
     [Fact]

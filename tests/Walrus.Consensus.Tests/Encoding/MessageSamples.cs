@@ -92,7 +92,7 @@ internal static class MessageSamples
 
     private static MemberSet Members(SimRandom random)
     {
-        int voters = 1 + random.Below(Limits.VotersMax);
+        int voters = 1 + random.Below(MemberSet.VotersMax);
         int learners = random.Below(5);
         return MemberSet.TryCreate(
             Enumerable.Range(1, voters).Select(id => new NodeId(id)), Enumerable.Range(voters + 1, learners).Select(id => new NodeId(id)))!;
@@ -111,5 +111,6 @@ internal static class MessageSamples
 
     private static LogPosition Position(SimRandom random) => At(Number(random), Number(random));
 
-    private static long Number(SimRandom random) => random.Chance(100) ? Limits.LogPositionMax - random.Below(3) : random.Below(1_000_000);
+    private static long Number(SimRandom random) =>
+        random.Chance(100) ? MessageRules.LogPositionMax - random.Below(3) : random.Below(1_000_000);
 }

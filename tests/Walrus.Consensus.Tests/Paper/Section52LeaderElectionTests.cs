@@ -9,7 +9,7 @@ public sealed class Section52LeaderElectionTests
     public void Follower_WithoutALeaderForAnElectionTime_AsksAndIsElected()
     {
         TestCluster cluster = new(3);
-        cluster.Tick(1, Limits.ElectionTicksDefault - 1);
+        cluster.Tick(1, RaftLimits.ElectionTicksDefault - 1);
         cluster.Core(1).Role.ShouldBe(Role.Follower);
 
         cluster.Tick(1);
@@ -97,9 +97,9 @@ public sealed class Section52LeaderElectionTests
     public void Candidate_WithoutAMajority_TriesAgain()
     {
         TestCluster cluster = new(3);
-        cluster.Tick(1, Limits.ElectionTicksDefault);
+        cluster.Tick(1, RaftLimits.ElectionTicksDefault);
         cluster.Drop();
-        cluster.Tick(1, Limits.ElectionTicksDefault);
+        cluster.Tick(1, RaftLimits.ElectionTicksDefault);
 
         cluster.Wire.Count.ShouldBe(2);
         cluster.Settle();
@@ -110,7 +110,7 @@ public sealed class Section52LeaderElectionTests
     public void PreVote_OfANodeThatWasCutOff_DisturbsNobody()
     {
         TestCluster cluster = new TestCluster(3).WithLeader(1);
-        cluster.Tick(3, 5 * Limits.ElectionTicksDefault);
+        cluster.Tick(3, 5 * RaftLimits.ElectionTicksDefault);
         cluster.Settle();
 
         cluster.Core(1).Role.ShouldBe(Role.Leader);
@@ -135,10 +135,10 @@ public sealed class Section52LeaderElectionTests
     public void Leader_WithoutAMajorityForAnElectionTime_StepsDown()
     {
         TestCluster cluster = new TestCluster(3).WithLeader(1);
-        cluster.Tick(1, Limits.ElectionTicksDefault);
+        cluster.Tick(1, RaftLimits.ElectionTicksDefault);
         cluster.Core(1).Role.ShouldBe(Role.Leader, "everybody was there at the beginning");
         cluster.Drop();
-        cluster.Tick(1, Limits.ElectionTicksDefault);
+        cluster.Tick(1, RaftLimits.ElectionTicksDefault);
 
         cluster.Core(1).Role.ShouldBe(Role.Follower);
         cluster.Core(1).Leader.ShouldBe(NodeId.None);
@@ -150,7 +150,7 @@ public sealed class Section52LeaderElectionTests
         TestCluster cluster = new TestCluster(3).WithLeader(1);
         List<string> told = [];
         cluster.Told = (_, what) => told.Add(what);
-        for (int i = 0; i < 5 * Limits.ElectionTicksDefault; i++)
+        for (int i = 0; i < 5 * RaftLimits.ElectionTicksDefault; i++)
         {
             for (int id = 1; id <= 3; id++)
             {
@@ -171,7 +171,7 @@ public sealed class Section52LeaderElectionTests
     {
         TestCluster cluster = new TestCluster(3).WithLeader(1);
         cluster.Forget(3);
-        cluster.Tick(2, Limits.ElectionTicksDefault);
+        cluster.Tick(2, RaftLimits.ElectionTicksDefault);
         cluster.Settle(without: 1);
         cluster.Core(2).Role.ShouldBe(Role.Leader);
         cluster.Tick(1);
@@ -195,7 +195,7 @@ public sealed class Section52LeaderElectionTests
     public void NodeThatMayNotVote_NeitherVotesNorStands()
     {
         TestCluster cluster = new(3, configure: options => options with { MayVote = options.Id != Node(3) });
-        cluster.Tick(3, 3 * Limits.ElectionTicksDefault);
+        cluster.Tick(3, 3 * RaftLimits.ElectionTicksDefault);
         cluster.Core(3).Role.ShouldBe(Role.Follower);
         cluster.Step(new VoteRequest(Node(1), Node(3), new Term(1), LogPosition.Zero, IsPreVote: false, IsTransfer: false))
             .ShouldBe(StepOutcome.VoteNotConsidered);

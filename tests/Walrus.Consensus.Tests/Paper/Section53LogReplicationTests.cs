@@ -31,8 +31,8 @@ public sealed class Section53LogReplicationTests
     public void Proposal_AtTheLargestSize_IsTakenAndBeyondIsRefused()
     {
         TestCluster cluster = new TestCluster(3).WithLeader(1);
-        cluster.Core(1).Propose(new byte[Limits.ProposalBytesMax + 1]).Outcome.ShouldBe(ProposalOutcome.TooLarge);
-        cluster.Core(1).Propose(new byte[Limits.ProposalBytesMax]).Outcome.ShouldBe(ProposalOutcome.Appended);
+        cluster.Core(1).Propose(new byte[RaftLimits.ProposalBytesMax + 1]).Outcome.ShouldBe(ProposalOutcome.TooLarge);
+        cluster.Core(1).Propose(new byte[RaftLimits.ProposalBytesMax]).Outcome.ShouldBe(ProposalOutcome.Appended);
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class Section53LogReplicationTests
         }
 
         cluster.Wire.OfType<AppendRequest>().Sum(append => append.Entries.Sum(entry => entry.Bytes))
-            .ShouldBeInRange(100, 100 + Limits.LogEntryOverheadBytes + 13);
+            .ShouldBeInRange(100, 100 + LogEntry.OverheadBytes + 13);
         cluster.Settle();
         cluster.Core(2).Committed.ShouldBe(new LogIndex(11));
     }
@@ -142,10 +142,11 @@ public sealed class Section53LogReplicationTests
     [Fact]
     public void Append_OfManyEmptyEntries_IsCutAtTheEntriesOfAMessage()
     {
-        TestCluster cluster = new TestCluster(2, configure: options => options with { AppendBytes = Limits.AppendBytesMax }).WithLeader(1);
-        cluster.PutMany(1, Limits.AppendEntriesMax + 1);
+        TestCluster cluster =
+            new TestCluster(2, configure: options => options with { AppendBytes = RaftOptions.AppendBytesMax }).WithLeader(1);
+        cluster.PutMany(1, MessageRules.AppendEntriesMax + 1);
 
-        cluster.Wire.OfType<AppendRequest>().Select(append => append.Entries.Count).ShouldBe([Limits.AppendEntriesMax, 1]);
+        cluster.Wire.OfType<AppendRequest>().Select(append => append.Entries.Count).ShouldBe([MessageRules.AppendEntriesMax, 1]);
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class Section54SafetyTests
         TestCluster cluster = new TestCluster(3).WithLeader(1);
         cluster.PutMany(1, 1);
         cluster.Settle(without: 3);
-        cluster.Tick(2, Limits.ElectionTicksDefault);
+        cluster.Tick(2, RaftLimits.ElectionTicksDefault);
         cluster.Drop();
         LogPosition shorter = cluster.Core(3).Last;
         cluster.Step(new VoteRequest(Node(3), Node(2), new Term(2), shorter, IsPreVote: true, IsTransfer: false));
@@ -38,7 +38,7 @@ public sealed class Section54SafetyTests
         TestCluster cluster = new TestCluster(3, configure: options => options with { AppendBytes = 1 }).WithLeader(1);
         cluster.PutMany(1, 1);
         cluster.Drop();
-        cluster.Tick(1, 2 * Limits.ElectionTicksDefault);
+        cluster.Tick(1, 2 * RaftLimits.ElectionTicksDefault);
         cluster.Drop();
         cluster.Forget(2);
         cluster.Forget(3);

@@ -19,7 +19,7 @@ public sealed class Section6MembershipTests
         cluster.Tick(1);
         cluster.Settle();
         cluster.Host(3).Machine.Digest.ShouldBe(cluster.Host(1).Machine.Digest);
-        cluster.Tick(3, 3 * Limits.ElectionTicksDefault);
+        cluster.Tick(3, 3 * RaftLimits.ElectionTicksDefault);
         cluster.Core(3).Role.ShouldBe(Role.Follower, "a learner never stands");
     }
 
@@ -45,7 +45,7 @@ public sealed class Section6MembershipTests
         TestCluster cluster = new TestCluster(1, joiners: 1).WithLeader(1);
         cluster.Change(1, MembershipChangeKind.AddLearner, 2);
         cluster.Drop();
-        cluster.PutMany(1, Limits.PromotionLagEntriesMax);
+        cluster.PutMany(1, RaftNode.PromotionLagEntriesMax);
         cluster.Drop();
         cluster.Change(1, MembershipChangeKind.Promote, 2).ShouldBe(ProposalOutcome.NotCaughtUp);
 
@@ -125,7 +125,7 @@ public sealed class Section6MembershipTests
 
         cluster.Core(1).Role.ShouldBe(Role.Follower);
         cluster.Core(2).Committed.ShouldBe(cluster.Core(2).Last.Index, "it told what is committed before it left");
-        cluster.Tick(1, 3 * Limits.ElectionTicksDefault);
+        cluster.Tick(1, 3 * RaftLimits.ElectionTicksDefault);
         cluster.Core(1).Role.ShouldBe(Role.Follower, "who was removed does not stand");
     }
 
@@ -148,14 +148,14 @@ public sealed class Section6MembershipTests
         TestCluster cluster = new TestCluster(2).WithLeader(1);
         cluster.Change(1, MembershipChangeKind.Demote, 1);
         cluster.Drop();
-        cluster.Tick(1, 2 * Limits.ElectionTicksDefault);
+        cluster.Tick(1, 2 * RaftLimits.ElectionTicksDefault);
         cluster.Core(1).Role.ShouldBe(Role.Follower);
-        cluster.Tick(2, Limits.ElectionTicksDefault);
+        cluster.Tick(2, RaftLimits.ElectionTicksDefault);
         cluster.Drop();
-        cluster.Tick(1, Limits.ElectionTicksDefault);
-        cluster.Tick(1, Limits.ElectionTicksDefault);
+        cluster.Tick(1, RaftLimits.ElectionTicksDefault);
+        cluster.Tick(1, RaftLimits.ElectionTicksDefault);
         cluster.Settle();
-        cluster.Tick(2, Limits.ElectionTicksDefault);
+        cluster.Tick(2, RaftLimits.ElectionTicksDefault);
         cluster.Settle();
 
         cluster.Core(2).Role.ShouldBe(Role.Leader);
@@ -182,10 +182,10 @@ public sealed class Section6MembershipTests
     [Fact]
     public void Members_AtTheirLimits_AreTakenAndBeyondRefused()
     {
-        NodeId[] many = [.. Enumerable.Range(1, Limits.MembersMax + 1).Select(Node)];
-        MemberSet.TryCreate(many[..Limits.VotersMax], many[Limits.VotersMax..Limits.MembersMax]).ShouldNotBeNull();
-        MemberSet.TryCreate(many[..Limits.VotersMax], many[Limits.VotersMax..]).ShouldBeNull();
-        MemberSet.TryCreate(many[..(Limits.VotersMax + 1)], []).ShouldBeNull();
+        NodeId[] many = [.. Enumerable.Range(1, MemberSet.MembersMax + 1).Select(Node)];
+        MemberSet.TryCreate(many[..MemberSet.VotersMax], many[MemberSet.VotersMax..MemberSet.MembersMax]).ShouldNotBeNull();
+        MemberSet.TryCreate(many[..MemberSet.VotersMax], many[MemberSet.VotersMax..]).ShouldBeNull();
+        MemberSet.TryCreate(many[..(MemberSet.VotersMax + 1)], []).ShouldBeNull();
         MemberSet.TryCreate([Node(1)], [Node(1)]).ShouldBeNull();
         MemberSet.TryCreate([Node(1), Node(1)], []).ShouldBeNull();
     }

@@ -45,7 +45,7 @@ public sealed class Section7SnapshotTests
         DeliverUntil(cluster, message => message is SnapshotChunk { Position: 10 });
         cluster.Drop();
         List<long> sent = [];
-        for (int i = 0; i < 2 * Limits.ElectionTicksDefault; i++)
+        for (int i = 0; i < 2 * RaftLimits.ElectionTicksDefault; i++)
         {
             cluster.Tick(1);
             while (cluster.Wire.Count > 0)
@@ -62,7 +62,7 @@ public sealed class Section7SnapshotTests
     [Fact]
     public void Pieces_OnALinkThatIsSlowerThanTheLeadersPatience_DoNotFillIt()
     {
-        const int ticksPerPiece = Limits.ElectionTicksDefault + 2;
+        const int ticksPerPiece = RaftLimits.ElectionTicksDefault + 2;
         TestCluster cluster = WithFollowerBehind(chunk: 1);
         long needed = cluster.Host(1).Disk.Snapshot!.Bytes;
         Queue<Message> link = [];
@@ -97,7 +97,7 @@ public sealed class Section7SnapshotTests
         cluster.Drop();
         cluster.Crash(1);
         cluster.Forget(3);
-        cluster.Tick(2, Limits.ElectionTicksDefault);
+        cluster.Tick(2, RaftLimits.ElectionTicksDefault);
         List<long> sent = [];
         while (cluster.Wire.Count > 0)
         {
@@ -180,7 +180,7 @@ public sealed class Section7SnapshotTests
     {
         TestCluster cluster = new TestCluster(1).WithLeader(1);
         cluster.PutMany(1, 3);
-        Snapshot snapshot = new(cluster.Core(1).Last, cluster.Core(1).Members, Limits.SnapshotBytesMax + 1, 0);
+        Snapshot snapshot = new(cluster.Core(1).Last, cluster.Core(1).Members, MessageRules.SnapshotBytesMax + 1, 0);
         cluster.Host(1).Disk.Keep(snapshot, []);
         cluster.Core(1).Compact(new LogIndex(2)).ShouldBeFalse();
         cluster.Host(1).Disk.Keep(snapshot with { Bytes = 0, Members = MemberSet.Empty }, []);

@@ -55,7 +55,7 @@ public sealed class Thesis64ReadTests
         TestCluster cluster = new TestCluster(3).WithLeader(1);
         cluster.Read(1, 7);
         cluster.Drop();
-        cluster.Tick(1, 2 * Limits.ElectionTicksDefault);
+        cluster.Tick(1, 2 * RaftLimits.ElectionTicksDefault);
 
         cluster.Reads.ShouldHaveSingleItem().IsConfirmed.ShouldBeFalse();
     }
@@ -71,7 +71,7 @@ public sealed class Thesis64ReadTests
     public void Reads_BeyondTheirLimit_AreRefused()
     {
         TestCluster cluster = new TestCluster(3).WithLeader(1);
-        for (int i = 0; i < Limits.ReadsPendingMax; i++)
+        for (int i = 0; i < RaftNode.ReadsPendingMax; i++)
         {
             cluster.Core(1).ReadIndex(new ReadRequest(i)).ShouldBe(ReadOutcome.Asked);
         }
@@ -80,7 +80,7 @@ public sealed class Thesis64ReadTests
         cluster.Perform(1);
         cluster.Wire.Count(message => message is Heartbeat).ShouldBe(2, "they share one round");
         cluster.Settle();
-        cluster.Reads.Count.ShouldBe(Limits.ReadsPendingMax);
+        cluster.Reads.Count.ShouldBe(RaftNode.ReadsPendingMax);
     }
 
     [Fact]
@@ -125,7 +125,7 @@ public sealed class Thesis64ReadTests
         cluster.Core(1).TransferLeadership(Node(3));
         cluster.Perform(1);
         cluster.Drop();
-        for (int i = 0; i < Limits.ElectionTicksDefault; i++)
+        for (int i = 0; i < RaftLimits.ElectionTicksDefault; i++)
         {
             cluster.Put(1, 0, 1).Outcome.ShouldBe(ProposalOutcome.Busy);
             cluster.Tick(1);

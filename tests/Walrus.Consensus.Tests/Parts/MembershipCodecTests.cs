@@ -9,7 +9,7 @@ public sealed class MembershipCodecTests
     public void Codec_AnyMembership_ComesBackEqual() =>
         Prop.ForAll<PositiveInt[], PositiveInt[]>((voters, learners) =>
         {
-            NodeId[] voting = [.. voters.Select(id => new NodeId(id.Get)).Distinct().Take(Limits.VotersMax)];
+            NodeId[] voting = [.. voters.Select(id => new NodeId(id.Get)).Distinct().Take(MemberSet.VotersMax)];
             NodeId[] learning = [.. learners.Select(id => new NodeId(id.Get)).Distinct().Except(voting)];
             MemberSet? members = MemberSet.TryCreate(voting, learning);
             bool isThere = MembershipCodec.TryDecode(MembershipCodec.Encode(members!), out MemberSet? decoded);

@@ -11,14 +11,14 @@ public sealed class StartingTests
     [Fact]
     public void Options_AtTheirBounds_AreTaken()
     {
-        Start(Defaults() with { ElectionTicks = Limits.ElectionTicksMin, HeartbeatTicks = Limits.ElectionTicksMin - 1 });
-        Start(Defaults() with { ElectionTicks = Limits.ElectionTicksMax });
+        Start(Defaults() with { ElectionTicks = RaftOptions.ElectionTicksMin, HeartbeatTicks = RaftOptions.ElectionTicksMin - 1 });
+        Start(Defaults() with { ElectionTicks = RaftOptions.ElectionTicksMax });
         Start(
             Defaults() with
             {
-                AppendBytes = Limits.AppendBytesMax,
-                AppendsInFlight = Limits.AppendsInFlightMax,
-                SnapshotChunkBytes = Limits.SnapshotChunkBytesMax,
+                AppendBytes = RaftOptions.AppendBytesMax,
+                AppendsInFlight = RaftOptions.AppendsInFlightMax,
+                SnapshotChunkBytes = MessageRules.SnapshotChunkBytesMax,
             });
     }
 
@@ -28,16 +28,16 @@ public sealed class StartingTests
         (RaftOptions Options, string Name)[] wrong =
         [
             (Defaults() with { Id = NodeId.None }, nameof(RaftOptions.Id)),
-            (Defaults() with { ElectionTicks = Limits.ElectionTicksMin - 1 }, nameof(RaftOptions.ElectionTicks)),
-            (Defaults() with { ElectionTicks = Limits.ElectionTicksMax + 1 }, nameof(RaftOptions.ElectionTicks)),
+            (Defaults() with { ElectionTicks = RaftOptions.ElectionTicksMin - 1 }, nameof(RaftOptions.ElectionTicks)),
+            (Defaults() with { ElectionTicks = RaftOptions.ElectionTicksMax + 1 }, nameof(RaftOptions.ElectionTicks)),
             (Defaults() with { HeartbeatTicks = 0 }, nameof(RaftOptions.HeartbeatTicks)),
-            (Defaults() with { HeartbeatTicks = Limits.ElectionTicksDefault }, nameof(RaftOptions.HeartbeatTicks)),
-            (Defaults() with { AppendBytes = Limits.AppendBytesMax + 1 }, nameof(RaftOptions.AppendBytes)),
-            (Defaults() with { AppendsInFlight = Limits.AppendsInFlightMax + 1 }, nameof(RaftOptions.AppendsInFlight)),
+            (Defaults() with { HeartbeatTicks = RaftLimits.ElectionTicksDefault }, nameof(RaftOptions.HeartbeatTicks)),
+            (Defaults() with { AppendBytes = RaftOptions.AppendBytesMax + 1 }, nameof(RaftOptions.AppendBytes)),
+            (Defaults() with { AppendsInFlight = RaftOptions.AppendsInFlightMax + 1 }, nameof(RaftOptions.AppendsInFlight)),
             (Defaults() with { AppendBytesInFlight = 0 }, nameof(RaftOptions.AppendBytesInFlight)),
             (Defaults() with { UncommittedBytes = 0 }, nameof(RaftOptions.UncommittedBytes)),
             (Defaults() with { ApplyBytes = 0 }, nameof(RaftOptions.ApplyBytes)),
-            (Defaults() with { SnapshotChunkBytes = Limits.SnapshotChunkBytesMax + 1 }, nameof(RaftOptions.SnapshotChunkBytes)),
+            (Defaults() with { SnapshotChunkBytes = MessageRules.SnapshotChunkBytesMax + 1 }, nameof(RaftOptions.SnapshotChunkBytes)),
         ];
         foreach ((RaftOptions options, string name) in wrong)
         {
@@ -49,13 +49,13 @@ public sealed class StartingTests
     public void Options_ByDefault_AreThoseOfTheLimits()
     {
         RaftOptions options = Defaults();
-        options.HeartbeatTicks.ShouldBe(Limits.HeartbeatTicksDefault);
-        options.AppendBytes.ShouldBe(Limits.AppendBytesDefault);
-        options.AppendsInFlight.ShouldBe(Limits.AppendsInFlightDefault);
-        options.AppendBytesInFlight.ShouldBe(Limits.AppendBytesInFlightDefault);
-        options.UncommittedBytes.ShouldBe(Limits.UncommittedBytesDefault);
-        options.ApplyBytes.ShouldBe(Limits.ApplyBytesDefault);
-        options.SnapshotChunkBytes.ShouldBe(Limits.SnapshotChunkBytesDefault);
+        options.HeartbeatTicks.ShouldBe(RaftOptions.HeartbeatTicksDefault);
+        options.AppendBytes.ShouldBe(RaftOptions.AppendBytesDefault);
+        options.AppendsInFlight.ShouldBe(RaftOptions.AppendsInFlightDefault);
+        options.AppendBytesInFlight.ShouldBe(RaftOptions.AppendBytesInFlightDefault);
+        options.UncommittedBytes.ShouldBe(RaftOptions.UncommittedBytesDefault);
+        options.ApplyBytes.ShouldBe(RaftOptions.ApplyBytesDefault);
+        options.SnapshotChunkBytes.ShouldBe(RaftOptions.SnapshotChunkBytesDefault);
     }
 
     [Fact]

@@ -11,14 +11,14 @@ namespace Walrus.Consensus.Tests.Totality;
 public sealed class AnyMessageTests
 {
     private static readonly long[] Numbers =
-        [long.MinValue, -1, 0, 1, 2, 3, 5, 8, 100, Limits.LogPositionMax, Limits.LogPositionMax + 1, long.MaxValue];
+        [long.MinValue, -1, 0, 1, 2, 3, 5, 8, 100, MessageRules.LogPositionMax, MessageRules.LogPositionMax + 1, long.MaxValue];
 
     public static TheoryData<Message> Malformed => new()
     {
         new Heartbeat(Node(2), Node(1), new Term(1), new LogIndex(-1), 0),
-        new Heartbeat(Node(2), Node(1), new Term(1), new LogIndex(Limits.LogPositionMax + 1), 0),
+        new Heartbeat(Node(2), Node(1), new Term(1), new LogIndex(MessageRules.LogPositionMax + 1), 0),
         new Heartbeat(Node(2), Node(1), new Term(0), LogIndex.Zero, 0),
-        new Heartbeat(Node(2), Node(1), new Term(Limits.LogPositionMax + 1), LogIndex.Zero, 0),
+        new Heartbeat(Node(2), Node(1), new Term(MessageRules.LogPositionMax + 1), LogIndex.Zero, 0),
         new Heartbeat(Node(2), Node(1), new Term(1), LogIndex.Zero, -1),
         new Heartbeat(Node(1), Node(1), new Term(1), LogIndex.Zero, 0),
         new Heartbeat(Node(-2), Node(1), new Term(1), LogIndex.Zero, 0),
@@ -32,14 +32,14 @@ public sealed class AnyMessageTests
         Append(new LogEntry(new LogIndex(1), new Term(1), (EntryKind)9, default)),
         Append(new LogEntry(new LogIndex(1), new Term(1), EntryKind.NoOp, new byte[1])),
         Append(new LogEntry(new LogIndex(1), new Term(1), EntryKind.Membership, new byte[7])),
-        Append(new LogEntry(new LogIndex(1), new Term(1), EntryKind.Command, new byte[Limits.ProposalBytesMax + 1])),
-        Append([.. Enumerable.Range(1, Limits.AppendEntriesMax + 1).Select(index => Entry(index, 1))]),
-        Chunk(bytes: Limits.SnapshotBytesMax + 1, position: 0, length: 1),
+        Append(new LogEntry(new LogIndex(1), new Term(1), EntryKind.Command, new byte[RaftLimits.ProposalBytesMax + 1])),
+        Append([.. Enumerable.Range(1, MessageRules.AppendEntriesMax + 1).Select(index => Entry(index, 1))]),
+        Chunk(bytes: MessageRules.SnapshotBytesMax + 1, position: 0, length: 1),
         Chunk(bytes: 10, position: 8, length: 3),
         Chunk(bytes: 10, position: long.MaxValue, length: 1),
         Chunk(bytes: 10, position: -1, length: 1),
         Chunk(bytes: 10, position: 0, length: 0),
-        Chunk(bytes: Limits.SnapshotBytesMax, position: 0, length: Limits.SnapshotChunkBytesMax + 1),
+        Chunk(bytes: MessageRules.SnapshotBytesMax, position: 0, length: MessageRules.SnapshotChunkBytesMax + 1),
         new SnapshotReply(Node(2), Node(1), new Term(1), LogPosition.Zero, -1),
     };
 

@@ -9,6 +9,8 @@ namespace Walrus.CrashTests.Refusals;
 /// <summary>Acknowledged data that is damaged: the node says where, and never serves other bytes than were sent.</summary>
 public sealed class DamageTests
 {
+    private const int PackJoinedPlainBytesMax = 64 * 1024;
+
     private const int Damaged = 17;
 
     [Fact]
@@ -68,7 +70,7 @@ public sealed class DamageTests
             await Should.ThrowAsync<ServerErrorException>(async () => await client.FetchAsync(DamagedStore.Topic, 1, Damaged));
 
         // Packing joins small entries into one batch, which is whole or refused: what it costs is bounded by
-        // Limits.PackJoinedPlainBytesMax.
+        // PackEncoding.JoinedPlainBytesMax.
         CheckDamage(refused.Message, path, position);
         for (int number = 0; number < DamagedStore.Entries; number++)
         {
@@ -157,7 +159,7 @@ public sealed class DamageTests
     private static void CheckDamage(string message, string path, long position)
     {
         message.ShouldMention($"'{path}'", "corrupt");
-        NumberAfter(message, "at byte ").ShouldBeInRange(position - Limits.PackJoinedPlainBytesMax, position);
+        NumberAfter(message, "at byte ").ShouldBeInRange(position - PackJoinedPlainBytesMax, position);
         NumberAfter(message, ".0.1, offset ").ShouldBeInRange(0, Damaged); // The store's own name of segment 1 of partition 0: __seg.ID.0.1
     }
 

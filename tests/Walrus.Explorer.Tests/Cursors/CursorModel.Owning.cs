@@ -88,7 +88,7 @@ internal sealed partial class CursorModel
     {
         CursorPosition[] cursors = node.Loaded < 0 ? [] : [new CursorPosition(Key, new Offset(node.Loaded))];
         CursorRecord[] records =
-            [.. CursorSnapshot.Records(new SegmentNumber(node.Segment), node.Loads, cursors, [], Limits.CursorSnapshotPieceBytes)];
+            [.. CursorSnapshot.Records(new SegmentNumber(node.Segment), node.Loads, cursors, [], CursorTable.SnapshotPieceBytes)];
         if (node.Written < records.Length)
         {
             (CursorState appended, int segment, _) = Append(state, records[node.Written]);

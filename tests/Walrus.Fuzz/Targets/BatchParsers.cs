@@ -11,7 +11,7 @@ namespace Walrus.Fuzz;
 internal static class BatchParsers
 {
     /// <summary>A small batch may decompress to the maximum batch size, and the buffer pool rounds up.</summary>
-    private const long DecompressionBytes = 8L * Limits.BatchBytesMax;
+    private const long DecompressionBytes = 8L * BatchLimits.BytesMax;
 
     private static readonly Codecs Codecs = new();
     private static readonly BatchIntake Intake = new();

@@ -11,7 +11,7 @@ namespace Walrus.Fuzz;
 internal static class StoreParsers
 {
     /// <summary>The read buffers have fixed sizes, and a batch may decompress to the maximum batch size.</summary>
-    private const long BufferBytes = 8L * Limits.BatchBytesMax;
+    private const long BufferBytes = 8L * BatchLimits.BytesMax;
 
     private static readonly Lazy<byte[][]> Images = new(static () => Task.Run(GenerateAsync).GetAwaiter().GetResult());
 
@@ -40,7 +40,7 @@ internal static class StoreParsers
     }
 
     private static LogOptions OptionsFor(string directory) =>
-        new() { Directory = directory, JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3 };
+        new() { Directory = directory, JournalFileBytes = LogOptions.JournalFileBytesMin, JournalFilesMax = 3 };
 
     private static bool Open(SimFileSystem files)
     {

@@ -32,7 +32,7 @@ public sealed class AuthenticatorTests
             [.. Enumerable.Range(0, Guesses).Select(guess => LogInAsync(guess % 2 == 0 ? Name : "nobody", "wrong"))];
         (await LogInAsync(Name, Password)).ShouldBe(LoginState.Done);
         guesses.ShouldAllBe(guess => !guess.IsCompleted);
-        _time.Advance(Limits.LoginPause);
+        _time.Advance(Authenticator.LoginPause);
         (await Task.WhenAll(guesses)).ShouldAllBe(end => end == LoginState.Failed);
     }
 

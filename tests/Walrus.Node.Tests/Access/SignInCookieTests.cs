@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
+using Walrus.Broker.Frontends.Http;
 using Walrus.Broker.Frontends.Http.SignIn;
 using Walrus.Testing;
 
@@ -25,7 +26,7 @@ public sealed class SignInCookieTests
         string cookie = Base64Url.EncodeToString(_protector.Protect(Encoding.UTF8.GetBytes(Released)));
 
         Read(cookie).Ticket.ShouldNotBeNull().RefreshToken.ShouldBe("r");
-        _time.Advance(Limits.ConsoleLoginMax);
+        _time.Advance(HttpLogin.ConsoleLoginMax);
         Read(cookie).Ticket.ShouldBeNull();
         Read(cookie).Ending.ShouldNotBeNull().ShouldContain("12 hours");
     }
@@ -55,7 +56,7 @@ public sealed class SignInCookieTests
     private static string RandomToken(int chars) => Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(chars * 3 / 4));
 
     private SignInTicket Ticket(int refreshTokenChars) =>
-        new("ann", null, ["ops"], RandomToken(44), _time.GetUtcNow(), _time.GetUtcNow() + Limits.ConsoleLoginMax)
+        new("ann", null, ["ops"], RandomToken(44), _time.GetUtcNow(), _time.GetUtcNow() + HttpLogin.ConsoleLoginMax)
         {
             RefreshToken = RandomToken(refreshTokenChars),
             IdToken = RandomToken(1_200),

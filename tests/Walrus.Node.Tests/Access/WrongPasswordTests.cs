@@ -53,7 +53,7 @@ public sealed class WrongPasswordTests
         session.IsCompleted.ShouldBeFalse();
         await Wait.UntilAsync(() =>
         {
-            time.Advance(Limits.LoginPause);
+            time.Advance(Authenticator.LoginPause);
             return session.IsCompleted;
         });
         (await session).User.ShouldBeNull();

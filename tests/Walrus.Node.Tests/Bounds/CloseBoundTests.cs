@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Broker.Configuration;
+using Walrus.Broker.Hosting;
 using Walrus.Broker.Node;
+using Walrus.Storage;
 using Walrus.Testing;
 using Walrus.Testing.Faults;
 
@@ -20,18 +22,18 @@ public sealed class CloseBoundTests
         NodeOptions options = new()
         {
             DataDirectory = directory.File("data"),
-            JournalFileBytes = Limits.JournalFileBytesMin,
-            JournalFiles = Limits.JournalFilesMin,
+            JournalFileBytes = LogOptions.JournalFileBytesMin,
+            JournalFiles = LogOptions.JournalFileCountMin,
         };
         NodeStore store = new(options, disk.OpenAsync, time, NullLoggerFactory.Instance);
         await store.OpenAsync(CancellationToken.None);
         int armed = time.ArmedTimers;
         disk.HoldFlushes();
 
-        Task<bool> closing = store.CloseAsync(Limits.ShutdownCloseMax);
+        Task<bool> closing = store.CloseAsync(NodeHost.ShutdownCloseMax);
         await disk.Held.WaitAsync(Patience);
         await time.WaitForArmedAsync(armed + 1).WaitAsync(Patience);
-        time.Advance(Limits.ShutdownCloseMax - TimeSpan.FromTicks(1));
+        time.Advance(NodeHost.ShutdownCloseMax - TimeSpan.FromTicks(1));
         closing.IsCompleted.ShouldBeFalse();
         time.Advance(TimeSpan.FromTicks(1));
 

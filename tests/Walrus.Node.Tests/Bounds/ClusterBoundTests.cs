@@ -1,4 +1,7 @@
+using Walrus.Broker.Hosting;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Client;
+using Walrus.Cluster;
 
 namespace Walrus.Node.Tests.Bounds;
 
@@ -11,19 +14,20 @@ public sealed class ClusterBoundTests
     [Fact]
     public void Waits_OfARequest_EndBeforeItsClientGivesUp()
     {
-        Limits.RouteWaitMax.ShouldBeLessThan(ClientPatience);
-        Limits.ReadWaitMax.ShouldBeLessThan(Limits.RouteWaitMax, "or nobody would hear why");
-        Limits.RolloverDrainMax.ShouldBeLessThan(
-            Limits.RouteWaitMax, "a rollover that is called off must leave time for the appends that waited for it");
-        Limits.TopicLookupMax.ShouldBeLessThan(Limits.RouteWaitMax);
-        Limits.ReadPause.ShouldBeLessThan(Limits.ReadWaitMax / 10);
-        (Limits.EndWaitMax + TimeSpan.FromSeconds(1)).ShouldBeLessThanOrEqualTo(
+        ClusterTimeouts.RouteWaitMax.ShouldBeLessThan(ClientPatience);
+        PartitionReader.ReadWaitMax.ShouldBeLessThan(ClusterTimeouts.RouteWaitMax, "or nobody would hear why");
+        RolloverMonitor.DrainMax.ShouldBeLessThan(
+            ClusterTimeouts.RouteWaitMax, "a rollover that is called off must leave time for the appends that waited for it");
+        MetadataLease.TopicLookupMax.ShouldBeLessThan(ClusterTimeouts.RouteWaitMax);
+        ClusterTimeouts.ReadPause.ShouldBeLessThan(PartitionReader.ReadWaitMax / 10);
+        (ClusterTimeouts.EndWaitMax + TimeSpan.FromSeconds(1)).ShouldBeLessThanOrEqualTo(
             new WalrusProducerOptions().RequestTimeout, "a producer asks which partitions there are, and needs no end");
-        Limits.RolloverRetryPause.ShouldBeLessThan(Limits.RolloverDrainMax / 10);
-        Limits.LeaseInterval.ShouldBe(TimeSpan.FromMilliseconds(100), "the seeds' interval");
+        RolloverMonitor.RetryPause.ShouldBeLessThan(RolloverMonitor.DrainMax / 10);
+        Reconciler.LeaseInterval.ShouldBe(TimeSpan.FromMilliseconds(100), "the seeds' interval");
     }
 
     [Fact]
     public void Stop_HandOverDrainAndClose_FitIntoTheGraceOfMostSupervisors() =>
-        (Limits.HandOverMax + Limits.ShutdownDrainMax + Limits.ShutdownCloseMax).ShouldBeLessThanOrEqualTo(TimeSpan.FromSeconds(30));
+        (ClusterNode.HandOverMax + NodeHost.ShutdownDrainMax + NodeHost.ShutdownCloseMax)
+            .ShouldBeLessThanOrEqualTo(TimeSpan.FromSeconds(30));
 }

@@ -1,6 +1,8 @@
 using System.Globalization;
 using Walrus.Broker.Configuration;
+using Walrus.Cluster;
 using Walrus.Node.Options;
+using Walrus.Storage;
 
 namespace Walrus.Node.Tests.Bounds;
 
@@ -11,51 +13,51 @@ public sealed class FlagBoundTests
 {
     public static TheoryData<string, long> NumbersAtTheBound => new()
     {
-        { "--max-frame-bytes", Limits.FrameBytesMin },
-        { "--max-frame-bytes", Limits.FrameBytesMax },
+        { "--max-frame-bytes", FrameLimits.BytesMin },
+        { "--max-frame-bytes", FrameLimits.BytesMax },
         { "--max-connections", 1 },
-        { "--max-connections", Limits.ConnectionsMax },
-        { "--journal-files", Limits.JournalFilesMin },
-        { "--journal-files", Limits.JournalFilesMax },
-        { "--journal-file-bytes", Limits.JournalFileBytesMin },
-        { "--journal-file-bytes", Limits.JournalFileBytesMax },
+        { "--max-connections", ClientFlags.ConnectionCountMax },
+        { "--journal-files", LogOptions.JournalFileCountMin },
+        { "--journal-files", LogOptions.JournalFileCountMax },
+        { "--journal-file-bytes", LogOptions.JournalFileBytesMin },
+        { "--journal-file-bytes", LogOptions.JournalFileBytesMax },
         { "--node-id", 1 },
-        { "--node-id", Limits.NodeIdMax },
+        { "--node-id", NodeId.NodeIdMax },
         { "--repair-rate", 1 << 20 },
         { "--repair-rate", 1L << 40 },
         { "--balance-rate", 0 },
-        { "--balance-rate", Limits.RepairBytesPerSecond },
+        { "--balance-rate", SegmentPeers.RepairBytesPerSecond },
         { "--compaction-rate", 1 << 20 },
         { "--compaction-memory-bytes", NodeOptions.CompactionMemoryBytesMax },
         { "--scrub-rate", 0 },
-        { "--scrub-rate", Limits.ScrubBytesPerSecondMax },
+        { "--scrub-rate", BackgroundFlags.ScrubBytesPerSecondMax },
     };
 
     public static TheoryData<string, string> OneBeyond => new()
     {
-        { "--max-frame-bytes", Text(Limits.FrameBytesMin - 1) },
-        { "--max-frame-bytes", Text(Limits.FrameBytesMax + 1L) },
+        { "--max-frame-bytes", Text(FrameLimits.BytesMin - 1) },
+        { "--max-frame-bytes", Text(FrameLimits.BytesMax + 1L) },
         { "--max-connections", "0" },
-        { "--max-connections", Text(Limits.ConnectionsMax + 1L) },
-        { "--journal-files", Text(Limits.JournalFilesMin - 1) },
-        { "--journal-files", Text(Limits.JournalFilesMax + 1L) },
-        { "--journal-file-bytes", Text(Limits.JournalFileBytesMin - 4096) },
-        { "--journal-file-bytes", Text(Limits.JournalFileBytesMax + 4096) },
-        { "--node-id", Text(Limits.NodeIdMax + 1) },
+        { "--max-connections", Text(ClientFlags.ConnectionCountMax + 1L) },
+        { "--journal-files", Text(LogOptions.JournalFileCountMin - 1) },
+        { "--journal-files", Text(LogOptions.JournalFileCountMax + 1L) },
+        { "--journal-file-bytes", Text(LogOptions.JournalFileBytesMin - 4096) },
+        { "--journal-file-bytes", Text(LogOptions.JournalFileBytesMax + 4096) },
+        { "--node-id", Text(NodeId.NodeIdMax + 1) },
         { "--repair-rate", "0" },
-        { "--balance-rate", Text(Limits.RepairBytesPerSecond + 1) },
+        { "--balance-rate", Text(SegmentPeers.RepairBytesPerSecond + 1) },
         { "--compaction-rate", "0" },
         { "--compaction-memory-bytes", Text(NodeOptions.CompactionMemoryBytesMax + 1) },
-        { "--scrub-rate", Text(Limits.ScrubBytesPerSecondMax + 1) },
-        { "--scrub-every", Milliseconds(Limits.ScrubEveryMin, -1) },
+        { "--scrub-rate", Text(BackgroundFlags.ScrubBytesPerSecondMax + 1) },
+        { "--scrub-every", Milliseconds(BackgroundFlags.ScrubEveryMin, -1) },
         { "--failure-timeout", "999ms" },
         { "--failure-timeout", "61s" },
         { "--scrub-every", "367d" },
         { "--scrub-every", "2147483647d" },
-        { "--idle-frame-timeout", Milliseconds(Limits.FrameIdleMin, -1) },
-        { "--idle-frame-timeout", Milliseconds(Limits.FrameIdleMax, +1) },
-        { "--fsync", Milliseconds(Limits.FsyncIntervalMin, -1) },
-        { "--fsync", Milliseconds(Limits.FsyncIntervalMax, +1) },
+        { "--idle-frame-timeout", Milliseconds(ClientFlags.FrameIdleMin, -1) },
+        { "--idle-frame-timeout", Milliseconds(ClientFlags.FrameIdleMax, +1) },
+        { "--fsync", Milliseconds(FsyncSchedule.IntervalMin, -1) },
+        { "--fsync", Milliseconds(FsyncSchedule.IntervalMax, +1) },
     };
 
     [Theory]
@@ -95,12 +97,12 @@ public sealed class FlagBoundTests
     [Fact]
     public void Flag_TimeAtTheBound_IsTaken()
     {
-        foreach (TimeSpan idle in new[] { Limits.FrameIdleMin, Limits.FrameIdleMax })
+        foreach (TimeSpan idle in new[] { ClientFlags.FrameIdleMin, ClientFlags.FrameIdleMax })
         {
             Run(["--idle-frame-timeout", Milliseconds(idle, 0)]).FrameIdleMax.ShouldBe(idle);
         }
 
-        foreach (TimeSpan interval in new[] { Limits.FsyncIntervalMin, Limits.FsyncIntervalMax })
+        foreach (TimeSpan interval in new[] { FsyncSchedule.IntervalMin, FsyncSchedule.IntervalMax })
         {
             Run(["--fsync", Milliseconds(interval, 0)]).Fsync.Interval.ShouldBe(interval);
         }
@@ -113,7 +115,7 @@ public sealed class FlagBoundTests
         string text = CommandLine.Parse(["--idle-frame-timeout", "x"], new Dictionary<string, string>(), "0")
             .ShouldBeOfType<OptionsOutcome.UsageError>().Line;
 
-        text.ShouldContain($"from {Limits.FrameIdleMin.TotalMilliseconds}ms to {Limits.FrameIdleMax.TotalMinutes}m");
+        text.ShouldContain($"from {ClientFlags.FrameIdleMin.TotalMilliseconds}ms to {ClientFlags.FrameIdleMax.TotalMinutes}m");
     }
 
     [Fact]
@@ -121,19 +123,19 @@ public sealed class FlagBoundTests
     {
         NodeOptions options = Run([]);
 
-        options.FrameBytesMax.ShouldBe(Limits.FrameBytesDefault);
-        options.ConnectionsMax.ShouldBe(Limits.ConnectionsDefault);
-        options.FrameIdleMax.ShouldBe(Limits.FrameIdleDefault);
-        options.JournalFileBytes.ShouldBe(Limits.JournalFileBytesDefault);
-        options.JournalFiles.ShouldBe(Limits.JournalFilesDefault);
-        options.SegmentEntriesMax.ShouldBe(Limits.SegmentEntriesDefault);
-        options.MonitorInterval.ShouldBe(Limits.MonitorIntervalDefault);
+        options.FrameBytesMax.ShouldBe(FrameLimits.BytesDefault);
+        options.ConnectionsMax.ShouldBe(NodeOptions.ConnectionsDefault);
+        options.FrameIdleMax.ShouldBe(NodeOptions.FrameIdleDefault);
+        options.JournalFileBytes.ShouldBe(LogOptions.JournalFileBytesDefault);
+        options.JournalFiles.ShouldBe(LogOptions.JournalFileCountDefault);
+        options.SegmentEntriesMax.ShouldBe(TopicConfiguration.SegmentEntriesDefault);
+        options.MonitorInterval.ShouldBe(NodeOptions.MonitorIntervalDefault);
     }
 
     [Fact]
     public void MonitorInterval_AtTheBound_IsTaken()
     {
-        foreach (TimeSpan interval in new[] { Limits.MonitorIntervalMin, Limits.MonitorIntervalMax })
+        foreach (TimeSpan interval in new[] { EnvironmentSettings.MonitorIntervalMin, EnvironmentSettings.MonitorIntervalMax })
         {
             NodeOptions options = Run([], Milliseconds(interval));
 
@@ -148,8 +150,8 @@ public sealed class FlagBoundTests
         TimeSpan one = TimeSpan.FromMilliseconds(1);
         foreach ((TimeSpan asked, TimeSpan taken) in new[]
         {
-            (Limits.MonitorIntervalMin - one, Limits.MonitorIntervalMin),
-            (Limits.MonitorIntervalMax + one, Limits.MonitorIntervalDefault),
+            (EnvironmentSettings.MonitorIntervalMin - one, EnvironmentSettings.MonitorIntervalMin),
+            (EnvironmentSettings.MonitorIntervalMax + one, NodeOptions.MonitorIntervalDefault),
         })
         {
             NodeOptions options = Run([], Milliseconds(asked));

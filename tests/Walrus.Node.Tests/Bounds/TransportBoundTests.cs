@@ -1,3 +1,6 @@
+using Walrus.Broker.Hosting;
+using Walrus.Broker.Network;
+
 namespace Walrus.Node.Tests.Bounds;
 
 /// <summary>What a running node gives to each connection.</summary>
@@ -5,11 +8,11 @@ public sealed class TransportBoundTests
 {
     /// <summary>The buffers are smaller than a frame may be: a full one must not stop the connection.</summary>
     [Theory]
-    [InlineData(Limits.ConnectionWriteBytesMax)]
-    [InlineData(Limits.ConnectionReadBytesMax - 1)]
-    [InlineData(Limits.ConnectionReadBytesMax)]
-    [InlineData(Limits.ConnectionReadBytesMax + 1)]
-    [InlineData(3 * Limits.ConnectionReadBytesMax)]
+    [InlineData(NodeHost.ConnectionWriteBytesMax)]
+    [InlineData(ClientTransport.ConnectionReadBytesMax - 1)]
+    [InlineData(ClientTransport.ConnectionReadBytesMax)]
+    [InlineData(ClientTransport.ConnectionReadBytesMax + 1)]
+    [InlineData(3 * ClientTransport.ConnectionReadBytesMax)]
     public async Task Entry_AroundTheBuffersOfAConnection_GoesInAndOut(int bytes)
     {
         await using NodeFixture node = await NodeFixture.StartAsync();

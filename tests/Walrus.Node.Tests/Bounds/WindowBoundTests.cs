@@ -14,13 +14,13 @@ public sealed class WindowBoundTests
     [Fact]
     public void Requests_UpToTheBound_AreAdmittedAndNotOneMore()
     {
-        for (int request = 0; request < Limits.RequestsInFlightMax; request++)
+        for (int request = 0; request < WindowLimits.RequestsInFlightMax; request++)
         {
             TryAdmit(RequestKind.Put, 1).ShouldBeTrue($"request {request}");
         }
 
         TryAdmit(RequestKind.Put, 1).ShouldBeFalse();
-        _window.InFlight.ShouldBe(Limits.RequestsInFlightMax);
+        _window.InFlight.ShouldBe(WindowLimits.RequestsInFlightMax);
         RetireOldest(0);
         TryAdmit(RequestKind.Put, 1).ShouldBeTrue();
         TryAdmit(RequestKind.Put, 1).ShouldBeFalse();
@@ -30,17 +30,18 @@ public sealed class WindowBoundTests
     public void RequestBytes_UpToTheBound_AreAdmittedAndNotOneMore()
     {
         TryAdmit(RequestKind.Put, 1).ShouldBeTrue();
-        TryAdmit(RequestKind.Put, Limits.RequestBytesInFlightMax).ShouldBeFalse();
-        TryAdmit(RequestKind.Put, Limits.RequestBytesInFlightMax - 1).ShouldBeTrue();
+        TryAdmit(RequestKind.Put, WindowLimits.RequestBytesInFlightMax).ShouldBeFalse();
+        TryAdmit(RequestKind.Put, WindowLimits.RequestBytesInFlightMax - 1).ShouldBeTrue();
         TryAdmit(RequestKind.Put, 1).ShouldBeFalse();
     }
 
     [Fact]
     public void LargestFrameThereCanBe_IsAdmittedWhenAlone()
     {
-        Limits.FrameBytesMax.ShouldBeGreaterThan(Limits.RequestBytesInFlightMax, "else the rule for one request alone is not met here");
+        FrameLimits.BytesMax
+            .ShouldBeGreaterThan(WindowLimits.RequestBytesInFlightMax, "else the rule for one request alone is not met here");
 
-        TryAdmit(RequestKind.Put, Limits.FrameBytesMax).ShouldBeTrue();
+        TryAdmit(RequestKind.Put, FrameLimits.BytesMax).ShouldBeTrue();
         TryAdmit(RequestKind.Put, 1).ShouldBeFalse();
     }
 
@@ -48,7 +49,7 @@ public sealed class WindowBoundTests
     public void CursorReads_OfSmallEntries_AreAdmittedUpToTheBoundAndNotOneMore()
     {
         LearnThatEntriesAreSmall();
-        for (int read = 0; read < Limits.CursorReadsInFlightMax; read++)
+        for (int read = 0; read < WindowLimits.CursorReadsInFlightMax; read++)
         {
             TryAdmit(RequestKind.Get, 1).ShouldBeTrue($"read {read}");
         }
@@ -66,7 +67,7 @@ public sealed class WindowBoundTests
     [InlineData(RequestKind.Fetch)]
     public void Reads_OfUnknownSize_ReserveTheLargestEntryEach(RequestKind kind)
     {
-        int fitting = Limits.ReplyBytesInFlightMax / Limits.FrameBytesDefault;
+        int fitting = WindowLimits.ReplyBytesInFlightMax / FrameLimits.BytesDefault;
         for (int read = 0; read < fitting; read++)
         {
             TryAdmit(kind, 1).ShouldBeTrue($"read {read}");
@@ -79,7 +80,7 @@ public sealed class WindowBoundTests
     public void ReplyBytes_UpToTheBound_AreAdmittedAndNotOneMore()
     {
         // A known answer that leaves room for exactly one small one.
-        Hold(Limits.ReplyBytesInFlightMax - Limits.ReplyBytesMin);
+        Hold(WindowLimits.ReplyBytesInFlightMax - FrameLimits.ReplyBytesMin);
         TryAdmit(RequestKind.State, 1).ShouldBeTrue();
 
         TryAdmit(RequestKind.State, 1).ShouldBeFalse();
@@ -88,7 +89,7 @@ public sealed class WindowBoundTests
     [Fact]
     public void ReplyBytes_OneTooMany_RefuseTheNext()
     {
-        Hold(Limits.ReplyBytesInFlightMax - Limits.ReplyBytesMin + 1);
+        Hold(WindowLimits.ReplyBytesInFlightMax - FrameLimits.ReplyBytesMin + 1);
 
         TryAdmit(RequestKind.State, 1).ShouldBeFalse();
     }
@@ -96,9 +97,9 @@ public sealed class WindowBoundTests
     [Fact]
     public void Reply_WithoutPayload_CountsWithTheLeast()
     {
-        Reply.Ok.Bytes.ShouldBe(Limits.ReplyBytesMin);
-        Reply.Entry(new byte[100]).Bytes.ShouldBe(Limits.ReplyBytesMin + 100);
-        Reply.Error("ab").Bytes.ShouldBe(Limits.ReplyBytesMin + (2 * sizeof(char)));
+        Reply.Ok.Bytes.ShouldBe(FrameLimits.ReplyBytesMin);
+        Reply.Entry(new byte[100]).Bytes.ShouldBe(FrameLimits.ReplyBytesMin + 100);
+        Reply.Error("ab").Bytes.ShouldBe(FrameLimits.ReplyBytesMin + (2 * sizeof(char)));
     }
 
     private bool TryAdmit(RequestKind kind, int bytes)
@@ -118,7 +119,7 @@ public sealed class WindowBoundTests
     {
         RequestCost fetch = new(RequestKind.Fetch, Topic, 1);
         _window.TryAdmit(fetch).ShouldBeTrue();
-        Reply reply = Reply.Fetched(1, new byte[replyBytes - Limits.ReplyBytesMin]);
+        Reply reply = Reply.Fetched(1, new byte[replyBytes - FrameLimits.ReplyBytesMin]);
         reply.Bytes.ShouldBe(replyBytes);
         _window.Add(new ValueTask<Reply>(reply), fetch, 0);
     }
@@ -131,13 +132,13 @@ public sealed class WindowBoundTests
 
         for (int read = 0; read < 64; read++)
         {
-            RetireOldest(Limits.ReplyBytesMin);
+            RetireOldest(FrameLimits.ReplyBytesMin);
             TryAdmit(RequestKind.Get, 1).ShouldBeTrue();
         }
 
         while (_window.InFlight > 0)
         {
-            RetireOldest(Limits.ReplyBytesMin);
+            RetireOldest(FrameLimits.ReplyBytesMin);
         }
     }
 

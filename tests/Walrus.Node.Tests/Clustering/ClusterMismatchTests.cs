@@ -18,7 +18,7 @@ public sealed class ClusterMismatchTests
     public void OwnNode_ThatAnotherClusterExpects_IsReportedUntilTheCallsEnd()
     {
         _mismatches.ExpectedByOtherCluster(Other);
-        _time.Advance(2 * Limits.PeerBackoffMax);
+        _time.Advance(2 * LinkLane.BackoffMax);
 
         _mismatches.ProblemOf(Own).ShouldMention($"{Other.Cluster}", "--join node2:6000");
         _mismatches.ProblemOf(Other.Node).ShouldBeNull();

@@ -22,7 +22,7 @@ public sealed class HandOverTests
         using RawConnection client = await second.ConnectAsync();
         string topic = await ClusterTopics.SettleAndFindLedByFirstAsync(first, client);
         using RawConnection consumer = await first.ConnectAsync();
-        await consumer.SendAsync($"STATE {topic}", $"TAKE {topic} group 1 {Limits.GroupWaitMax.TotalMilliseconds}");
+        await consumer.SendAsync($"STATE {topic}", $"TAKE {topic} group 1 {QueueLimits.WaitMax.TotalMilliseconds}");
         _ = await consumer.ReceiveAsync(); // Both came as one, so that the node knows of the consumer when it is told to stop.
 
         Task<bool> stopping = first.Host.StopAsync();

@@ -121,8 +121,8 @@ public sealed class JoinClientTests : IAsyncLifetime
         JoinClient client = Client(Node(2, Cluster, new Handler(() => Reply(++requests == 1 ? rejected : accepted))));
 
         Task<JoinResponse> joining = client.JoinAsync(NewPod, CancellationToken.None);
-        await Wait.UntilAsync(() => joining.IsCompleted || _time.IsArmedFor(Limits.JoinPauseMin));
-        _time.Advance(Limits.JoinPauseMin);
+        await Wait.UntilAsync(() => joining.IsCompleted || _time.IsArmedFor(JoinClient.PauseMin));
+        _time.Advance(JoinClient.PauseMin);
 
         (await joining.Soon()).Refusal.ShouldBeNull();
     }
@@ -133,7 +133,7 @@ public sealed class JoinClientTests : IAsyncLifetime
         JoinResponse rejected = new() { Cluster = Cluster.Value, Refusal = "cannot resolve pod-4:6000", MayPass = true };
         PeerAddress down = new("10.0.0.3", 6000);
         JoinClient client = Client(Node(2, Cluster, new Handler(() => Reply(rejected))), down);
-        _memory.OnAttempt = endpoint => _time.Advance(endpoint.Equals(down.ToEndPoint()) ? Limits.JoinWaitMax * 2 : TimeSpan.Zero);
+        _memory.OnAttempt = endpoint => _time.Advance(endpoint.Equals(down.ToEndPoint()) ? JoinClient.WaitMax * 2 : TimeSpan.Zero);
 
         NodeStartException failure = await Should.ThrowAsync<NodeStartException>(client.JoinAsync(NewPod, CancellationToken.None).Soon());
 
@@ -145,7 +145,7 @@ public sealed class JoinClientTests : IAsyncLifetime
     public async Task Join_AtAnUnreachableMember_ReportsItsAddressOnce()
     {
         JoinClient client = Client(new PeerAddress("pod-1", 6000));
-        _memory.OnAttempt = _ => _time.Advance(Limits.JoinWaitMax * 2);
+        _memory.OnAttempt = _ => _time.Advance(JoinClient.WaitMax * 2);
 
         NodeStartException failure = await Should.ThrowAsync<NodeStartException>(client.JoinAsync(NewPod, CancellationToken.None).Soon());
 

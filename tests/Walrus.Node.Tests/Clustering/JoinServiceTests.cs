@@ -19,7 +19,7 @@ public sealed class JoinServiceTests
     [InlineData(1, false)]
     public async Task Question_OfTheLargestSizeAndOneByteMore_IsAnsweredAndRefused(int beyond, bool isAnswered)
     {
-        PeerReply reply = await AskAsync(Encoding.UTF8.GetBytes("{}".PadRight(Limits.JoinQuestionBytesMax + beyond)));
+        PeerReply reply = await AskAsync(Encoding.UTF8.GetBytes("{}".PadRight(JoinService.QuestionBytesMax + beyond)));
 
         (reply.Rejection is null).ShouldBe(isAnswered);
     }
@@ -134,7 +134,7 @@ public sealed class JoinServiceTests
         TaskCompletionSource<IPAddress[]> dns = new();
         JoinService service = Member(time, _ => dns.Task.Result);
 
-        JoinResponse response = await Wait.AdvancingAsync(SendAsync(service, RequestOfNewPod()), time, Limits.JoinProposalMax);
+        JoinResponse response = await Wait.AdvancingAsync(SendAsync(service, RequestOfNewPod()), time, JoinService.ProposalMax);
         dns.SetResult([]);
 
         response.MayPass.ShouldBeTrue();

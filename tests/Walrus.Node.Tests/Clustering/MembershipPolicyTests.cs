@@ -12,7 +12,7 @@ public sealed class MembershipPolicyTests
     [Fact]
     public void Next_NodesThatComeOneAfterTheOther_AreLearnersFirstAndHaveAVoteUpToTheLimit()
     {
-        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Nodes(Limits.ClusterVotersMax + 2);
+        ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Nodes(NodeId.ClusterVotersMax + 2);
         MemberSet members = MemberSet.OfVoters(new NodeId(1));
 
         List<MembershipChange> changes = [];
@@ -22,7 +22,7 @@ public sealed class MembershipPolicyTests
             members = change.ApplyTo(members)!;
         }
 
-        members.Voters.Length.ShouldBe(Limits.ClusterVotersMax);
+        members.Voters.Length.ShouldBe(NodeId.ClusterVotersMax);
         members.Learners.Length.ShouldBe(2, "further nodes serve data all the same");
         changes.IndexOf(new MembershipChange(MembershipChangeKind.AddLearner, new NodeId(2)))
             .ShouldBeLessThan(changes.IndexOf(new MembershipChange(MembershipChangeKind.Promote, new NodeId(2))));
@@ -42,7 +42,7 @@ public sealed class MembershipPolicyTests
     public void Next_AfterRacksAreSet_SpreadsTheVotersAndStops(string racks, int unhealthy, string expected)
     {
         ImmutableSortedDictionary<NodeId, NodeMetadata> nodes = Cluster.Tests.Scene.InZones(racks).State.Nodes;
-        MemberSet members = MemberSet.OfVoters([.. nodes.Keys.Take(Limits.ClusterVotersMax)]);
+        MemberSet members = MemberSet.OfVoters([.. nodes.Keys.Take(NodeId.ClusterVotersMax)]);
         NodeId leader = new(1);
 
         int steps = 0;
@@ -50,7 +50,7 @@ public sealed class MembershipPolicyTests
         {
             members = change.ApplyTo(members)!;
             members.Voters.ShouldContain(leader);
-            members.Voters.Length.ShouldBeInRange(expected.Length, Limits.ClusterVotersMax + 1);
+            members.Voters.Length.ShouldBeInRange(expected.Length, NodeId.ClusterVotersMax + 1);
             (++steps).ShouldBeLessThan(20);
         }
 

@@ -30,7 +30,7 @@ public sealed class RemovedLeaderTests
 
         await Wait.UntilAsync(async () => await client.AskAsync("REMOVE 1") == "OK removed");
         using RawConnection consumer = await first.ConnectAsync();
-        await consumer.SendAsync("STATE before", $"TAKE before group 1 {Limits.GroupWaitMax.TotalMilliseconds}");
+        await consumer.SendAsync("STATE before", $"TAKE before group 1 {QueueLimits.WaitMax.TotalMilliseconds}");
         _ = await consumer.ReceiveAsync(); // Both came as one, so that the node knows of the consumer when it is told to stop.
         await first.Host.WaitForStopRequestAsync().WaitAsync(Wait.Timeout);
         Task<bool> stopping = first.Host.StopAsync();

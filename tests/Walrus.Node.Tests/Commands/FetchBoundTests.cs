@@ -16,7 +16,7 @@ namespace Walrus.Node.Tests.Commands;
 public sealed class FetchBoundTests
 {
     [Theory]
-    [InlineData(Limits.MetadataNumberMax + 1)]
+    [InlineData(Offset.NumberMax + 1)]
     [InlineData(long.MaxValue)]
     public async Task Fetch_BeyondEveryOffset_IsEmptyWithoutAQuestion(long index)
     {

@@ -23,7 +23,7 @@ public sealed class GroupReadTests
         using RawConnection other = await node.ConnectAsync();
         using CancellationTokenSource left = new();
         ValueTask<Reply> gone = StartAsync(node, waiting, left.Token);
-        _time.Advance(Limits.GroupLookMin);
+        _time.Advance(QueueLimits.LookMin);
 
         await left.CancelAsync();
 
@@ -45,7 +45,7 @@ public sealed class GroupReadTests
         (await other.AskAsync("PUT logs x")).ShouldBe("OK");
 
         (await served).Outcome.ShouldBe(ReplyOutcome.Ok);
-        _time.Advance(Limits.GroupLookMin);
+        _time.Advance(QueueLimits.LookMin);
         (await late).Outcome.ShouldBe(ReplyOutcome.Error);
     }
 
@@ -63,7 +63,7 @@ public sealed class GroupReadTests
         Task<string?> late = client.ReceiveAsync();
         await Wait.UntilAsync(() =>
         {
-            _time.Advance(Limits.GroupLookMin); // When the node hears that the client sends nothing more cannot be known from here.
+            _time.Advance(QueueLimits.LookMin); // When the node hears that the client sends nothing more cannot be known from here.
             return late.IsCompleted;
         });
 

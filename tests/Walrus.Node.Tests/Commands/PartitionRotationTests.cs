@@ -19,12 +19,12 @@ public sealed class PartitionRotationTests
     {
         PartitionRotation rotation = new();
 
-        for (int id = 1; id <= Limits.ClusterTopicsMax + 1; id++)
+        for (int id = 1; id <= MetadataRules.TopicsMax + 1; id++)
         {
             rotation.Next(Topic(id)).ShouldBe(0);
         }
 
-        rotation.Count.ShouldBeLessThanOrEqualTo(Limits.ClusterTopicsMax);
+        rotation.Count.ShouldBeLessThanOrEqualTo(MetadataRules.TopicsMax);
     }
 
     private static TopicMetadata Topic(int id) => new()

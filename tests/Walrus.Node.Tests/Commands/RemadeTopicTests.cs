@@ -7,6 +7,7 @@ using Walrus.Broker.Frontends.Native.Commands;
 using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
+using Walrus.Node.Options;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Commands;
@@ -132,7 +133,12 @@ public sealed class RemadeTopicTests
 
     private static Task<NodeFixture> StartWithSmallSegmentsAsync() =>
         NodeFixture.StartAsync(
-            new NodeOptions { SegmentEntriesMax = 2, IsSegmentEntriesSet = true, MonitorInterval = Limits.MonitorIntervalMin });
+            new NodeOptions
+            {
+                SegmentEntriesMax = 2,
+                IsSegmentEntriesSet = true,
+                MonitorInterval = EnvironmentSettings.MonitorIntervalMin,
+            });
 
     /// <summary>Fills the first segment, and waits for the second.</summary>
     private static async Task RollOverAsync(RawConnection client, ClusterView view)

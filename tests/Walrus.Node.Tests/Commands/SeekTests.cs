@@ -35,7 +35,7 @@ public sealed class SeekTests
 
         Task<Reply> seek = handler.RunAsync("SEEK wide g end").AsTask();
         await _time.WaitForArmedAsync(2); // The patience with the second partition, and the pause before its leader is looked for again.
-        _time.Advance(Limits.EndWaitMax);
+        _time.Advance(ClusterTimeouts.EndWaitMax);
 
         (await seek).Outcome.ShouldBe(ReplyOutcome.Error);
         (await client.AskAsync("GROUP wide g")).ShouldBe(before);

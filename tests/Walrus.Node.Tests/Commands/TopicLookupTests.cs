@@ -31,7 +31,7 @@ public sealed class TopicLookupTests
             await Task.Delay(Timeout.Infinite, cancelled);
             return true;
         });
-        _time.Advance(Limits.TopicLookupMax);
+        _time.Advance(MetadataLease.TopicLookupMax);
 
         (await answer).ShouldStartWith("ERR unavailable: ");
     }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Walrus.Broker.Configuration;
+using Walrus.Node.Options;
 using Walrus.Testing.Processes;
 
 namespace Walrus.Node.Tests.Connections;
@@ -116,7 +117,7 @@ public sealed class KafkaSocketTests
     [Fact]
     public async Task Connection_ThatFallsSilentWithinARequest_IsClosed()
     {
-        await using NodeFixture node = await NodeFixture.StartAsync(new NodeOptions { FrameIdleMax = Limits.FrameIdleMin });
+        await using NodeFixture node = await NodeFixture.StartAsync(new NodeOptions { FrameIdleMax = ClientFlags.FrameIdleMin });
         using RawConnection rude = await node.ConnectAsync();
         await rude.SendRawAsync(Frame(Fetch, version: 4, FetchOf("logs"))[..^1]);
         (await rude.IsClosedByNodeAsync().WaitAsync(Wait.Timeout)).ShouldBeTrue();

@@ -19,7 +19,7 @@ internal sealed class PipeClient : IAsyncDisposable
     private readonly Pipe _toClient;
     private readonly Meter _meter = new("Walrus.Node.Tests");
     private readonly CancellationTokenSource _left = new();
-    private readonly FrameReader _frames = new(Limits.FrameBytesMax);
+    private readonly FrameReader _frames = new(FrameLimits.BytesMax);
 
     public PipeClient(
         IEnumerable<ICommandHandler> handlers, WindowLimits? window = null, int frameBytesMax = 1024, TimeProvider? time = null)

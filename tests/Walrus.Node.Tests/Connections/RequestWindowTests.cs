@@ -153,17 +153,17 @@ public sealed class RequestWindowTests
     [Fact]
     public void TryAdmit_DefaultBounds_AreThePlatforms()
     {
-        CountAdmitted(new RequestCost(RequestKind.Put, Topic, 1)).ShouldBe(Limits.RequestsInFlightMax);
-        CountAdmitted(new RequestCost(RequestKind.Put, Topic, Limits.RequestBytesInFlightMax / 8)).ShouldBe(8);
+        CountAdmitted(new RequestCost(RequestKind.Put, Topic, 1)).ShouldBe(WindowLimits.RequestsInFlightMax);
+        CountAdmitted(new RequestCost(RequestKind.Put, Topic, WindowLimits.RequestBytesInFlightMax / 8)).ShouldBe(8);
         CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1), new WindowLimits { EntryBytesMax = 1 })
-            .ShouldBe(Limits.CursorReadsInFlightMax);
-        CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1)).ShouldBe(Limits.ReplyBytesInFlightMax / Limits.FrameBytesDefault);
+            .ShouldBe(WindowLimits.CursorReadsInFlightMax);
+        CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1)).ShouldBe(WindowLimits.ReplyBytesInFlightMax / FrameLimits.BytesDefault);
     }
 
     [Fact]
     public void TryAdmit_SmallEntries_AreCountedWithTheLeastThereIs()
     {
-        WindowLimits limits = new() { EntryBytesMax = 1, ReplyBytesMax = 10 * Limits.ReplyBytesMin };
+        WindowLimits limits = new() { EntryBytesMax = 1, ReplyBytesMax = 10 * FrameLimits.ReplyBytesMin };
 
         CountAdmitted(new RequestCost(RequestKind.Get, Topic, 1), limits).ShouldBe(10);
     }

@@ -186,10 +186,10 @@ public sealed class FetchWaitTests
         (await rig.FetchAsync(Full(TimeSpan.Zero, 0))).Partitions()[0].Error.ShouldBe(KafkaError.None);
         rig.Time.Advance(MetadataLease.Duration);
         Task<FetchResponse> rejected = rig.FetchAsync(Full(TimeSpan.Zero, 0));
-        rig.Time.Advance(Limits.EndWaitMax);
+        rig.Time.Advance(ClusterTimeouts.EndWaitMax);
 
         (await rejected).Partitions()[0].Error.ShouldBe(KafkaError.NotLeader);
-        (MetadataLease.Duration + Limits.EndWaitMax).ShouldBeLessThan(TimeSpan.FromSeconds(10));
+        (MetadataLease.Duration + ClusterTimeouts.EndWaitMax).ShouldBeLessThan(TimeSpan.FromSeconds(10));
     }
 
     [Fact]

@@ -1,4 +1,8 @@
 using Walrus.Broker.Hosting;
+using Walrus.Broker.Node.Clustering;
+using Walrus.Cluster;
+using Walrus.Cluster.Replication;
+using Walrus.Peers;
 using Walrus.Testing;
 
 namespace Walrus.Node.Tests.Hosting;
@@ -17,13 +21,13 @@ public sealed class CoalescingTimeProviderTests : IDisposable
     {
         int quick = 0;
         int slow = 0;
-        using ITimer first = Every(Limits.NodeBeat, () => quick++);
-        using ITimer second = Every(Limits.NodeBeat * 3, () => slow++);
+        using ITimer first = Every(CoalescingTimeProvider.NodeBeat, () => quick++);
+        using ITimer second = Every(CoalescingTimeProvider.NodeBeat * 3, () => slow++);
         _clock.ArmedTimers.ShouldBe(1);
-        _clock.Advance(Limits.NodeBeat * 7);
+        _clock.Advance(CoalescingTimeProvider.NodeBeat * 7);
         (quick, slow).ShouldBe((7, 2));
         second.Dispose();
-        _clock.Advance(Limits.NodeBeat * 3);
+        _clock.Advance(CoalescingTimeProvider.NodeBeat * 3);
         (quick, slow).ShouldBe((10, 2));
         _time.Shared.ShouldBe(1);
     }
@@ -32,18 +36,18 @@ public sealed class CoalescingTimeProviderTests : IDisposable
     public void Timer_ChangedToOtherTimesAndBack_FiresByThemAlone()
     {
         int fired = 0;
-        using ITimer timer = Every(Limits.NodeBeat, () => fired++);
-        timer.Change(Limits.NodeBeat / 2, Limits.NodeBeat / 2).ShouldBeTrue();
-        _clock.Advance(Limits.NodeBeat * 2);
+        using ITimer timer = Every(CoalescingTimeProvider.NodeBeat, () => fired++);
+        timer.Change(CoalescingTimeProvider.NodeBeat / 2, CoalescingTimeProvider.NodeBeat / 2).ShouldBeTrue();
+        _clock.Advance(CoalescingTimeProvider.NodeBeat * 2);
         fired.ShouldBe(4);
-        timer.Change(Limits.NodeBeat * 2, Limits.NodeBeat * 2).ShouldBeTrue();
-        _clock.Advance(Limits.NodeBeat * 4);
+        timer.Change(CoalescingTimeProvider.NodeBeat * 2, CoalescingTimeProvider.NodeBeat * 2).ShouldBeTrue();
+        _clock.Advance(CoalescingTimeProvider.NodeBeat * 4);
         fired.ShouldBe(6);
         timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan).ShouldBeTrue();
-        _clock.Advance(Limits.NodeBeat * 4);
+        _clock.Advance(CoalescingTimeProvider.NodeBeat * 4);
         fired.ShouldBe(6);
         timer.Dispose();
-        timer.Change(Limits.NodeBeat, Limits.NodeBeat).ShouldBeFalse();
+        timer.Change(CoalescingTimeProvider.NodeBeat, CoalescingTimeProvider.NodeBeat).ShouldBeFalse();
         _time.Shared.ShouldBe(0);
     }
 
@@ -63,15 +67,15 @@ public sealed class CoalescingTimeProviderTests : IDisposable
     {
         foreach (TimeSpan interval in new[]
         {
-            Limits.LeaseInterval,
-            Limits.PeerSweepIntervalMax,
-            Limits.RaftTickDefault * Limits.NodeHeartbeatTicks,
-            Limits.ReplicationRestInterval,
-            Limits.FailoverRestInterval,
-            Limits.RepairInterval,
+            Reconciler.LeaseInterval,
+            PeerOptions.SweepIntervalMax,
+            RaftLimits.TickDefault * ClusterNode.NodeHeartbeatTicks,
+            CommitTimeoutTracker.ReplicationRestInterval,
+            FailoverController.RestInterval,
+            GapFiller.RepairInterval,
         })
         {
-            (interval.Ticks % Limits.NodeBeat.Ticks).ShouldBe(0, $"{interval} would need a timer of its own");
+            (interval.Ticks % CoalescingTimeProvider.NodeBeat.Ticks).ShouldBe(0, $"{interval} would need a timer of its own");
         }
     }
 

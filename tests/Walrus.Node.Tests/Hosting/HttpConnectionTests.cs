@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Walrus.Broker.Hosting;
 
 namespace Walrus.Node.Tests.Hosting;
 
@@ -12,7 +13,7 @@ public sealed class HttpConnectionTests
         List<TcpClient> connections = [];
         try
         {
-            for (int count = 0; count < Limits.HttpConnectionsMax; count++)
+            for (int count = 0; count < Listeners.HttpConnectionsMax; count++)
             {
                 connections.Add(new TcpClient());
                 (await IsServedAsync(node, connections[^1])).ShouldBeTrue();

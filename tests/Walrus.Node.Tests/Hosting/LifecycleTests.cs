@@ -7,6 +7,8 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Hosting;
+using Walrus.Broker.Network;
+using Walrus.Broker.Node.Clustering;
 using Walrus.Broker.Security;
 using Walrus.Protocol;
 using Walrus.Storage;
@@ -111,10 +113,10 @@ public sealed class LifecycleTests
         await using NodeFixture node = await NodeFixture.StartAsync();
 
         SocketTransportOptions sockets = node.Host.Services.GetRequiredService<IOptions<SocketTransportOptions>>().Value;
-        sockets.MaxReadBufferSize.ShouldBe(Limits.ConnectionReadBytesMax);
-        sockets.MaxWriteBufferSize.ShouldBe(Limits.ConnectionWriteBytesMax);
-        node.Host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout.ShouldBe(Limits.ShutdownDrainMax);
-        (Limits.HandOverMax + Limits.ShutdownDrainMax + Limits.ShutdownCloseMax)
+        sockets.MaxReadBufferSize.ShouldBe(ClientTransport.ConnectionReadBytesMax);
+        sockets.MaxWriteBufferSize.ShouldBe(NodeHost.ConnectionWriteBytesMax);
+        node.Host.Services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout.ShouldBe(NodeHost.ShutdownDrainMax);
+        (ClusterNode.HandOverMax + NodeHost.ShutdownDrainMax + NodeHost.ShutdownCloseMax)
             .ShouldBe(TimeSpan.FromSeconds(30), "the grace period of most supervisors");
     }
 
@@ -132,7 +134,7 @@ public sealed class LifecycleTests
 
         accepted.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive).ShouldBe(1);
         accepted.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime)
-            .ShouldBe((int)Limits.ConnectionProbeAfter.TotalSeconds);
+            .ShouldBe((int)NodeHost.ConnectionProbeAfter.TotalSeconds);
     }
 
     [Fact]
@@ -410,8 +412,8 @@ public sealed class LifecycleTests
         Client = new ListenAddress("127.0.0.1", 0),
         Raft = new ListenAddress("127.0.0.1", 0),
         Http = null,
-        JournalFileBytes = Limits.JournalFileBytesMin,
-        JournalFiles = Limits.JournalFilesMin,
+        JournalFileBytes = LogOptions.JournalFileBytesMin,
+        JournalFiles = LogOptions.JournalFileCountMin,
         LogLevels = new LogLevels(Microsoft.Extensions.Logging.LogLevel.None, []),
     };
 

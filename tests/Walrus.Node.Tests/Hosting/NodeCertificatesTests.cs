@@ -24,12 +24,12 @@ public sealed class NodeCertificatesTests
         certificates.Tls.Expires.ShouldBe(First);
 
         Write(files, First.AddYears(1), withKey: false);
-        time.Advance(Limits.CertificateLookInterval);
+        time.Advance(NodeCertificates.CertificateLookInterval);
         certificates.Tls.Expires.ShouldBe(First, "the key to it is not written yet");
         Write(files, First.AddYears(2), withKey: true);
         certificates.Tls.Expires.ShouldBe(First);
 
-        time.Advance(Limits.CertificateLookInterval);
+        time.Advance(NodeCertificates.CertificateLookInterval);
 
         certificates.Tls.Expires.ShouldBe(First.AddYears(2));
     }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Walrus.Broker.Configuration;
+using Walrus.Broker.Frontends.Http.Api;
 using Walrus.Protocol;
 
 namespace Walrus.Node.Tests.Http;
@@ -206,7 +207,7 @@ public sealed class ApiTests : IDisposable
     private async Task<JsonNode> GetAsync(NodeFixture node, string path) =>
         JsonNode.Parse(await _http.GetStringAsync(Address(node, path)))!;
 
-    /// <summary>Returns a page with <c>at_end</c> set. A read beyond <see cref="Limits.SearchTimeMax"/> returns only a part.</summary>
+    /// <summary>Returns a page with <c>at_end</c> set. A read beyond <see cref="EntryReader.SearchTimeMax"/> returns only a part.</summary>
     private async Task<JsonNode> ReadToEndAsync(NodeFixture node, string path)
     {
         JsonNode page = null!;

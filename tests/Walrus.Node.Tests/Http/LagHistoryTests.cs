@@ -72,14 +72,14 @@ public sealed class LagHistoryTests : IAsyncLifetime
     public void History_AfterMoreThanAnHour_KeepsTheNewestPoints()
     {
         LagHistory history = new();
-        int looks = Limits.LagPointsMax + 7;
+        int looks = LagHistory.PointsMax + 7;
         for (int look = 0; look < looks; look++)
         {
-            history.Add(Sample(Start + (look * Limits.LagInterval), [look, 0], [0, 0, 0, 0], before: null));
+            history.Add(Sample(Start + (look * LagHistory.LagInterval), [look, 0], [0, 0, 0, 0], before: null));
         }
 
         GroupKey key = new(_topic, "billing", IsKafka: false);
-        history.Of(key, Limits.LagPointsMax).ShouldBe(Enumerable.Range(7, Limits.LagPointsMax).Select(lag => (long?)lag));
+        history.Of(key, LagHistory.PointsMax).ShouldBe(Enumerable.Range(7, LagHistory.PointsMax).Select(lag => (long?)lag));
         history.Of(key, 36)[^1].ShouldBe(looks - 1);
         history.Times(36).Count.ShouldBe(history.Of(key, 36).Count);
         history.Of(key with { Name = "other" }, 5).ShouldAllBe(lag => lag == null);

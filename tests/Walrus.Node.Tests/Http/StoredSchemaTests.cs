@@ -56,12 +56,12 @@ public sealed class StoredSchemaTests
     public void Quota_RegistryFullOfReferences_RejectsOnlyGrowth()
     {
         SchemaContent content = Referencing(Restore("p", Json("{}")), "{}", times: 100);
-        while (_table.ChargedBytes <= Limits.SchemaRegistryBytesMax)
+        while (_table.ChargedBytes <= SchemaLimits.RegistryBytesMax)
         {
             _table = _table.With(new StoredSchema(_table.NextId, content.Hash, content));
         }
 
-        _table.Bytes.ShouldBeLessThan(Limits.SchemaRegistryBytesMax / 10);
+        _table.Bytes.ShouldBeLessThan(SchemaLimits.RegistryBytesMax / 10);
         SchemaQuota.Check(_table, Register("new", Json("true")).Value.Changes[0])!.RegistryCode.ShouldBe(RegistryError.TooLarge);
         SchemaQuota.Check(_table, new SetSchemaSettings("new", new(CompatibilityLevel.None, null, null))).ShouldNotBeNull();
         SchemaQuota.Check(_table, new SetSchemaSettings("p", default)).ShouldBeNull();

@@ -68,7 +68,7 @@ public sealed class CommandLineTests
         options.Raft.ShouldBe(new ListenAddress("127.0.0.1", 6000));
         options.RaftAdvertisedHost.ShouldBeNull();
         options.Fsync.ShouldBe(FsyncSchedule.SyncEach);
-        options.FrameBytesMax.ShouldBe(Limits.FrameBytesDefault);
+        options.FrameBytesMax.ShouldBe(FrameLimits.BytesDefault);
         options.SegmentEntriesMax.ShouldBe(1_000_000);
         options.MonitorInterval.ShouldBe(TimeSpan.FromSeconds(10));
         options.FrameIdleMax.ShouldBe(TimeSpan.FromSeconds(30));
@@ -214,17 +214,22 @@ public sealed class CommandLineTests
 
     public static TheoryData<string, string, string, string> Bounds() => new()
     {
-        { "--max-frame-bytes", $"{Limits.FrameBytesMin - 1}", $"{Limits.FrameBytesMin}", "below" },
-        { "--max-frame-bytes", $"{Limits.FrameBytesMax + 1}", $"{Limits.FrameBytesMax}", "above" },
-        { "--max-connections", $"{Limits.ConnectionsMax + 1}", $"{Limits.ConnectionsMax}", "above" },
-        { "--idle-frame-timeout", $"{Limits.FrameIdleMin.TotalMilliseconds - 1}ms", $"{Limits.FrameIdleMin.TotalMilliseconds}ms", "below" },
-        { "--idle-frame-timeout", $"{Limits.FrameIdleMax.TotalSeconds + 1}s", $"{Limits.FrameIdleMax.TotalSeconds}s", "above" },
-        { "--journal-file-bytes", $"{Limits.JournalFileBytesMin - 4096}", $"{Limits.JournalFileBytesMin}", "below" },
-        { "--journal-file-bytes", $"{Limits.JournalFileBytesMax + 4096}", $"{Limits.JournalFileBytesMax}", "above" },
-        { "--journal-files", $"{Limits.JournalFilesMin - 1}", $"{Limits.JournalFilesMin}", "below" },
-        { "--journal-files", $"{Limits.JournalFilesMax + 1}", $"{Limits.JournalFilesMax}", "above" },
-        { "--fsync", "0ms", $"{Limits.FsyncIntervalMin.TotalMilliseconds}ms", "below" },
-        { "--fsync", $"{Limits.FsyncIntervalMax.TotalSeconds + 1}s", $"{Limits.FsyncIntervalMax.TotalSeconds}s", "above" },
+        { "--max-frame-bytes", $"{FrameLimits.BytesMin - 1}", $"{FrameLimits.BytesMin}", "below" },
+        { "--max-frame-bytes", $"{FrameLimits.BytesMax + 1}", $"{FrameLimits.BytesMax}", "above" },
+        { "--max-connections", $"{ClientFlags.ConnectionCountMax + 1}", $"{ClientFlags.ConnectionCountMax}", "above" },
+        {
+            "--idle-frame-timeout",
+            $"{ClientFlags.FrameIdleMin.TotalMilliseconds - 1}ms",
+            $"{ClientFlags.FrameIdleMin.TotalMilliseconds}ms",
+            "below"
+        },
+        { "--idle-frame-timeout", $"{ClientFlags.FrameIdleMax.TotalSeconds + 1}s", $"{ClientFlags.FrameIdleMax.TotalSeconds}s", "above" },
+        { "--journal-file-bytes", $"{LogOptions.JournalFileBytesMin - 4096}", $"{LogOptions.JournalFileBytesMin}", "below" },
+        { "--journal-file-bytes", $"{LogOptions.JournalFileBytesMax + 4096}", $"{LogOptions.JournalFileBytesMax}", "above" },
+        { "--journal-files", $"{LogOptions.JournalFileCountMin - 1}", $"{LogOptions.JournalFileCountMin}", "below" },
+        { "--journal-files", $"{LogOptions.JournalFileCountMax + 1}", $"{LogOptions.JournalFileCountMax}", "above" },
+        { "--fsync", "0ms", $"{FsyncSchedule.IntervalMin.TotalMilliseconds}ms", "below" },
+        { "--fsync", $"{FsyncSchedule.IntervalMax.TotalSeconds + 1}s", $"{FsyncSchedule.IntervalMax.TotalSeconds}s", "above" },
     };
 
     [Theory]
@@ -238,13 +243,13 @@ public sealed class CommandLineTests
     [Fact]
     public void Parse_MonitorIntervalAtItsBounds_IsTaken()
     {
-        foreach (TimeSpan bound in new[] { Limits.MonitorIntervalMin, Limits.MonitorIntervalMax })
+        foreach (TimeSpan bound in new[] { EnvironmentSettings.MonitorIntervalMin, EnvironmentSettings.MonitorIntervalMax })
         {
             Run([], ("WALRUS_MONITOR_CHECK_MS", $"{bound.TotalMilliseconds}")).MonitorInterval.ShouldBe(bound);
         }
 
-        Run([], ("WALRUS_MONITOR_CHECK_MS", $"{Limits.MonitorIntervalMax.TotalMilliseconds + 1}")).MonitorInterval
-            .ShouldBe(Limits.MonitorIntervalDefault);
+        Run([], ("WALRUS_MONITOR_CHECK_MS", $"{EnvironmentSettings.MonitorIntervalMax.TotalMilliseconds + 1}")).MonitorInterval
+            .ShouldBe(NodeOptions.MonitorIntervalDefault);
     }
 
     [Fact]
@@ -252,12 +257,12 @@ public sealed class CommandLineTests
     {
         NodeOptions options = Run([]);
 
-        options.ConnectionsMax.ShouldBe(Limits.ConnectionsDefault);
-        options.FrameIdleMax.ShouldBe(Limits.FrameIdleDefault);
+        options.ConnectionsMax.ShouldBe(NodeOptions.ConnectionsDefault);
+        options.FrameIdleMax.ShouldBe(NodeOptions.FrameIdleDefault);
         options.Scrub.ShouldBe(ScrubOptions.Default);
-        options.SegmentEntriesMax.ShouldBe(Limits.SegmentEntriesDefault);
-        options.JournalFiles.ShouldBe(Limits.JournalFilesDefault);
-        options.JournalFileBytes.ShouldBe(Limits.JournalFileBytesDefault);
+        options.SegmentEntriesMax.ShouldBe(TopicConfiguration.SegmentEntriesDefault);
+        options.JournalFiles.ShouldBe(LogOptions.JournalFileCountDefault);
+        options.JournalFileBytes.ShouldBe(LogOptions.JournalFileBytesDefault);
     }
 
     [Theory]
@@ -309,7 +314,7 @@ public sealed class CommandLineTests
         NodeOptions options = Run(["--scrub-every", every, "--scrub-rate", "0"]);
         options.Scrub.ShouldBe(new ScrubOptions(0, TimeSpan.FromHours(hours)));
         options.Scrub.IsOn.ShouldBeFalse();
-        options.Scrub.Every.ShouldBeLessThanOrEqualTo(Limits.ScrubEveryMax);
+        options.Scrub.Every.ShouldBeLessThanOrEqualTo(BackgroundFlags.ScrubEveryMax);
     }
 
     [Theory]
@@ -377,7 +382,7 @@ public sealed class CommandLineTests
         NodeOptions options = Run([], ("WALRUS_MAX_SEGMENT_ENTRIES", "0"), ("WALRUS_MONITOR_CHECK_MS", "1"));
 
         (options.SegmentEntriesMax, options.IsSegmentEntriesSet).ShouldBe((1, true));
-        options.MonitorInterval.ShouldBe(Limits.MonitorIntervalMin);
+        options.MonitorInterval.ShouldBe(EnvironmentSettings.MonitorIntervalMin);
         options.Warnings.Count.ShouldBe(2);
         options.Warnings[0].ShouldMention("WALRUS_MAX_SEGMENT_ENTRIES", "0", "1");
         options.Warnings[1].ShouldMention("WALRUS_MONITOR_CHECK_MS", "1", "10");

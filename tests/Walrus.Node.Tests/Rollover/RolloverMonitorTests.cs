@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Broker.Configuration;
+using Walrus.Node.Options;
 
 namespace Walrus.Node.Tests.Rollover;
 
@@ -9,7 +10,12 @@ public sealed class RolloverMonitorTests
     public async Task Monitor_SmallSegments_SealsThemAndFetchKeepsItsPlaces()
     {
         await using NodeFixture node = await NodeFixture.StartAsync(
-            new NodeOptions { SegmentEntriesMax = 3, IsSegmentEntriesSet = true, MonitorInterval = Limits.MonitorIntervalMin });
+            new NodeOptions
+            {
+                SegmentEntriesMax = 3,
+                IsSegmentEntriesSet = true,
+                MonitorInterval = EnvironmentSettings.MonitorIntervalMin,
+            });
         using RawConnection client = await node.ConnectAsync();
         await client.AskAllAsync("PUT logs 0", "PUT logs 1", "PUT logs 2");
         await WaitForSegmentAsync(client, 2);
@@ -31,7 +37,12 @@ public sealed class RolloverMonitorTests
     public async Task Trim_ToASegment_GivesUpWhatIsBeforeItAndConsumersGoOnThere()
     {
         await using NodeFixture node = await NodeFixture.StartAsync(
-            new NodeOptions { SegmentEntriesMax = 2, IsSegmentEntriesSet = true, MonitorInterval = Limits.MonitorIntervalMin });
+            new NodeOptions
+            {
+                SegmentEntriesMax = 2,
+                IsSegmentEntriesSet = true,
+                MonitorInterval = EnvironmentSettings.MonitorIntervalMin,
+            });
         using RawConnection client = await node.ConnectAsync();
         await client.AskAllAsync("PUT logs 0", "PUT logs 1");
         await WaitForSegmentAsync(client, 2);
@@ -50,7 +61,12 @@ public sealed class RolloverMonitorTests
     public async Task Restart_OfAnIdleNode_LeavesTheSegmentsAsTheyWere()
     {
         await using NodeFixture node = await NodeFixture.StartAsync(
-            new NodeOptions { SegmentEntriesMax = 2, IsSegmentEntriesSet = true, MonitorInterval = Limits.MonitorIntervalMin });
+            new NodeOptions
+            {
+                SegmentEntriesMax = 2,
+                IsSegmentEntriesSet = true,
+                MonitorInterval = EnvironmentSettings.MonitorIntervalMin,
+            });
         using (RawConnection client = await node.ConnectAsync())
         {
             await client.AskAllAsync("PUT logs 0", "PUT logs 1", "REGISTER idle 4");

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Broker.Configuration;
+using Walrus.Storage;
 
 namespace Walrus.Node.Tests.Wire;
 
@@ -27,7 +28,7 @@ public sealed class CommandTests
     [Fact]
     public async Task Put_EntryThatNoJournalFileHolds_IsRefusedAndTheConnectionGoesOn()
     {
-        await using NodeFixture node = await NodeFixture.StartAsync(new NodeOptions { JournalFileBytes = Limits.JournalFileBytesMin });
+        await using NodeFixture node = await NodeFixture.StartAsync(new NodeOptions { JournalFileBytes = LogOptions.JournalFileBytesMin });
         using RawConnection client = await node.ConnectAsync();
 
         (await client.AskAsync($"PUT logs {new string('x', 100_000)}"))!.ShouldStartWith("ERR ");

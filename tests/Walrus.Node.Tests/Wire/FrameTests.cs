@@ -113,7 +113,7 @@ public sealed class FrameTests
         using RawConnection client = await node.ConnectAsync();
         string payload = string.Concat(Enumerable.Repeat(" \n\t日本 ", 90_000));
         byte[] request = Encoding.UTF8.GetBytes($"PUT logs {payload}");
-        request.Length.ShouldBeLessThan(Limits.FrameBytesDefault);
+        request.Length.ShouldBeLessThan(FrameLimits.BytesDefault);
 
         await client.SendRawAsync(RawConnection.Frame(request));
 

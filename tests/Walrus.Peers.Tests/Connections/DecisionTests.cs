@@ -12,7 +12,7 @@ public sealed class DecisionTests
     [InlineData(Liveness.NotWaiting, 89_500, 90_000, LivenessAction.None)]
     internal void Liveness_ByWhatPassed_SaysWhatToDo(long waitingSinceMs, long sentAtMs, long nowMs, LivenessAction duty)
     {
-        Liveness liveness = new(Limits.PeerKeepAliveDefault, Limits.PeerIdleDefault);
+        Liveness liveness = new(PeerOptions.KeepAliveDefault, PeerOptions.IdleDefault);
         long waiting = waitingSinceMs == Liveness.NotWaiting ? waitingSinceMs : Ticks(waitingSinceMs);
         liveness.Judge(waiting, Ticks(sentAtMs), Ticks(nowMs), new ManualTime()).ShouldBe(duty);
     }
@@ -26,14 +26,14 @@ public sealed class DecisionTests
         urgent.Deadline(Liveness.NotWaiting, time).ShouldBe(long.MaxValue);
         urgent.Judge(Ticks(0), Ticks(0), Ticks(950), time).ShouldBe(LivenessAction.Ping);
         Liveness bulk = Liveness.Of(TestNode.Options(1), PeerLane.Bulk);
-        bulk.Deadline(Ticks(0), time).ShouldBe(Ticks(5_000 * Limits.PeerQuietLaneFactor));
+        bulk.Deadline(Ticks(0), time).ShouldBe(Ticks(5_000 * Liveness.QuietLaneFactor));
         bulk.Judge(Ticks(0), Ticks(0), Ticks(950), time).ShouldBe(LivenessAction.None);
     }
 
     [Fact]
     public void Liveness_AfterAPauseOfItsOwn_CountsThatMuchLess()
     {
-        Liveness liveness = new(Limits.PeerKeepAliveDefault, Limits.PeerIdleDefault);
+        Liveness liveness = new(PeerOptions.KeepAliveDefault, PeerOptions.IdleDefault);
         long excused = Liveness.After(0, TimeSpan.FromSeconds(2), new ManualTime());
         liveness.Judge(excused, Ticks(6_900), Ticks(6_999), new ManualTime()).ShouldBe(LivenessAction.None);
         liveness.Judge(excused, Ticks(6_900), Ticks(7_000), new ManualTime()).ShouldBe(LivenessAction.GiveUp);
@@ -42,27 +42,27 @@ public sealed class DecisionTests
     [Fact]
     public void Backoff_FailureAfterFailure_DoublesToTheLongest()
     {
-        Backoff backoff = new(Limits.PeerBackoffMin, Limits.PeerBackoffMax, () => 0);
-        TimeSpan expected = Limits.PeerBackoffMin;
+        Backoff backoff = new(LinkLane.BackoffMin, LinkLane.BackoffMax, () => 0);
+        TimeSpan expected = LinkLane.BackoffMin;
         for (int i = 0; i < 12; i++)
         {
             backoff.Next().ShouldBe(expected);
-            expected = TimeSpan.FromTicks(Math.Min(expected.Ticks * 2, Limits.PeerBackoffMax.Ticks));
+            expected = TimeSpan.FromTicks(Math.Min(expected.Ticks * 2, LinkLane.BackoffMax.Ticks));
         }
 
-        expected.ShouldBe(Limits.PeerBackoffMax);
-        backoff.Next(wasStable: false).ShouldBe(Limits.PeerBackoffMax);
-        backoff.Next(wasStable: true).ShouldBe(Limits.PeerBackoffMin);
-        backoff.Next().ShouldBe(Limits.PeerBackoffMin * 2);
+        expected.ShouldBe(LinkLane.BackoffMax);
+        backoff.Next(wasStable: false).ShouldBe(LinkLane.BackoffMax);
+        backoff.Next(wasStable: true).ShouldBe(LinkLane.BackoffMin);
+        backoff.Next().ShouldBe(LinkLane.BackoffMin * 2);
         backoff.Reset();
-        backoff.Next().ShouldBe(Limits.PeerBackoffMin);
+        backoff.Next().ShouldBe(LinkLane.BackoffMin);
     }
 
     [Fact]
     public void Backoff_Jitter_ShortensByUpToAHalf()
     {
-        new Backoff(Limits.PeerBackoffMin, Limits.PeerBackoffMax, () => 1).Next().ShouldBe(Limits.PeerBackoffMin / 2);
-        new Backoff(Limits.PeerBackoffMin, Limits.PeerBackoffMax, () => 0.5).Next().ShouldBe(Limits.PeerBackoffMin * 0.75);
+        new Backoff(LinkLane.BackoffMin, LinkLane.BackoffMax, () => 1).Next().ShouldBe(LinkLane.BackoffMin / 2);
+        new Backoff(LinkLane.BackoffMin, LinkLane.BackoffMax, () => 0.5).Next().ShouldBe(LinkLane.BackoffMin * 0.75);
     }
 
     [Fact]
@@ -90,10 +90,10 @@ public sealed class DecisionTests
     [Fact]
     public void RefusalText_TooLongOrSpoilt_IsCutBetweenCharactersAndCleaned()
     {
-        byte[] cut = PeerErrorText.Write(new string('x', Limits.PeerRefusalTextBytesMax - 1) + "ä");
-        cut.Length.ShouldBe(Limits.PeerRefusalTextBytesMax - 1);
+        byte[] cut = PeerErrorText.Write(new string('x', PeerReply.RefusalTextBytesMax - 1) + "ä");
+        cut.Length.ShouldBe(PeerReply.RefusalTextBytesMax - 1);
         PeerErrorText.Read(new System.Buffers.ReadOnlySequence<byte>([65, 10, 0xFF, 27])).ShouldBe("A?\uFFFD?");
-        PeerErrorText.Read(new System.Buffers.ReadOnlySequence<byte>(new byte[10_000])).Length.ShouldBe(Limits.PeerRefusalTextBytesMax);
+        PeerErrorText.Read(new System.Buffers.ReadOnlySequence<byte>(new byte[10_000])).Length.ShouldBe(PeerReply.RefusalTextBytesMax);
     }
 
     private static long Ticks(long milliseconds) => TimeSpan.FromMilliseconds(milliseconds).Ticks;

@@ -25,14 +25,14 @@ public sealed class SendQueueTests
     [Fact]
     public void TryAdd_PastTheNumber_IsFull()
     {
-        SendQueue queue = new(Limits.PeerSendQueueFramesMax, long.MaxValue);
-        for (int i = 0; i < Limits.PeerSendQueueFramesMax; i++)
+        SendQueue queue = new(FrameConnection.SendQueueFramesMax, long.MaxValue);
+        for (int i = 0; i < FrameConnection.SendQueueFramesMax; i++)
         {
             Add(queue, i).ShouldBe(SendOutcome.Queued);
         }
 
         Add(queue, 0).ShouldBe(SendOutcome.QueueFull);
-        queue.Close().ShouldBe(Limits.PeerSendQueueFramesMax);
+        queue.Close().ShouldBe(FrameConnection.SendQueueFramesMax);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class SendQueueTests
         {
             queue.TryAdd(
                 Header,
-                new PeerPayload(BitConverter.GetBytes(i), new byte[random.Next(10) == 0 ? Limits.PeerSendChunkBytes : random.Next(500)]));
+                new PeerPayload(BitConverter.GetBytes(i), new byte[random.Next(10) == 0 ? SendChunk.ChunkBytes : random.Next(500)]));
         }
 
         List<int> numbers = [];
@@ -105,7 +105,7 @@ public sealed class SendQueueTests
     {
         SendQueue queue = new(1, long.MaxValue);
         Add(queue, 1);
-        Task<SendOutcome>[] waiting = [.. Enumerable.Range(0, Limits.PeerSendWaitersMax).Select(i => AddAsync(queue, i))];
+        Task<SendOutcome>[] waiting = [.. Enumerable.Range(0, SendQueue.WaitersMax).Select(i => AddAsync(queue, i))];
         (await AddAsync(queue, 0).Soon()).ShouldBe(SendOutcome.QueueFull);
         queue.Close();
         (await Task.WhenAll(waiting).Soon()).Distinct().ShouldBe([SendOutcome.LinkDown]);
@@ -163,7 +163,7 @@ public sealed class SendQueueTests
     {
         SendQueue queue = new(10_000, long.MaxValue);
         List<SendChunk> chunks = [];
-        for (int i = 0; i < Limits.PeerSendChunksKept * 4; i++)
+        for (int i = 0; i < SendQueue.ChunksKept * 4; i++)
         {
             Add(queue, i);
             chunks.Add(queue.Take()!);
@@ -171,13 +171,13 @@ public sealed class SendQueueTests
 
         chunks.ForEach(queue.Release);
         HashSet<SendChunk> again = [];
-        for (int i = 0; i < Limits.PeerSendChunksKept * 4; i++)
+        for (int i = 0; i < SendQueue.ChunksKept * 4; i++)
         {
             Add(queue, i);
             again.Add(queue.Take()!);
         }
 
-        again.Intersect(chunks).Count().ShouldBe(Limits.PeerSendChunksKept);
+        again.Intersect(chunks).Count().ShouldBe(SendQueue.ChunksKept);
     }
 
     private static FrameHeader Header => new(FrameKind.Message, 1, 1);
@@ -199,7 +199,7 @@ public sealed class SendQueueTests
     {
         List<int> numbers = [];
         ReadOnlySequence<byte> bytes = new(chunk.Written.ToArray());
-        while (FrameCodec.TryRead(ref bytes, Limits.PeerFrameBytesMax, out Frame frame) == FrameStatus.Frame)
+        while (FrameCodec.TryRead(ref bytes, PeerOptions.PeerFrameBytesMax, out Frame frame) == FrameStatus.Frame)
         {
             numbers.Add(BitConverter.ToInt32(frame.Payload.Slice(0, 4).ToArray()));
         }

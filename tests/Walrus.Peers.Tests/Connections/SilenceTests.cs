@@ -31,21 +31,21 @@ public sealed class SilenceTests : IDisposable
     [Fact]
     public async Task Connection_OnWhichNothingComes_IsGivenUpAfterTheIdleTime()
     {
-        _time.Advance(Limits.PeerIdleDefault - Limits.PeerSweepInterval);
+        _time.Advance(PeerOptions.IdleDefault - PeerOptions.SweepInterval);
         _frames.Reason.ShouldBe(LinkEndReason.None);
-        _time.Advance(Limits.PeerSweepInterval);
+        _time.Advance(PeerOptions.SweepInterval);
         (await _running.Soon()).ShouldBe(LinkEndReason.Silent);
     }
 
     [Fact]
     public async Task Connection_OfAProcessThatStoodStill_IsNotBlamedForIt()
     {
-        _time.Advance(Limits.PeerIdleDefault / 2);
-        _time.Stall(Limits.PeerStuckMax * 2);
+        _time.Advance(PeerOptions.IdleDefault / 2);
+        _time.Stall(PeerOptions.StuckMax * 2);
         _frames.Reason.ShouldBe(LinkEndReason.None);
-        _time.Advance((Limits.PeerIdleDefault / 2) - (Limits.PeerSweepInterval * 3));
+        _time.Advance((PeerOptions.IdleDefault / 2) - (PeerOptions.SweepInterval * 3));
         _frames.Reason.ShouldBe(LinkEndReason.None);
-        _time.Advance(Limits.PeerSweepInterval * 4);
+        _time.Advance(PeerOptions.SweepInterval * 4);
         (await _running.Soon()).ShouldBe(LinkEndReason.Silent);
     }
 
@@ -53,9 +53,9 @@ public sealed class SilenceTests : IDisposable
     [Fact]
     public async Task Connection_LooksThatAreALittleLate_IsGivenUpAllTheSame()
     {
-        for (TimeSpan passed = TimeSpan.Zero; passed < Limits.PeerIdleDefault; passed += Limits.PeerPauseMin)
+        for (TimeSpan passed = TimeSpan.Zero; passed < PeerOptions.IdleDefault; passed += LiveConnections.PauseMin)
         {
-            _time.Stall(Limits.PeerPauseMin);
+            _time.Stall(LiveConnections.PauseMin);
         }
 
         (await _running.Soon()).ShouldBe(LinkEndReason.Silent);
@@ -64,11 +64,11 @@ public sealed class SilenceTests : IDisposable
     [Fact]
     public async Task Connection_WhosePeerIsAliveButTakesNothing_IsGivenUpInTheEnd()
     {
-        _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[Limits.PeerFlushBytes]))
+        _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[FrameConnection.FlushBytes]))
             .ShouldBe(SendOutcome.Queued);
         for (TimeSpan passed = TimeSpan.Zero;
-            passed < Limits.PeerStuckMax - Limits.PeerKeepAliveDefault;
-            passed += Limits.PeerKeepAliveDefault)
+            passed < PeerOptions.StuckMax - PeerOptions.KeepAliveDefault;
+            passed += PeerOptions.KeepAliveDefault)
         {
             await HearAsync();
         }
@@ -88,17 +88,17 @@ public sealed class SilenceTests : IDisposable
     [Fact]
     public async Task Connection_WhosePeerTakesNothing_IsGivenUpAlsoByAProcessThatPausesNowAndThen()
     {
-        _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[Limits.PeerFlushBytes]))
+        _frames.Queue.TryAdd(new FrameHeader(FrameKind.Message), new PeerPayload(new byte[FrameConnection.FlushBytes]))
             .ShouldBe(SendOutcome.Queued);
         _ = await _out.Reader.ReadAsync().Soon(); // From here on the writer waits for a reader to take it.
         for (TimeSpan passed = TimeSpan.Zero;
-            passed < Limits.PeerStuckMax * 1.5 && _frames.Reason == LinkEndReason.None;
-            passed += Limits.PeerKeepAliveDefault)
+            passed < PeerOptions.StuckMax * 1.5 && _frames.Reason == LinkEndReason.None;
+            passed += PeerOptions.KeepAliveDefault)
         {
             await HearAsync();
-            if (passed.Ticks % (Limits.PeerStuckMax / 2).Ticks == 0)
+            if (passed.Ticks % (PeerOptions.StuckMax / 2).Ticks == 0)
             {
-                _time.Stall(Limits.PeerPauseMin * 3);
+                _time.Stall(LiveConnections.PauseMin * 3);
             }
         }
 
@@ -112,7 +112,7 @@ public sealed class SilenceTests : IDisposable
         FrameCodec.Write(message, new FrameHeader(FrameKind.Message), PeerPayload.Empty);
         await _in.Writer.WriteAsync(message);
         await _frames.Taken.WaitAsync().Soon();
-        _time.Advance(Limits.PeerKeepAliveDefault);
+        _time.Advance(PeerOptions.KeepAliveDefault);
     }
 
     private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;

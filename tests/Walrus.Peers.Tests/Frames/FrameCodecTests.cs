@@ -147,7 +147,7 @@ public sealed class FrameCodecTests
         ReadOnlySequence<byte> buffer = new(golden);
         foreach ((FrameHeader header, byte[] payload) in GoldenFrames.All)
         {
-            FrameCodec.TryRead(ref buffer, Limits.PeerHandshakeBytesMax, out Frame frame).ShouldBe(FrameStatus.Frame);
+            FrameCodec.TryRead(ref buffer, PeerOptions.HandshakeBytesMax, out Frame frame).ShouldBe(FrameStatus.Frame);
             frame.Header.ShouldBe(header);
             frame.Payload.ToArray().ShouldBe(payload);
         }

@@ -106,7 +106,7 @@ public sealed class HandshakeTests
         await half.SendAsync(RawPeer.HelloOf(9, node.Id)[..40]);
         await time.WaitForArmedAsync(3).Soon(); // The sweep, and a timeout for each of the two.
 
-        time.Advance(Limits.PeerHandshakeDefault);
+        time.Advance(PeerOptions.HandshakeDefault);
         await silent.ClosedAsync();
         await half.ClosedAsync();
         await counters.SeenAsync("handshakes.refused reason=timed_out by=us");
@@ -124,7 +124,8 @@ public sealed class HandshakeTests
         using RawPeer first = await RawPeer.AcceptAsync(listener);
         await first.ReceiveAsync();
 
-        (await Wait.AdvancingAsync(node.Recorder.RefusedAsync(), time, Limits.PeerSweepInterval)).Refusal.ShouldBe(HandshakeError.TimedOut);
+        (await Wait.AdvancingAsync(node.Recorder.RefusedAsync(), time, PeerOptions.SweepInterval)).Refusal
+            .ShouldBe(HandshakeError.TimedOut);
         await first.ClosedAsync();
     }
 
@@ -212,11 +213,11 @@ public sealed class HandshakeTests
         foreach (PeerOptions bad in new[]
         {
             good with { SendQueueBytes = 0 },
-            good with { SendQueueBytes = Limits.PeerSendQueueBytesMax + 1 },
-            good with { FrameBytesMax = Limits.PeerFrameBytesMax + 1 },
+            good with { SendQueueBytes = PeerOptions.SendQueueBytesMax + 1 },
+            good with { FrameBytesMax = PeerOptions.PeerFrameBytesMax + 1 },
             good with { KeepAlive = TimeSpan.Zero },
-            good with { IdleTimeout = Limits.PeerKeepAliveDefault },
-            good with { HandshakeTimeout = Limits.PeerWaitMax + TimeSpan.FromSeconds(1) },
+            good with { IdleTimeout = PeerOptions.KeepAliveDefault },
+            good with { HandshakeTimeout = PeerOptions.WaitMax + TimeSpan.FromSeconds(1) },
             good with { Identity = good.Identity with { Node = NodeId.None } },
             good with { Identity = good.Identity with { Incarnation = new Incarnation(0) } },
             good with { Identity = good.Identity with { Cluster = ClusterId.None } },

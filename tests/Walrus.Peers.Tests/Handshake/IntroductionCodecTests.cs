@@ -17,7 +17,7 @@ public sealed class IntroductionCodecTests
         Read(IntroductionCodec.Write(guest)).ShouldBe(guest);
         Introduction longest = GoldenFrames.Hello with
         {
-            Identity = GoldenFrames.Hello.Identity with { Advertised = new PeerAddress(new string('h', Limits.PeerHostCharsMax), 65535) },
+            Identity = GoldenFrames.Hello.Identity with { Advertised = new PeerAddress(new string('h', PeerAddress.HostCharsMax), 65535) },
         };
         Read(IntroductionCodec.Write(longest)).ShouldBe(longest);
     }
@@ -63,8 +63,8 @@ public sealed class IntroductionCodecTests
         byte[] bytes = IntroductionCodec.Write(GoldenFrames.Hello);
         Read(bytes[..^1]).ShouldBeNull();
         Read(bytes[..10]).ShouldBeNull();
-        Read([.. bytes, .. new byte[Limits.PeerHandshakeBytesMax - bytes.Length]]).ShouldNotBeNull();
-        Read([.. bytes, .. new byte[Limits.PeerHandshakeBytesMax - bytes.Length + 1]]).ShouldBeNull();
+        Read([.. bytes, .. new byte[PeerOptions.HandshakeBytesMax - bytes.Length]]).ShouldNotBeNull();
+        Read([.. bytes, .. new byte[PeerOptions.HandshakeBytesMax - bytes.Length + 1]]).ShouldBeNull();
     }
 
     private static Introduction? Read(byte[] bytes)

@@ -92,7 +92,7 @@ public sealed class PeerRosterTests
     [Fact]
     public void Remove_MoreThanAreRemembered_ForgetsTheOldest()
     {
-        for (int node = 2; node <= Limits.PeersRemovedMax + 2; node++)
+        for (int node = 2; node <= PeerRoster.PeersRemovedMax + 2; node++)
         {
             _roster.Remove(new NodeId(node));
         }
@@ -104,12 +104,12 @@ public sealed class PeerRosterTests
     [Fact]
     public void JudgeHello_MoreNodesThanAreKnown_IsRefused()
     {
-        for (int node = 2; node < Limits.PeersKnownMax + 2; node++)
+        for (int node = 2; node < PeerRoster.PeersKnownMax + 2; node++)
         {
             _roster.Accept(Identity(node));
         }
 
-        _roster.Known.ShouldBe(Limits.PeersKnownMax);
+        _roster.Known.ShouldBe(PeerRoster.PeersKnownMax);
         _roster.ValidateHello(Hello(Identity(100_000)), NotConnected).Rejection.ShouldBe(TooMany);
         _roster.ValidateHello(Hello(Identity(2)), NotConnected).IsAccepted.ShouldBeTrue();
     }

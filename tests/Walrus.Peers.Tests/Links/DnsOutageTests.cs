@@ -117,7 +117,7 @@ public sealed class DnsOutageTests : IConnectionFactory, IDisposable
         await using PeerNetwork network = StartNetwork(recorder);
 
         network.SetPeer(new NodeId(2), Name);
-        var rejected = await Wait.AdvancingAsync(recorder.RefusedAsync(), _time, Limits.PeerHandshakeDefault);
+        var rejected = await Wait.AdvancingAsync(recorder.RefusedAsync(), _time, PeerOptions.HandshakeDefault);
 
         rejected.Refusal.ShouldBe(HandshakeError.TimedOut);
         rejected.Text.ShouldContain("DNS");

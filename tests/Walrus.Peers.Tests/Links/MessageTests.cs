@@ -83,13 +83,13 @@ public sealed class MessageTests : IAsyncLifetime
     {
         _b.Services.OnRequest(Bulk, Kind, Echo);
         PeerLink link = await ConnectAsync();
-        byte[] payload = new byte[Limits.PeerFrameBytesMax];
+        byte[] payload = new byte[PeerOptions.PeerFrameBytesMax];
         new Random(7).NextBytes(payload);
 
         using PeerResponse answer = await link.RequestAsync(Bulk, Kind, payload, Long, CancellationToken.None).Soon();
 
         answer.Payload.Span.SequenceEqual(payload).ShouldBeTrue();
-        Should.Throw<ArgumentException>(() => link.TrySend(Bulk, Kind, new byte[Limits.PeerFrameBytesMax + 1]));
+        Should.Throw<ArgumentException>(() => link.TrySend(Bulk, Kind, new byte[PeerOptions.PeerFrameBytesMax + 1]));
     }
 
     private async Task<PeerLink> ConnectAsync()

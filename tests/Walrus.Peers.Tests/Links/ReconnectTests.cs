@@ -26,12 +26,12 @@ public sealed class ReconnectTests
         (await a.Recorder.RefusedAsync()).Refusal.ShouldBe(HandshakeError.Unreachable);
 
         long before = time.GetTimestamp();
-        await Wait.AdvancingAsync(manyTimes.Task, time, Limits.PeerBackoffMin / 4);
-        time.GetElapsedTime(before).ShouldBeGreaterThan(Limits.PeerBackoffMax); // Ten attempts of each lane, ever slower.
+        await Wait.AdvancingAsync(manyTimes.Task, time, LinkLane.BackoffMin / 4);
+        time.GetElapsedTime(before).ShouldBeGreaterThan(LinkLane.BackoffMax); // Ten attempts of each lane, ever slower.
 
         _memory.Listen(address, b.Network.AcceptAsync);
         Task<bool> connected = ConnectedAsync();
-        await Wait.AdvancingAsync(connected, time, Limits.PeerBackoffMin / 4);
+        await Wait.AdvancingAsync(connected, time, LinkLane.BackoffMin / 4);
 
         async Task<bool> ConnectedAsync()
         {
@@ -225,7 +225,7 @@ public sealed class ReconnectTests
         await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Message, Normal.Number, Kind.Value), new byte[] { 1 }));
         await node.Recorder.MessageAsync(); // From here on the connection is looked after.
 
-        time.Advance(Limits.PeerKeepAliveDefault);
+        time.Advance(PeerOptions.KeepAliveDefault);
         (await peer.ReceiveAsync(takesPings: true)).Header.ShouldBe(new FrameHeader(FrameKind.Ping));
     }
 
@@ -250,7 +250,7 @@ public sealed class ReconnectTests
             // The other lanes are heard each second, if only by a refusal.
             await Task.WhenAny(first, AskAsync(link, Normal));
             await Task.WhenAny(first, AskAsync(link, Bulk));
-            time.Advance(Limits.PeerKeepAliveDefault);
+            time.Advance(PeerOptions.KeepAliveDefault);
         }
 
         // Each says so when it has closed, in any order; some may be connected anew before that, and end again.
@@ -336,7 +336,7 @@ public sealed class ReconnectTests
         await link.WaitConnectedAsync(PeerLane.Urgent, CancellationToken.None).Soon();
         proxy.Connections.ShouldBeGreaterThan(0);
         proxy.Set(ProxyFault.Drop, ProxyFault.None);
-        byte[] large = new byte[Limits.PeerFlushBytes * 3]; // More than the proxy takes at a time, so it is cut somewhere inside.
+        byte[] large = new byte[FrameConnection.FlushBytes * 3]; // More than the proxy takes at a time, so it is cut somewhere inside.
         link.TrySend(Urgent, SecondKind, large).ShouldBe(SendOutcome.Queued);
         link.TrySend(Urgent, SecondKind, large).ShouldBe(SendOutcome.Queued);
         proxy.Heal();
@@ -353,7 +353,7 @@ public sealed class ReconnectTests
     {
         for (int pings = 1; !ended.IsCompleted; pings++)
         {
-            time.Advance(Limits.PeerKeepAliveDefault * Limits.PeerQuietLaneFactor);
+            time.Advance(PeerOptions.KeepAliveDefault * Liveness.QuietLaneFactor);
             await Wait.UntilAsync(() => ended.IsCompleted || counters["frames.sent lane=normal"] >= pings);
         }
     }
@@ -374,6 +374,6 @@ public sealed class ReconnectTests
     private static async Task AskAsync(PeerLink link, PeerChannel channel)
     {
         using PeerResponse answer =
-            await link.RequestAsync(channel, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon();
+            await link.RequestAsync(channel, Kind, PeerPayload.Empty, PeerOptions.WaitMax, CancellationToken.None).Soon();
     }
 }

@@ -16,8 +16,8 @@ public sealed class RequestTests : IAsyncLifetime
     public RequestTests()
     {
         // Silence is not the subject here, and the clock jumps.
-        _a = TestNode.InMemory(_memory, TestNode.Options(1) with { IdleTimeout = Limits.PeerWaitMax }, _time);
-        _b = TestNode.InMemory(_memory, TestNode.Options(2) with { IdleTimeout = Limits.PeerWaitMax }, _time);
+        _a = TestNode.InMemory(_memory, TestNode.Options(1) with { IdleTimeout = PeerOptions.WaitMax }, _time);
+        _b = TestNode.InMemory(_memory, TestNode.Options(2) with { IdleTimeout = PeerOptions.WaitMax }, _time);
         _a.Network.Start();
     }
 
@@ -110,7 +110,7 @@ public sealed class RequestTests : IAsyncLifetime
 
         _time.Advance(Second - TimeSpan.FromMilliseconds(1));
         asking.IsCompleted.ShouldBeFalse();
-        _time.Advance(Limits.PeerSweepInterval);
+        _time.Advance(PeerOptions.SweepInterval);
         using PeerResponse answer = await asking.Soon();
         (answer.Outcome, answer.IsOutcomeUnknown).ShouldBe((PeerOutcome.TimedOut, true));
         await cancelled.Task.Soon();
@@ -239,7 +239,7 @@ public sealed class RequestTests : IAsyncLifetime
         await Should.ThrowAsync<ArgumentOutOfRangeException>(async () =>
             await link.RequestAsync(Normal, Kind, PeerPayload.Empty, TimeSpan.Zero, CancellationToken.None));
         await Should.ThrowAsync<ArgumentOutOfRangeException>(
-            async () => await link.RequestAsync(Normal, Kind, PeerPayload.Empty, Limits.PeerWaitMax + Second, CancellationToken.None));
+            async () => await link.RequestAsync(Normal, Kind, PeerPayload.Empty, PeerOptions.WaitMax + Second, CancellationToken.None));
     }
 
     private async Task<PeerLink> StartAsync()

@@ -69,9 +69,9 @@ public sealed class BoundTests : IAsyncLifetime
         }
 
         // Queue, what is being written, two pipes, what is being read, inbox.
-        taken.ShouldBeLessThanOrEqualTo(Limits.PeerSendQueueBytesDefault + Limits.PeerInboxBytesMax + (10 * payload.Length));
-        taken.ShouldBeGreaterThan(Limits.PeerSendQueueBytesDefault - (2 * payload.Length));
-        _b.Network.Counts.Payloads.ShouldBeLessThanOrEqualTo((Limits.PeerInboxBytesMax / payload.Length) + 2);
+        taken.ShouldBeLessThanOrEqualTo(PeerOptions.SendQueueBytesDefault + ChannelInbox.BytesMax + (10 * payload.Length));
+        taken.ShouldBeGreaterThan(PeerOptions.SendQueueBytesDefault - (2 * payload.Length));
+        _b.Network.Counts.Payloads.ShouldBeLessThanOrEqualTo((ChannelInbox.BytesMax / payload.Length) + 2);
 
         _gate.SetResult();
         while (link.TrySend(Normal, Kind, payload) != SendOutcome.Queued)
@@ -87,11 +87,12 @@ public sealed class BoundTests : IAsyncLifetime
         PeerLink link = await _a.DialAsync(_b);
         Task<PeerResponse>[] waiting =
             [
-                .. Enumerable.Range(0, Limits.PeerRequestsInFlightMax)
-                .Select(_ => link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask()),
+                .. Enumerable.Range(0, PeerOptions.PeerRequestsInFlightMax)
+                .Select(
+                    _ => link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, PeerOptions.WaitMax, CancellationToken.None).AsTask()),
             ];
 
-        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).Soon()).Outcome
+        (await link.RequestAsync(Normal, SecondKind, PeerPayload.Empty, PeerOptions.WaitMax, CancellationToken.None).Soon()).Outcome
             .ShouldBe(PeerOutcome.QueueFull);
         _gate.SetResult();
         (await Task.WhenAll(waiting).Soon()).Count(answer => answer.IsAnswered).ShouldBe(waiting.Length);
@@ -101,7 +102,7 @@ public sealed class BoundTests : IAsyncLifetime
     public void Calls_PastTheirNumberOrBytes_AreBusy()
     {
         CallTable calls = new();
-        for (int i = 0; i < Limits.PeerRequestsInFlightMax; i++)
+        for (int i = 0; i < PeerOptions.PeerRequestsInFlightMax; i++)
         {
             calls.Rejects(1).ShouldBeNull();
         }
@@ -109,7 +110,7 @@ public sealed class BoundTests : IAsyncLifetime
         calls.Rejects(1).ShouldBe(PeerErrorCode.Busy);
 
         calls = new CallTable();
-        calls.Rejects(Limits.PeerRequestBytesHandledMax).ShouldBeNull();
+        calls.Rejects(CallTable.RequestBytesHandledMax).ShouldBeNull();
         calls.Rejects(1).ShouldBe(PeerErrorCode.Busy);
 
         calls = new CallTable();
@@ -123,7 +124,7 @@ public sealed class BoundTests : IAsyncLifetime
     {
         ChannelInbox inbox = new(_ => new ValueTask(_gate.Task), _ => { });
         Task loop = inbox.RunAsync();
-        for (int i = 0; i < Limits.PeerInboxMessagesMax; i++)
+        for (int i = 0; i < ChannelInbox.MessagesMax; i++)
         {
             inbox.AddAsync(default).AsTask().IsCompleted.ShouldBeTrue();
         }
@@ -142,7 +143,7 @@ public sealed class BoundTests : IAsyncLifetime
     {
         using PeerContext context = IdleConnection.NewContext(new ManualTime());
         using PeerAcceptor reception = new(context, (_, _) => { });
-        for (int i = 0; i < Limits.PeerConnectionsMax; i++)
+        for (int i = 0; i < PeerOptions.ConnectionsMax; i++)
         {
             reception.Places.TryEnter().ShouldBeTrue();
         }
@@ -151,11 +152,11 @@ public sealed class BoundTests : IAsyncLifetime
         await using DefaultConnectionContext caller = new() { Transport = new StreamPipes(said) };
         await reception.ServeAsync(caller).Soon();
         ReadOnlySequence<byte> bytes = new(said.ToArray());
-        FrameCodec.TryRead(ref bytes, Limits.PeerHandshakeBytesMax, out Frame refusal).ShouldBe(FrameStatus.Frame);
+        FrameCodec.TryRead(ref bytes, PeerOptions.HandshakeBytesMax, out Frame refusal).ShouldBe(FrameStatus.Frame);
         refusal.Header.ShouldBe(new FrameHeader(FrameKind.Reject, Code: (ushort)HandshakeError.TooMany));
         reception.Places.Leave();
         reception.Places.TryEnter().ShouldBeTrue();
-        reception.Places.Count.ShouldBe(Limits.PeerConnectionsMax);
+        reception.Places.Count.ShouldBe(PeerOptions.ConnectionsMax);
     }
 
     [Fact]
@@ -166,13 +167,13 @@ public sealed class BoundTests : IAsyncLifetime
         node.Services.OnRequest(Normal, Kind, handler);
         node.Network.Start();
         using RawPeer peer = await RawPeer.WelcomedAsync(node);
-        await peer.SendAsync([.. Enumerable.Range(1, Limits.PeerRequestsInFlightMax + 1)
+        await peer.SendAsync([.. Enumerable.Range(1, PeerOptions.PeerRequestsInFlightMax + 1)
             .Select(number =>
                 Bytes.Of(new FrameHeader(FrameKind.Request, Normal.Number, Kind.Value, (ulong)number), BitConverter.GetBytes(number)))]);
 
         Frame refusal = await peer.ReceiveAsync();
         (refusal.Header.Kind, refusal.Header.Code).ShouldBe((FrameKind.Refusal, PeerErrorCode.Busy.Value));
-        handler.Missed.ShouldBe([Limits.PeerRequestsInFlightMax + 1]);
+        handler.Missed.ShouldBe([PeerOptions.PeerRequestsInFlightMax + 1]);
         _gate.SetResult();
     }
 
@@ -214,7 +215,7 @@ public sealed class BoundTests : IAsyncLifetime
         }
 
         await sending.Soon();
-        most.ShouldBeInRange(1, (Limits.PeerRequestBytesHandledMax / payload.Length) + 2);
+        most.ShouldBeInRange(1, (CallTable.RequestBytesHandledMax / payload.Length) + 2);
     }
 
     [Fact]

@@ -102,7 +102,7 @@ public sealed class RubbishTests : IAsyncLifetime, IDisposable
     public async Task Handshake_TooLarge_IsRefused()
     {
         using RawPeer peer = await RawPeer.ConnectAsync(_node.Address);
-        await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Hello), new byte[Limits.PeerHandshakeBytesMax + 1])[..200]);
+        await peer.SendAsync(Bytes.Of(new FrameHeader(FrameKind.Hello), new byte[PeerOptions.HandshakeBytesMax + 1])[..200]);
         await peer.ClosedAsync();
         await _counters.SeenAsync("handshakes.refused reason=no_peer by=us");
     }

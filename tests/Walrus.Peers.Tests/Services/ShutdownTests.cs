@@ -104,8 +104,8 @@ public sealed class ShutdownTests
     public async Task Stop_AHandlerHangs_IsCutAtTheBound()
     {
         TaskCompletionSource called = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using TestNode a = TestNode.InMemory(_memory, TestNode.Options(1) with { IdleTimeout = Limits.PeerWaitMax }, _time);
-        await using TestNode b = TestNode.InMemory(_memory, TestNode.Options(2) with { IdleTimeout = Limits.PeerWaitMax }, _time);
+        await using TestNode a = TestNode.InMemory(_memory, TestNode.Options(1) with { IdleTimeout = PeerOptions.WaitMax }, _time);
+        await using TestNode b = TestNode.InMemory(_memory, TestNode.Options(2) with { IdleTimeout = PeerOptions.WaitMax }, _time);
         b.Services.OnRequest(Normal, Kind, Request(async (_, stop) =>
         {
             called.SetResult();
@@ -115,12 +115,13 @@ public sealed class ShutdownTests
         a.Network.Start();
         b.Network.Start();
         PeerLink link = await a.DialAsync(b);
-        Task<PeerResponse> asking = link.RequestAsync(Normal, Kind, PeerPayload.Empty, Limits.PeerWaitMax, CancellationToken.None).AsTask();
+        Task<PeerResponse> asking =
+            link.RequestAsync(Normal, Kind, PeerPayload.Empty, PeerOptions.WaitMax, CancellationToken.None).AsTask();
         await called.Task.Soon();
 
         Task stopping = b.Network.StopAsync(CancellationToken.None);
-        await Wait.UntilAsync(() => _time.IsArmedFor(Limits.PeerDrainMax)); // The wait for what is in flight.
-        _time.Advance(Limits.PeerDrainMax - TimeSpan.FromTicks(1));
+        await Wait.UntilAsync(() => _time.IsArmedFor(PeerOptions.DrainMax)); // The wait for what is in flight.
+        _time.Advance(PeerOptions.DrainMax - TimeSpan.FromTicks(1));
         stopping.IsCompleted.ShouldBeFalse();
         _time.Advance(TimeSpan.FromTicks(1));
         await stopping.Soon();
@@ -134,8 +135,8 @@ public sealed class ShutdownTests
     {
         TaskCompletionSource called = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource never = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using TestNode a = TestNode.InMemory(_memory, TestNode.Options(1) with { IdleTimeout = Limits.PeerWaitMax }, _time);
-        await using TestNode b = TestNode.InMemory(_memory, TestNode.Options(2) with { IdleTimeout = Limits.PeerWaitMax }, _time);
+        await using TestNode a = TestNode.InMemory(_memory, TestNode.Options(1) with { IdleTimeout = PeerOptions.WaitMax }, _time);
+        await using TestNode b = TestNode.InMemory(_memory, TestNode.Options(2) with { IdleTimeout = PeerOptions.WaitMax }, _time);
         b.Services.OnMessage(Normal, Kind, Message(async (_, _) =>
         {
             called.SetResult();
@@ -146,7 +147,7 @@ public sealed class ShutdownTests
         PeerLink link = await a.DialAsync(b);
         link.TrySend(Normal, Kind, PeerPayload.Empty);
         await called.Task.Soon();
-        await Wait.AdvancingAsync(b.Network.StopAsync(CancellationToken.None), _time, Limits.PeerDrainMax / 10);
+        await Wait.AdvancingAsync(b.Network.StopAsync(CancellationToken.None), _time, PeerOptions.DrainMax / 10);
         never.SetResult();
     }
 

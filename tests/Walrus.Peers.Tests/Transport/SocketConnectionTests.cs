@@ -28,7 +28,7 @@ public sealed class SocketConnectionTests : IAsyncLifetime
     [InlineData(1)]
     [InlineData(4096)]
     [InlineData(4096 + 65536)]
-    [InlineData(3 * Limits.PeerReadBytesMax)]
+    [InlineData(3 * PeerOptions.ReadBytesMax)]
     public async Task Input_OfASideThatSendsAndEnds_HasItAllAndTellsTheEnd(int bytes)
     {
         byte[] sent = new byte[bytes];
@@ -58,7 +58,7 @@ public sealed class SocketConnectionTests : IAsyncLifetime
     public async Task Abort_WhileAReadAndAFlushWait_FailsBoth()
     {
         Task reading = _connection.Transport.Input.ReadAsync().AsTask();
-        Task flushing = _connection.Transport.Output.WriteAsync(new byte[32 * Limits.PeerReadBytesMax]).AsTask();
+        Task flushing = _connection.Transport.Output.WriteAsync(new byte[32 * PeerOptions.ReadBytesMax]).AsTask();
 
         _connection.Abort();
 

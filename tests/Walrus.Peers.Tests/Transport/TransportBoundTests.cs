@@ -14,11 +14,11 @@ public sealed class TransportBoundTests
         using Socket listening = listener;
         await using ConnectionContext connection = await new SocketConnectionFactory().ConnectAsync(address.ToEndPoint());
         using RawPeer peer = await RawPeer.AcceptAsync(listener);
-        Task sending = peer.SendAsync(new byte[32 * Limits.PeerReadBytesMax]);
+        Task sending = peer.SendAsync(new byte[32 * PeerOptions.ReadBytesMax]);
 
         PipeReader input = connection.Transport.Input;
         long ahead = 0;
-        while (ahead < Limits.PeerReadBytesMax)
+        while (ahead < PeerOptions.ReadBytesMax)
         {
             ReadResult read = await input.ReadAsync().Soon();
             ahead = read.Buffer.Length;
@@ -26,7 +26,7 @@ public sealed class TransportBoundTests
             await Task.Yield();
         }
 
-        ahead.ShouldBeLessThanOrEqualTo(Limits.PeerReadBytesMax + Limits.PeerSendChunkBytes); // And what one receive brings.
+        ahead.ShouldBeLessThanOrEqualTo(PeerOptions.ReadBytesMax + SendChunk.ChunkBytes); // And what one receive brings.
         connection.Abort();
         await Should.ThrowAsync<SocketException>(() => sending.Soon());
     }
@@ -37,7 +37,7 @@ public sealed class TransportBoundTests
         ManualTime time = new();
         StuckConnection connection = new();
         Task closing = ConnectionEnding.CloseAsync(connection, isOrderly: true, time);
-        time.Advance(Limits.PeerCloseMax - TimeSpan.FromTicks(1));
+        time.Advance(ConnectionEnding.CloseMax - TimeSpan.FromTicks(1));
         closing.IsCompleted.ShouldBeFalse();
         time.Advance(TimeSpan.FromTicks(1));
         await closing.Soon();

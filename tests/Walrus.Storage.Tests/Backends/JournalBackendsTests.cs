@@ -89,7 +89,7 @@ public class JournalBackendsTests
             Directory = directory.File("store"),
             Backend = JournalBackend.IoUring,
             MayUseIoUring = false,
-            JournalFileBytes = Limits.JournalFileBytesMin,
+            JournalFileBytes = LogOptions.JournalFileBytesMin,
             JournalFilesMax = 2,
             Logging = lines,
         };
@@ -112,7 +112,7 @@ public class JournalBackendsTests
         LogOptions options = new()
         {
             Directory = directory.File("store"),
-            JournalFileBytes = Limits.JournalFileBytesMin,
+            JournalFileBytes = LogOptions.JournalFileBytesMin,
             JournalFilesMax = 2,
         };
         await using (LogEngine before = await LogEngine.OpenAsync(options))

@@ -1,5 +1,6 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Files.Backends;
+using Walrus.Storage.Journal;
 using Walrus.Testing;
 using Walrus.Testing.Disks;
 
@@ -96,13 +97,13 @@ public sealed class IoUringJournalFileTests : OsJournalFileSuite
 
     /// <summary>More than the ring's buffer holds goes in two steps, with one flush behind both.</summary>
     [Theory]
-    [InlineData(Limits.JournalStageBytes)]
-    [InlineData(Limits.JournalStageBytes + 1)]
-    [InlineData((3 * Limits.JournalStageBytes) - 5)]
+    [InlineData(JournalStage.StageBytes)]
+    [InlineData(JournalStage.StageBytes + 1)]
+    [InlineData((3 * JournalStage.StageBytes) - 5)]
     public void WriteAndFlush_AtAndAboveTheRingsBuffer_WritesAll(int count)
     {
         string path = JournalPath + "-large";
-        const int Large = 4 * Limits.JournalStageBytes;
+        const int Large = 4 * JournalStage.StageBytes;
         using (IFile file = Files.Open(path, FileOpening.New))
         {
             file.Allocate(Large);

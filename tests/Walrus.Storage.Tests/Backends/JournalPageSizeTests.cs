@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 using Walrus.Storage.Files;
 using Walrus.Storage.Files.Backends;
 using Walrus.Storage.Journal;
+using Walrus.Storage.Scanning;
 using Walrus.Testing;
 
 namespace Walrus.Storage.Tests.Backends;
@@ -34,7 +35,7 @@ public sealed class JournalPageSizeTests : IDisposable
     {
         IJournalFile file = Prepare(fills: true);
         file.LeaveCache();
-        byte[] window = new byte[Limits.RecoveryWindowBytes];
+        byte[] window = new byte[ByteWindow.RecoveryWindowBytes];
         for (int at = 0; at < FileBytes; at += window.Length)
         {
             file.Read(at, window);

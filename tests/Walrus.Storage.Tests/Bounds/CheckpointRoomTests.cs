@@ -12,13 +12,13 @@ public sealed class CheckpointRoomTests
         using TestStore store = new(PlaceKind.Simulated) { FileBytes = 1024 * 1024 };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine _ = engine;
-        for (int number = 0; number < Limits.PartitionCursorsMax; number++)
+        for (int number = 0; number < PartitionLog.CursorsMax; number++)
         {
             log.GetCursor(Name(number)).Position.ShouldBe(Offset.Zero);
         }
 
-        Should.Throw<TooManyTopicsException>(() => log.GetCursor(Name(Limits.PartitionCursorsMax))).Topic.ShouldBe(TestStore.Topic);
-        log.GetCursor(Name(Limits.PartitionCursorsMax - 1)).ShouldBeSameAs(log.GetCursor(Name(Limits.PartitionCursorsMax - 1)));
+        Should.Throw<TooManyTopicsException>(() => log.GetCursor(Name(PartitionLog.CursorsMax))).Topic.ShouldBe(TestStore.Topic);
+        log.GetCursor(Name(PartitionLog.CursorsMax - 1)).ShouldBeSameAs(log.GetCursor(Name(PartitionLog.CursorsMax - 1)));
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class CheckpointRoomTests
         await using (engine)
         {
             await log.FillAsync(1, 10);
-            for (int number = 0; number < Limits.PartitionCursorsMax; number++)
+            for (int number = 0; number < PartitionLog.CursorsMax; number++)
             {
                 await log.GetCursor(Name(number)).MoveAsync(new Offset(1)).Soon();
             }
@@ -37,12 +37,12 @@ public sealed class CheckpointRoomTests
 
         (engine, log) = await store.OpenLogAsync();
         await using LogEngine _ = engine;
-        for (int number = 0; number < Limits.PartitionCursorsMax; number++)
+        for (int number = 0; number < PartitionLog.CursorsMax; number++)
         {
             log.GetCursor(Name(number)).Position.ShouldBe(new Offset(1));
         }
 
-        Should.Throw<TooManyTopicsException>(() => log.GetCursor(Name(Limits.PartitionCursorsMax)));
+        Should.Throw<TooManyTopicsException>(() => log.GetCursor(Name(PartitionLog.CursorsMax)));
     }
 
     /// <summary>
@@ -52,14 +52,15 @@ public sealed class CheckpointRoomTests
     [Fact]
     public async Task Topics_UntilTheirShareOfTheSmallestFileIsTaken_AreRefusedAndTheOthersStay()
     {
-        using TestStore store = new(PlaceKind.Simulated) { FileBytes = Limits.JournalFileBytesMin, FilesMax = Limits.JournalFilesMin };
+        using TestStore store =
+            new(PlaceKind.Simulated) { FileBytes = LogOptions.JournalFileBytesMin, FilesMax = LogOptions.JournalFileCountMin };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         int made = 0;
         await using (engine)
         {
             await Should.ThrowAsync<TooManyTopicsException>(async () =>
             {
-                for (; made <= Limits.JournalFileBytesMin; made++)
+                for (; made <= LogOptions.JournalFileBytesMin; made++)
                 {
                     await engine.CreateTopicAsync(new TopicName($"topic-{made}")).Soon();
                 }

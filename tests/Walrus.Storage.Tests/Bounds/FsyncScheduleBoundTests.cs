@@ -6,9 +6,9 @@ public sealed class FsyncScheduleBoundTests
 {
     private static readonly TimeSpan Millisecond = TimeSpan.FromMilliseconds(1);
 
-    public static TheoryData<TimeSpan> AtTheBound => [Limits.FsyncIntervalMin, Limits.FsyncIntervalMax];
+    public static TheoryData<TimeSpan> AtTheBound => [FsyncSchedule.IntervalMin, FsyncSchedule.IntervalMax];
 
-    public static TheoryData<TimeSpan> Beyond => [Limits.FsyncIntervalMin - Millisecond, Limits.FsyncIntervalMax + Millisecond];
+    public static TheoryData<TimeSpan> Beyond => [FsyncSchedule.IntervalMin - Millisecond, FsyncSchedule.IntervalMax + Millisecond];
 
     [Theory]
     [MemberData(nameof(AtTheBound))]
@@ -31,8 +31,8 @@ public sealed class FsyncScheduleBoundTests
     [Fact]
     public void Interval_ATickBeyondTheBound_IsRefused()
     {
-        Should.Throw<ArgumentOutOfRangeException>(() => FsyncSchedule.Every(Limits.FsyncIntervalMin - TimeSpan.FromTicks(1)));
-        Should.Throw<ArgumentOutOfRangeException>(() => FsyncSchedule.Every(Limits.FsyncIntervalMax + TimeSpan.FromTicks(1)));
+        Should.Throw<ArgumentOutOfRangeException>(() => FsyncSchedule.Every(FsyncSchedule.IntervalMin - TimeSpan.FromTicks(1)));
+        Should.Throw<ArgumentOutOfRangeException>(() => FsyncSchedule.Every(FsyncSchedule.IntervalMax + TimeSpan.FromTicks(1)));
     }
 
     private static string Text(TimeSpan interval) =>

@@ -1,5 +1,6 @@
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Places;
+using Walrus.Storage.Topics;
 
 namespace Walrus.Storage.Tests.Bounds;
 
@@ -27,7 +28,7 @@ public sealed class ReadStretchTests
 
         // Runs of a few batches of each topic, some of them as long as a stretch, one longer.
         int Length(int number) =>
-            number % 10 == 9 ? Limits.ReadStretchBytes + (number * 8) : (number * 977) % (Limits.ReadStretchBytes / 3);
+            number % 10 == 9 ? PartitionReader.ReadStretchBytes + (number * 8) : (number * 977) % (PartitionReader.ReadStretchBytes / 3);
         for (int i = 0; i < count; i += 4)
         {
             foreach (PartitionLog log in logs)
@@ -41,7 +42,7 @@ public sealed class ReadStretchTests
 
         foreach (PartitionLog log in logs)
         {
-            foreach (int bytesMax in (int[])[1, Limits.ReadStretchBytes, 4 * Limits.ReadStretchBytes, 4 * 1024 * 1024])
+            foreach (int bytesMax in (int[])[1, PartitionReader.ReadStretchBytes, 4 * PartitionReader.ReadStretchBytes, 4 * 1024 * 1024])
             {
                 List<byte[]> values = log.ReadAll(bytesMax: bytesMax);
                 values.Count.ShouldBe(count);

@@ -1,4 +1,5 @@
 using Walrus.Storage.Format;
+using Walrus.Storage.Journal;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Places;
 
@@ -15,10 +16,10 @@ public sealed class RecordBoundTests
     [InlineData(PlaceKind.Mapped)]
     public async Task Records_AroundTheStagesBound_AreReadBackAndRecovered(PlaceKind kind)
     {
-        using TestStore store = new(kind) { FileBytes = 16L * Limits.JournalStagedRecordBytesMax };
+        using TestStore store = new(kind) { FileBytes = 16L * JournalStage.StagedRecordBytesMax };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        int around = Limits.JournalStagedRecordBytesMax - RecordFrame.Bytes - BatchHeader.Bytes;
-        int[] lengths = [.. Enumerable.Range(around - 24, 40), Limits.JournalStagedRecordBytesMax / 2, 1];
+        int around = JournalStage.StagedRecordBytesMax - RecordFrame.Bytes - BatchHeader.Bytes;
+        int[] lengths = [.. Enumerable.Range(around - 24, 40), JournalStage.StagedRecordBytesMax / 2, 1];
         await using (engine)
         {
             Task<AppendResult>[] appends = [.. lengths.Select((length, number) => log.AppendAsync(TestLog.Value(number, length)).AsTask())];
@@ -53,7 +54,7 @@ public sealed class RecordBoundTests
     public async Task FindTime_RunOfSeveralReads_FindsEachEntry()
     {
         const int ValueBytes = 16 * 1024;
-        const int Count = 3 * Limits.ReadBytesDefault / ValueBytes;
+        const int Count = 3 * PartitionLog.ReadBytesDefault / ValueBytes;
         using TestStore store = new(PlaceKind.Simulated) { FileBytes = 2L * Count * ValueBytes };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         DateTimeOffset start = store.Time.GetUtcNow();

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Tests.Bounds;
 /// <summary>The search for traces behind a torn end looks through a window that moves: no record hides where one window ends.</summary>
 public sealed class RecoveryWindowTests
 {
-    private const int FileBytes = (3 * Limits.RecoveryWindowBytes) + 4096;
+    private const int FileBytes = (3 * ByteWindow.RecoveryWindowBytes) + 4096;
 
     private static readonly Generation Generation = new(7);
     private static readonly ChecksumSeed Salt = new(0xC0FFEE);
@@ -18,14 +18,14 @@ public sealed class RecoveryWindowTests
         get
         {
             TheoryData<int> positions = [];
-            for (int position = Limits.RecoveryWindowBytes - (2 * RecordFrame.Bytes);
-                position <= Limits.RecoveryWindowBytes + RecordFrame.Bytes;
+            for (int position = ByteWindow.RecoveryWindowBytes - (2 * RecordFrame.Bytes);
+                position <= ByteWindow.RecoveryWindowBytes + RecordFrame.Bytes;
                 position += RecordFrame.Alignment)
             {
                 positions.Add(position);
             }
 
-            positions.Add(2 * Limits.RecoveryWindowBytes);
+            positions.Add(2 * ByteWindow.RecoveryWindowBytes);
             positions.Add(FileBytes - RecordFrame.Bytes);
             return positions;
         }

@@ -1,3 +1,5 @@
+using Walrus.Storage.Packing;
+using Walrus.Storage.Packing.Retention;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Places;
 using Walrus.Testing;
@@ -14,9 +16,10 @@ public sealed class RetentionBoundTests
     [Fact]
     public void Age_AtItsBounds_IsTakenAndNotBeyond()
     {
-        new RetentionPolicy { AgeMax = Limits.RetentionAgeMax }.AgeMax.ShouldBe(Limits.RetentionAgeMax);
+        new RetentionPolicy { AgeMax = EntryTimestamp.RetentionAgeMax }.AgeMax.ShouldBe(EntryTimestamp.RetentionAgeMax);
         new RetentionPolicy { AgeMax = TimeSpan.FromMilliseconds(1.9) }.AgeMax.ShouldBe(TimeSpan.FromMilliseconds(1));
-        Should.Throw<ArgumentOutOfRangeException>(() => new RetentionPolicy { AgeMax = Limits.RetentionAgeMax + TimeSpan.FromTicks(1) });
+        Should.Throw<ArgumentOutOfRangeException>(
+            () => new RetentionPolicy { AgeMax = EntryTimestamp.RetentionAgeMax + TimeSpan.FromTicks(1) });
         Should.Throw<ArgumentOutOfRangeException>(() => new RetentionPolicy { AgeMax = TimeSpan.FromTicks(9_999) });
         Should.Throw<ArgumentOutOfRangeException>(() => new RetentionPolicy { BytesMax = 0 });
         new RetentionPolicy { BytesMax = 1 }.KeepsAll.ShouldBeFalse();
@@ -27,11 +30,11 @@ public sealed class RetentionBoundTests
     public async Task Age_OfAHundredYears_LetsNothingGoAndDoesNotOverflow()
     {
         ManualTime time = new(DateTimeOffset.UnixEpoch);
-        await using LogEngine engine = Open(time, Limits.RetentionIntervalMin, Limits.BackgroundBytesPerSecondMin);
+        await using LogEngine engine = Open(time, EngineOpener.RetentionIntervalMin, EngineOpener.BackgroundBytesPerSecondMin);
         Topic topic = await engine.CreateTopicAsync(TestStore.Topic).Soon();
         await topic.Partitions[0].FillAsync(3, 100);
-        await engine.SetRetentionAsync(topic, new RetentionPolicy { AgeMax = Limits.RetentionAgeMax }).Soon();
-        time.Advance(Limits.RetentionIntervalMin);
+        await engine.SetRetentionAsync(topic, new RetentionPolicy { AgeMax = EntryTimestamp.RetentionAgeMax }).Soon();
+        time.Advance(EngineOpener.RetentionIntervalMin);
         await engine.FlushAsync().Soon();
         topic.Partitions[0].ShouldHold(3, 100);
         engine.State.ShouldBe(EngineState.Open);
@@ -42,17 +45,17 @@ public sealed class RetentionBoundTests
     {
         foreach (TimeSpan interval in (TimeSpan[])
         [
-            Limits.RetentionIntervalMin,
-            Limits.RetentionIntervalDefault,
-            Limits.RetentionIntervalMax,
+            EngineOpener.RetentionIntervalMin,
+            LogOptions.RetentionIntervalDefault,
+            EngineOpener.RetentionIntervalMax,
         ])
         {
-            await using LogEngine engine = Open(new ManualTime(), interval, Limits.BackgroundBytesPerSecondDefault);
+            await using LogEngine engine = Open(new ManualTime(), interval, LogOptions.BackgroundBytesPerSecondDefault);
             engine.State.ShouldBe(EngineState.Open);
         }
 
-        new LogOptions { Directory = "/store" }.RetentionInterval.ShouldBe(Limits.RetentionIntervalDefault);
-        new LogOptions { Directory = "/store" }.BackgroundBytesPerSecond.ShouldBe(Limits.BackgroundBytesPerSecondDefault);
+        new LogOptions { Directory = "/store" }.RetentionInterval.ShouldBe(LogOptions.RetentionIntervalDefault);
+        new LogOptions { Directory = "/store" }.BackgroundBytesPerSecond.ShouldBe(LogOptions.BackgroundBytesPerSecondDefault);
     }
 
     [Fact]
@@ -60,26 +63,27 @@ public sealed class RetentionBoundTests
     {
         ManualTime time = new();
         Should.Throw<ArgumentOutOfRangeException>(() =>
-            Open(time, Limits.RetentionIntervalMin - TimeSpan.FromTicks(1), Limits.BackgroundBytesPerSecondMin));
+            Open(time, EngineOpener.RetentionIntervalMin - TimeSpan.FromTicks(1), EngineOpener.BackgroundBytesPerSecondMin));
         Should.Throw<ArgumentOutOfRangeException>(() =>
-            Open(time, Limits.RetentionIntervalMax + TimeSpan.FromTicks(1), Limits.BackgroundBytesPerSecondMin));
-        Should.Throw<ArgumentOutOfRangeException>(() => Open(time, Limits.RetentionIntervalMin, Limits.BackgroundBytesPerSecondMin - 1));
+            Open(time, EngineOpener.RetentionIntervalMax + TimeSpan.FromTicks(1), EngineOpener.BackgroundBytesPerSecondMin));
+        Should.Throw<ArgumentOutOfRangeException>(
+            () => Open(time, EngineOpener.RetentionIntervalMin, EngineOpener.BackgroundBytesPerSecondMin - 1));
     }
 
     /// <summary>How long the tender waits at the most: none of these may hold up what a person does by hand.</summary>
     [Fact]
     public void TendersWaits_AreShortOrOnlyForMerges()
     {
-        Limits.TenderPatience.ShouldBeLessThan(Limits.TenderRestMax);
-        Limits.TenderRestMax.ShouldBeLessThanOrEqualTo(Limits.RoomRetryDelay);
-        Limits.MergeRetryDelay.ShouldBeGreaterThan(Limits.RoomRetryDelay);
+        StoreMaintenance.TenderPatience.ShouldBeLessThan(StoreMaintenance.TenderRestMax);
+        StoreMaintenance.TenderRestMax.ShouldBeLessThanOrEqualTo(JournalArchiver.RoomRetryDelay);
+        StoreMaintenance.MergeRetryDelay.ShouldBeGreaterThan(JournalArchiver.RoomRetryDelay);
     }
 
     private static LogEngine Open(ManualTime time, TimeSpan interval, long bytesPerSecond) => new EngineOpener(
         new LogOptions
         {
             Directory = "/store",
-            JournalFileBytes = Limits.JournalFileBytesMin,
+            JournalFileBytes = LogOptions.JournalFileBytesMin,
             JournalFilesMax = 3,
             RetentionInterval = interval,
             BackgroundBytesPerSecond = bytesPerSecond,

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Walrus.Storage.Files;
 using Walrus.Storage.Journal;
+using Walrus.Storage.Packing;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Places;
 using Walrus.Testing;
@@ -13,8 +14,8 @@ namespace Walrus.Storage.Tests.Bounds;
 public sealed class RingBoundTests
 {
     [Theory]
-    [InlineData(Limits.JournalFilesMin)]
-    [InlineData(Limits.JournalFilesMax)]
+    [InlineData(LogOptions.JournalFileCountMin)]
+    [InlineData(LogOptions.JournalFileCountMax)]
     public async Task Files_AtTheBound_AreAcceptedAndWritten(int files)
     {
         using TestStore store = new(PlaceKind.Simulated) { FileBytes = 1024 * 1024, FilesMax = files };
@@ -25,8 +26,8 @@ public sealed class RingBoundTests
     }
 
     [Theory]
-    [InlineData(Limits.JournalFilesMin - 1)]
-    [InlineData(Limits.JournalFilesMax + 1)]
+    [InlineData(LogOptions.JournalFileCountMin - 1)]
+    [InlineData(LogOptions.JournalFileCountMax + 1)]
     public void Files_OneBeyondTheBound_AreRefusedAndNothingIsMade(int files)
     {
         using TestStore store = new(PlaceKind.Simulated) { FileBytes = 1024 * 1024, FilesMax = files };
@@ -52,7 +53,7 @@ public sealed class RingBoundTests
             file.Allocate(store.FileBytes);
         }
 
-        store.FileBytes = Limits.JournalFileBytesMin;
+        store.FileBytes = LogOptions.JournalFileBytesMin;
         Should.Throw<CheckpointTooLargeException>(store.Open).Message.ShouldContain("larger journal files");
         store.FileBytes = 1024 * 1024;
         (engine, log) = await store.OpenLogAsync();
@@ -70,7 +71,7 @@ public sealed class RingBoundTests
         ManualTime time = new();
         RecordedTime recorded = new(time);
         LogOptions options =
-            new() { Directory = "/store", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3, Time = recorded };
+            new() { Directory = "/store", JournalFileBytes = LogOptions.JournalFileBytesMin, JournalFilesMax = 3, Time = recorded };
         await using LogEngine engine = new EngineOpener(options, disk, TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         disk.Fail(new FaultPlan(InjectedFault.DiskFull, disk.CallCount + 1, Persistent: true, Only: call =>
@@ -92,15 +93,15 @@ public sealed class RingBoundTests
         for (int round = 0; round < 4; round++)
         {
             await time.WaitForArmedAsync(1).Soon();
-            time.Advance(Limits.RoomRetryDelay);
+            time.Advance(JournalArchiver.RoomRetryDelay);
             (await asked.WaitAsync(TestStore.Patience)).ShouldBeTrue();
         }
 
         recorded.DueTimes.ShouldNotBeEmpty();
-        recorded.DueTimes.ShouldAllBe(due => due == Limits.RoomRetryDelay);
+        recorded.DueTimes.ShouldAllBe(due => due == JournalArchiver.RoomRetryDelay);
         await time.WaitForArmedAsync(1).Soon(); // While the disk is full: a question still on its way that succeeds arms no timer.
         disk.Heal();
-        time.Advance(Limits.RoomRetryDelay);
+        time.Advance(JournalArchiver.RoomRetryDelay);
         int before = (int)log.End.Value;
         await AppendOnceThereIsRoomAsync(log, before, 10_000);
         await log.FillAsync(19, 10_000, first: before + 1);

@@ -1,6 +1,7 @@
 using FsCheck.Fluent;
 using Walrus.Storage.Batches;
 using Walrus.Storage.Format;
+using Walrus.Storage.Packs;
 using Walrus.Storage.Tests.Format;
 
 namespace Walrus.Storage.Tests.Compression;
@@ -91,7 +92,7 @@ public sealed class BatchJoinerTests
     [Fact]
     public void TryAdd_BatchesOfTheBoundsSize_AreJoinedUpToIt()
     {
-        foreach (int bound in new[] { Limits.PackJoinedBytesMax, Limits.PackJoinedPlainBytesMax })
+        foreach (int bound in new[] { PackEncoding.PackJoinedBytesMax, PackEncoding.JoinedPlainBytesMax })
         {
             using BatchJoiner joiner = new();
             int added = 0;

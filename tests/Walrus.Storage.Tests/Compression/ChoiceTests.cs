@@ -7,12 +7,12 @@ public sealed class ChoiceTests
 {
     [Theory]
     [InlineData("none", "None", 0)]
-    [InlineData("auto", "Zstd", Limits.ZstdLevelDefault)]
+    [InlineData("auto", "Zstd", CodecChoice.ZstdLevelDefault)]
     [InlineData("zstd:7", "Zstd", 7)]
     [InlineData("lz4", "Lz4", 0)]
     [InlineData("lz4:9", "Lz4", 9)]
     [InlineData("gzip", "Gzip", 1)]
-    [InlineData("brotli", "Brotli", Limits.BrotliLevelDefault)]
+    [InlineData("brotli", "Brotli", CodecChoice.BrotliLevelDefault)]
     public void Choice_OfWhatIsAsked_HasItsLevelOrTheDefault(string asked, string expected, int level)
     {
         PackCompression.TryParse(asked, out PackCompression compression).ShouldBeTrue();

@@ -81,7 +81,7 @@ public sealed class CompressedBatchTests : IDisposable
     [InlineData(1_000_000, 900_001, false)]
     public void IsWorthIt_ATenthSaved_IsTheLeast(int plain, int compressed, bool isWorthIt)
     {
-        Limits.CompressionSavingMinShare.ShouldBe(10);
+        CompressionPolicy.SavingMinShare.ShouldBe(10);
         CompressionPolicy.IsWorthIt(plain, compressed).ShouldBe(isWorthIt);
     }
 
@@ -98,7 +98,7 @@ public sealed class CompressedBatchTests : IDisposable
             return; // Its absence has tests of its own.
         }
 
-        byte[] zeroes = new byte[Limits.BatchBytesMax - BatchHeader.Bytes + 1];
+        byte[] zeroes = new byte[BatchLimits.BytesMax - BatchHeader.Bytes + 1];
         byte[] bomb = codec.Code == CompressionCode.Snappy ? IronSnappy.Snappy.Encode(zeroes) : CodecTests.Compress(codec, zeroes, 1);
         long before = GC.GetAllocatedBytesForCurrentThread();
         Decompress(Compressed(codec.Code, 1, bomb), out _).ShouldBe(DecompressFault.TooLarge);

@@ -1,5 +1,6 @@
 using Walrus.Storage.Format;
 using Walrus.Storage.Inspection;
+using Walrus.Storage.Packs;
 using Walrus.Storage.Repair;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Places;
@@ -51,7 +52,7 @@ public sealed class CompressedStoreTests
             using ReadResult large = log.Read(Offset.Zero, budget, Visibility.Written);
             large.Bytes.ShouldBeInRange(1, budget);
             using ReadResult least = log.Read(Offset.Zero, 1, Visibility.Written);
-            least.Bytes.ShouldBeInRange(Length, Limits.PackJoinedBytesMax + 1000);
+            least.Bytes.ShouldBeInRange(Length, PackEncoding.PackJoinedBytesMax + 1000);
             large.Next.Value.ShouldBeGreaterThanOrEqualTo(least.Next.Value);
         }
     }

@@ -94,7 +94,7 @@ public sealed class PackBatchWriterTests
 
     private static void Copy(PackBatchWriter feed, byte[] batch)
     {
-        if (batch.Length <= Limits.PackJoinedPlainBytesMax)
+        if (batch.Length <= PackEncoding.JoinedPlainBytesMax)
         {
             feed.Add(batch);
             return;

@@ -89,7 +89,7 @@ public sealed class ReadableBatchTests : IDisposable
 
         using ServedBatches? served = ServedBatches.Convert([.. Enumerable.Repeat(batch, 1_000).SelectMany(copy => copy)], int.MaxValue);
 
-        int count = (Limits.BatchBytesMax / UnusualBatches.PlainLarge.Length) + 1;
+        int count = (BatchLimits.BytesMax / UnusualBatches.PlainLarge.Length) + 1;
         served.ShouldNotBeNull().Batches.ToArray().ShouldBe([.. Enumerable.Repeat(batch, count).SelectMany(copy => copy)]);
     }
 

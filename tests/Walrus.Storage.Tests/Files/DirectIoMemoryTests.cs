@@ -16,8 +16,8 @@ public sealed class DirectIoMemoryTests
         buffers[1].Span.Fill(2);
 
         buffers[0].Span.Count((byte)1).ShouldBe(Mebibyte);
-        buffers.Select(static buffer => (long)buffer.Address % Limits.DirectIoBlockBytes).ShouldBe([0, 0]);
-        Should.Throw<ArgumentOutOfRangeException>(() => memory.Take(Limits.DirectIoBlockBytes));
+        buffers.Select(static buffer => (long)buffer.Address % AlignedBuffer.DirectIoBlockBytes).ShouldBe([0, 0]);
+        Should.Throw<ArgumentOutOfRangeException>(() => memory.Take(AlignedBuffer.DirectIoBlockBytes));
     }
 
     [Fact]

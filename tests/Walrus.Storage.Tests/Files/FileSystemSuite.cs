@@ -215,12 +215,12 @@ public abstract class FileSystemSuite : IDisposable
 
     [Theory]
     [InlineData(1)]
-    [InlineData(Limits.DirectIoBlockBytes - 1)]
-    [InlineData(Limits.DirectIoBlockBytes)]
-    [InlineData((2 * Limits.DirectIoBlockBytes) + 17)]
+    [InlineData(AlignedBuffer.DirectIoBlockBytes - 1)]
+    [InlineData(AlignedBuffer.DirectIoBlockBytes)]
+    [InlineData((2 * AlignedBuffer.DirectIoBlockBytes) + 17)]
     public void StartWrite_PiecesInTurn_AreAllThereAfterTheFlush(int lastBytes)
     {
-        const int Piece = 4 * Limits.DirectIoBlockBytes;
+        const int Piece = 4 * AlignedBuffer.DirectIoBlockBytes;
         byte[] expected = new byte[(5 * Piece) + lastBytes];
         new Random(lastBytes).NextBytes(expected);
         using AlignedBuffer even = new(Piece);
@@ -252,16 +252,16 @@ public abstract class FileSystemSuite : IDisposable
     [Fact]
     public void StartWrite_OddPositionAndPlainWrites_MixFreely()
     {
-        using AlignedBuffer buffer = new(2 * Limits.DirectIoBlockBytes);
+        using AlignedBuffer buffer = new(2 * AlignedBuffer.DirectIoBlockBytes);
         buffer.Span.Fill(1);
         using IFile file = Files.Open(At("a"), FileOpening.NewOutput);
 
         file.Write(0, [9, 9, 9]);
         file.StartWrite(3, buffer, buffer.Span.Length);
-        file.StartWrite(2 * Limits.DirectIoBlockBytes, buffer, Limits.DirectIoBlockBytes);
+        file.StartWrite(2 * AlignedBuffer.DirectIoBlockBytes, buffer, AlignedBuffer.DirectIoBlockBytes);
         file.Write(1, [8]);
 
-        byte[] expected = new byte[3 * Limits.DirectIoBlockBytes];
+        byte[] expected = new byte[3 * AlignedBuffer.DirectIoBlockBytes];
         Array.Fill(expected, (byte)1);
         (expected[0], expected[1], expected[2]) = (9, 8, 9);
         byte[] read = new byte[expected.Length];

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using Walrus.Storage.Files;
+using Walrus.Storage.Packs;
 using Walrus.Testing;
 
 namespace Walrus.Storage.Tests.Files;
@@ -43,14 +44,14 @@ public sealed class OsFileSystemTests : FileSystemSuite
     [SkippableFact]
     public void StartWrite_WholeBlocks_GoPastThePageCache()
     {
-        using AlignedBuffer buffer = new(Limits.PackWriteBytes);
+        using AlignedBuffer buffer = new(PackOutput.WriteBytes);
         using DirectWrites? direct = Direct(buffer);
         Skip.If(direct is null, "this file system has no direct writes");
 
         direct.Write(0, buffer, buffer.Span.Length).ShouldBe(buffer.Span.Length);
-        direct.Write(Limits.PackWriteBytes, buffer, Limits.DirectIoBlockBytes + 1).ShouldBe(Limits.DirectIoBlockBytes);
-        direct.Write(Limits.DirectIoBlockBytes - 1, buffer, buffer.Span.Length).ShouldBe(0, "no block begins there");
-        direct.Write(0, buffer, Limits.DirectIoBlockBytes - 1).ShouldBe(0, "less than a block");
+        direct.Write(PackOutput.WriteBytes, buffer, AlignedBuffer.DirectIoBlockBytes + 1).ShouldBe(AlignedBuffer.DirectIoBlockBytes);
+        direct.Write(AlignedBuffer.DirectIoBlockBytes - 1, buffer, buffer.Span.Length).ShouldBe(0, "no block begins there");
+        direct.Write(0, buffer, AlignedBuffer.DirectIoBlockBytes - 1).ShouldBe(0, "less than a block");
 
         DirectWrites? Direct(AlignedBuffer content)
         {

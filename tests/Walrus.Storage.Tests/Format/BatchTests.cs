@@ -74,7 +74,7 @@ public sealed class BatchTests
 
     [Fact]
     public void EntryBytesMax_HugeValue_SaturatesAboveTheLimit() =>
-        BatchBuilder.EntryBytesMax(int.MaxValue).ShouldBeInRange(Limits.BatchBytesMax + 1, int.MaxValue / 4);
+        BatchBuilder.EntryBytesMax(int.MaxValue).ShouldBeInRange(BatchLimits.BytesMax + 1, int.MaxValue / 4);
 
     [Fact]
     public void Add_ValueOnly_GivesTheSameBytesAsTheFullForm()
@@ -90,7 +90,7 @@ public sealed class BatchTests
     public void Finish_AfterReset_KnowsNothingOfTheBatchBefore()
     {
         using BatchBuilder builder = new(ArrayPool<byte>.Shared);
-        builder.Add(new EntryTimestamp(Samples.Time + 9999), new byte[2 * Limits.BatchBufferBytesKept]);
+        builder.Add(new EntryTimestamp(Samples.Time + 9999), new byte[2 * BatchBuilder.BufferBytesKept]);
         builder.Reset();
         builder.Count.ShouldBe(0);
         foreach (NewEntry entry in Samples.GoldenEntries)
@@ -156,7 +156,7 @@ public sealed class BatchTests
     public void Add_PastTheByteLimit_ThrowsAndChangesNothing()
     {
         using BatchBuilder builder = new(ArrayPool<byte>.Shared);
-        builder.Add(new EntryTimestamp(Samples.Time), new byte[Limits.BatchBytesMax - 200]);
+        builder.Add(new EntryTimestamp(Samples.Time), new byte[BatchLimits.BytesMax - 200]);
         int before = builder.RecordBytes;
         Should.Throw<EntryTooLargeException>(() => builder.Add(new EntryTimestamp(Samples.Time + 5), new byte[200]));
         Should.Throw<EntryTooLargeException>(
@@ -172,21 +172,21 @@ public sealed class BatchTests
     {
         using BatchBuilder builder = new(ArrayPool<byte>.Shared);
         const int overhead = 4 + 1 + 1 + 1 + 1 + 4 + 1; // lengths of four bytes; attributes, two deltas, no key, no headers
-        builder.Add(new EntryTimestamp(0), new byte[Limits.BatchBytesMax - BatchHeader.Bytes - overhead]);
+        builder.Add(new EntryTimestamp(0), new byte[BatchLimits.BytesMax - BatchHeader.Bytes - overhead]);
         builder.RecordBytes.ShouldBe(RecordFrame.RecordBytesMax);
         byte[] record = builder.Finish(Offset.Zero, Samples.Generation, Samples.One, default, Samples.Store.Salt).ToArray();
         BatchCheck.VerifyEntries(record.AsSpan(RecordFrame.Bytes)).ShouldBe(BatchFault.None);
 
         builder.Reset();
         Should.Throw<EntryTooLargeException>(
-            () => builder.Add(new EntryTimestamp(0), new byte[Limits.BatchBytesMax - BatchHeader.Bytes - overhead + 1]));
+            () => builder.Add(new EntryTimestamp(0), new byte[BatchLimits.BytesMax - BatchHeader.Bytes - overhead + 1]));
     }
 
     [Fact]
     public void Add_PastTheEntryLimit_Throws()
     {
         using BatchBuilder builder = new(ArrayPool<byte>.Shared);
-        for (int i = 0; i < Limits.BatchEntriesMax; i++)
+        for (int i = 0; i < BatchLimits.EntriesMax; i++)
         {
             builder.Add(new EntryTimestamp(0), default(ReadOnlySpan<byte>));
         }
@@ -200,7 +200,7 @@ public sealed class BatchTests
     public void Add_BadHeaders_ThrowsAndChangesNothing()
     {
         using BatchBuilder builder = new(ArrayPool<byte>.Shared);
-        EntryHeader[] tooMany = Enumerable.Repeat(new EntryHeader("h", null), Limits.EntryHeadersMax + 1).ToArray();
+        EntryHeader[] tooMany = Enumerable.Repeat(new EntryHeader("h", null), BatchLimits.EntryHeadersMax + 1).ToArray();
         Should.Throw<EntryTooLargeException>(() => builder.Add(default, new NewEntry(default) { Headers = tooMany }));
         Should.Throw<ArgumentException>(() => builder.Add(default, new NewEntry(default) { Headers = [default] }));
         Should.Throw<ArgumentException>(() => builder.Add(default, new NewEntry(default) { Headers = [new EntryHeader("\uD800", null)] }));
@@ -208,7 +208,7 @@ public sealed class BatchTests
 
         builder.Add(default, new NewEntry(default) { Headers = tooMany[1..] });
         byte[] record = builder.Finish(Offset.Zero, Samples.Generation, Samples.One, default, Samples.Store.Salt).ToArray();
-        Samples.ReadAll(record.AsSpan(RecordFrame.Bytes)).Single().Headers.Count.ShouldBe(Limits.EntryHeadersMax);
+        Samples.ReadAll(record.AsSpan(RecordFrame.Bytes)).Single().Headers.Count.ShouldBe(BatchLimits.EntryHeadersMax);
     }
 
     [Fact]

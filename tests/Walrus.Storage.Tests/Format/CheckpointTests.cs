@@ -11,7 +11,7 @@ public sealed class CheckpointTests
     private static readonly Gen<PartitionId> AnyPartition =
         ArbMap.Default.GeneratorFor<PositiveInt>().Select(value => new PartitionId((uint)value.Get));
 
-    private static readonly Gen<string> AnyName = Gen.Elements("a", "orders", new string('n', Limits.NameCharsMax));
+    private static readonly Gen<string> AnyName = Gen.Elements("a", "orders", new string('n', NameRules.CharsMax));
 
     private static readonly Gen<CheckpointItem> AnyItem = Gen.OneOf(
         from partition in AnyPartition
@@ -19,10 +19,10 @@ public sealed class CheckpointTests
         select (CheckpointItem)new CheckpointItem.Counters(partition, new PackId(pack)),
         from name in AnyName
         from partition in AnyPartition
-        from count in Gen.Choose(1, Limits.TopicPartitionsMax)
+        from count in Gen.Choose(1, PartitionNumber.PartitionsMax)
         select (CheckpointItem)new CheckpointItem.Topic(new TopicCreatedBody(new TopicName(name), partition, count)),
         from name in AnyName
-        from length in Gen.Choose(1, Limits.ValueBytesMax)
+        from length in Gen.Choose(1, LogEngine.ValueBytesMax)
         select (CheckpointItem)new CheckpointItem.Value(new ValueSetBody(new ValueName(name), new byte[length])),
         from partition in AnyPartition
         from start in AnyOffset
@@ -57,7 +57,7 @@ public sealed class CheckpointTests
         {
             CheckpointItem[] many = Enumerable.Repeat(items, 40).SelectMany(all => all).ToArray();
             IReadOnlyList<byte[]> parts = CheckpointWriter.Split(many);
-            parts.ShouldAllBe(part => part.Length <= Limits.CheckpointPartBytesMax);
+            parts.ShouldAllBe(part => part.Length <= RecordFrame.CheckpointPartBytesMax);
             parts.Sum(part => part.Length - CheckpointWriter.PartHeaderBytes).ShouldBe(many.Sum(item => item.Bytes));
 
             CheckpointReader reader = new();
@@ -128,7 +128,7 @@ public sealed class CheckpointTests
             new CheckpointItem.Pack(new PackPublishedBody(default, default, 0, 0)),
             new CheckpointItem.Value(new ValueSetBody(new ValueName("v"), ReadOnlyMemory<byte>.Empty)),
             new CheckpointItem.Value(new ValueSetBody(default, new byte[1])),
-            new CheckpointItem.Topic(new TopicCreatedBody(new TopicName("t"), Samples.One, 1, new Offset(Limits.StartOffsetMax + 1))),
+            new CheckpointItem.Topic(new TopicCreatedBody(new TopicName("t"), Samples.One, 1, new Offset(LogEngine.StartOffsetMax + 1))),
         ];
         foreach (CheckpointItem item in impossible)
         {
@@ -142,8 +142,8 @@ public sealed class CheckpointTests
     private static IReadOnlyList<byte[]> ThreeParts()
     {
         CheckpointItem item =
-            new CheckpointItem.Topic(new TopicCreatedBody(new TopicName(new string('t', Limits.NameCharsMax)), Samples.One, 1));
-        return CheckpointWriter.Split(Enumerable.Repeat(item, 5 * Limits.CheckpointPartBytesMax / 2 / item.Bytes).ToArray());
+            new CheckpointItem.Topic(new TopicCreatedBody(new TopicName(new string('t', NameRules.CharsMax)), Samples.One, 1));
+        return CheckpointWriter.Split(Enumerable.Repeat(item, 5 * RecordFrame.CheckpointPartBytesMax / 2 / item.Bytes).ToArray());
     }
 
     private static CheckpointState After(params byte[][] parts)

@@ -4,7 +4,7 @@ namespace Walrus.Storage.Tests.Format;
 
 public sealed class ControlBodyTests
 {
-    private static readonly string LongestName = new('n', Limits.NameCharsMax);
+    private static readonly string LongestName = new('n', NameRules.CharsMax);
 
     [Fact]
     public void TopicCreated_WrittenAndRead_IsTheSame()
@@ -12,8 +12,8 @@ public sealed class ControlBodyTests
         TopicCreatedBody[] bodies =
         [
             new(new TopicName("t"), new PartitionId(1), 1),
-            new(new TopicName(LongestName), new PartitionId(uint.MaxValue - Limits.TopicPartitionsMax), Limits.TopicPartitionsMax),
-            new(new TopicName("t"), new PartitionId(1), 1, new Offset(Limits.StartOffsetMax)),
+            new(new TopicName(LongestName), new PartitionId(uint.MaxValue - PartitionNumber.PartitionsMax), PartitionNumber.PartitionsMax),
+            new(new TopicName("t"), new PartitionId(1), 1, new Offset(LogEngine.StartOffsetMax)),
         ];
         foreach (TopicCreatedBody body in bodies)
         {
@@ -35,9 +35,9 @@ public sealed class ControlBodyTests
             new(new TopicName("t"), PartitionId.None, 1),
             new(new TopicName("t"), new PartitionId(1), 0),
             new(new TopicName("t"), new PartitionId(1), -1),
-            new(new TopicName("t"), new PartitionId(1), Limits.TopicPartitionsMax + 1),
+            new(new TopicName("t"), new PartitionId(1), PartitionNumber.PartitionsMax + 1),
             new(new TopicName("t"), new PartitionId(uint.MaxValue), 1),
-            new(new TopicName("t"), new PartitionId(1), 1, new Offset(Limits.StartOffsetMax + 1)),
+            new(new TopicName("t"), new PartitionId(1), 1, new Offset(LogEngine.StartOffsetMax + 1)),
         ];
         foreach (TopicCreatedBody body in impossible)
         {
@@ -168,7 +168,7 @@ public sealed class ControlBodyTests
     [Fact]
     public void ValueSet_WrittenAndRead_IsTheSame()
     {
-        foreach (int length in (int[])[0, 1, Limits.ValueBytesMax])
+        foreach (int length in (int[])[0, 1, LogEngine.ValueBytesMax])
         {
             ValueSetBody body = new(new ValueName(LongestName), TestBytes(length));
             byte[] bytes = new byte[body.Bytes];
@@ -184,7 +184,7 @@ public sealed class ControlBodyTests
     [Fact]
     public void ValueSet_ImpossibleValues_AreRefused()
     {
-        ValueSetBody body = new(new ValueName("v"), TestBytes(Limits.ValueBytesMax + 1));
+        ValueSetBody body = new(new ValueName("v"), TestBytes(LogEngine.ValueBytesMax + 1));
         byte[] bytes = new byte[body.Bytes];
         body.Write(bytes);
         ValueSetBody.TryRead(bytes, out _).ShouldBeFalse("beyond the bound");
@@ -203,7 +203,7 @@ public sealed class ControlBodyTests
         [
             RetentionPolicy.Keep,
             new() { AgeMax = TimeSpan.FromMilliseconds(1) },
-            new() { AgeMax = Limits.RetentionAgeMax, BytesMax = long.MaxValue, DropsConsumed = true },
+            new() { AgeMax = EntryTimestamp.RetentionAgeMax, BytesMax = long.MaxValue, DropsConsumed = true },
         ];
         foreach (RetentionPolicy policy in policies)
         {
@@ -227,7 +227,7 @@ public sealed class ControlBodyTests
             ("no partition", bytes => bytes.AsSpan(0, 4).Clear()),
             ("negative age", bytes => bytes[11] = 0x80),
             ("an age beyond the bound",
-                bytes => BitConverter.TryWriteBytes(bytes.AsSpan(4), (long)Limits.RetentionAgeMax.TotalMilliseconds + 1)),
+                bytes => BitConverter.TryWriteBytes(bytes.AsSpan(4), (long)EntryTimestamp.RetentionAgeMax.TotalMilliseconds + 1)),
             ("negative bytes", bytes => bytes[19] = 0x80),
             ("neither yes nor no", bytes => bytes[20] = 2),
         ];
@@ -243,7 +243,7 @@ public sealed class ControlBodyTests
     public void PacksReplaced_WrittenAndRead_IsTheSame()
     {
         PackPublishedBody by = new(new PackId(9), new Generation(6), 1 << 20, 0xDEADBEEF);
-        foreach (int count in (int[])[1, 2, Limits.PacksMergedMax])
+        foreach (int count in (int[])[1, 2, PacksReplacedBody.MergedMax])
         {
             foreach (PackPublishedBody? successor in (PackPublishedBody?[])[null, by])
             {
@@ -265,8 +265,8 @@ public sealed class ControlBodyTests
     public void PacksReplaced_CountBeyondItsBounds_IsRefused()
     {
         Should.Throw<ArgumentOutOfRangeException>(() => new PacksReplacedBody([], null));
-        Should.Throw<ArgumentOutOfRangeException>(() => new PacksReplacedBody(new PackId[Limits.PacksMergedMax + 1], null));
-        foreach (int count in (int[])[0, -1, Limits.PacksMergedMax + 1, int.MaxValue])
+        Should.Throw<ArgumentOutOfRangeException>(() => new PacksReplacedBody(new PackId[PacksReplacedBody.MergedMax + 1], null));
+        foreach (int count in (int[])[0, -1, PacksReplacedBody.MergedMax + 1, int.MaxValue])
         {
             byte[] bytes = new byte[4 + (8 * 40)];
             BitConverter.TryWriteBytes(bytes, count);

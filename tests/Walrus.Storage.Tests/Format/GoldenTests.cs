@@ -93,7 +93,7 @@ public sealed class GoldenTests
         new JournalFileHeader(
             Samples.Store,
             Samples.Generation,
-            Limits.JournalFileBytesDefault,
+            LogOptions.JournalFileBytesDefault,
             new Generation(5),
             Previous,
             new EntryTimestamp(Samples.Time)).Write(written);

@@ -8,7 +8,7 @@ public sealed class JournalFileHeaderTests
     private static readonly JournalFileHeader Header = new(
         Samples.Store,
         Samples.Generation,
-        Limits.JournalFileBytesDefault,
+        LogOptions.JournalFileBytesDefault,
         new Generation(5),
         new JournalPosition(new Generation(6), 0x1234560),
         new EntryTimestamp(Samples.Time));
@@ -57,7 +57,7 @@ public sealed class JournalFileHeaderTests
         [
             Header with { FileBytes = -1 },
             Header with { FileBytes = 4095 },
-            Header with { FileBytes = Limits.JournalFileBytesMax + 1 },
+            Header with { FileBytes = LogOptions.JournalFileBytesMax + 1 },
             Header with { Previous = new JournalPosition(Samples.Generation, 0) },
             Header with { Previous = new JournalPosition(new Generation(6), int.MaxValue) },
             Header with { OldestLive = Samples.Generation.Next },

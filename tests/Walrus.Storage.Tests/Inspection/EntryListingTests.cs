@@ -70,7 +70,7 @@ public sealed class EntryListingTests
     public async Task Entries_StoreInUse_AreRefusedAndNobodyOpensItMeanwhile()
     {
         using TempDirectory temp = new();
-        var options = new LogOptions { Directory = temp.File("store"), JournalFileBytes = Limits.JournalFileBytesMin };
+        var options = new LogOptions { Directory = temp.File("store"), JournalFileBytes = LogOptions.JournalFileBytesMin };
         await using (LogEngine engine = await LogEngine.OpenAsync(options))
         {
             await (await engine.CreateTopicAsync(TestStore.Topic)).Partitions[0].FillAsync(3, 10);

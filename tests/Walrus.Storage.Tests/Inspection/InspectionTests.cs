@@ -1,5 +1,6 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Inspection;
+using Walrus.Storage.Journal;
 using Walrus.Storage.Scanning;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Corruption;
@@ -63,7 +64,7 @@ public sealed class InspectionTests
             disk,
             TestStore.CreateStoreIdentity).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
-        const int Length = 2 * Limits.JournalStagedRecordBytesMax; // Not in the stage, which would have what the file lacks.
+        const int Length = 2 * JournalStage.StagedRecordBytesMax; // Not in the stage, which would have what the file lacks.
         await log.FillAsync(5, Length);
         SimFileSystem left = disk.Kill();
         await engine.DisposeAsync().Soon();
@@ -171,7 +172,7 @@ public sealed class InspectionTests
         using TempDirectory temp = new();
         string root = Path.Combine(temp.Path, "store");
         await using LogEngine engine =
-            await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
+            await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = LogOptions.JournalFileBytesMin });
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
         await log.FillAsync(3, 50);
         StoreInspection found = StoreInspections.Inspect(new InspectionOptions { Directory = root, Verify = true });

@@ -71,7 +71,7 @@ internal sealed class RandomStore
     public static LogOptions Options(string root = Root, PackCompression? compression = null) => new()
     {
         Directory = root,
-        JournalFileBytes = Limits.JournalFileBytesMin,
+        JournalFileBytes = LogOptions.JournalFileBytesMin,
         JournalFilesMax = 3,
         PackCompression = compression ?? PackCompression.None,
         Time = new ManualTime(),

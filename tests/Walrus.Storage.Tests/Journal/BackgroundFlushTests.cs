@@ -10,13 +10,13 @@ namespace Walrus.Storage.Tests.Journal;
 public sealed class BackgroundFlushTests
 {
     private const int Length = 256 * 1024;
-    private const int EntriesOfBound = (int)(Limits.UnflushedBytesMax / Length);
+    private const int EntriesOfBound = (int)(FsyncSchedule.UnflushedBytesMax / Length);
 
     [Theory]
     [EveryPlace]
     public async Task Burst_OfHalfTheBound_BeginsToBeDurableUnasked(PlaceKind kind)
     {
-        using TestStore store = new(kind) { Fsync = FsyncSchedule.NoFsync, FileBytes = Limits.JournalFileBytesDefault };
+        using TestStore store = new(kind) { Fsync = FsyncSchedule.NoFsync, FileBytes = LogOptions.JournalFileBytesDefault };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
         await log.FillAsync((EntriesOfBound / 2) + 1, Length);
@@ -29,7 +29,7 @@ public sealed class BackgroundFlushTests
     {
         GateFileSystem gate = new(new SimFileSystem(4096));
         using TestStore store =
-            new(Place.New(PlaceKind.Simulated), gate) { Fsync = FsyncSchedule.NoFsync, FileBytes = Limits.JournalFileBytesDefault };
+            new(Place.New(PlaceKind.Simulated), gate) { Fsync = FsyncSchedule.NoFsync, FileBytes = LogOptions.JournalFileBytesDefault };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
         gate.Hold();
@@ -45,7 +45,7 @@ public sealed class BackgroundFlushTests
     [Fact]
     public async Task Burst_WhoseFlushFails_EndsTheEngineWithinTheBound()
     {
-        TendedStore store = new(new SimFileSystem(4096)) { Fsync = FsyncSchedule.NoFsync, FileBytes = Limits.JournalFileBytesDefault };
+        TendedStore store = new(new SimFileSystem(4096)) { Fsync = FsyncSchedule.NoFsync, FileBytes = LogOptions.JournalFileBytesDefault };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
         store.Files.Fail(new FaultPlan(InjectedFault.FlushFailure, 1, Only: call => call.Path.EndsWith(".wal", StringComparison.Ordinal)));

@@ -5,7 +5,7 @@ namespace Walrus.Storage.Tests.Journal;
 /// <summary>How long the committer waits for callers to come back before it begins the next group.</summary>
 public sealed class CommitDelayTests
 {
-    private const int Crowd = Limits.GatherWaitersMin;
+    private const int Crowd = CommitDelay.GatherWaitersMin;
     private const long GroupBytes = 8_000;
     private static readonly TimeSpan GroupTime = TimeSpan.FromMilliseconds(2);
 
@@ -26,20 +26,20 @@ public sealed class CommitDelayTests
     }
 
     [Fact]
-    public void ShouldWait_WhenNobodyComes_EndsAfterItsLooks() => Looks(new CommitDelay(), 0).ShouldBe(Limits.GatherLooksMax);
+    public void ShouldWait_WhenNobodyComes_EndsAfterItsLooks() => Looks(new CommitDelay(), 0).ShouldBe(CommitDelay.GatherLooksMax);
 
     [Fact]
     public void ShouldWait_EachTimeSomebodyComes_BeginsToCountAnew()
     {
         CommitDelay gathering = new();
         gathering.Begin(Crowd, GroupBytes, GroupTime, 0).ShouldBeTrue();
-        for (int i = 1; i < Limits.GatherLooksMax; i++)
+        for (int i = 1; i < CommitDelay.GatherLooksMax; i++)
         {
             gathering.ShouldWait(0, TimeSpan.Zero).ShouldBeTrue();
         }
 
         gathering.ShouldWait(100, TimeSpan.Zero).ShouldBeTrue();
-        for (int i = 1; i < Limits.GatherLooksMax; i++)
+        for (int i = 1; i < CommitDelay.GatherLooksMax; i++)
         {
             gathering.ShouldWait(100, TimeSpan.Zero).ShouldBeTrue();
         }
@@ -62,9 +62,9 @@ public sealed class CommitDelayTests
     public void Begin_AfterWaitingInVain_SkipsMoreAndMoreGroups()
     {
         CommitDelay gathering = new();
-        foreach (int expected in new[] { 1, 2, 4, 8, 16, 32, 64, Limits.GatherGroupsSkippedMax, Limits.GatherGroupsSkippedMax })
+        foreach (int expected in new[] { 1, 2, 4, 8, 16, 32, 64, CommitDelay.GatherGroupsSkippedMax, CommitDelay.GatherGroupsSkippedMax })
         {
-            Looks(gathering, 0).ShouldBe(Limits.GatherLooksMax);
+            Looks(gathering, 0).ShouldBe(CommitDelay.GatherLooksMax);
             int skipped = 0;
             while (!gathering.Begin(Crowd, GroupBytes, GroupTime, 0))
             {

@@ -10,11 +10,11 @@ public sealed class DiskThroughputEstimatorTests
     private TimeSpan _now;
 
     [Theory]
-    [InlineData(1, Limits.JournalBehindBytesMin)]
+    [InlineData(1, DiskThroughputEstimator.JournalBehindBytesMin)]
     [InlineData(40, 800_000)]
     [InlineData(125, 2_500_000)]
     [InlineData(1_000, 20_000_000)]
-    [InlineData(10_000, (int)Limits.StagedBytesMax)]
+    [InlineData(10_000, (int)StagingBudget.StagedBytesMax)]
     public void Bytes_TheDiskIsTheLimit_AreWhatItTakesIn20Milliseconds(int megabytesPerSecond, int bytes)
     {
         Write(megabytesPerSecond, waitedShare: 1, seconds: 1);
@@ -59,7 +59,7 @@ public sealed class DiskThroughputEstimatorTests
             _pace.Observe(4 * _pace.Bytes, TimeSpan.Zero, TimeSpan.Zero);
         }
 
-        _pace.Bytes.ShouldBe((int)Limits.StagedBytesMax);
+        _pace.Bytes.ShouldBe((int)StagingBudget.StagedBytesMax);
     }
 
     /// <summary>The window shrinks after a stall, so the engine asks at once for all pieces that have arrived meanwhile.</summary>
@@ -83,7 +83,7 @@ public sealed class DiskThroughputEstimatorTests
     public void Bytes_AStretchHasNeitherBytesNorAWait_StayAsTheyAre()
     {
         _pace.Observe(bytes: 0, TimeSpan.Zero, TimeSpan.FromSeconds(1));
-        _pace.Bytes.ShouldBe(Limits.JournalBehindBytesAtFirst);
+        _pace.Bytes.ShouldBe(DiskThroughputEstimator.JournalBehindBytesAtFirst);
     }
 
     private void Write(int megabytesPerSecond, double waitedShare, double seconds)

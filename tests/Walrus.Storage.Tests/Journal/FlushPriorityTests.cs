@@ -21,7 +21,7 @@ public sealed class FlushPriorityTests
     public void GiveWay_AFlushIsAwaited_PausesUntilItIsDone() => PauseOf(Priority(() => Now < FlushTime ? 7 : null)).ShouldBe(FlushTime);
 
     [Fact]
-    public void GiveWay_AFlushHangs_GoesOnInTheEnd() => PauseOf(Priority(static () => 7)).ShouldBe(Limits.FlushPriorityMax);
+    public void GiveWay_AFlushHangs_GoesOnInTheEnd() => PauseOf(Priority(static () => 7)).ShouldBe(FlushPriority.PriorityMax);
 
     [Fact]
     public void GiveWay_OneFlushFollowsAnother_WorksBetweenItsPauses()
@@ -29,10 +29,10 @@ public sealed class FlushPriorityTests
         FlushPriority priority = Priority(() => (int)(Now / FlushTime));
         PauseOf(priority).ShouldBe(FlushTime);
 
-        _time.Advance(Limits.FlushPriorityBreak / 2);
+        _time.Advance(FlushPriority.PriorityBreak / 2);
         PauseOf(priority).ShouldBe(TimeSpan.Zero);
 
-        _time.Advance(Limits.FlushPriorityBreak / 2);
+        _time.Advance(FlushPriority.PriorityBreak / 2);
         PauseOf(priority).ShouldBeGreaterThan(TimeSpan.Zero);
     }
 

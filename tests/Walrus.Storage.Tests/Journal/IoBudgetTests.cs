@@ -62,7 +62,7 @@ public sealed class IoBudgetTests
     [InlineData(20, false)]
     public async Task EngineBudget_DependingOnTheFreeSpace_DelaysOrNot(int journalFilesThatFit, bool delays)
     {
-        TendedStore store = new(new SimFileSystem(512, capacityBytes: journalFilesThatFit * Limits.JournalFileBytesMin));
+        TendedStore store = new(new SimFileSystem(512, capacityBytes: journalFilesThatFit * LogOptions.JournalFileBytesMin));
         await using LogEngine engine = store.Open();
         store.Time.Advance(Step);
 

@@ -1,3 +1,5 @@
+using Walrus.Storage.Packing;
+using Walrus.Storage.Packs;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Workers;
 using Walrus.Testing;
@@ -12,10 +14,10 @@ public sealed class PackRestTests
 
     [Fact]
     public async Task Pack_OfAFileThatFilledSlowly_RestsAfterEachPiece() =>
-        (await RestsAsync(fillTime: Limits.PackRest * (Pieces + 1))).ShouldBeInRange(Pieces - 1, Pieces);
+        (await RestsAsync(fillTime: JournalArchiver.PackRest * (Pieces + 1))).ShouldBeInRange(Pieces - 1, Pieces);
 
     [Fact]
-    public async Task Pack_OfAFileThatFilledFast_IsWrittenAtOnce() => (await RestsAsync(fillTime: Limits.PackRest)).ShouldBe(0);
+    public async Task Pack_OfAFileThatFilledFast_IsWrittenAtOnce() => (await RestsAsync(fillTime: JournalArchiver.PackRest)).ShouldBe(0);
 
     [Fact]
     public async Task Close_WhileAPackRests_EndsTheRests()
@@ -24,7 +26,7 @@ public sealed class PackRestTests
         using SteppedWorkers workers = new();
         LogEngine engine = new EngineOpener(Options(time), new SimFileSystem(), TestStore.CreateStoreIdentity, workers: workers).Open();
         PartitionLog log = (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0];
-        time.Advance(Limits.PackRest * (Pieces + 1));
+        time.Advance(JournalArchiver.PackRest * (Pieces + 1));
         await FillFileAsync(log);
         await workers.NextRestAsync();
         await engine.DisposeAsync().Soon();
@@ -32,9 +34,9 @@ public sealed class PackRestTests
     }
 
     private static LogOptions Options(ManualTime time) =>
-        new() { Directory = "/store", JournalFileBytes = Pieces * Limits.PackWriteBytes, JournalFilesMax = 4, Time = time };
+        new() { Directory = "/store", JournalFileBytes = Pieces * PackOutput.WriteBytes, JournalFilesMax = 4, Time = time };
 
-    private static Task FillFileAsync(PartitionLog log) => log.FillAsync((Pieces * Limits.PackWriteBytes / 50_000) + 2, 50_000);
+    private static Task FillFileAsync(PartitionLog log) => log.FillAsync((Pieces * PackOutput.WriteBytes / 50_000) + 2, 50_000);
 
     /// <summary>How often the keeper rested while it packed one file that took <paramref name="fillTime"/> to fill.</summary>
     private static async Task<int> RestsAsync(TimeSpan fillTime)
@@ -79,7 +81,7 @@ public sealed class PackRestTests
 
             public override bool Pause(TimeSpan time)
             {
-                _ = time == Limits.PackRest ? Interlocked.Increment(ref all._rests) : 0;
+                _ = time == JournalArchiver.PackRest ? Interlocked.Increment(ref all._rests) : 0;
                 return false;
             }
 

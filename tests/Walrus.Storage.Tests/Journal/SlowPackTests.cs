@@ -1,5 +1,6 @@
 using Walrus.Storage.Journal;
 using Walrus.Storage.Packing;
+using Walrus.Storage.Packs;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Merging;
 using Walrus.Storage.Tests.Engine.Places;
@@ -11,7 +12,7 @@ namespace Walrus.Storage.Tests.Journal;
 /// <summary>Appends that outrun a pack. Each test begins with the first file's pack at rest behind its first piece.</summary>
 public sealed class SlowPackTests : IAsyncLifetime, IDisposable
 {
-    private const int FileBytes = 4 * Limits.PackWriteBytes;
+    private const int FileBytes = 4 * PackOutput.WriteBytes;
     private const int Length = 50_000;
     private const int EntriesOfFile = FileBytes / Length;
     private static readonly ValueName State = new("state");
@@ -141,7 +142,7 @@ public sealed class SlowPackTests : IAsyncLifetime, IDisposable
     public void Ring_WhoseLastFileIsReadyForUse_IsLate()
     {
         _disk.CreateDirectory("/ring");
-        using JournalRing ring = new(_disk, "/ring", Limits.JournalFileBytesMin, filesMax: 3, found: [], nextNumber: 0);
+        using JournalRing ring = new(_disk, "/ring", LogOptions.JournalFileBytesMin, filesMax: 3, found: [], nextNumber: 0);
         ring.TryPrepare().ShouldBeTrue();
         ring.AddFull(new JournalFile(ring.TakePrepared()!, default, end: 0));
         ring.TryPrepare().ShouldBeTrue();

@@ -1,3 +1,4 @@
+using Walrus.Storage.Packing;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Workers;
 
@@ -45,7 +46,7 @@ internal sealed class SteppedWorkers : EngineWorkers, IDisposable
 
         public override bool Pause(TimeSpan time)
         {
-            if (time != Limits.PackRest)
+            if (time != JournalArchiver.PackRest)
             {
                 _ = Interlocked.Increment(ref all._otherPauses);
                 return thread.Pause(time);

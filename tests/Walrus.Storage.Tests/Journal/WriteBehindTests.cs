@@ -25,20 +25,20 @@ public sealed class WriteBehindTests
         {
             Burst(journal, behind, until: journal.End + 1);
             long missing = journal.End - file.Awaited;
-            missing.ShouldBeLessThanOrEqualTo(Limits.JournalBehindBytesMax + RecordBytes);
+            missing.ShouldBeLessThanOrEqualTo(WritebackPacer.JournalBehindBytesMax + RecordBytes);
             file.TimeFor(missing + behind.QueueBytes).ShouldBeLessThan(TimeSpan.FromMilliseconds(100));
         }
 
         behind.WindowBytes.ShouldBeGreaterThanOrEqualTo(
-            Math.Min(megabytesPerSecond * 19_200, Limits.JournalBehindBytesMax), "the disk is kept busy");
+            Math.Min(megabytesPerSecond * 19_200, WritebackPacer.JournalBehindBytesMax), "the disk is kept busy");
         behind.IsDiskLate.ShouldBe(megabytesPerSecond < 1_000);
     }
 
     /// <summary>Writes into the disk's cache take next to no time, and say nothing of what a flush will take.</summary>
     [Theory]
-    [InlineData(50, Limits.UnflushedBytesMin)]
+    [InlineData(50, WritebackPacer.UnflushedBytesMin)]
     [InlineData(400, 16_000_000)]
-    [InlineData(5_000, Limits.UnflushedBytesMax)]
+    [InlineData(5_000, FsyncSchedule.UnflushedBytesMax)]
     public void UnflushedBytesMax_OnADiskWithAFastCache_FollowsTheRateOfItsFlushes(int megabytesPerSecond, long expected)
     {
         const int FlushedBytes = 2_000_000;
@@ -61,10 +61,10 @@ public sealed class WriteBehindTests
     {
         WritebackPacer behind = new(_time);
         behind.CountFlush(TimeSpan.FromMilliseconds(15));
-        behind.UnflushedBytesMax.ShouldBe(Limits.UnflushedBytesMax);
+        behind.UnflushedBytesMax.ShouldBe(FsyncSchedule.UnflushedBytesMax);
         behind.CountFlush(TimeSpan.FromMilliseconds(3));
         behind.CountFlush(TimeSpan.FromMilliseconds(15));
-        behind.UnflushedBytesMax.ShouldBe(Limits.UnflushedBytesMin);
+        behind.UnflushedBytesMax.ShouldBe(WritebackPacer.UnflushedBytesMin);
     }
 
     /// <summary>Closing an open batch relies on it: readers wait for that.</summary>
@@ -82,7 +82,7 @@ public sealed class WriteBehindTests
             file.Awaited.ShouldBe(awaited);
         }
 
-        behind.WindowBytes.ShouldBe(Limits.JournalBehindBytesMin, "the window has shrunk on the way");
+        behind.WindowBytes.ShouldBe(DiskThroughputEstimator.JournalBehindBytesMin, "the window has shrunk on the way");
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class WriteBehindTests
 
         public string Path => "journal";
 
-        public long Length => Limits.JournalFileBytesDefault;
+        public long Length => LogOptions.JournalFileBytesDefault;
 
         public bool CanWriteBehind => true;
 

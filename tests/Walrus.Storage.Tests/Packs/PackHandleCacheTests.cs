@@ -11,23 +11,23 @@ public sealed class PackHandleCacheTests
     [Fact]
     public void Open_MoreThanTheBound_KeepsTheMostRecentlyUsed()
     {
-        (SimFileSystem disk, FaultFileSystem files) = Disk(Limits.OpenPackFilesMax + 20);
+        (SimFileSystem disk, FaultFileSystem files) = Disk(PackHandleCache.OpenPackFilesMax + 20);
         PackHandleCache handles = new(files);
-        IReadOnlyFile[] all = [.. Enumerable.Range(0, Limits.OpenPackFilesMax + 20).Select(i => handles.Of(PathOf(i)))];
+        IReadOnlyFile[] all = [.. Enumerable.Range(0, PackHandleCache.OpenPackFilesMax + 20).Select(i => handles.Of(PathOf(i)))];
         disk.OpenFiles.ShouldBe(0, "nothing is opened before it is read");
-        for (int i = 0; i < Limits.OpenPackFilesMax; i++)
+        for (int i = 0; i < PackHandleCache.OpenPackFilesMax; i++)
         {
             Read(all[i], i);
         }
 
-        disk.OpenFiles.ShouldBe(Limits.OpenPackFilesMax);
+        disk.OpenFiles.ShouldBe(PackHandleCache.OpenPackFilesMax);
         Read(all[0], 0); // Used again: the second is the oldest now.
-        for (int i = Limits.OpenPackFilesMax; i < all.Length; i++)
+        for (int i = PackHandleCache.OpenPackFilesMax; i < all.Length; i++)
         {
             Read(all[i], i);
         }
 
-        disk.OpenFiles.ShouldBe(Limits.OpenPackFilesMax);
+        disk.OpenFiles.ShouldBe(PackHandleCache.OpenPackFilesMax);
         int calls = files.CallCount;
         Read(all[0], 0);
         files.CallCount.ShouldBe(calls + 1, "it is still open");
@@ -92,7 +92,7 @@ public sealed class PackHandleCacheTests
     [Fact]
     public async Task Reads_FromManyThreads_AreRightAndNothingStaysOpen()
     {
-        const int Count = Limits.OpenPackFilesMax + 60;
+        const int Count = PackHandleCache.OpenPackFilesMax + 60;
         (SimFileSystem disk, FaultFileSystem _) = Disk(Count);
         PackHandleCache handles = new(disk);
         IReadOnlyFile[] all = [.. Enumerable.Range(0, Count).Select(i => handles.Of(PathOf(i)))];
@@ -106,7 +106,7 @@ public sealed class PackHandleCacheTests
             }
         }))];
         await Task.WhenAll(readers).Soon();
-        disk.OpenFiles.ShouldBeLessThanOrEqualTo(Limits.OpenPackFilesMax + readers.Length);
+        disk.OpenFiles.ShouldBeLessThanOrEqualTo(PackHandleCache.OpenPackFilesMax + readers.Length);
         handles.Dispose();
         disk.OpenFiles.ShouldBe(0);
     }

@@ -17,14 +17,14 @@ public sealed class PackOutputTests
         disk.CreateDirectory("/packs");
         using IFile file = disk.Open("/packs/1.pack", FileOpening.NewOutput);
         using PackOutput output = new(file, new PackHeader(TestStore.CreateStoreIdentity(), new PackId(1), new Generation(1)));
-        byte[] piece = new byte[Limits.PackWriteBytes];
+        byte[] piece = new byte[PackOutput.WriteBytes];
         int most = 0;
-        while (output.Position < 3L * Limits.PackFlushBytes)
+        while (output.Position < 3L * PackOutput.FlushBytes)
         {
             output.Add(piece);
             most = Math.Max(most, disk.UnflushedSectors(file.Path) * SectorBytes);
         }
 
-        most.ShouldBe(Limits.PackFlushBytes - Limits.PackWriteBytes);
+        most.ShouldBe(PackOutput.FlushBytes - PackOutput.WriteBytes);
     }
 }

@@ -93,7 +93,7 @@ public sealed class PackTests
         {
             long found = reader.Seek(run, new Offset(offset));
             positions.Values.ShouldContain(found);
-            found.ShouldBeInRange(positions[offset] - Limits.PackIndexStrideBytes - 1024, positions[offset]);
+            found.ShouldBeInRange(positions[offset] - PackIndexItem.StrideBytes - 1024, positions[offset]);
         }
 
         file.Reads.ShouldBe(reads + 400);
@@ -138,7 +138,7 @@ public sealed class PackTests
         MemoryFile file = new();
         PackSummary summary =
             PackSamples.Write(file, Enumerable.Range(0, 6).Select(i => (Samples.One, Small(i, valueBytes: 700_000))).ToArray());
-        file.Writes.SkipLast(1).ShouldAllBe(bytes => bytes == Limits.PackWriteBytes);
+        file.Writes.SkipLast(1).ShouldAllBe(bytes => bytes == PackOutput.WriteBytes);
         file.Writes.Count.ShouldBe(5);
         PackSamples.ReadEverything(file, summary);
     }

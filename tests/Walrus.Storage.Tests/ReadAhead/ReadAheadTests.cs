@@ -16,14 +16,17 @@ namespace Walrus.Storage.Tests.ReadAhead;
 /// </summary>
 public sealed class ReadAheadTests
 {
+    private const int Window = PackReadAhead.ReadAheadBytes;
+
     private const int Batch = 256 * 1024;
 
     [Theory]
-    [InlineData(0, 1000, 0, Limits.ReadAheadBytes)]
-    [InlineData(Limits.ReadAheadBytes, 1000, Limits.ReadAheadBytes - 1000, Limits.ReadAheadBytes - 1000)] // Enough is under way.
-    [InlineData(Limits.ReadAheadBytes, Limits.ReadAheadBytes / 2, Limits.ReadAheadBytes / 2, Limits.ReadAheadBytes / 2)]
-    [InlineData(Limits.ReadAheadBytes, (Limits.ReadAheadBytes / 2) + 1, (Limits.ReadAheadBytes / 2) - 1, Limits.ReadAheadBytes)]
-    [InlineData(1000, 5000, 0, Limits.ReadAheadBytes)] // It has read past what was asked for.
+    [InlineData(0, 1000, 0, Window)]
+    // Enough is under way.
+    [InlineData(Window, 1000, Window - 1000, Window - 1000)]
+    [InlineData(Window, Window / 2, Window / 2, Window / 2)]
+    [InlineData(Window, (Window / 2) + 1, (Window / 2) - 1, Window)]
+    [InlineData(1000, 5000, 0, Window)] // It has read past what was asked for.
     public void Decide_HalfAWindowIsAlwaysUnderWay(long ahead, long bytes, long from, long to) =>
         ReadAheadPolicy.Decide(ahead, bytes).ShouldBe(new ReadAheadStep(from, to));
 
@@ -83,7 +86,7 @@ public sealed class ReadAheadTests
         }
 
         file.Asked.ShouldBeEmpty();
-        Limits.ReadAheadStreams.ShouldBeGreaterThan(4);
+        PackReadAhead.AheadStreams.ShouldBeGreaterThan(4);
     }
 
     /// <summary>
@@ -112,7 +115,7 @@ public sealed class ReadAheadTests
     {
         using TempDirectory directory = new();
         OsFileSystem files = new(JournalBackend.Positioned);
-        byte[] written = new byte[(2 * Limits.ReadAheadPieceBytes) + 5];
+        byte[] written = new byte[(2 * OsFile.ReadAheadPieceBytes) + 5];
         new Random(1).NextBytes(written);
         using IFile file = files.Open(directory.File("pack"), FileOpening.New);
         file.Write(0, written);
@@ -123,7 +126,7 @@ public sealed class ReadAheadTests
         file.Read(0, read).ShouldBe(written.Length);
         read.ShouldBe(written);
         files.WantsReadAhead(directory.File(""))
-            .ShouldBe(KernelReadAhead.BytesBelow(directory.File("")) is { } bytes && bytes < Limits.ReadAheadKernelBytes);
+            .ShouldBe(KernelReadAhead.BytesBelow(directory.File("")) is { } bytes && bytes < OsFileSystem.ReadAheadKernelBytes);
     }
 
     [Theory]

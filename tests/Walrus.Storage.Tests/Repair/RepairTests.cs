@@ -1,3 +1,4 @@
+using Walrus.Storage.Packs;
 using Walrus.Storage.Repair;
 using Walrus.Storage.Tests.Engine;
 using Walrus.Storage.Tests.Engine.Corruption;
@@ -157,7 +158,7 @@ public sealed class RepairTests
         using TempDirectory temp = new();
         string root = Path.Combine(temp.Path, "store");
         await using LogEngine engine =
-            await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
+            await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = LogOptions.JournalFileBytesMin });
         var options = new RepairOptions { Directory = root, To = Path.Combine(temp.Path, "new") };
         Should.Throw<DirectoryInUseException>(() => StoreRepairs.Repair(options, TimeProvider.System)).HolderProcessId
             .ShouldBe(Environment.ProcessId);
@@ -169,7 +170,8 @@ public sealed class RepairTests
     {
         using TempDirectory temp = new();
         string root = Path.Combine(temp.Path, "store");
-        LogEngine engine = await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = Limits.JournalFileBytesMin });
+        LogEngine engine =
+            await LogEngine.OpenAsync(new LogOptions { Directory = root, JournalFileBytes = LogOptions.JournalFileBytesMin });
         await (await engine.CreateTopicAsync(TestStore.Topic).Soon()).Partitions[0].FillAsync(200, 600);
         await engine.DisposeAsync().Soon();
         Dictionary<string, byte[]> before =
@@ -184,23 +186,23 @@ public sealed class RepairTests
         }
 
         await using LogEngine repaired =
-            await LogEngine.OpenAsync(new LogOptions { Directory = to, JournalFileBytes = Limits.JournalFileBytesMin });
+            await LogEngine.OpenAsync(new LogOptions { Directory = to, JournalFileBytes = LogOptions.JournalFileBytesMin });
         repaired.Topics[0].Partitions[0].ShouldHold(200, 600);
     }
 
     [Fact]
     public void SalvageNames_LongAndTakenNames_StayUniqueAndValid()
     {
-        var topic = new TopicName(new string('x', Limits.NameCharsMax));
+        var topic = new TopicName(new string('x', NameRules.CharsMax));
         var names = new SalvageNames([topic, new TopicName("a.salvaged-5")]);
         names.For(new TopicName("a"), null, new Offset(5)).Value.ShouldBe("a.salvaged-5-2");
         names.For(topic, 3, new Offset(7)).Value.ShouldEndWith("x.p3.salvaged-7");
-        names.For(topic, 3, new Offset(7)).Value.Length.ShouldBe(Limits.NameCharsMax);
+        names.For(topic, 3, new Offset(7)).Value.Length.ShouldBe(NameRules.CharsMax);
     }
 
     [Fact]
     public void RepairPackBytes_OneIndex_FitsAnInt() =>
-        (Limits.RepairPackBytes / Limits.PackIndexStrideBytes * 24).ShouldBeLessThan(1024 * 1024);
+        (StoreWriter.RepairPackBytes / PackIndexItem.StrideBytes * 24).ShouldBeLessThan(1024 * 1024);
 
     private static RepairReport Repair(SimFileSystem disk, RepairKeep keep, string to = To, string from = DamagedStore.Root) =>
         new StoreRepair(disk, new RepairOptions { Directory = from, To = to, Keep = keep }, TestStore.CreateStoreIdentity, new ManualTime())

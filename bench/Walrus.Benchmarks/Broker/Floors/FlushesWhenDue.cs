@@ -25,7 +25,7 @@ internal static unsafe class FlushesWhenDue
         string path = Path.Combine(directory, "due");
         using (IFile file = new OsFileSystem(JournalBackend.Positioned).Open(path, FileOpening.New))
         {
-            file.Allocate(Limits.JournalFileBytesDefault);
+            file.Allocate(LogOptions.JournalFileBytesDefault);
             file.Flush();
         }
 
@@ -51,7 +51,7 @@ internal static unsafe class FlushesWhenDue
             }
 
             int bytes = due * entryBytes;
-            at = at + bytes > Limits.JournalFileBytesDefault ? 0 : at;
+            at = at + bytes > LogOptions.JournalFileBytesDefault ? 0 : at;
             RandomAccess.Write(file, entries.AsSpan(0, bytes), at);
             FileFlush.Data(file, path);
             at += bytes;

@@ -13,14 +13,18 @@ namespace Walrus.Benchmarks.Broker.Floors;
 /// <summary>A node without a broker: its listener with its settings, its frame reader, and OK for whatever comes.</summary>
 internal sealed class KestrelEcho : ConnectionHandler
 {
+    private const int ConnectionReadBytesMax = 256 * 1024;
+
+    private const int ConnectionWriteBytesMax = 512 * 1024;
+
     public static async Task<int> RunAsync()
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
         builder.WebHost.UseSockets(sockets =>
         {
-            sockets.MaxReadBufferSize = Limits.ConnectionReadBytesMax;
-            sockets.MaxWriteBufferSize = Limits.ConnectionWriteBytesMax;
+            sockets.MaxReadBufferSize = ConnectionReadBytesMax;
+            sockets.MaxWriteBufferSize = ConnectionWriteBytesMax;
         });
         ListenOptions? listening = null;
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen =>
@@ -37,7 +41,7 @@ internal sealed class KestrelEcho : ConnectionHandler
 
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
-        FrameReader frames = new(Limits.FrameBytesDefault);
+        FrameReader frames = new(FrameLimits.BytesDefault);
         PipeReader input = connection.Transport.Input;
         PipeWriter output = connection.Transport.Output;
         try

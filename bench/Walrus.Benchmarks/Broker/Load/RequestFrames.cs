@@ -8,6 +8,8 @@ namespace Walrus.Benchmarks.Broker.Load;
 /// </summary>
 internal sealed class RequestFrames
 {
+    private const int BenchBatchEntriesMax = 1_000;
+
     private const int IndexDigits = 9;
     private readonly LoadLine _line;
     private readonly int _frameBytes;
@@ -53,7 +55,7 @@ internal sealed class RequestFrames
         {
             LoadVerb.Put => $"PUT {name} {new string('x', line.Bytes)}",
             LoadVerb.Get => $"GET {name}",
-            LoadVerb.Take => $"TAKE {name} {line.Group} {Limits.BenchBatchEntriesMax}",
+            LoadVerb.Take => $"TAKE {name} {line.Group} {BenchBatchEntriesMax}",
             LoadVerb.TakeOne => $"TAKE {name} {line.Group} 1",
             _ => $"FETCH {name} 1 {new string('0', IndexDigits)}",
         };

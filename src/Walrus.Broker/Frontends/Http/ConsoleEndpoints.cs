@@ -28,6 +28,9 @@ internal sealed class ConsoleEndpoints(
     FrameIdleMonitor idle,
     TimeProvider time)
 {
+    /// <summary>Maximum number of API resources that the console can subscribe to in one stream of live updates.</summary>
+    public const int LiveDocumentsMax = 8;
+
     private readonly ConsoleFiles _files = new();
     private readonly Lazy<ApiHandler> _api = new(() =>
     {
@@ -109,7 +112,7 @@ internal sealed class ConsoleEndpoints(
         bool hasRecords = path is ["topics", var name, "entries"] && TopicName.TryParse(name, out topic);
         int limit = hasRecords && !isGet ? services.Value.MessageSizes.Of(topic) : options.FrameBytesMax;
         // The JSON body carries records in base64, which makes them a third larger.
-        int bytesMax = security.Value.Authorizer.RequestBytesMax(session, (int)(limit * 4L / 3) + Limits.FrameBytesMin);
+        int bytesMax = security.Value.Authorizer.RequestBytesMax(session, (int)(limit * 4L / 3) + FrameLimits.BytesMin);
         long expected = Math.Min(context.Request.ContentLength ?? bytesMax, bytesMax);
         FlowControl flow = security.Value.Flow;
         using HttpMemory memory = new(flow, idle, time);
@@ -151,8 +154,8 @@ internal sealed class ConsoleEndpoints(
     {
         switch (call)
         {
-            case { Method: "GET", Path: ["live"] } when call.Query.GetValueOrDefault("of").Count > Limits.LiveDocumentsMax:
-                await HttpBodies.WriteAsync(context, ApiResponse.Error(400, $"live takes at most {Limits.LiveDocumentsMax} documents"));
+            case { Method: "GET", Path: ["live"] } when call.Query.GetValueOrDefault("of").Count > LiveDocumentsMax:
+                await HttpBodies.WriteAsync(context, ApiResponse.Error(400, $"live takes at most {LiveDocumentsMax} documents"));
                 return;
             case { Method: "GET", Path: ["live"] }:
                 await new LiveStream(_api.Value, login.Value.WatchForEnd(context, call.Session), time).WriteAsync(context, call);

@@ -11,6 +11,9 @@ namespace Walrus.Broker.Frontends.Http;
 /// <summary>Authenticates HTTP requests. Credentials are accepted only over TLS, the loopback or a trusted proxy.</summary>
 internal sealed class HttpLogin(SecurityContext security, TimeProvider time)
 {
+    /// <summary>Lifetime of a console session.</summary>
+    public static readonly TimeSpan ConsoleLoginMax = TimeSpan.FromHours(12);
+
     private const string Basic = "Basic ";
 
     private readonly LogoutCounter _logouts = new();
@@ -101,8 +104,8 @@ internal sealed class HttpLogin(SecurityContext security, TimeProvider time)
             return false;
         }
 
-        string cookie = LoginCookie.Write(user, time.GetUtcNow() + Limits.ConsoleLoginMax, key);
-        context.Response.Cookies.Append(LoginCookie.Name, cookie, LoginCookie.OptionsFor(context, Limits.ConsoleLoginMax));
+        string cookie = LoginCookie.Write(user, time.GetUtcNow() + ConsoleLoginMax, key);
+        context.Response.Cookies.Append(LoginCookie.Name, cookie, LoginCookie.OptionsFor(context, ConsoleLoginMax));
         SignIn?.Cookie.Delete(context);
         return true;
     }
@@ -162,7 +165,7 @@ internal sealed class HttpLogin(SecurityContext security, TimeProvider time)
             return security.Authenticator.LogInAsync(session, "HTTP Bearer", token);
         }
 
-        if (!header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) || header.Length > Limits.LoginBytesMax)
+        if (!header.StartsWith(Basic, StringComparison.OrdinalIgnoreCase) || header.Length > FrameLimits.LoginBytesMax)
         {
             return ValueTask.FromResult(false);
         }

@@ -24,7 +24,7 @@ internal sealed class RegistryEndpoints(
     /// <summary>
     /// The request size limit. It exceeds the schema size limit because some clients encode each quotation mark as <c>\u0022</c>.
     /// </summary>
-    private const int BodyBytesMax = 4 * Limits.SchemaBytesMax;
+    private const int BodyBytesMax = 4 * SchemaLimits.BytesMax;
 
     /// <summary>Handles a request. Returns false if the path does not belong to the registry.</summary>
     public async Task<bool> TryHandleAsync(HttpContext context)
@@ -77,7 +77,7 @@ internal sealed class RegistryEndpoints(
         {
             return RegistryDocuments.Error(
                 (int)RegistryError.TooLarge,
-                $"the request exceeds {BodyBytesMax} bytes; the schema size limit is {Limits.SchemaBytesMax} bytes");
+                $"the request exceeds {BodyBytesMax} bytes; the schema size limit is {SchemaLimits.BytesMax} bytes");
         }
 
         (string[] path, string query) = ApiPaths.Parse(context.Features.Get<IHttpRequestFeature>()!.RawTarget[1..]);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Walrus.Broker.Security;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 
@@ -79,7 +80,7 @@ internal sealed class ControlledShutdown(IClusterView view, Func<Task> handOver,
 
             for (long handed = time.GetTimestamp(); HasMembers && time.GetElapsedTime(handed) < HandOverPause;)
             {
-                await Task.Delay(Limits.PlacementPause, time, CancellationToken.None);
+                await Task.Delay(TopicPlacer.PlacementPause, time, CancellationToken.None);
             }
         }
     }

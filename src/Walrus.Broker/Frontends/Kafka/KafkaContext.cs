@@ -65,7 +65,7 @@ internal sealed record KafkaOptions
     public int Partitions { get; init; } = 1;
 
     /// <summary>Kafka's <c>message.max.bytes</c>, which includes the 12 bytes of a batch's offset and length fields.</summary>
-    public int BatchBytesMax { get; init; } = Limits.FrameBytesDefault + 12;
+    public int BatchBytesMax { get; init; } = FrameLimits.BytesDefault + 12;
 
     /// <summary>Kafka's <c>group.initial.rebalance.delay.ms</c>.</summary>
     public TimeSpan FirstRebalanceDelay { get; init; } = KafkaLimits.FirstRebalanceDelay;
@@ -74,7 +74,7 @@ internal sealed record KafkaOptions
     public TimeSpan ConsumerHeartbeatInterval { get; init; } = KafkaLimits.ConsumerHeartbeatInterval;
 
     /// <summary>Kafka's <c>transaction.max.timeout.ms</c>.</summary>
-    public TimeSpan TransactionTimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+    public TimeSpan TransactionTimeoutMax { get; init; } = ProducerLimits.TransactionTimeoutMax;
 
     /// <summary>The security protocol of the client listeners, such as <c>SASL_SSL</c>, depends on it.</summary>
     public bool RequiresTls { get; init; }

@@ -12,7 +12,7 @@ internal static class ShareErrors
         state.Level < FormatLevel.Three
             ? new(KafkaError.UnsupportedVersion, "share groups need format level 3: run `walrus-cli cluster level 3`")
         : GroupAdminService.TryParseName(group, out _) ? default
-        : new(KafkaError.InvalidGroupId, $"a share group's ID has 1 to {Limits.NameCharsMax} bytes, without spaces or control characters");
+        : new(KafkaError.InvalidGroupId, $"a share group's ID has 1 to {NameRules.CharsMax} bytes, without spaces or control characters");
 
     /// <summary>Admin clients retry COORDINATOR_NOT_AVAILABLE, and these operations are idempotent.</summary>
     public static ShareOutcome Of(BrokerError? error) => error?.Code switch

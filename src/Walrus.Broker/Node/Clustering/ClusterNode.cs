@@ -20,6 +20,12 @@ namespace Walrus.Broker.Node.Clustering;
 /// </summary>
 internal sealed partial class ClusterNode : IAsyncDisposable
 {
+    /// <summary>Raft heartbeat interval in ticks: a fifth of the minimum election timeout.</summary>
+    public const int NodeHeartbeatTicks = 2;
+
+    /// <summary>Timeout for leadership transfer during graceful shutdown.</summary>
+    public static readonly TimeSpan HandOverMax = TimeSpan.FromSeconds(6);
+
     private readonly NodeDependencies _context;
     private readonly TaskSupervisor _loops;
     private readonly ILogger _log;
@@ -176,7 +182,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         }
 
         _health.AnnounceStop();
-        using CancellationTokenSource bound = new(Limits.HandOverMax, _context.Time);
+        using CancellationTokenSource bound = new(HandOverMax, _context.Time);
         try
         {
             await Data.Rollover.HandOverAsync(bound.Token);
@@ -190,7 +196,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            LogHandOverTookTooLong(Limits.HandOverMax);
+            LogHandOverTookTooLong(HandOverMax);
         }
     }
 
@@ -357,7 +363,7 @@ internal sealed partial class ClusterNode : IAsyncDisposable
         Raft = new RaftOptions
         {
             Id = RaftMember.Of(View.Own.Node, plan.Record.StoreNumber),
-            HeartbeatTicks = Limits.NodeHeartbeatTicks,
+            HeartbeatTicks = NodeHeartbeatTicks,
             ElectionTicks = View.Timeouts.ElectionTicks,
             IsBarrier = static command => CommandLevels.IsBarrier(command.Span),
         },

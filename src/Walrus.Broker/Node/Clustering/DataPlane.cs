@@ -351,7 +351,7 @@ internal sealed class DataPlane : IDataPlane, IAsyncDisposable
             Fill =
             {
                 // An append and its framing must fit in half of a journal file.
-                ChunkBytesMax = (int)Math.Min(Limits.SegmentPieceBytesMax, context.Options.JournalFileBytes / 4),
+                ChunkBytesMax = (int)Math.Min(PortableSegment.PieceBytesMax, context.Options.JournalFileBytes / 4),
                 CompactionThrottle = new RepairThrottle(context.Options.CompactionBytesPerSecond, context.Time),
                 IoBudget = context.Engine.IoBudget,
             },

@@ -15,7 +15,7 @@ internal class DataPlaneHooks
     /// <summary>Changes nothing.</summary>
     public static DataPlaneHooks None { get; } = new();
 
-    public virtual TimeSpan RetentionInterval => Limits.ClusterRetentionInterval;
+    public virtual TimeSpan RetentionInterval => ClusterRetention.RetentionInterval;
 
     public virtual int CheckpointGrowthMin => SegmentHostOptions.CheckpointGrowthDefault;
 

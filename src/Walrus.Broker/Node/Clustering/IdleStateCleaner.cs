@@ -23,7 +23,7 @@ internal sealed class IdleStateCleaner(
                 where !open.IsStuck && (withIdleProducers.Contains(open.Partition) || RolloverPolicy.HasOldChanges(open, now))
                 where state.FindTopic(open.Partition.Topic) is { } topic && allowance.AllowsRollover(topic, open.Bytes)
                 select open;
-            await rollover.RollInPlaceAsync([.. due.Take(Limits.RolloversAtOnceMax)], RolloverReason.Age, cancellationToken);
+            await rollover.RollInPlaceAsync([.. due.Take(RolloverMonitor.RolloversAtOnceMax)], RolloverReason.Age, cancellationToken);
         }
     }
 }

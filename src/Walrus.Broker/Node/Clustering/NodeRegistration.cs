@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Broker.Configuration;
 using Walrus.Broker.Node.Identity;
 using Walrus.Broker.Security;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Security;
 
@@ -11,6 +12,9 @@ namespace Walrus.Broker.Node.Clustering;
 internal sealed partial class NodeRegistration(
     NodeDependencies context, IClusterView view, IMetadataProposer proposer, Task settled, ILogger<NodeRegistration> log)
 {
+    /// <summary>Partition count of the internal topic that stores consumer positions, like Kafka's <c>__consumer_offsets</c>.</summary>
+    private const int CursorTopicPartitions = 8;
+
     private static readonly TopicName FirstTopic = new("logs");
 
     /// <summary>
@@ -75,7 +79,7 @@ internal sealed partial class NodeRegistration(
             await CreateAsync(FirstTopic, 1, view.State.WithPartitioner(TopicConfiguration.Default)!, cancellationToken);
         }
 
-        await CreateAsync(CursorTopic.Name, Limits.CursorTopicPartitions, CursorTopic.Configuration, cancellationToken);
+        await CreateAsync(CursorTopic.Name, CursorTopicPartitions, CursorTopic.Configuration, cancellationToken);
         if (record.Phase == NodePhase.Founding)
         {
             await becomeMember();
@@ -149,7 +153,7 @@ internal sealed partial class NodeRegistration(
                 return;
             }
 
-            await Task.Delay(Limits.PlacementPause, context.Time, cancellationToken);
+            await Task.Delay(TopicPlacer.PlacementPause, context.Time, cancellationToken);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Walrus.Broker.Configuration;
+using Walrus.Broker.Hosting;
 using Walrus.Broker.Memory;
 using Walrus.Broker.Node.KafkaGroups;
 using Walrus.Cluster;
@@ -50,12 +51,12 @@ internal sealed class NodeStatsService(IClusterView view, DataPlane data, TimePr
 
     /// <summary>Queries a node's statistics. Returns null on timeout, or if the node's version does not support the request.</summary>
     public async Task<NodeStats?> AskAsync(NodeId node) =>
-        node == view.Own.Node ? Own() : await QueryAsync(node, Kind, [], Limits.FiguresPatience, NodeStatsJson.Default.NodeStats);
+        node == view.Own.Node ? Own() : await QueryAsync(node, Kind, [], NodeReporter.FiguresPatience, NodeStatsJson.Default.NodeStats);
 
     /// <summary>Queries a node's report. Returns null like <see cref="AskAsync"/>.</summary>
     public async Task<NodeReportDocument?> ReportAsync(NodeId node, ReportScope scope)
     {
-        TimeSpan timeout = scope == ReportScope.Full ? FullReportTimeout : Limits.FiguresPatience;
+        TimeSpan timeout = scope == ReportScope.Full ? FullReportTimeout : NodeReporter.FiguresPatience;
         return node != view.Own.Node ? await QueryAsync(node, ReportKind, [(byte)scope], timeout, NodeReportJson.Default.NodeReportDocument)
             : Report is { } report ? await report(scope)
             : null;

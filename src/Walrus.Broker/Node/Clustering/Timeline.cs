@@ -61,6 +61,12 @@ internal sealed record TimelineEvent(DateTimeOffset At, TimelineKind Kind, NodeI
 /// </summary>
 internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMetadataListener
 {
+    /// <summary>Maximum cluster events in a node's timeline.</summary>
+    private const int EventsMax = 100;
+
+    /// <summary>Cluster events of the same kind that occur within this time are merged into one item of the console's timeline.</summary>
+    private static readonly TimeSpan TimelineMerge = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, bool> _answers = [];
     private ImmutableList<TimelineEvent> _events = [];
@@ -195,7 +201,7 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
         DateTimeOffset now = time.GetUtcNow();
         ImmutableList<TimelineEvent> events = _events;
         int same = events.FindLastIndex(one =>
-            one.Kind == kind && one.Node == node && one.Other == other && one.Change == change && now - one.At < Limits.TimelineMerge);
+            one.Kind == kind && one.Node == node && one.Other == other && one.Change == change && now - one.At < TimelineMerge);
         if (same >= 0)
         {
             TimelineEvent one = events[same];
@@ -206,7 +212,7 @@ internal sealed class Timeline(IMetadataListener next, TimeProvider time) : IMet
         }
         else
         {
-            events = (events.Count < Limits.TimelineEventsMax ? events : events.RemoveAt(0))
+            events = (events.Count < EventsMax ? events : events.RemoveAt(0))
                 .Add(new TimelineEvent(now, kind, node, other, topic, 1) { Change = change });
         }
 

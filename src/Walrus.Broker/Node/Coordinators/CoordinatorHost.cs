@@ -184,13 +184,13 @@ internal abstract class CoordinatorHost<TTable, TCoordinator> : ICoordinatorHost
                 return KafkaError.None;
             }
 
-            TimeSpan timeout = isLed ? Limits.EndWaitMax : _view.HasMajority ? Limits.SegmentReadPatience : TimeSpan.Zero;
+            TimeSpan timeout = isLed ? ClusterTimeouts.EndWaitMax : _view.HasMajority ? ClusterTimeouts.SegmentReadPatience : TimeSpan.Zero;
             if (Time.GetElapsedTime(began) >= timeout)
             {
                 return isLed ? KafkaError.CoordinatorLoading : KafkaError.NotCoordinator;
             }
 
-            await Task.Delay(Limits.RoutePauseMin, Time, CancellationToken.None);
+            await Task.Delay(ClusterTimeouts.RoutePauseMin, Time, CancellationToken.None);
         }
 
         return KafkaError.NotCoordinator;

@@ -31,7 +31,7 @@ internal sealed class CoordinatorRelay(IClusterView view, INodeRpcClient calls) 
     {
         bool isHostOnly = view.State.Level < FormatLevel.Two;
         PeerPayload request = new(origin.Encode(isHostOnly), frame);
-        if (request.Length > Limits.PeerFrameBytesMax)
+        if (request.Length > PeerOptions.PeerFrameBytesMax)
         {
             return new NodeResponse(NodeResponseStatus.NotTaken, default, "the request is too large to forward to the coordinator");
         }

@@ -42,7 +42,7 @@ internal sealed class NodeRecordStore(LogEngine engine, string directory)
     public ValueTask SaveAsync(NodeRecord record, CancellationToken cancellationToken)
     {
         byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(record, IdentityJson.Default.NodeRecord);
-        while (bytes.Length > Limits.ValueBytesMax)
+        while (bytes.Length > LogEngine.ValueBytesMax)
         {
             // Drop peers until the record fits. Voters are listed first, so they remain.
             record = record with { Peers = [.. record.Peers.Take(record.Peers.Length / 2)] };

@@ -13,6 +13,23 @@ namespace Walrus.Broker.Node.Joining;
 internal sealed partial class JoinClient(
     BootstrapClient guest, ImmutableArray<PeerAddress> members, TimeProvider time, ILogger<JoinClient> log)
 {
+    /// <summary>Timeout for joining a cluster at startup.</summary>
+    public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);
+
+    /// <summary>Maximum backoff between join attempts.</summary>
+    public static readonly TimeSpan JoinPause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Initial backoff between join attempts.</summary>
+    public static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>
+    /// How long a node with an empty data directory keeps trying to join while the cluster still considers a node with the same ID alive.
+    /// </summary>
+    private static readonly TimeSpan FormerStoreWaitMax = TimeSpan.FromSeconds(8);
+
+    /// <summary>Timeout of a join request.</summary>
+    private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(12);
+
     private readonly Dictionary<PeerAddress, string> _said = [];
 
     public static MessageKind Kind => new(1);
@@ -25,7 +42,7 @@ internal sealed partial class JoinClient(
 
     /// <summary>
     /// Retries until a member registers this node or assigns it a new incarnation (<see cref="JoinResponse.ComeAs"/>). Retries last up to
-    /// <see cref="Limits.JoinWaitMax"/>, because nodes often start together.
+    /// <see cref="WaitMax"/>, because nodes often start together.
     /// </summary>
     /// <exception cref="NodeStartException">A member rejected the node permanently, or the timeout expired.</exception>
     public async Task<JoinResponse> JoinAsync(JoinRegistration registration, CancellationToken cancellationToken)
@@ -64,11 +81,11 @@ internal sealed partial class JoinClient(
                 LogProblemOnce(member, problem, isWaiting: response is { IsWaiting: true });
             }
 
-            if (time.GetElapsedTime(began) > Limits.JoinWaitMax)
+            if (time.GetElapsedTime(began) > WaitMax)
             {
                 // A member's rejection explains more than another member's silence.
                 throw new NodeStartException(
-                    $"No member accepted this node within {Limits.JoinWaitMax.TotalSeconds:F0} s; last error: "
+                    $"No member accepted this node within {WaitMax.TotalSeconds:F0} s; last error: "
                         + $"{lastRejection ?? lastError}.");
             }
 
@@ -152,11 +169,11 @@ internal sealed partial class JoinClient(
 
             if (waiting.Count < members.Length)
             {
-                if (time.GetElapsedTime(began) > Limits.JoinWaitMax)
+                if (time.GetElapsedTime(began) > WaitMax)
                 {
                     throw new NodeStartException(
                         $"--initial-peer: {members.Length - waiting.Count} of the initial peers did not respond within "
-                            + $"{Limits.JoinWaitMax.TotalSeconds:F0} s ({problem}). A new cluster is bootstrapped only after every peer "
+                            + $"{WaitMax.TotalSeconds:F0} s ({problem}). A new cluster is bootstrapped only after every peer "
                             + $"confirms that it is not in one already. Start all initial peers. If they already form a cluster, this node "
                             + $"will join it.");
                 }
@@ -170,7 +187,7 @@ internal sealed partial class JoinClient(
 
     private static bool IsPermanent(JoinResponse rejection, TimeSpan waited)
     {
-        if (rejection.IsIdInUse && waited > Limits.FormerStoreWaitMax)
+        if (rejection.IsIdInUse && waited > FormerStoreWaitMax)
         {
             return true;
         }
@@ -215,7 +232,7 @@ internal sealed partial class JoinClient(
     {
         TimeSpan pause = time.GetElapsedTime(began) / 4;
         return Task.Delay(
-            pause < Limits.JoinPauseMin ? Limits.JoinPauseMin : pause > Limits.JoinPause ? Limits.JoinPause : pause,
+            pause < PauseMin ? PauseMin : pause > JoinPause ? JoinPause : pause,
             time,
             cancellationToken);
     }
@@ -249,7 +266,7 @@ internal sealed partial class JoinClient(
             ClusterChannels.Joining,
             Kind,
             JsonSerializer.SerializeToUtf8Bytes(joinRequest, JoinJson.Default.JoinRequest),
-            Limits.JoinAnswerMax,
+            AnswerMax,
             (rejection, text) => (isNoPeer, problem) = (rejection == HandshakeError.NoPeer, text),
             cancellationToken);
         using (response)

@@ -26,6 +26,15 @@ internal sealed partial class JoinService(
     TimeProvider time,
     ILoggerFactory logging) : IPeerRequestHandler
 {
+    /// <summary>Maximum size of a join request.</summary>
+    public const int QuestionBytesMax = 4 * 1024;
+
+    /// <summary>
+    /// How long a cluster member tries to register a joining node in the metadata. Shorter than <see cref="JoinClient.AnswerMax"/>, so that
+    /// the joining node receives the error before its request times out.
+    /// </summary>
+    public static readonly TimeSpan ProposalMax = TimeSpan.FromSeconds(10);
+
     private const string Starting = "this node is still starting";
 
     private readonly JoinAuthorizer _authorizer = new(RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes));
@@ -40,7 +49,7 @@ internal sealed partial class JoinService(
     /// <inheritdoc/>
     public async ValueTask<PeerReply> HandleAsync(PeerMessage request, CancellationToken cancellationToken)
     {
-        if (request.Payload.Length > Limits.JoinQuestionBytesMax || Read(request.Payload.Span) is not { } joinRequest)
+        if (request.Payload.Length > QuestionBytesMax || Read(request.Payload.Span) is not { } joinRequest)
         {
             return PeerReply.Reject(new PeerErrorCode(PeerErrorCode.ServicesFrom), "the join request is malformed");
         }
@@ -109,7 +118,7 @@ internal sealed partial class JoinService(
             return Reject(response, Starting, mayPass: true);
         }
 
-        using CancellationTokenSource timeout = new(Limits.JoinProposalMax, time);
+        using CancellationTokenSource timeout = new(ProposalMax, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -129,7 +138,7 @@ internal sealed partial class JoinService(
             if (token is null)
             {
                 LogDenied(_audit, asked.Node, sender.From.Advertised, rejection);
-                await Task.Delay(Limits.LoginPause, time, cancellationToken);
+                await Task.Delay(Authenticator.LoginPause, time, cancellationToken);
             }
 
             return Reject(response, rejection) with { NeedsLogin = true, LoginToken = token };

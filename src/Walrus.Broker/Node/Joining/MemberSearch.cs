@@ -30,7 +30,7 @@ internal sealed class MemberSearch(
                 }
             }
 
-            await Task.Delay(Limits.JoinPause, time, cancellationToken);
+            await Task.Delay(JoinClient.JoinPause, time, cancellationToken);
         }
     }
 

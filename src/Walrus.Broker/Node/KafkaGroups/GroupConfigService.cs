@@ -1,5 +1,6 @@
 using System.Buffers;
 using Walrus.Broker.Node.Coordinators;
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Kafka;
 using Walrus.Kafka.Groups;
@@ -63,16 +64,16 @@ internal sealed class GroupConfigService(
     public async Task<GroupConfigResult> SendAsync(GroupConfigRequest request)
     {
         PeerCall<GroupConfigResult> call = new(calls, Kind, () => ExecuteAsync(request), request.Encode, GroupConfigResult.Read);
-        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < Limits.RouteWaitMax;)
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < ClusterTimeouts.RouteWaitMax;)
         {
             if (groups.LeaderOf(request.Group) is { } leader
-                && (await CoordinatorRouter.SendAsync(view, leader.Node, call, Limits.RouteWaitMax)).Response
+                && (await CoordinatorRouter.SendAsync(view, leader.Node, call, ClusterTimeouts.RouteWaitMax)).Response
                     is { Error: not (KafkaError.NotCoordinator or KafkaError.CoordinatorLoading) } result)
             {
                 return result;
             }
 
-            await Task.Delay(Limits.PlacementPause, time, CancellationToken.None);
+            await Task.Delay(TopicPlacer.PlacementPause, time, CancellationToken.None);
         }
 
         return new GroupConfigResult(KafkaError.RequestTimedOut);

@@ -63,7 +63,7 @@ internal sealed class SessionTransfer(IClusterView view, INodeRpcClient calls, A
     private async Task<MemberSession[]?> RequestAsync(NodeId node, ConfirmLeaderRequest request)
     {
         using NodeResponse response =
-            await calls.AskAsync(node, ClusterChannels.Groups, Kind, request.Encode(), Limits.EndWaitMax, CancellationToken.None);
+            await calls.AskAsync(node, ClusterChannels.Groups, Kind, request.Encode(), ClusterTimeouts.EndWaitMax, CancellationToken.None);
         return response.Status != NodeResponseStatus.Answered ? [] : response.Payload.IsEmpty ? null : Decode(response.Payload);
     }
 

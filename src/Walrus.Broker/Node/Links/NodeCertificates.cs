@@ -11,6 +11,9 @@ namespace Walrus.Broker.Node.Links;
 /// </summary>
 internal sealed partial class NodeCertificates : IDisposable
 {
+    /// <summary>Interval between checks for changed certificate files.</summary>
+    public static readonly TimeSpan CertificateLookInterval = TimeSpan.FromSeconds(30);
+
     private readonly PeerTlsFiles _files;
     private readonly NodeId? _node;
     private readonly TimeProvider _time;
@@ -33,7 +36,7 @@ internal sealed partial class NodeCertificates : IDisposable
         _seen = Fingerprint();
         Tls = Guard(() => PeerTls.FromPemFiles(files.Certificate, files.Key, files.Authorities, takesPlain));
         _looks = time.CreateTimer(
-            static state => ((NodeCertificates)state!).Look(), this, Limits.CertificateLookInterval, Limits.CertificateLookInterval);
+            static state => ((NodeCertificates)state!).Look(), this, CertificateLookInterval, CertificateLookInterval);
     }
 
     /// <summary>The TLS configuration. Reloads update this instance in place.</summary>

@@ -14,6 +14,9 @@ namespace Walrus.Broker.Node.Links;
 /// </summary>
 internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
 {
+    /// <summary>Idle time after which a node sends a keep-alive to a peer.</summary>
+    public static readonly TimeSpan NodeKeepAlive = TimeSpan.FromMilliseconds(300);
+
     private readonly IConnectionFactory _connections;
     private readonly IConnectionFactory _guestConnections;
     private readonly PeerListener _listener;
@@ -123,7 +126,7 @@ internal sealed class NodeLinks : INodeLinks, IAsyncDisposable
         Identity = identity,
         Tls = _certificates?.Tls,
         TakesGuests = true,
-        KeepAlive = Limits.NodeKeepAlive,
+        KeepAlive = NodeKeepAlive,
         IdleTimeout = _timeouts.Failure,
         HandshakeTimeout = _timeouts.Handshake,
     };

@@ -7,7 +7,7 @@ namespace Walrus.Broker.Node.Membership;
 
 /// <summary>
 /// Derives Raft membership changes from the node metadata, one at a time. Every node is a Raft member, and at most
-/// <see cref="Limits.ClusterVotersMax"/> of them are voters. After a disk replacement, the node's old member ID is removed before its new
+/// <see cref="NodeId.ClusterVotersMax"/> of them are voters. After a disk replacement, the node's old member ID is removed before its new
 /// one is added. A removed node stays a voter until the quorum no longer needs it, and then a learner until it exits.
 /// </summary>
 internal static class MembershipPolicy

@@ -72,7 +72,7 @@ internal sealed partial class MembershipReconciler(RaftHost raft, IClusterView v
     private static bool HasCaughtUp(RaftStatus status, NodeId learner) => status.Followers.Any(follower =>
         follower.Id == learner
             && follower.Matched != LogIndex.Zero
-            && status.Last.Index - follower.Matched <= Limits.PromotionLagEntriesMax);
+            && status.Last.Index - follower.Matched <= RaftNode.PromotionLagEntriesMax);
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {

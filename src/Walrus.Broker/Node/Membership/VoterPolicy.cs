@@ -7,7 +7,7 @@ namespace Walrus.Broker.Node.Membership;
 
 /// <summary>
 /// Chooses the Raft voters, and spreads them over zones. A vote moves by a promotion and then a demotion, so there can briefly be one voter
-/// above <see cref="Limits.ClusterVotersMax"/>. Each step follows from the current members, so a new leader continues a move.
+/// above <see cref="NodeId.ClusterVotersMax"/>. Each step follows from the current members, so a new leader continues a move.
 /// </summary>
 internal sealed class VoterPolicy(
     ImmutableSortedDictionary<NodeId, NodeMetadata> nodes, MemberSet members, Func<NodeId, bool> isLive, Func<NodeId, bool> isHealthy)
@@ -28,13 +28,13 @@ internal sealed class VoterPolicy(
             .Where(static node => node.Status is NodeStatus.Alive or NodeStatus.Draining)
             .ToLookup(static node => node.Rack, StringComparer.Ordinal);
         bool hasOneLargeZone = zones.Count == ZonesMin && !zones.Contains(null) && zones.Count(static zone => zone.Count() > 1) == 1;
-        return hasOneLargeZone ? ZonesMin : Limits.ClusterVotersMax;
+        return hasOneLargeZone ? ZonesMin : NodeId.ClusterVotersMax;
     }
 
     /// <summary>Returns the next promotion or demotion, or null. <paramref name="leader"/> is the Raft leader's member ID.</summary>
     public MembershipChange? Next(Func<NodeId, bool>? hasCaughtUp, NodeId leader)
     {
-        if (_voters.Length > Limits.ClusterVotersMax)
+        if (_voters.Length > NodeId.ClusterVotersMax)
         {
             return Demote(leader);
         }

@@ -28,7 +28,7 @@ internal sealed class ScheduleMachine(ScheduleMemory.Account memory)
     /// <summary>Timers do not follow a corrected clock, so pending records are checked at least this often.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(10);
 
-    private readonly Backoff _backoff = new(Limits.GroupWatchPause, RetryMax, static () => 0);
+    private readonly Backoff _backoff = new(ActiveQueue.GroupWatchPause, RetryMax, static () => 0);
     private Round _round = new(BatchBytes);
     private Loaded? _loaded;
     private Flush _flush;

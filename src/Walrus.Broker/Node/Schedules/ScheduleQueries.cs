@@ -93,7 +93,7 @@ internal sealed class ScheduleQueries(IClusterView view, ScheduleHost host, INod
         public static Query? Decode(ReadOnlySpan<byte> bytes)
         {
             MetadataReader reader = new(bytes);
-            Query query = new(new TopicId(reader.Number()), reader.Number(Limits.TopicPartitionsMax), reader.Flag());
+            Query query = new(new TopicId(reader.Number()), reader.Number(PartitionNumber.PartitionsMax), reader.Flag());
             return reader.IsAtEnd && query.Partitions > 0 ? query : null;
         }
 

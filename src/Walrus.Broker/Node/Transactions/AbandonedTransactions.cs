@@ -44,7 +44,7 @@ internal sealed partial class AbandonedTransactions(
     private (Participant, TransactionMarker)[] FindOverdue() =>
     [
         .. from open in segments.OpenTransactions
-           where open.Producer.Idle >= Limits.TransactionAbandonedAfter
+           where open.Producer.Idle >= ProducerLimits.TransactionAbandonedAfter
            select (new Participant(open.Partition.Topic, open.Partition.Number.Value),
                new TransactionMarker(open.Producer.Id, open.Producer.Epoch, ProducerTable.AbandonedNumber, IsCommit: false)),
         .. from coordinator in groups.Serving

@@ -14,7 +14,7 @@ internal sealed class TransactionHost(CoordinatorDependencies context, Leadershi
     : CoordinatorHost<TransactionTable, TransactionCoordinator>(TransactionTopic.Name, context, isLed)
 {
     /// <summary>The longest timeout that a producer may request. Set before the first coordinator starts.</summary>
-    public TimeSpan TimeoutMax { get; set; } = Limits.TransactionTimeoutMax;
+    public TimeSpan TimeoutMax { get; set; } = ProducerLimits.TransactionTimeoutMax;
 
     /// <summary>The transactions that this node coordinates and that are open or whose markers are not all written yet.</summary>
     public TransactionState[] Unfinished =>
@@ -85,7 +85,7 @@ internal sealed class TransactionHost(CoordinatorDependencies context, Leadershi
 
     private async Task<KafkaError> WaitForMarkersAsync(Task<bool> ended, long began, CancellationToken stopWaiting)
     {
-        TimeSpan left = Limits.RouteWaitMax - Time.GetElapsedTime(began);
+        TimeSpan left = ClusterTimeouts.RouteWaitMax - Time.GetElapsedTime(began);
         await ended.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, Time, stopWaiting).Quietly();
         return !ended.IsCompleted ? KafkaError.ConcurrentTransactions : await ended ? KafkaError.None : KafkaError.NotCoordinator;
     }

@@ -56,7 +56,7 @@ internal sealed partial class TransactionService : IPeerRequestHandler
                 LogMarkersFailed(log, decided.Marker.Id, failure);
             }
 
-            backoff ??= new Backoff(Limits.RoutePauseMax, FailurePauseMax, static () => 0);
+            backoff ??= new Backoff(ClusterTimeouts.RoutePauseMax, FailurePauseMax, static () => 0);
             await Task.Delay(backoff.Next(), time, cancellationToken);
         }
     };
@@ -76,7 +76,7 @@ internal sealed partial class TransactionService : IPeerRequestHandler
         PeerCall<TransactionResult> call =
             new(_calls, Kind, () => ExecuteAsync(request, CancellationToken.None), request.Encode, TransactionResult.Read);
         TransactionResult? result = coordinator is not { Node: var node } ? null
-            : (await CoordinatorRouter.SendAsync(_view, node, call, 2 * Limits.RouteWaitMax)).Response;
+            : (await CoordinatorRouter.SendAsync(_view, node, call, 2 * ClusterTimeouts.RouteWaitMax)).Response;
         return result ?? new TransactionResult(KafkaError.CoordinatorNotAvailable);
     }
 
@@ -158,7 +158,7 @@ internal sealed partial class TransactionService : IPeerRequestHandler
             new ProducerId(decided.Marker.Id), new ProducerEpoch(decided.Marker.Epoch), decided.Number, decided.IsCommitted is true);
         return Task.WhenAll(decided.Participants.Select(async participant =>
         {
-            Backoff backoff = new(Limits.RoutePauseMin, Limits.RoutePauseMax, static () => 0);
+            Backoff backoff = new(ClusterTimeouts.RoutePauseMin, ClusterTimeouts.RoutePauseMax, static () => 0);
             while (!await TryWriteAsync(participant, marker))
             {
                 await Task.Delay(backoff.Next(), _time, cancellationToken);

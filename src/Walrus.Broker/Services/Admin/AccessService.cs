@@ -141,7 +141,7 @@ internal sealed class AccessService(
     {
         int users = table.Users.Count + changes.Count(change => change is SetUser set && !table.Users.ContainsKey(set.User.Name));
         int grants = table.Grants.Count + changes.Count(change => change is AddGrant add && !table.Grants.Contains(add.Grant));
-        (StateBudget budget, int entries) = users > Limits.UsersMax ? (budgets.Users, users) : (budgets.Grants, grants);
+        (StateBudget budget, int entries) = users > AccessTable.UsersMax ? (budgets.Users, users) : (budgets.Grants, grants);
         budget.Reject(entries * StateBudgets.AccessEntryBytes, budget.Limit);
     }
 }

@@ -18,11 +18,11 @@ internal sealed class AdoptionService(IClusterView view, LogServices log, TierOw
 
     private static BrokerError Invalid(string problem) => BrokerError.Invalid(SavingErrors.Invalid(problem));
 
-    private static bool AreOffsets(params IEnumerable<long> numbers) => numbers.All(static n => n is >= 0 and <= Limits.MetadataNumberMax);
+    private static bool AreOffsets(params IEnumerable<long> numbers) => numbers.All(static n => n is >= 0 and <= Offset.NumberMax);
 
     private static AttachedSegment? SegmentOf(AdoptedSegmentDocument? item)
     {
-        if (item is not { Segment: > 0 and < Limits.SegmentNumberMax }
+        if (item is not { Segment: > 0 and < SegmentNumber.ValueMax }
             || new SegmentObject(item.Generation, item.Id, item.Length, item.Chunks, new(item.Latest)) is not { IsValid: true } stored
             || !AreOffsets(item.First, item.End, item.Records, item.End - item.First - item.Records, item.FirstArrival, item.LastArrival))
         {
@@ -55,9 +55,9 @@ internal sealed class AdoptionService(IClusterView view, LogServices log, TierOw
     private async ValueTask<BrokerError?> CreateAsync(AdoptedTopicDocument topic)
     {
         if (!TopicName.TryParse(topic.Name, out TopicName name) || name.IsReserved
-            || topic.Ends.Count is 0 or > Limits.TopicPartitionsMax || topic.NextSegments.Count != topic.Ends.Count
+            || topic.Ends.Count is 0 or > PartitionNumber.PartitionsMax || topic.NextSegments.Count != topic.Ends.Count
                 || !AreOffsets(topic.Ends)
-            || topic.NextSegments.Any(static number => number is < 1 or >= Limits.SegmentNumberMax))
+            || topic.NextSegments.Any(static number => number is < 1 or >= SegmentNumber.ValueMax))
         {
             return Invalid($"topic {topic.Name} has an invalid name or invalid partitions");
         }

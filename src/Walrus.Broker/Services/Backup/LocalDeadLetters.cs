@@ -30,7 +30,7 @@ internal sealed class LocalDeadLetters(IClusterView view, IPartitionReader reade
         List<string> warnings = [];
         foreach (TopicMetadata topic in topics)
         {
-            int lettersMax = Math.Min(Limits.GroupInFlightMax, LettersMax / topics.Length) / topic.Partitions.Length;
+            int lettersMax = Math.Min(QueueLimits.InFlightMax, LettersMax / topics.Length) / topic.Partitions.Length;
             foreach ((int number, PartitionMetadata partition) in topic.Partitions.Index())
             {
                 Offset local = Offset.Max(partition.Start, ManifestPolicy.UploadedEndOf(partition));

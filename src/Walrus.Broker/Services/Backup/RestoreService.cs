@@ -41,7 +41,7 @@ internal sealed class RestoreService(
         }
 
         Result<TopicConfiguration> parsed =
-            topic.Starts.Count > Limits.TopicPartitionsMax || topic.Starts.Any(static start => start is < 0 or > Limits.MetadataNumberMax)
+            topic.Starts.Count > PartitionNumber.PartitionsMax || topic.Starts.Any(static start => start is < 0 or > Offset.NumberMax)
                 ? BrokerError.Invalid(SavingErrors.Invalid($"topic {name} has invalid partitions or settings"))
                 : ConfigurationOf(name, topic.Settings, topic.Kept, view.State);
         if (parsed.Error is { } invalid)

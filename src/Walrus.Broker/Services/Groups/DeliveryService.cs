@@ -110,7 +110,7 @@ internal sealed class DeliveryService(
         await using CancellationTokenRegistration leaving = left.UnsafeRegister(
             _ =>
             {
-                TimeSpan looks = Limits.GroupLookMin - time.GetElapsedTime(began);
+                TimeSpan looks = QueueLimits.LookMin - time.GetElapsedTime(began);
                 if (looks > TimeSpan.Zero)
                 {
                     over.CancelAfter(looks);

@@ -76,7 +76,7 @@ internal sealed class GroupRestorer(DataPlane data, KafkaGroupClient kafka, Queu
         for (int index = 0; isValid && index < group.Done.Count; index += 2)
         {
             (long from, long to) = (group.Done[index], group.Done[index + 1]);
-            isValid = from >= before && to > from && to <= Limits.MetadataNumberMax;
+            isValid = from >= before && to > from && to <= Offset.NumberMax;
             ranges.Add(isValid ? new OffsetRange(new Offset(from), new Offset(to)) : default);
             before = to;
         }
@@ -88,7 +88,7 @@ internal sealed class GroupRestorer(DataPlane data, KafkaGroupClient kafka, Queu
     private static ImmutableArray<FailedDelivery>? FailuresOf(SavedGroupDocument group)
     {
         long[][] triples = [.. (group.Failures ?? []).Chunk(3)];
-        return triples.All(static one => one is [>= 0 and < Limits.MetadataNumberMax, > 0 and < int.MaxValue, >= 0 and <= 2])
+        return triples.All(static one => one is [>= 0 and < Offset.NumberMax, > 0 and < int.MaxValue, >= 0 and <= 2])
             ? [.. triples.Select(static one => new FailedDelivery(new Offset(one[0]), (int)one[1], (FailureKind)one[2]))]
             : null;
     }

@@ -15,7 +15,7 @@ internal sealed class InternalKafkaClient(IClusterView view, CoordinatorRelay re
     public async ValueTask<Result<T>> RetryAsync<T>(
         string subject, Func<KafkaError, BrokerError> errorOf, Func<Task<(KafkaError Error, T? Value)>> attempt)
     {
-        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < Limits.RouteWaitMax;)
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < ClusterTimeouts.RouteWaitMax;)
         {
             (KafkaError error, T? value) = await attempt();
             if (error is not (KafkaError.NotCoordinator or KafkaError.CoordinatorLoading or KafkaError.CoordinatorNotAvailable
@@ -24,7 +24,7 @@ internal sealed class InternalKafkaClient(IClusterView view, CoordinatorRelay re
                 return error == KafkaError.None ? value! : errorOf(error);
             }
 
-            await Task.Delay(Limits.PlacementPause, time, CancellationToken.None);
+            await Task.Delay(TopicPlacer.PlacementPause, time, CancellationToken.None);
         }
 
         return BrokerError.Unavailable($"no coordinator responded for {subject}; retry later");
@@ -71,7 +71,8 @@ internal sealed class InternalKafkaClient(IClusterView view, CoordinatorRelay re
 
     private async Task<ReadOnlyMemory<byte>?> ForwardAsync(NodeId node, ReadOnlyMemory<byte> frame)
     {
-        using NodeResponse response = await relay.ForwardAsync(node, new RelayOrigin(""), frame, Limits.EndWaitMax, CancellationToken.None);
+        using NodeResponse response =
+            await relay.ForwardAsync(node, new RelayOrigin(""), frame, ClusterTimeouts.EndWaitMax, CancellationToken.None);
         return response.Status == NodeResponseStatus.Answered ? response.Payload.ToArray() : default(ReadOnlyMemory<byte>?);
     }
 }

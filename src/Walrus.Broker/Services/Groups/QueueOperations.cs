@@ -114,7 +114,7 @@ internal sealed class QueueOperations(
             return BrokerError.UnknownPartition(name, request.Partition);
         }
 
-        if (request.Offset is < 0 or >= Limits.MetadataNumberMax)
+        if (request.Offset is < 0 or >= Offset.NumberMax)
         {
             return BrokerError.Invalid($"invalid request: {request.Offset} is not a valid offset");
         }

@@ -22,7 +22,7 @@ internal sealed class QueueSetupService(IClusterView view, TopicService topics, 
             return BrokerError.Invalid($"invalid request: {name} cannot be the dead-letter topic of {topic}; choose another group name");
         }
 
-        if (request.Partitions is < 1 or > Limits.TopicPartitionsMax)
+        if (request.Partitions is < 1 or > PartitionNumber.PartitionsMax)
         {
             return BrokerError.Invalid(ErrorTexts.InvalidPartitionCount);
         }

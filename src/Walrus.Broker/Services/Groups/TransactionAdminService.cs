@@ -13,7 +13,7 @@ internal sealed class TransactionAdminService(IClusterView view, TopicLookup top
     private const int IdCharsPerRequest = 256 * 1024;
 
     /// <summary>No native response could hold more.</summary>
-    private const int ListedCharsMax = Limits.FrameBytesMax;
+    private const int ListedCharsMax = FrameLimits.BytesMax;
 
     private static readonly string[] UnfinishedStates =
         [nameof(TransactionPhase.Ongoing), nameof(TransactionPhase.PrepareCommit), nameof(TransactionPhase.PrepareAbort)];
@@ -43,7 +43,7 @@ internal sealed class TransactionAdminService(IClusterView view, TopicLookup top
             return await DescribeAllAsync(IsValid(only) && showsId(only) ? [only] : [], showsTopic);
         }
 
-        using CancellationTokenSource timeout = new(Limits.RouteWaitMax, time);
+        using CancellationTokenSource timeout = new(ClusterTimeouts.RouteWaitMax, time);
         try
         {
             return await _listing.RunAsync(ListAndDescribeAsync, timeout.Token);

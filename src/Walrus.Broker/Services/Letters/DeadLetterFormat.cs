@@ -91,7 +91,7 @@ internal static class DeadLetterFormat
         _ = int.TryParse(attempts, NumberStyles.None, CultureInfo.InvariantCulture, out int count);
         IEnumerable<EntryHeader> original =
             record.Headers.Where((header, index) => index < start || !header.Name.StartsWith(prefix, StringComparison.Ordinal));
-        return new ParsedLetter(author, partition, hasPartition && hasOffset && offset < Limits.MetadataNumberMax ? new(offset) : null)
+        return new ParsedLetter(author, partition, hasPartition && hasOffset && offset < Offset.NumberMax ? new(offset) : null)
         {
             Reason = Field("message") ?? "",
             DeliveryCount = count,
@@ -130,11 +130,11 @@ internal static class DeadLetterFormat
     public static Entry Revive(Entry record, string group) => record with
     {
         Headers =
-            [.. Unrestricted(record.Headers).Append(new(OnlyGroupHeader, Encoding.UTF8.GetBytes(group))).Take(Limits.EntryHeadersMax)],
+            [.. Unrestricted(record.Headers).Append(new(OnlyGroupHeader, Encoding.UTF8.GetBytes(group))).Take(BatchLimits.EntryHeadersMax)],
     };
 
-    private static bool HasRoomForHeaders(Entry record) => record.Headers.Count <= Limits.EntryHeadersMax - HeadersAdded
-        && RecordBatchWriter.RecordBytesMax(record.ToRecord()) <= Limits.BatchBytesMax - BytesAddedMax;
+    private static bool HasRoomForHeaders(Entry record) => record.Headers.Count <= BatchLimits.EntryHeadersMax - HeadersAdded
+        && RecordBatchWriter.RecordBytesMax(record.ToRecord()) <= BatchLimits.BytesMax - BytesAddedMax;
 
     private static string ChecksumOf(Entry record) =>
         $"{Crc32C.Compute(record.Key.GetValueOrDefault().Span):x8}{Crc32C.Compute(record.Value.Span):x8}";

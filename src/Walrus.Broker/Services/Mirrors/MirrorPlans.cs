@@ -13,8 +13,8 @@ internal static class MirrorPlans
 
     public static Result<TopicDefinition> Define(ClusterMetadata state, MirrorSyncRequest request) =>
         KafkaNames.IsReserved(request.Topic) ? BrokerError.Invalid($"invalid request: {KafkaNames.ReservedReason(request.Topic)}")
-        : request.Starts.Count is < 1 or > Limits.TopicPartitionsMax || request.Starts.Any(static start => start < 0)
-            ? BrokerError.Invalid($"invalid request: topic {request.Topic} needs 1 to {Limits.TopicPartitionsMax} partitions")
+        : request.Starts.Count is < 1 or > PartitionNumber.PartitionsMax || request.Starts.Any(static start => start < 0)
+            ? BrokerError.Invalid($"invalid request: topic {request.Topic} needs 1 to {PartitionNumber.PartitionsMax} partitions")
         : Configure(state, TopicConfiguration.Default, request).Map(configuration =>
             new TopicDefinition(new TopicName(request.Topic), request.Starts.Count)
             {
@@ -99,5 +99,5 @@ internal static class MirrorPlans
         configuration.Extra.With(MirrorState.SettingName, mirror.ToString()) is { } extra
             ? configuration with { Extra = extra }
             : BrokerError.Invalid(ErrorTexts.InvalidSettings(
-                $"the mirror's source must be ASCII, and all settings must fit in {Limits.KeptSettingsCharsMax} characters"));
+                $"the mirror's source must be ASCII, and all settings must fit in {ExtraTopicSettings.KeptSettingsCharsMax} characters"));
 }

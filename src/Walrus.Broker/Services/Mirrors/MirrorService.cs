@@ -242,7 +242,7 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
         RetentionBounds bounds = request.Bytes is null ? view.State.SettingsOf(topic).Retention : new(AgeMax: null, request.Bytes);
         if (!bounds.IsValid)
         {
-            return BrokerError.Invalid($"invalid request: bytes must be from 1 to {Limits.MetadataNumberMax}");
+            return BrokerError.Invalid($"invalid request: bytes must be from 1 to {Offset.NumberMax}");
         }
 
         if (await data.Retention.PreviewAsync(topic, bounds, CancellationToken.None) is not { } starts)
@@ -260,7 +260,7 @@ internal sealed class MirrorService(IClusterView view, LogServices log, DataPlan
             return MirrorPlans.NotAMirror(name);
         }
 
-        if (offsets.Any(offset => (uint)offset.Key >= topic.Partitions.Length || offset.Value is < 0 or > Limits.MetadataNumberMax))
+        if (offsets.Any(offset => (uint)offset.Key >= topic.Partitions.Length || offset.Value is < 0 or > Offset.NumberMax))
         {
             return BrokerError.Invalid($"invalid request: a partition or an offset of topic {name} is out of range");
         }

@@ -139,7 +139,7 @@ internal sealed class BatchValidator(BatchIntake intake, IClusterView view, Time
                 + $"or further behind it ({BehindMax})",
         IntakeFault.Key => "a record has no key, but a compacted topic requires one",
         IntakeFault.EntryTooLarge => $"a compressed record is larger than the topic's {DecompressedMax}",
-        IntakeFault.Headers => $"a record exceeds the limit of {Limits.EntryHeadersMax} headers; move some of them into its value",
+        IntakeFault.Headers => $"a record exceeds the limit of {BatchLimits.EntryHeadersMax} headers; move some of them into its value",
         IntakeFault.Compression =>
             "the batch cannot be decompressed by every Kafka client; send valid data with independent LZ4 blocks, one gzip member, or a "
                 + "zstd window of at most 128 MiB",

@@ -222,7 +222,7 @@ internal sealed class FetchService(IClusterView view, ITopicResolver resolver, I
         PartitionMetadata metadata = topic.Value.Partitions[at.Partition];
         SegmentMetadata? segment = isAbsolute ? null : metadata.Find(at.Segment);
         Offset origin = segment?.Base ?? Offset.Zero;
-        Offset? from = at.Index > Limits.MetadataNumberMax - origin.Value ? null : origin + at.Index;
+        Offset? from = at.Index > Offset.NumberMax - origin.Value ? null : origin + at.Index;
         return !isAbsolute && (segment is null || from < metadata.Start)
             ? BrokerError.UnknownSegment(at.Topic, at.Segment)
             : new Location(topic.Value.PartitionId(at.Partition), segment, from);

@@ -36,8 +36,8 @@ internal sealed class MessageSizeLimits(Func<ClusterMetadata> metadata, int fram
     };
 
     private int Of(TopicMetadata? topic) =>
-        (topic?.IsMirror == true ? Limits.BatchBytesMax : topic?.Configuration.Extra.MessageBytesMax) is { } bytes && bytes > frameBytes
-            ? Math.Min(bytes, Limits.BatchBytesMax) + CommandBytesMax
+        (topic?.IsMirror == true ? BatchLimits.BytesMax : topic?.Configuration.Extra.MessageBytesMax) is { } bytes && bytes > frameBytes
+            ? Math.Min(bytes, BatchLimits.BytesMax) + CommandBytesMax
             : frameBytes;
 
     private sealed record Largest(object? Topics, int Bytes);

@@ -27,7 +27,7 @@ internal sealed class PartitionRotation
     /// <summary>Adds a topic's counter. Topic deletions are not tracked, so all counters are cleared when there are too many.</summary>
     private Turn Begin(TopicId topic)
     {
-        if (Interlocked.Increment(ref _begun) > Limits.ClusterTopicsMax)
+        if (Interlocked.Increment(ref _begun) > MetadataRules.TopicsMax)
         {
             _turns.Clear();
             _begun = 1;

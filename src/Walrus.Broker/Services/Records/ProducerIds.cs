@@ -42,7 +42,7 @@ internal sealed class ProducerIds(MetadataUpdater metadata)
     private async Task<BrokerError?> ReserveAsync()
     {
         await Task.Yield(); // Yields so that the rest runs outside the caller's lock.
-        Result<MetadataResult> reserved = await metadata.ProposeAsync(new ReserveProducers(Limits.ProducerIdBlock));
+        Result<MetadataResult> reserved = await metadata.ProposeAsync(new ReserveProducers(ProducerTransitions.IdBlock));
         if (reserved.Error is null)
         {
             Open(reserved.Value.Count);
@@ -61,7 +61,7 @@ internal sealed class ProducerIds(MetadataUpdater metadata)
         lock (_gate)
         {
             _next = first;
-            _end = first + Limits.ProducerIdBlock;
+            _end = first + ProducerTransitions.IdBlock;
         }
     }
 

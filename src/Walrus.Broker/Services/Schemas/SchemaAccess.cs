@@ -63,7 +63,7 @@ internal sealed class SchemaAccess(Authorizer authorizer, ClientSession session)
     {
         SchemaReference[] resolved =
         [
-            .. from sent in references.Take(Limits.SchemaReferencesMax + 1)
+            .. from sent in references.Take(SchemaCodec.ReferencesMax + 1)
                let subject = sent.Subject ?? ""
                let version = sent.Version > 0 ? sent.Version.Value : table.Subject(subject).Numbers(includesDeleted: false).LastOrDefault()
                select new SchemaReference(sent.Name ?? "", new SubjectVersion(subject, version)),

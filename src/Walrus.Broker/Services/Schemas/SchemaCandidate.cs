@@ -123,10 +123,10 @@ internal sealed class SchemaCandidate(SchemaTable table, string subject, SchemaC
     }
 
     private static BrokerError? CheckSize(SchemaContent content) =>
-        content.Bytes > Limits.SchemaBytesMax || content.References.Length > Limits.SchemaReferencesMax
+        content.Bytes > SchemaLimits.BytesMax || content.References.Length > SchemaCodec.ReferencesMax
             ? BrokerError.Of(
                 RegistryError.TooLarge,
-                $"the schema exceeds {Limits.SchemaBytesMax} bytes or {Limits.SchemaReferencesMax} references: split it into several "
+                $"the schema exceeds {SchemaLimits.BytesMax} bytes or {SchemaCodec.ReferencesMax} references: split it into several "
                     + "schemas")
             : null;
 
@@ -166,8 +166,8 @@ internal sealed class SchemaCandidate(SchemaTable table, string subject, SchemaC
         }
 
         bytes += SchemaBudget.DefaultBytes / 8;
-        return bytes > SchemaBudget.DefaultBytes || steps > Limits.SchemaStepsMax
-            ? new SchemaBudget(bytes, steps + Limits.SchemaStepsMax)
+        return bytes > SchemaBudget.DefaultBytes || steps > SchemaBudget.StepsMax
+            ? new SchemaBudget(bytes, steps + SchemaBudget.StepsMax)
             : null;
     }
 }

@@ -26,7 +26,7 @@ internal static class SchemaQueries
                 $"subject '{subject}' has a schema context prefix, and this registry does not support contexts")
         : SchemaSubject.IsValidName(subject) ? null
         : BrokerError.Of(RegistryError.InvalidSubject,
-            $"a subject name must have 1 to {Limits.SubjectBytesMax} bytes and no control characters");
+            $"a subject name must have 1 to {SchemaLimits.SubjectBytesMax} bytes and no control characters");
 
     public static BrokerError UnknownSubject(string subject) =>
         BrokerError.Of(RegistryError.SubjectNotFound, $"Subject '{subject}' not found.");
@@ -91,7 +91,7 @@ internal static class SchemaQueries
         return SourceOf(content, depth: 0);
 
         // Stop following references beyond the depth limit. The parser then rejects the schema.
-        SchemaSource SourceOf(SchemaContent of, int depth) => new(of.Type, of.Text, depth > Limits.SchemaDepthMax ? [] :
+        SchemaSource SourceOf(SchemaContent of, int depth) => new(of.Type, of.Text, depth > SchemaLimits.DepthMax ? [] :
         [
             .. from reference in of.References
                let target = table.SchemaOf(reference.Target)

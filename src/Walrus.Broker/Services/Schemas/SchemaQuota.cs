@@ -10,8 +10,8 @@ namespace Walrus.Broker.Services;
 internal static class SchemaQuota
 {
     /// <summary>A grant on one topic covers three subjects, which together must not fill the registry.</summary>
-    public const int SubjectBytesMax = Limits.SchemaRegistryBytesMax / 4;
-    public const int SubjectVersionsMax = Limits.SchemaVersionsMax / 10;
+    public const int SubjectBytesMax = SchemaLimits.RegistryBytesMax / 4;
+    public const int SubjectVersionsMax = SchemaLimits.VersionsMax / 10;
 
     /// <summary>Returns an error if the change grows a subject or the registry beyond its limit.</summary>
     public static BrokerError? Check(SchemaTable table, SchemaChange change, bool isNodeFull = false)
@@ -41,9 +41,9 @@ internal static class SchemaQuota
     }
 
     private static BrokerError? CheckTotal(SchemaTable table, long added) =>
-        added > 0 && table.ChargedBytes + added > Limits.SchemaRegistryBytesMax
+        added > 0 && table.ChargedBytes + added > SchemaLimits.RegistryBytesMax
             ? BrokerError.Of(
                 RegistryError.TooLarge,
-                $"the schema registry would exceed {Limits.SchemaRegistryBytesMax} bytes: permanently delete unused subjects")
+                $"the schema registry would exceed {SchemaLimits.RegistryBytesMax} bytes: permanently delete unused subjects")
             : null;
 }

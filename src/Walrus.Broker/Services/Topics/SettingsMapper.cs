@@ -79,7 +79,7 @@ internal static class SettingsMapper
 
         if (own.Extra.With(patch.Partitioner.Over(own.Extra.Partitioner)) is not { } extra)
         {
-            return Invalid($"the topic's settings would exceed {Limits.KeptSettingsCharsMax} characters");
+            return Invalid($"the topic's settings would exceed {ExtraTopicSettings.KeptSettingsCharsMax} characters");
         }
 
         own = own with

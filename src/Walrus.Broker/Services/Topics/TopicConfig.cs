@@ -25,7 +25,7 @@ internal sealed record TopicConfig(string Name, ConfigType Type, string Default,
     public const string MaxCompactionLag = "max.compaction.lag.ms";
 
     /// <summary>16 MiB, plus the offset and length fields that Kafka counts in a batch's size.</summary>
-    public const int MessageBytesMax = Limits.FrameBytesMax + 12;
+    public const int MessageBytesMax = FrameLimits.BytesMax + 12;
 
     private const string LongMax = "9223372036854775807";
 

@@ -13,14 +13,14 @@ internal readonly record struct ConfigOutcome(TopicConfiguration? Configuration,
 /// <summary>Translates between Kafka's topic settings and <see cref="TopicConfiguration"/>, without side effects.</summary>
 /// <param name="defaults">The cluster's defaults.</param>
 /// <param name="messageBytesMax">This node's default for <c>max.message.bytes</c>.</param>
-internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax = Limits.FrameBytesDefault)
+internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax = FrameLimits.BytesDefault)
 {
     private const long Unlimited = -1;
 
     /// <summary>The number of nodes, which caps the replication factor.</summary>
     private int Nodes { get; init; } = int.MaxValue;
 
-    public static TopicConfigs Of(ClusterMetadata state, int messageBytesMax = Limits.FrameBytesDefault) =>
+    public static TopicConfigs Of(ClusterMetadata state, int messageBytesMax = FrameLimits.BytesDefault) =>
         new(state.Configuration.TopicDefaults, messageBytesMax) { Nodes = PartitionReplicas.MembersOf(state) };
 
     /// <summary>The number of replicas that acknowledge a write. <see cref="MinInSyncRule"/> rejects a topic that asks for more.</summary>
@@ -134,7 +134,8 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
         return own.Extra.With(config.Name, value) is { } extra
             ? new ConfigOutcome(own with { Extra = extra }, KafkaError.None)
             : ConfigOutcome.Reject(
-                KafkaError.InvalidConfig, $"The settings exceed {Limits.KeptSettingsCharsMax} characters: shorten {config.Name}");
+                KafkaError.InvalidConfig,
+                $"The settings exceed {ExtraTopicSettings.KeptSettingsCharsMax} characters: shorten {config.Name}");
     }
 
     private static RetentionLimits LimitOf(TopicConfig config) => config.Name switch
@@ -149,8 +150,8 @@ internal sealed class TopicConfigs(TopicSettings defaults, int messageBytesMax =
     /// too large to store, means unlimited.
     /// </summary>
     private static RetentionBounds? BoundsOf(string? value) => Parse(value) is not { } number ? null : new(
-        number < 0 || number > Limits.RetentionAgeMax.TotalMilliseconds ? null : TimeSpan.FromMilliseconds(Math.Max(number, 1L)),
-        number is < 0 or > Limits.MetadataNumberMax ? null : Math.Max(number, 1));
+        number < 0 || number > EntryTimestamp.RetentionAgeMax.TotalMilliseconds ? null : TimeSpan.FromMilliseconds(Math.Max(number, 1L)),
+        number is < 0 or > Offset.NumberMax ? null : Math.Max(number, 1));
 
     private static long? Parse(string? value) => long.TryParse(value, CultureInfo.InvariantCulture, out long number) ? number : null;
 

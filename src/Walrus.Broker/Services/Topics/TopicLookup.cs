@@ -90,7 +90,7 @@ internal sealed class TopicLookup(IClusterView view, Func<CancellationToken, Val
     /// <summary>Applies every metadata change acknowledged before this call. False when the metadata leader is unreachable.</summary>
     public async ValueTask<bool> TryCatchUpAsync()
     {
-        using CancellationTokenSource timeout = new(Limits.TopicLookupMax, time);
+        using CancellationTokenSource timeout = new(MetadataLease.TopicLookupMax, time);
         try
         {
             return view.HasMajority && await catchUp(timeout.Token);

@@ -9,6 +9,12 @@ namespace Walrus.Broker.Services;
 /// </summary>
 internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
 {
+    /// <summary>Poll interval while a new topic waits for enough live nodes.</summary>
+    public static readonly TimeSpan PlacementPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>How long topic creation waits for enough live nodes before it fails.</summary>
+    public static readonly TimeSpan PlacementWaitMax = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
     private readonly HashSet<ImmutableArray<SegmentAssignment>> _pending = [];
 
@@ -24,7 +30,7 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
     /// <summary>
     /// Chooses replicas for new partitions, and counts them as pending until the caller calls <see cref="End"/>. <paramref name="copies"/>
     /// overrides the default replication factor. Returns null if there are still too few reachable nodes after
-    /// <see cref="Limits.PlacementWaitMax"/>.
+    /// <see cref="PlacementWaitMax"/>.
     /// </summary>
     public async ValueTask<ImmutableArray<SegmentAssignment>?> BeginAsync(int partitions, int? copies = null)
     {
@@ -36,12 +42,12 @@ internal sealed class TopicPlacer(IClusterView view, TimeProvider time)
                 return places;
             }
 
-            if (time.GetElapsedTime(began) >= Limits.PlacementWaitMax)
+            if (time.GetElapsedTime(began) >= PlacementWaitMax)
             {
                 return null;
             }
 
-            await Task.Delay(Limits.PlacementPause, time, CancellationToken.None);
+            await Task.Delay(PlacementPause, time, CancellationToken.None);
         }
     }
 

@@ -19,7 +19,8 @@ internal sealed partial class TopicService(
         BrokerError.Unavailable("too few nodes are reachable to place the partitions; retry later");
 
     private static readonly BrokerError SettingsTooLong =
-        InvalidConfig($"the topic's settings would exceed {Limits.KeptSettingsCharsMax} characters with its partitioner: shorten them");
+        InvalidConfig(
+            $"the topic's settings would exceed {ExtraTopicSettings.KeptSettingsCharsMax} characters with its partitioner: shorten them");
 
     private readonly TopicPlacer _placer = new(view, time);
 
@@ -126,7 +127,7 @@ internal sealed partial class TopicService(
         BrokerError exists = BrokerError.Invalid($"{ErrorTexts.TopicExists}: {name}");
         int nodes = view.State.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
         Result<TopicConfiguration> configuration = Apply(settings, TopicConfiguration.Default);
-        if (partitions is < 1 or > Limits.TopicPartitionsMax)
+        if (partitions is < 1 or > PartitionNumber.PartitionsMax)
         {
             return BrokerError.Invalid(ErrorTexts.InvalidPartitionCount);
         }
@@ -167,11 +168,11 @@ internal sealed partial class TopicService(
             return search.Error;
         }
 
-        if (total <= topic.Partitions.Length || total > Limits.TopicPartitionsMax)
+        if (total <= topic.Partitions.Length || total > PartitionNumber.PartitionsMax)
         {
             return BrokerError.Invalid(
                 $"{ErrorTexts.InvalidPartitionCount}: topic {name} has {topic.Partitions.Length} partitions; the new total must be higher, "
-                    + $"and at most {Limits.TopicPartitionsMax}");
+                    + $"and at most {PartitionNumber.PartitionsMax}");
         }
 
         return await AddPartitionsAsync(topic, total - topic.Partitions.Length, requested: null);

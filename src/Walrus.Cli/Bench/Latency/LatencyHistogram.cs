@@ -8,6 +8,9 @@ namespace Walrus.Cli.Bench.Latency;
 /// </summary>
 internal sealed class LatencyHistogram
 {
+    /// <summary>Highest latency that the histogram resolves.</summary>
+    public static readonly TimeSpan LatencyMax = TimeSpan.FromMinutes(2);
+
     /// <summary>
     /// The histogram precision for reported percentiles. Values are overestimated by less than 0.8 %, and a histogram takes 30 KB.
     /// </summary>
@@ -26,7 +29,7 @@ internal sealed class LatencyHistogram
     public LatencyHistogram(int bits)
     {
         _bits = bits;
-        _counts = new long[IndexOf(Limits.BenchLatencyMax.Ticks) + 1];
+        _counts = new long[IndexOf(LatencyMax.Ticks) + 1];
     }
 
     public long Count => _counts.Sum();
@@ -35,12 +38,12 @@ internal sealed class LatencyHistogram
     public TimeSpan Max => TimeSpan.FromTicks(Volatile.Read(ref _max));
 
     /// <summary>
-    /// Records a latency. Values outside the range from zero to <see cref="Limits.BenchLatencyMax"/> count in the first or last bucket.
+    /// Records a latency. Values outside the range from zero to <see cref="LatencyMax"/> count in the first or last bucket.
     /// </summary>
     public void Record(TimeSpan latency)
     {
         var ticks = Math.Max(0, latency.Ticks);
-        Interlocked.Increment(ref _counts[IndexOf(Math.Min(ticks, Limits.BenchLatencyMax.Ticks))]);
+        Interlocked.Increment(ref _counts[IndexOf(Math.Min(ticks, LatencyMax.Ticks))]);
         var max = Volatile.Read(ref _max);
         while (ticks > max)
         {

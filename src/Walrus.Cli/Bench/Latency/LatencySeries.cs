@@ -3,15 +3,18 @@ namespace Walrus.Cli.Bench.Latency;
 /// <summary>A latency time series, grouped by each operation's scheduled start. Thread-safe.</summary>
 internal sealed class LatencySeries(TimeSpan measured)
 {
+    /// <summary>Number of time intervals into which a benchmark run is divided for its plot.</summary>
+    public const int BenchIntervals = 120;
+
     private readonly LatencyHistogram[] _intervals =
-        [.. Enumerable.Range(0, Limits.BenchIntervals).Select(_ => new LatencyHistogram(LatencyHistogram.CoarseBits))];
+        [.. Enumerable.Range(0, BenchIntervals).Select(_ => new LatencyHistogram(LatencyHistogram.CoarseBits))];
 
     /// <summary>Records a latency. Ignores operations that started outside the measurement.</summary>
     public void Record(TimeSpan began, TimeSpan latency)
     {
         if (began >= TimeSpan.Zero && began < measured)
         {
-            _intervals[(int)(began.Ticks * (double)Limits.BenchIntervals / measured.Ticks)].Record(latency);
+            _intervals[(int)(began.Ticks * (double)BenchIntervals / measured.Ticks)].Record(latency);
         }
     }
 
@@ -20,7 +23,7 @@ internal sealed class LatencySeries(TimeSpan measured)
     [
         .. _intervals.Select((interval, number) =>
             new LatencyInterval(
-                measured * (number / (double)Limits.BenchIntervals),
+                measured * (number / (double)BenchIntervals),
                 interval.Count,
                 interval.AtQuantile(0.5),
                 interval.AtQuantile(0.99),

@@ -1,4 +1,5 @@
 using Walrus.Cli.Bench.Run;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Nodes;
@@ -6,7 +7,10 @@ namespace Walrus.Cli.Bench.Nodes;
 /// <summary>Samples the metrics of all nodes during the measurement.</summary>
 internal sealed class ClusterUsageMonitor : IDisposable
 {
-    private readonly HttpClient _http = new() { Timeout = Limits.CliConnectTimeout };
+    /// <summary>Sampling interval for node resource usage.</summary>
+    public static readonly TimeSpan NodeInterval = TimeSpan.FromSeconds(1);
+
+    private readonly HttpClient _http = new() { Timeout = CommandSession.CliConnectTimeout };
     private readonly NodeWatch[] _nodes;
     private readonly TimeProvider _time;
 
@@ -29,7 +33,7 @@ internal sealed class ClusterUsageMonitor : IDisposable
         while (_time.GetTimestamp() < window.Ends)
         {
             await LookAsync();
-            var next = _time.GetTimestamp() + (long)(Limits.BenchNodeInterval.TotalSeconds * _time.TimestampFrequency);
+            var next = _time.GetTimestamp() + (long)(NodeInterval.TotalSeconds * _time.TimestampFrequency);
             await UntilAsync(() => next, () => window.Ends);
         }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Walrus.Cli.Bench.Run;
 using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 using Walrus.Protocol;
@@ -9,25 +10,40 @@ namespace Walrus.Cli.Bench.Plan;
 /// <summary>The command-line options of <c>bench</c>. Each is validated when it is parsed.</summary>
 internal sealed class BenchOptions
 {
+    /// <summary>Maximum benchmark connections. Matches the default of <c>--max-connections</c>.</summary>
+    public const int ConnectionsMax = 10_000;
+
+    /// <summary>Maximum requests in flight per connection.</summary>
+    public const int DepthMax = 1_024;
+
+    /// <summary>Maximum topics per benchmark.</summary>
+    public const int TopicsMax = 2_000;
+
+    /// <summary>Maximum target rate in operations per second.</summary>
+    public const int RateMax = 10_000_000;
+
+    /// <summary>Maximum entries preloaded for a consumer benchmark.</summary>
+    public const int EntriesMax = 100_000_000;
+
     private readonly Option<ServerAddress[]> _nodes =
         Addresses("--node", "Broker to connect to. Repeat to spread connections round-robin (default: --addr)");
     private readonly Option<ServerAddress[]> _http =
         Addresses("--http", "HTTP address of a node whose CPU and memory usage to report. Repeatable (default: none)");
     private readonly Option<long?> _connections =
-        Number("--connections", "Number of connections (default: 8)", Limits.BenchConnectionsMax, "-c");
-    private readonly Option<long?> _depth = Number("--depth", "Requests in flight per connection (default: 1)", Limits.BenchDepthMax, "-d");
+        Number("--connections", "Number of connections (default: 8)", ConnectionsMax, "-c");
+    private readonly Option<long?> _depth = Number("--depth", "Requests in flight per connection (default: 1)", DepthMax, "-d");
     private readonly Option<long?> _size = Arguments.Number(
-        "--size", "Record size in bytes (default: 100)", "BYTES", Limits.BenchEntryBytesMin, Limits.BenchEntryBytesMax, "-s");
-    private readonly Option<long?> _topics = Number("--topics", "Number of topics (default: 1)", Limits.BenchTopicsMax);
-    private readonly Option<long?> _partitions = Number("--partitions", "Partitions per topic (default: 1)", Limits.TopicPartitionsMax);
+        "--size", "Record size in bytes (default: 100)", "BYTES", StampedEntry.BytesMin, StampedEntry.BytesMax, "-s");
+    private readonly Option<long?> _topics = Number("--topics", "Number of topics (default: 1)", TopicsMax);
+    private readonly Option<long?> _partitions = Number("--partitions", "Partitions per topic (default: 1)", PartitionNumber.PartitionsMax);
     private readonly Option<long?> _batch = Number(
         "--batch",
         "Records per operation. Above 1, uses PRODUCE and TAKE instead of PUT and GET (default: 1)",
-        Limits.BenchBatchEntriesMax);
+        BenchLoad.BenchBatchEntriesMax);
     private readonly Option<long?> _rate =
-        Number("--rate", "Total operations per second, sent on a fixed schedule (default: as fast as possible)", Limits.BenchRateMax);
+        Number("--rate", "Total operations per second, sent on a fixed schedule (default: as fast as possible)", RateMax);
     private readonly Option<long?> _entries =
-        Number("--entries", "Records to write before the consume workload starts (default: 200000)", Limits.BenchEntriesMax);
+        Number("--entries", "Records to write before the consume workload starts (default: 200000)", EntriesMax);
     private readonly Option<AckMode?> _acks = new("--acks")
     {
         Description = "Acknowledgement mode of the benchmark topics (default: the cluster's)",

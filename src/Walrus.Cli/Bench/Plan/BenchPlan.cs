@@ -1,3 +1,4 @@
+using Walrus.Cli.Bench.Run;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -6,6 +7,12 @@ namespace Walrus.Cli.Bench.Plan;
 /// <summary>The benchmark parameters, validated by <see cref="Problem"/>.</summary>
 internal sealed record BenchPlan
 {
+    /// <summary>Maximum requests in flight across all connections.</summary>
+    public const int LanesMax = 65_536;
+
+    /// <summary>Maximum benchmark duration.</summary>
+    public static readonly TimeSpan DurationMax = TimeSpan.FromHours(12);
+
     public required BenchWorkload Workload { get; init; }
 
     /// <summary>The nodes to which connections are assigned round-robin.</summary>
@@ -82,12 +89,12 @@ internal sealed record BenchPlan
         if (!Walrus.TopicName.TryParse(TopicName(Topics - 1), out _))
         {
             return $"--name: '{Name}' plus a numeric suffix is not a topic name: "
-                + $"use 1 to {Limits.NameCharsMax} bytes without white space and control characters";
+                + $"use 1 to {NameRules.CharsMax} bytes without white space and control characters";
         }
 
-        if ((long)Connections * Depth > Limits.BenchLanesMax)
+        if ((long)Connections * Depth > LanesMax)
         {
-            return $"--connections times --depth must be at most {Limits.BenchLanesMax}";
+            return $"--connections times --depth must be at most {LanesMax}";
         }
 
         if (Workload == BenchWorkload.Mixed && Connections < 2)
@@ -95,13 +102,13 @@ internal sealed record BenchPlan
             return "the 'mixed' workload needs at least 2 --connections: half produce and half consume";
         }
 
-        if ((long)EntryBytes * Batch > Limits.BenchEntryBytesMax)
+        if ((long)EntryBytes * Batch > StampedEntry.BytesMax)
         {
-            return $"--size times --batch must be at most {Limits.BenchEntryBytesMax} bytes, because each batch is sent as one request";
+            return $"--size times --batch must be at most {StampedEntry.BytesMax} bytes, because each batch is sent as one request";
         }
 
-        return Duration > Limits.BenchDurationMax || WarmUp > Limits.BenchDurationMax
-            ? $"--duration and --warm-up must be at most {Limits.BenchDurationMax.TotalHours} hours"
+        return Duration > DurationMax || WarmUp > DurationMax
+            ? $"--duration and --warm-up must be at most {DurationMax.TotalHours} hours"
             : null;
     }
 }

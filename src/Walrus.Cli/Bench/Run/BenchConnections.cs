@@ -1,4 +1,5 @@
 using Walrus.Cli.Bench.Plan;
+using Walrus.Cli.Infrastructure;
 using Walrus.Client;
 
 namespace Walrus.Cli.Bench.Run;
@@ -52,8 +53,8 @@ internal sealed class BenchConnections : IAsyncDisposable
         Host = node.Host,
         Port = node.Port,
         RequestTimeout = plan.Timeout,
-        ConnectTimeout = plan.Timeout < Limits.CliConnectTimeout ? plan.Timeout : Limits.CliConnectTimeout,
-        MaxInFlight = Math.Max(plan.Depth, Limits.ClientInFlightRequestsDefault),
+        ConnectTimeout = plan.Timeout < CommandSession.CliConnectTimeout ? plan.Timeout : CommandSession.CliConnectTimeout,
+        MaxInFlight = Math.Max(plan.Depth, WalrusClientOptions.InFlightRequestsDefault),
         TimeProvider = time,
         Security = plan.Security,
     });

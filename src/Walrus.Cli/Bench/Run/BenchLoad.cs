@@ -8,6 +8,12 @@ namespace Walrus.Cli.Bench.Run;
 /// </summary>
 internal sealed class BenchLoad
 {
+    /// <summary>Maximum entries per benchmark operation. Equals the most that one native consumer group request can return.</summary>
+    public const int BenchBatchEntriesMax = 1_000;
+
+    /// <summary>Backoff after an error or an empty read.</summary>
+    public static readonly TimeSpan BenchPause = TimeSpan.FromMilliseconds(5);
+
     /// <summary>The consumer group for batch reads.</summary>
     public const string Group = "bench";
 
@@ -165,7 +171,7 @@ internal sealed class BenchLoad
             try
             {
                 var isLast = _isPut;
-                var batch = await client.TakeBatchAsync(_names[topic], Group, Limits.BenchBatchEntriesMax, Wait, CancellationToken.None);
+                var batch = await client.TakeBatchAsync(_names[topic], Group, BenchBatchEntriesMax, Wait, CancellationToken.None);
                 if (isLast && batch.Count == 0)
                 {
                     return;
@@ -218,5 +224,5 @@ internal sealed class BenchLoad
     }
 
     private async Task PauseAsync(CancellationToken stop) =>
-        await Task.Delay(Limits.BenchPause, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(BenchPause, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

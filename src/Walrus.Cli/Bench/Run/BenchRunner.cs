@@ -80,7 +80,7 @@ internal sealed class BenchRunner(CommandSession session, BenchPlan plan, bool i
         var time = session.Time;
         while (!load.IsCompleted && !window.IsDrained(time.GetTimestamp()) && !_leave.IsCancellationRequested)
         {
-            await Task.WhenAny(load, Task.Delay(Limits.BenchNodeInterval, time, CancellationToken.None));
+            await Task.WhenAny(load, Task.Delay(ClusterUsageMonitor.NodeInterval, time, CancellationToken.None));
         }
 
         if (!load.IsCompleted)

@@ -1,4 +1,5 @@
 using Walrus.Cli.Bench.Plan;
+using Walrus.Cli.Import;
 using Walrus.Client;
 using Walrus.Protocol;
 
@@ -36,7 +37,7 @@ internal sealed class BenchTopics(BenchPlan plan, WalrusClient client)
             var left = (plan.Entries / plan.Topics) + (topic < plan.Entries % plan.Topics ? 1 : 0);
             while (left > 0)
             {
-                var some = Math.Min(left, Limits.ImportWindowLines);
+                var some = Math.Min(left, LineBatch.WindowLines);
                 var result = await client.PutBatchAsync(plan.TopicName(topic), [.. Enumerable.Repeat(entry, some)], cancellationToken);
                 result.ThrowIfFailed();
                 left -= some;

@@ -3,6 +3,9 @@ namespace Walrus.Cli.Bench.Run;
 /// <summary>The measurement interval after the warm-up, in clock timestamps. Thread-safe.</summary>
 internal sealed class BenchWindow
 {
+    /// <summary>How long to wait for outstanding responses after a run. Later responses count as missing.</summary>
+    public static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(10);
+
     private readonly TimeProvider _time;
     private long _ends;
 
@@ -29,7 +32,7 @@ internal sealed class BenchWindow
     public bool Contains(long timestamp) => timestamp >= Begins && timestamp < Ends;
 
     /// <summary>Whether the grace period has ended in which in-flight operations may complete after the measurement.</summary>
-    public bool IsDrained(long now) => now > Ends + TicksOf(Limits.BenchDrainMax);
+    public bool IsDrained(long now) => now > Ends + TicksOf(DrainMax);
 
     /// <summary>Ends the measurement early.</summary>
     public void Close() => Interlocked.Exchange(ref _ends, Math.Min(Ends, _time.GetTimestamp()));

@@ -9,6 +9,9 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start)
 {
+    /// <summary>Prefetch size per cursor.</summary>
+    public const int CursorReadAheadBytes = 256 * 1024;
+
     private const string CoordinatorChanging = "the cursor's coordinator is changing";
 
     private readonly ArrayBufferWriter<byte> _record = new();
@@ -121,7 +124,7 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
     private async Task<bool> ReadAsync()
     {
         int waiting = _turns.CountNext();
-        PartitionRead read = await _reads.ReadAsync(_key.Partition.Number, _next, Limits.CursorReadAheadBytes, owner.Over);
+        PartitionRead read = await _reads.ReadAsync(_key.Partition.Number, _next, CursorReadAheadBytes, owner.Over);
 
         // Take the metadata after the read, so that it covers every segment that was read.
         PartitionMetadata? partition = owner.Context.View.State.FindPartition(_key.Partition);
@@ -306,7 +309,9 @@ internal sealed class ActiveCursor(CursorCoordinator owner, CursorPosition start
         : "saving the consumer position was not acknowledged; the cursor may have moved");
 
     private static CursorRpcResponse TooMany() =>
-        new(CursorStatus.Refused, Reason: $"the coordinator has reached its limit of {Limits.CursorsPerOwnerMax} cursors; delete some");
+        new(
+            CursorStatus.Refused,
+            Reason: $"the coordinator has reached its limit of {CursorCoordinator.CursorsPerOwnerMax} cursors; delete some");
 
     private static void Complete(List<QueuedCursorRequest> turns, in CursorRpcResponse response)
     {

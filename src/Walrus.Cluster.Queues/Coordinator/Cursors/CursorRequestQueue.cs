@@ -3,6 +3,12 @@ namespace Walrus.Cluster;
 /// <summary>The FIFO request queue of one cursor. Also tracks whether the loop that serves these requests is running.</summary>
 internal sealed class CursorRequestQueue(TimeProvider time)
 {
+    /// <summary>Maximum queued requests per cursor.</summary>
+    public const int TurnsMax = 16_384;
+
+    /// <summary>Idle time after which a cursor's prefetched entries are discarded.</summary>
+    public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
     private readonly Queue<QueuedCursorRequest> _waiting = [];
     private long _touchedAt = time.GetTimestamp();
@@ -30,7 +36,7 @@ internal sealed class CursorRequestQueue(TimeProvider time)
             }
 
             _touchedAt = time.GetTimestamp();
-            if (_waiting.Count < Limits.CursorTurnsMax)
+            if (_waiting.Count < TurnsMax)
             {
                 _waiting.Enqueue(turn);
                 begins = !_isServed;
@@ -40,7 +46,7 @@ internal sealed class CursorRequestQueue(TimeProvider time)
         }
 
         turn.Complete(
-            CursorRpcResponse.Unmoved($"too many concurrent reads: {Limits.CursorTurnsMax} requests are already waiting for the cursor"));
+            CursorRpcResponse.Unmoved($"too many concurrent reads: {TurnsMax} requests are already waiting for the cursor"));
         return true;
     }
 
@@ -69,12 +75,12 @@ internal sealed class CursorRequestQueue(TimeProvider time)
     /// <summary>Dequeues a seek or position request. Returns null if it was cancelled.</summary>
     public QueuedCursorRequest? TakeOther() => Take(1, isNext: false) is [QueuedCursorRequest turn] ? turn : null;
 
-    /// <summary>Closes the queue if it has been idle for <see cref="Limits.CursorIdleMax"/>.</summary>
+    /// <summary>Closes the queue if it has been idle for <see cref="IdleMax"/>.</summary>
     public bool TryCloseIdle()
     {
         lock (_gate)
         {
-            _isClosed |= !_isServed && Answered.IsCompleted && time.GetElapsedTime(_touchedAt) >= Limits.CursorIdleMax;
+            _isClosed |= !_isServed && Answered.IsCompleted && time.GetElapsedTime(_touchedAt) >= IdleMax;
             return _isClosed;
         }
     }

@@ -6,6 +6,9 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class ReadAheadShare(ReadAheadBudget node) : IDisposable
 {
+    /// <summary>Maximum prefetched bytes per node. Above it, cursors read one entry at a time.</summary>
+    public const long CursorReadAheadBytesMax = 64L * 1024 * 1024;
+
     private readonly Lock _gate = new();
     private long _bytes;
     private bool _isOver;
@@ -46,7 +49,7 @@ internal sealed class ReadAheadBudget
     /// Returns how many bytes to prefetch: <paramref name="usual"/>, or 1 (the smallest read) while the node's prefetch memory limit is
     /// reached.
     /// </summary>
-    public int ReadBytes(int usual) => Bytes < Limits.CursorReadAheadBytesMax ? usual : 1;
+    public int ReadBytes(int usual) => Bytes < ReadAheadShare.CursorReadAheadBytesMax ? usual : 1;
 
     public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
 }

@@ -5,7 +5,7 @@ internal sealed class ReadPrefetcher(
     CursorCoordinator owner, TopicId topic, Func<PartitionNumber, Offset, int, CancellationToken, ValueTask<PartitionRead>> read)
 {
     private const int PartitionsMax = 8;
-    private const int Bytes = Limits.GroupAnswerBytes;
+    private const int Bytes = QueueRpcRequest.GroupAnswerBytes;
 
     private readonly Dictionary<PartitionNumber, (Offset At, Task<PartitionRead> Read)> _started = [];
 
@@ -13,7 +13,7 @@ internal sealed class ReadPrefetcher(
     public void Start(PartitionNumber partition, Offset at)
     {
         if (_started.Count < PartitionsMax && !_started.ContainsKey(partition)
-            && owner.Context.Budget.Bytes < Limits.CursorReadAheadBytesMax / 2)
+            && owner.Context.Budget.Bytes < ReadAheadShare.CursorReadAheadBytesMax / 2)
         {
             owner.ReadAhead.Add(Bytes);
             CancellationToken over = owner.Over;

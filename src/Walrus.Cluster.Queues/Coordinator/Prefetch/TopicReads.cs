@@ -8,6 +8,12 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool areBorrowed)
 {
+    /// <summary>How long a consumer read waits for one partition before it tries the topic's other partitions.</summary>
+    public static readonly TimeSpan PartitionReadPatience = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>How long a consumer read waits for a partition that is known to respond slowly, before it tries other partitions.</summary>
+    public static readonly TimeSpan SlowPartitionReadPatience = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<PartitionNumber, (Offset At, Task<PartitionRead> Read)> _late = [];
     private readonly HashSet<PartitionNumber> _slow = []; // Partitions that get the longer timeout.
 
@@ -40,7 +46,7 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
             brought.Buffer?.Release();
         }
 
-        TimeSpan timeout = _slow.Contains(partition) ? Limits.SlowPartitionReadPatience : Limits.PartitionReadPatience;
+        TimeSpan timeout = _slow.Contains(partition) ? SlowPartitionReadPatience : PartitionReadPatience;
         Task<PartitionRead> read = Prefetcher.ReadAsync(partition, at, owner.Context.Budget.ReadBytes(bytesMax), cancellationToken);
         if (read.IsCompleted || owner.Context.View.State.FindTopic(topic) is { Partitions.Length: 1 })
         {
@@ -51,7 +57,7 @@ internal sealed class TopicReads(CursorCoordinator owner, TopicId topic, bool ar
         try
         {
             PartitionRead brought = await read.WaitAsync(timeout, owner.Context.Time, cancellationToken);
-            if (owner.Context.Time.GetElapsedTime(began) < Limits.PartitionReadPatience)
+            if (owner.Context.Time.GetElapsedTime(began) < PartitionReadPatience)
             {
                 _slow.Remove(partition);
             }

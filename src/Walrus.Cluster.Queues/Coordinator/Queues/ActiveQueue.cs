@@ -9,6 +9,18 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class ActiveQueue
 {
+    /// <summary>
+    /// Idle time after which a coordinator unloads a consumer group that has no records in flight. The group's counts of delivery attempts
+    /// are then lost.
+    /// </summary>
+    public static readonly TimeSpan GroupIdleMax = TimeSpan.FromMinutes(10);
+
+    /// <summary>
+    /// How soon a consumer group searches again for records to deliver, if its last search may have missed some, for example because a read
+    /// failed.
+    /// </summary>
+    public static readonly TimeSpan GroupWatchPause = TimeSpan.FromMilliseconds(50);
+
     private readonly QueueContext _queue;
     private readonly QueueDeliveries _deliveries;
     private readonly QueueCaches _caches;
@@ -68,10 +80,10 @@ internal sealed class ActiveQueue
             _touchedAt = _queue.Now;
             if (turn.Question.IsForEntries)
             {
-                if (_polls.Count >= Limits.CursorTurnsMax)
+                if (_polls.Count >= CursorRequestQueue.TurnsMax)
                 {
                     turn.Complete(QueueRpcResponse.Unmoved(
-                        $"{Limits.CursorTurnsMax} requests are already waiting for the group, which is the limit; retry later"));
+                        $"{CursorRequestQueue.TurnsMax} requests are already waiting for the group, which is the limit; retry later"));
                     return true;
                 }
 
@@ -106,7 +118,7 @@ internal sealed class ActiveQueue
 
     /// <summary>
     /// Frees the read cache if the group is idle. Also closes an idle group if its topic is deleted, or if it has nothing in flight after
-    /// <see cref="Limits.GroupIdleMax"/>. Returns true if the group was closed.
+    /// <see cref="GroupIdleMax"/>. Returns true if the group was closed.
     /// </summary>
     public bool TryRetire()
     {
@@ -119,14 +131,14 @@ internal sealed class ActiveQueue
             }
 
             TimeSpan idle = _queue.Now - _touchedAt;
-            if (_isServed || idle < Limits.CursorIdleMax)
+            if (_isServed || idle < CursorRequestQueue.IdleMax)
             {
                 return false;
             }
 
             ClearCaches();
             _ledger.Advance();
-            bool isOver = _queue.FindTopic() is null || (idle >= Limits.GroupIdleMax && _deliveries.InFlight == 0 && !HasStoredState);
+            bool isOver = _queue.FindTopic() is null || (idle >= GroupIdleMax && _deliveries.InFlight == 0 && !HasStoredState);
             if (!isOver || !_writer.HasSettled)
             {
                 return false;
@@ -196,7 +208,7 @@ internal sealed class ActiveQueue
             bool wasLate = unsent.Late.BinarySearch(index) >= 0;
             if (!wasLate)
             {
-                successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, _queue.Now + Limits.RouteWaitMax);
+                successor.Of(receipt.Partition).Resume(receipt.Offset, receipt.Stamp, _queue.Now + ClusterTimeouts.RouteWaitMax);
             }
         }
     }
@@ -255,7 +267,7 @@ internal sealed class ActiveQueue
 
             _ledger.Advance();
             _dispatcher.BeginRound();
-            bool isFull = _deliveries.Tracked >= Limits.GroupInFlightMax || _queue.Node.Groups.RoomFor(_deliveries.Tracked) == 0;
+            bool isFull = _deliveries.Tracked >= QueueLimits.InFlightMax || _queue.Node.Groups.RoomFor(_deliveries.Tracked) == 0;
             return _polls.SelectNext(isFull);
         }
     }
@@ -279,12 +291,12 @@ internal sealed class ActiveQueue
             }
 
             timeout = due - _queue.Now;
-            if (_deliveries.Tracked < Limits.GroupInFlightMax && !_deliveries.IsPaused)
+            if (_deliveries.Tracked < QueueLimits.InFlightMax && !_deliveries.IsPaused)
             {
                 watch = _caches.Idle.Watch;
-                if (_dispatcher.IsIncomplete && timeout > Limits.GroupWatchPause)
+                if (_dispatcher.IsIncomplete && timeout > GroupWatchPause)
                 {
-                    timeout = Limits.GroupWatchPause;
+                    timeout = GroupWatchPause;
                 }
             }
         }

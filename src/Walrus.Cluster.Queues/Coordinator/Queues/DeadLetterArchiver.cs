@@ -24,7 +24,7 @@ internal sealed class DeadLetterArchiver(QueueContext queue, QueueLedger ledger)
 
     private async Task RunAsync()
     {
-        Backoff backoff = new(Limits.GroupWatchPause, Limits.RouteWaitMax, static () => 0);
+        Backoff backoff = new(ActiveQueue.GroupWatchPause, ClusterTimeouts.RouteWaitMax, static () => 0);
         try
         {
             while (TakeDead() is var (batches, stored))

@@ -60,7 +60,7 @@ internal sealed class IdlePartitions(CoordinatorContext context, TopicId topic)
     public async Task<PartitionNumber[]> TakeUnconfirmedAsync(IReadOnlyList<PartitionNumber> partitions, CancellationToken over)
     {
         Task<Offset?>[] queries = [.. partitions.Select(number => context.FindEnd(new PartitionId(topic, number), over).AsTask())];
-        await Task.WhenAll(queries).WaitAsync(Limits.PartitionReadPatience, context.Time, over).Quietly();
+        await Task.WhenAll(queries).WaitAsync(TopicReads.PartitionReadPatience, context.Time, over).Quietly();
         List<PartitionNumber> unconfirmed = [];
         foreach ((PartitionNumber partition, Task<Offset?> query) in partitions.Zip(queries))
         {

@@ -127,7 +127,7 @@ internal sealed class OperatorRequests(QueueContext queue, QueueLedger ledger)
 
         long added = after.Above.Count - before.Above.Count;
         bool fits = after.Above.Count <= LetterGroups.RangesMax
-            && (after.Above.Count <= Limits.GroupInFlightMax || queue.Node.MayAddGroup(added * LetterGroups.RangeBytes));
+            && (after.Above.Count <= QueueLimits.InFlightMax || queue.Node.MayAddGroup(added * LetterGroups.RangeBytes));
         if (added <= 0 || fits)
         {
             return null;

@@ -6,7 +6,7 @@ namespace Walrus.Cluster;
 internal sealed class QueueBudget
 {
     /// <summary>The last third is only for each group's first records, so that large groups cannot block the others.</summary>
-    private const int Reserve = Limits.GroupsInFlightMax / 3;
+    private const int Reserve = StateBudgets.GroupsInFlightMax / 3;
     private const int ReservePerGroup = 64;
 
     private long _entries;
@@ -15,7 +15,7 @@ internal sealed class QueueBudget
     /// <summary>
     /// How many more records this node's consumer groups may deliver before they reach the node-wide limit on unacknowledged records.
     /// </summary>
-    public int Room => (int)Math.Clamp(Limits.GroupsInFlightMax - Volatile.Read(ref _entries), 0, Limits.GroupsInFlightMax);
+    public int Room => (int)Math.Clamp(StateBudgets.GroupsInFlightMax - Volatile.Read(ref _entries), 0, StateBudgets.GroupsInFlightMax);
 
     /// <summary>Reports the limit in metrics and logs.</summary>
     public StateBudget Total { get; set; } = StateBudget.Unlimited;
@@ -23,7 +23,7 @@ internal sealed class QueueBudget
     public long Bytes => Volatile.Read(ref _entries) * StateBudgets.DeliveryBytes;
 
     /// <summary>True while the reasons of all failed records would take at most about 20 MiB.</summary>
-    public bool HasMemoryForReasons => Volatile.Read(ref _entries) < 2 * Limits.GroupInFlightMax;
+    public bool HasMemoryForReasons => Volatile.Read(ref _entries) < 2 * QueueLimits.InFlightMax;
 
     /// <summary>How many more records a group may deliver if it has <paramref name="tracked"/> unacknowledged ones.</summary>
     public int RoomFor(int tracked)

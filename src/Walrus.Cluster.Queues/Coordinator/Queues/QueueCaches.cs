@@ -6,7 +6,7 @@ internal sealed class QueueCaches(CursorCoordinator owner, TopicId topic)
     public QueueEntries Entries { get; } = new(owner, topic);
 
     /// <summary>An ordered queue delivers behind its scan, and must not evict the scan's read.</summary>
-    public QueueEntries Rereads { get; } = new(owner, topic, Limits.GroupAnswerBytes / 8);
+    public QueueEntries Rereads { get; } = new(owner, topic, QueueRpcRequest.GroupAnswerBytes / 8);
 
     public IdlePartitions Idle { get; } = new(owner.Context, topic);
 

@@ -193,14 +193,14 @@ internal sealed class QueueDispatcher(QueueContext queue, QueueLedger ledger, Wa
         }
 
         bool mustWait = _deliveries.MustWait(request.Member) || YieldsToLastAttempts(request);
-        int room = mustWait ? 0 : Math.Min(request.EntriesMax, Limits.GroupInFlightMax - _deliveries.InFlight);
+        int room = mustWait ? 0 : Math.Min(request.EntriesMax, QueueLimits.InFlightMax - _deliveries.InFlight);
         if (_deliveries.OrdersByKey)
         {
             return (room, room); // A record counts against the limits from its scan.
         }
 
         int tracked = _deliveries.Tracked;
-        int freshWanted = Math.Min(room, Limits.GroupInFlightMax - tracked);
+        int freshWanted = Math.Min(room, QueueLimits.InFlightMax - tracked);
         return (room, queue.Node.Groups.Fit(freshWanted, tracked));
     }
 

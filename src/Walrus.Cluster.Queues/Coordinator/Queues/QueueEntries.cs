@@ -14,7 +14,7 @@ internal readonly record struct FoundEntry(PartitionReadStatus Status, Entry? En
 /// A group's read cache. Keeps the result of one read per partition until its last record has been looked up. Record values stay in pooled
 /// buffers, which callers retain through <see cref="ValueHolds"/>. Not thread-safe.
 /// </summary>
-internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int readBytes = Limits.GroupAnswerBytes)
+internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int readBytes = QueueRpcRequest.GroupAnswerBytes)
 {
     private const int EntryBytes = 96; // Estimated heap overhead per record.
 
@@ -103,7 +103,7 @@ internal sealed class QueueEntries(CursorCoordinator owner, TopicId topic, int r
     public void Prefetch(PartitionNumber partition)
     {
         if (_read.TryGetValue(partition, out CachedRead? kept)
-            && kept.Read.Entries.Sum(static entry => (long)EntryBytes + entry.Value.Length) >= Limits.GroupAnswerBytes / 2)
+            && kept.Read.Entries.Sum(static entry => (long)EntryBytes + entry.Value.Length) >= QueueRpcRequest.GroupAnswerBytes / 2)
         {
             _reads.Prefetcher.Start(partition, kept.Last.Next);
         }

@@ -146,7 +146,7 @@ internal sealed class QueueLedger
     public void Acknowledge(ClusterMetadata state, AckedRuns done, PendingQueueRequest? turn, QueueRpcResponse response)
     {
         ImmutableArray<AckedPart> parts = done.ToParts(partition => Renew(state, partition, out _));
-        bool wasFull = _deliveries.Tracked >= Limits.GroupInFlightMax;
+        bool wasFull = _deliveries.Tracked >= QueueLimits.InFlightMax;
         foreach (AckedPart part in parts)
         {
             _deliveries.Acknowledge(part);

@@ -28,5 +28,5 @@ internal sealed class QueueUsage(CursorCoordinator owner)
 
     /// <summary>True if an ordered queue may keep the scanned record in memory until its key is free.</summary>
     public bool MayCache(Entry record) =>
-        _cachedBytes + record.Value.Length < CachedBytesMax && owner.Context.Budget.Bytes < Limits.CursorReadAheadBytesMax / 2;
+        _cachedBytes + record.Value.Length < CachedBytesMax && owner.Context.Budget.Bytes < ReadAheadShare.CursorReadAheadBytesMax / 2;
 }

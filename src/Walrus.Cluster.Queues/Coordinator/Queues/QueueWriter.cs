@@ -122,7 +122,7 @@ internal sealed class QueueWriter(CursorCoordinator owner, QueueKey key)
                 return Task.FromException<AppendOutcome>(e); // Handled like an asynchronous failure.
             }
 
-            await Task.Delay(Limits.RoutePauseMin, owner.Context.Time, CancellationToken.None);
+            await Task.Delay(ClusterTimeouts.RoutePauseMin, owner.Context.Time, CancellationToken.None);
         }
 
         return null;

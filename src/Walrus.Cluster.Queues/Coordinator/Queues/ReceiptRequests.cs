@@ -84,7 +84,7 @@ internal sealed class ReceiptRequests(QueueContext queue, QueueLedger ledger, Wa
     public void Reject(PendingQueueRequest turn, HashSet<(PartitionNumber, Offset)> missing)
     {
         int tracked = _deliveries.Tracked;
-        int room = Math.Min(Limits.GroupInFlightMax - tracked, queue.Node.Groups.RoomFor(tracked));
+        int room = Math.Min(QueueLimits.InFlightMax - tracked, queue.Node.Groups.RoomFor(tracked));
         ImmutableArray<int>.Builder late = ImmutableArray.CreateBuilder<int>();
         foreach ((int index, DeliveryReceipt receipt) in turn.Question.Receipts.Index())
         {
@@ -175,7 +175,7 @@ internal sealed class ReceiptRequests(QueueContext queue, QueueLedger ledger, Wa
 
         Deliveries part = _deliveries.Of(receipt.Partition);
         ReceiptVerdict verdict = part.Judge(receipt.Offset, receipt.Stamp);
-        bool isOneTooMany = receipt.Offset >= part.Next && part.Acked.Above.Count >= Limits.GroupInFlightMax;
+        bool isOneTooMany = receipt.Offset >= part.Next && part.Acked.Above.Count >= QueueLimits.InFlightMax;
         return verdict == ReceiptVerdict.Good && isOneTooMany ? ReceiptVerdict.Late : verdict;
     }
 }

@@ -41,7 +41,7 @@ internal sealed class FailoverBacklog
         return changed.Length;
 
         TimeSpan Silence(NodeId id) => !nodes.TryGetValue(id, out UnreachableNode node) ? TimeSpan.Zero
-            : node.HasFailed ? Limits.LeaderSilenceMax
+            : node.HasFailed ? ClusterTimeouts.LeaderSilenceMax
             : TimeSpan.FromTicks(1);
     }
 

@@ -10,6 +10,15 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class FailoverController : IDisposable
 {
+    /// <summary>The maximum number of segments that the controller fails over concurrently.</summary>
+    private const int SealsAtOnceMax = 512;
+
+    /// <summary>Failover check interval when the cluster is healthy.</summary>
+    public static readonly TimeSpan RestInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Interval between failover checks while a node is unreachable or a segment's failover is waiting to be retried.</summary>
+    private static readonly TimeSpan FailoverInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly IClusterView _view;
     private readonly Func<bool> _leads;
     private readonly Meter _meter;
@@ -32,11 +41,11 @@ internal sealed class FailoverController : IDisposable
         _leads = leads;
         _meter = view.Meters.Create(FailoverLog.MeterName);
         _log = new FailoverLog(loggers.CreateLogger<FailoverController>(), _meter);
-        _loop = new TriggeredLoop(Limits.FailoverRestInterval, time);
+        _loop = new TriggeredLoop(RestInterval, time);
         _silence = new FailureDetector(view, time) { Changed = Trigger };
         _placement = new SealPlacement(view, time);
         _run = new SealOperation(view, proposer, peers, _placement, _log, time);
-        _runs = new SegmentJobs(Limits.SealsAtOnceMax, Limits.FailoverInterval, time) { Ended = Trigger, Failed = _log.Failed };
+        _runs = new SegmentJobs(SealsAtOnceMax, FailoverInterval, time) { Ended = Trigger, Failed = _log.Failed };
     }
 
     /// <summary>Subscribes to connection events for faster failure detection. Call before the network starts.</summary>
@@ -66,7 +75,7 @@ internal sealed class FailoverController : IDisposable
         _silence.Look(state);
         if (!_leads())
         {
-            _loop.Interval = Limits.FailoverRestInterval;
+            _loop.Interval = RestInterval;
             if (_isLeading)
             {
                 _isLeading = false;
@@ -87,7 +96,7 @@ internal sealed class FailoverController : IDisposable
         }
 
         UnreachableNode[] unreachable = FindUnreachable(state);
-        _loop.Interval = unreachable.Length > 0 || _runs.Resting > 0 ? Limits.FailoverInterval : Limits.FailoverRestInterval;
+        _loop.Interval = unreachable.Length > 0 || _runs.Resting > 0 ? FailoverInterval : RestInterval;
         if (!_backlog.Unreachable.SequenceEqual(unreachable))
         {
             _placement.Forget();

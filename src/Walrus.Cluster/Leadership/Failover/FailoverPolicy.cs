@@ -111,6 +111,6 @@ public static class FailoverPolicy
             return SealReason.LeaderRestarted;
         }
 
-        return silence(leader.Id) >= Limits.LeaderSilenceMax ? SealReason.LeaderSilent : null;
+        return silence(leader.Id) >= ClusterTimeouts.LeaderSilenceMax ? SealReason.LeaderSilent : null;
     }
 }

@@ -54,11 +54,11 @@ internal sealed class FailureDetector(IClusterView view, TimeProvider time) : IP
     }
 
     /// <summary>
-    /// True if a node has been unreachable for <see cref="Limits.RouteWaitMax"/>, the longest time that an append waits. A follower gets
-    /// this long to restart before it is replaced, because the failover that replaces it aborts the appends in flight.
+    /// True if a node has been unreachable for <see cref="ClusterTimeouts.RouteWaitMax"/>, the longest time that an append waits. A
+    /// follower gets this long to restart before it is replaced, because the failover that replaces it aborts the appends in flight.
     /// </summary>
     public bool IsOverdue(NodeId node) =>
-        _since.TryGetValue(node, out TimeSpan since) && time.GetElapsedTime(_start) - since >= Limits.RouteWaitMax;
+        _since.TryGetValue(node, out TimeSpan since) && time.GetElapsedTime(_start) - since >= ClusterTimeouts.RouteWaitMax;
 
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)

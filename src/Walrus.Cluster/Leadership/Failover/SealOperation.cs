@@ -10,6 +10,9 @@ namespace Walrus.Cluster;
 internal sealed class SealOperation(
     IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, SealPlacement placement, FailoverLog log, TimeProvider time)
 {
+    /// <summary>Timeout of one failover attempt to determine a segment's final length. All replicas are then queried again.</summary>
+    public static readonly TimeSpan AttemptMax = TimeSpan.FromSeconds(10);
+
     private readonly SegmentContents _contents = new(view, peers, time);
 
     /// <summary>Returns true if the partition has an open segment again, or false if the caller should re-read the metadata.</summary>
@@ -17,7 +20,7 @@ internal sealed class SealOperation(
     {
         long start = time.GetTimestamp();
         log.Began(wanted);
-        using CancellationTokenSource attempt = new(Limits.SealAttemptMax, time);
+        using CancellationTokenSource attempt = new(AttemptMax, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, attempt.Token);
         bool isDone = false;
         try
@@ -167,7 +170,7 @@ internal sealed class SealOperation(
         CopyPart part, SegmentId segment, SegmentEpoch epoch, CancellationToken cancellationToken)
     {
         using SegmentChunk? piece = await peers.ReadAsync(
-            part.Source, new ReadRequest(segment, part.From, part.Until, Limits.SegmentPieceBytesMax), cancellationToken);
+            part.Source, new ReadRequest(segment, part.From, part.Until, PortableSegment.PieceBytesMax), cancellationToken);
         if (piece is null)
         {
             return (to, now) => to.SourceFailed(part, isLost: false, now);
@@ -250,7 +253,7 @@ internal sealed class SealOperation(
                 placement.Forget();
             }
 
-            await Task.Delay(Limits.SealRetryMin, time, cancellationToken);
+            await Task.Delay(ClusterTimeouts.SealRetryMin, time, cancellationToken);
         }
     }
 

@@ -6,6 +6,9 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class SealPlacement(IClusterView view, TimeProvider time)
 {
+    /// <summary>How long node load statistics are cached for replica placement.</summary>
+    private static readonly TimeSpan FactsAge = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private PlacementFacts? _facts;
     private long _counted;
@@ -16,7 +19,7 @@ internal sealed class SealPlacement(IClusterView view, TimeProvider time)
         ClusterMetadata state = view.State;
         lock (_gate)
         {
-            if (_facts is null || time.GetElapsedTime(_counted) >= Limits.PlacementFactsAge || !_facts.Health.HasSameFaults(view.Health))
+            if (_facts is null || time.GetElapsedTime(_counted) >= FactsAge || !_facts.Health.HasSameFaults(view.Health))
             {
                 _facts = PlacementFacts.From(view);
                 _counted = time.GetTimestamp();

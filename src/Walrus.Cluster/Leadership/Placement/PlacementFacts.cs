@@ -61,14 +61,14 @@ public sealed record PlacementFacts(ImmutableArray<PlacementCandidate> Candidate
     /// </summary>
     internal bool AreEnough(int replicationFactor)
     {
-        int copies = Math.Min(Math.Min(replicationFactor, Limits.ReplicationFactorMax), Reachable.Length + Away.Length);
+        int copies = Math.Min(Math.Min(replicationFactor, NodeId.ReplicationFactorMax), Reachable.Length + Away.Length);
         return Reachable.Length >= (copies / 2) + 1;
     }
 
     /// <summary>True if enough candidates have disk space to acknowledge writes to a new segment.</summary>
     internal bool HaveRoom(TopicSettings settings)
     {
-        int copies = Math.Min(Math.Min(settings.ReplicationFactor, Limits.ReplicationFactorMax), Reachable.Length);
+        int copies = Math.Min(Math.Min(settings.ReplicationFactor, NodeId.ReplicationFactorMax), Reachable.Length);
         int needed = settings.Acks == AckPolicy.Quorum ? (copies / 2) + 1 : 1;
         return Candidates.Any(static leader => !leader.IsFull) && Reachable.Count(static replica => !replica.IsFull) >= needed;
     }

@@ -9,6 +9,12 @@ namespace Walrus.Cluster;
 public static class SegmentPlacement
 {
     /// <summary>
+    /// The allowed leader imbalance. A node can still be chosen to lead a new segment while it leads this many more open segments than the
+    /// least loaded node.
+    /// </summary>
+    public const int LeadershipSlackSegments = 1;
+
+    /// <summary>
     /// Places a new topic's partitions on the least loaded nodes. The replication factor is capped at the node count. Returns null if too
     /// few nodes are eligible.
     /// </summary>
@@ -36,7 +42,7 @@ public static class SegmentPlacement
 
     /// <summary>
     /// Chooses the next segment's leader and replicas after a rollover, or returns null if too few nodes are eligible. Leadership rotates
-    /// in node ID order. A node is skipped if it leads more than <see cref="Limits.LeadershipSlackSegments"/> + 1 segments above the least
+    /// in node ID order. A node is skipped if it leads more than <see cref="LeadershipSlackSegments"/> + 1 segments above the least
     /// loaded node. If <paramref name="keepsLeader"/> is true, the current leader stays if it is eligible.
     /// </summary>
     public static SegmentAssignment? AfterRollover(
@@ -55,7 +61,7 @@ public static class SegmentPlacement
 
         // The minimum load counts the segment being replaced, as in RolloverPolicy. Otherwise a leader with slightly less load than the
         // other nodes would keep the partition indefinitely.
-        int bound = facts.Leaders.Min(candidate => candidate.Leaderships) + Limits.LeadershipSlackSegments + 1;
+        int bound = facts.Leaders.Min(candidate => candidate.Leaderships) + LeadershipSlackSegments + 1;
         PlacementCandidate leader = Rotation(others.Leaders, current.Leader.Node).First(candidate => candidate.Leaderships <= bound);
         return new SegmentAssignment(leader.Incarnation, Around(others, leader.Incarnation.Node, replicationFactor));
     }
@@ -85,7 +91,7 @@ public static class SegmentPlacement
         IEnumerable<NodeId> draining = ReplicaSelector.DrainingAdditions(facts, kept).OrderByDescending(present.Contains);
         IEnumerable<NodeId> unreachable = present.Nodes.Except(kept).Where(facts.Away.Contains);
         IEnumerable<NodeId> further = ReplicaSelector.Additions(facts, kept).Concat(draining).Concat(unreachable);
-        int missing = Math.Min(replicationFactor, Limits.ReplicationFactorMax) - kept.Count;
+        int missing = Math.Min(replicationFactor, NodeId.ReplicationFactorMax) - kept.Count;
         return ReplicaSet.TryCreate([.. kept, .. further.Take(missing)]) ?? present;
     }
 
@@ -135,7 +141,7 @@ public static class SegmentPlacement
     /// <summary>Selects the followers for a leader. Draining nodes take the places that would otherwise stay empty.</summary>
     private static ReplicaSet Around(PlacementFacts facts, NodeId leader, int replicationFactor)
     {
-        int count = Math.Min(replicationFactor, Limits.ReplicationFactorMax);
+        int count = Math.Min(replicationFactor, NodeId.ReplicationFactorMax);
         List<NodeId> replicas = [leader, .. ReplicaSelector.Additions(facts, [leader], leader).Take(count - 1)];
         return ReplicaSet.Of([.. replicas, .. ReplicaSelector.DrainingAdditions(facts, replicas, leader).Take(count - replicas.Count)]);
     }

@@ -10,7 +10,7 @@ namespace Walrus.Cluster;
 internal sealed class LeaderBalance(ClusterMetadata state, NodeId own, IReadOnlyList<OpenSegmentFacts> open)
 {
     /// <summary>The tolerated difference to the least loaded node, which keeps leadership from oscillating.</summary>
-    private const int ImbalanceMax = Limits.LeadershipSlackSegments + 1;
+    private const int ImbalanceMax = SegmentPlacement.LeadershipSlackSegments + 1;
 
     private readonly Dictionary<TopicId, Dictionary<NodeId, int>> _leadershipsByTopic = [];
 

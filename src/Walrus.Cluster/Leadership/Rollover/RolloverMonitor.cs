@@ -11,8 +11,22 @@ namespace Walrus.Cluster;
 internal sealed partial class RolloverMonitor(
     IClusterView view, IMetadataProposer proposer, ILedSegments led, TimeSpan interval, TimeProvider time, ILogger<RolloverMonitor> log)
 {
+    /// <summary>Maximum concurrent rollovers.</summary>
+    public const int RolloversAtOnceMax = 256;
+
+    /// <summary>
+    /// How long a segment rollover waits for pending appends to commit before it is aborted. Shorter than the request timeout.
+    /// </summary>
+    public static readonly TimeSpan DrainMax = TimeSpan.FromSeconds(6);
+
+    /// <summary>Backoff before a node retries a failed Raft proposal to roll over a segment.</summary>
+    public static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Interval at which a node with a full disk tries to transfer its leaderships.</summary>
+    public static readonly TimeSpan FullDiskLookInterval = TimeSpan.FromSeconds(1);
+
     private readonly TriggeredLoop _loop = new(interval, time);
-    private readonly TimeSpan _pause = interval < Limits.LeaseInterval ? interval : Limits.LeaseInterval;
+    private readonly TimeSpan _pause = interval < Reconciler.LeaseInterval ? interval : Reconciler.LeaseInterval;
     private readonly ConcurrentDictionary<SegmentId, TaskCompletionSource> _rolling = new();
     private readonly RecentRestarts _restarts = new();
     private object? _nodes;
@@ -67,7 +81,7 @@ internal sealed partial class RolloverMonitor(
     {
         // Check more often while this node cannot do its work, because producers wait for the leadership to move.
         bool isUrgent = view.IsFull(view.Own.Node) || view.Health.HasFault(view.Own.Node);
-        _loop.Interval = isUrgent && interval > Limits.FullDiskLookInterval ? Limits.FullDiskLookInterval : interval;
+        _loop.Interval = isUrgent && interval > FullDiskLookInterval ? FullDiskLookInterval : interval;
         ClusterMetadata state = view.State;
         IEnumerable<OpenSegmentFacts> open = Open;
         if (_restarts.Observe(state.Nodes.Values.Select(static node => node.CurrentIncarnation), time.GetElapsedTime(0)))
@@ -152,7 +166,7 @@ internal sealed partial class RolloverMonitor(
                 decisions,
                 new ParallelOptions
                 {
-                    MaxDegreeOfParallelism = Limits.RolloversAtOnceMax,
+                    MaxDegreeOfParallelism = RolloversAtOnceMax,
                     CancellationToken = cancellationToken,
                     TaskScheduler = TaskScheduler.Current,
                 },
@@ -215,10 +229,10 @@ internal sealed partial class RolloverMonitor(
         {
             Offset? end = null;
             if (!await time.WithinAsync(
-                Limits.RolloverDrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
+                DrainMax, async token => end = await led.DrainAsync(segment, decision.Epoch, token), cancellationToken))
             {
                 // The pending appends did not commit in time. No end offset has been proposed yet, so it is safe to accept appends again.
-                LogTookTooLong(segment, Limits.RolloverDrainMax);
+                LogTookTooLong(segment, DrainMax);
                 led.Reopen(segment);
                 return null;
             }
@@ -281,7 +295,7 @@ internal sealed partial class RolloverMonitor(
                 current = other ?? current;
             }
 
-            await Task.Delay(Limits.RolloverRetryPause, time, cancellationToken);
+            await Task.Delay(RetryPause, time, cancellationToken);
         }
     }
 

@@ -4,10 +4,16 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Decides which open segments to roll over: the full ones, and those that <see cref="LeaderRule"/> places elsewhere. Rollovers to drain a
-/// node, change replicas or balance leadership are limited to <see cref="Limits.TidyRolloversPerLookMax"/> per check.
+/// node, change replicas or balance leadership are limited to <see cref="TidyRolloversPerLookMax"/> per check.
 /// </summary>
 public static class RolloverPolicy
 {
+    /// <summary>
+    /// The maximum number of segments that one periodic check rolls over in order to drain a node, restore replicas or balance leaders.
+    /// Each rollover briefly pauses producers.
+    /// </summary>
+    public const int TidyRolloversPerLookMax = 32;
+
     private const int OldChangesMax = 500;
 
     /// <summary>Plans rollovers, accounting for the load that each placement adds.</summary>
@@ -67,7 +73,7 @@ public static class RolloverPolicy
                 continue;
             }
 
-            if (CanWait(decision.Reason) && ++postponable > Limits.TidyRolloversPerLookMax)
+            if (CanWait(decision.Reason) && ++postponable > TidyRolloversPerLookMax)
             {
                 continue;
             }

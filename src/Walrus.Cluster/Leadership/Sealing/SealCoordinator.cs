@@ -10,7 +10,7 @@ namespace Walrus.Cluster;
 /// <para>No acknowledged record is lost. It was durable on an ack quorum before fencing, so the longest replica of a fenced seal quorum
 /// contains it. Replicas that may have lost records do not count towards the seal quorum.</para>
 /// <para>Before the end offset is proposed, missing records are copied until an ack quorum has the whole segment. If N is even, a seal
-/// quorum (N/2) suffices after <see cref="Limits.SealCopiesPatience"/>, because losing any minority still leaves one complete
+/// quorum (N/2) suffices after <see cref="CopiesPatience"/>, because losing any minority still leaves one complete
 /// replica.</para>
 /// <para>An under-replicated segment always needs an ack quorum (<see cref="NeedsAckQuorum"/>), because sealing makes its uncommitted
 /// records readable. A replica that may have lost records, or a spare node, can then receive the data. Neither influences the end
@@ -21,6 +21,12 @@ namespace Walrus.Cluster;
 /// </remarks>
 internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSpan begun, Func<NodeId, bool>? isRemoved = null)
 {
+    /// <summary>
+    /// How long a failover tries to copy the complete segment to a majority of its replicas. After this time, a segment with an even number
+    /// of replicas may be sealed once half of them are complete.
+    /// </summary>
+    public static readonly TimeSpan CopiesPatience = TimeSpan.FromSeconds(1);
+
     private readonly SealReplica[] _replicas = [.. set.Nodes.Select(node => new SealReplica(node, isRemoved?.Invoke(node) == true))];
     private readonly List<SealEffect> _effects = [];
     private SealReplica? _spare;
@@ -189,7 +195,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         }
 
         _enoughSince ??= now;
-        TimeSpan stragglers = begun + Limits.SealStragglerPatience;
+        TimeSpan stragglers = begun + ClusterTimeouts.SealStragglerPatience;
         if (now < stragglers && _replicas.Any(replica => !replica.IsHeard))
         {
             WakeAt(stragglers);
@@ -199,7 +205,7 @@ internal sealed class SealCoordinator(ReplicaSet set, SegmentEpoch epoch, TimeSp
         Offset end = _replicas.Max(Length)!.Value;
         SealReplica[] known = [.. All.Where(replica => (NeedsAckQuorum ? replica.Held : Length(replica)) is not null)];
         SealReplica[] holders = [.. known.Where(replica => replica.Held >= end)];
-        TimeSpan copies = _enoughSince.Value + Limits.SealCopiesPatience;
+        TimeSpan copies = _enoughSince.Value + CopiesPatience;
         if (holders.Length >= Required(isLate: now >= copies))
         {
             End = end;

@@ -5,7 +5,10 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class SealReplica(NodeId node, bool isRemoved = false)
 {
-    private TimeSpan _pause = Limits.SealRetryMin;
+    /// <summary>Maximum retry backoff for an unresponsive replica while a failover determines a segment's final length.</summary>
+    private static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(1);
+
+    private TimeSpan _pause = ClusterTimeouts.SealRetryMin;
 
     public NodeId Node { get; } = node;
 
@@ -57,7 +60,7 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
             return false;
         }
 
-        _pause = Limits.SealRetryMin;
+        _pause = ClusterTimeouts.SealRetryMin;
         End = end;
         return true;
     }
@@ -104,6 +107,6 @@ internal sealed class SealReplica(NodeId node, bool isRemoved = false)
     public void Avoid(TimeSpan now)
     {
         RetryAt = now + _pause;
-        _pause = _pause * 2 < Limits.SealRetryMax ? _pause * 2 : Limits.SealRetryMax;
+        _pause = _pause * 2 < RetryMax ? _pause * 2 : RetryMax;
     }
 }

@@ -36,7 +36,7 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
         NodeId[] asked = [.. segment.Replicas.Nodes.Where(node => node == view.Own.Node || view.IsLive(node))];
         var responses = new ReplicaStats?[asked.Length];
         _ = await time.WithinAsync(
-            Limits.SealStragglerPatience,
+            ClusterTimeouts.SealStragglerPatience,
             token => Task.WhenAll(asked.Select(async (node, i) => responses[i] = await peers.DescribeAsync(node, request, token))),
             cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
@@ -71,7 +71,8 @@ internal sealed class SegmentContents(IClusterView view, ISegmentPeers peers, Ti
             {
                 ContentRequest request = new(new SegmentId(id, segment.Number));
                 _ = await time.WithinAsync(
-                    Limits.EndWaitMax, async token => replica = await peers.DescribeAsync(node, request, token), CancellationToken.None);
+                    ClusterTimeouts.EndWaitMax, async token =>
+                        replica = await peers.DescribeAsync(node, request, token), CancellationToken.None);
             }
 
             // An empty open segment counts as 0 bytes, because just after a rollover its leader may not have created the replica yet.

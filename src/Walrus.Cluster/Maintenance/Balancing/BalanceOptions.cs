@@ -17,7 +17,9 @@ internal sealed record BalanceOptions
     /// <summary>The interval at which the disks are compared.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>The pause between rounds, in which the sources free their space. Exceeds <see cref="Limits.CopyKeptMax"/>.</summary>
+    /// <summary>
+    /// The pause between rounds, in which the sources free their space. Exceeds <see cref="ClusterTimeouts.CopyKeptMax"/>.
+    /// </summary>
     public TimeSpan SettleTime { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>The pause after a round if a node has joined since, or a full node has sealed more segments.</summary>

@@ -19,7 +19,7 @@ internal sealed record CompactionOptions
     public required int MaxKeys { get; init; }
 
     /// <summary>The number of bytes that a compaction pass reads or writes at a time.</summary>
-    public int ChunkBytes { get; init; } = Limits.SegmentPieceBytesMax;
+    public int ChunkBytes { get; init; } = PortableSegment.PieceBytesMax;
 
     /// <summary>Returns a random seed for a pass's <see cref="KeyOffsetMap"/>.</summary>
     public required Func<long> NewSeed { get; init; }

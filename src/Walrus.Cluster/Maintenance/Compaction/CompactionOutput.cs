@@ -53,7 +53,7 @@ internal sealed class CompactionOutput
         // The component that hosts local replicas applies a metadata change slightly later than the cluster view, so wait for it.
         while (output.IsPending && !context.Replicas.IsPendingOutput(output._id))
         {
-            await Task.Delay(Limits.ReadPause, context.Time, cancellationToken);
+            await Task.Delay(ClusterTimeouts.ReadPause, context.Time, cancellationToken);
         }
 
         return output;
@@ -133,7 +133,7 @@ internal sealed class CompactionOutput
             if (response?.Progress != CopyProgress.UnderWay)
             {
                 // The target node may not have applied the BeginCompaction metadata command yet, so retry after a pause.
-                await Task.Delay(Limits.ReadPause * ++failures, _context.Time, cancellationToken);
+                await Task.Delay(ClusterTimeouts.ReadPause * ++failures, _context.Time, cancellationToken);
             }
         }
 

@@ -82,7 +82,7 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
     }
 
     /// <summary>
-    /// For placement, a peer stays full for <see cref="Limits.FullDiskRest"/>. Compaction frees space, so it trusts the health report.
+    /// For placement, a peer stays full for <see cref="FullDisks.DiskRest"/>. Compaction frees space, so it trusts the health report.
     /// </summary>
     private bool CanStore(NodeId node) => context.View.IsLive(node)
         && (!context.View.IsFull(node) || (context.View.Health.Disks.TryGetValue(node, out DiskHealth disk) && !disk.IsFull));
@@ -219,7 +219,7 @@ internal sealed class CompactionPass(CompactionDependencies context, CompactionL
         ProposalOutcome outcome;
         while ((outcome = await context.Proposer.ProposeAsync(command, cancellationToken)).Status == ProposalStatus.Unknown)
         {
-            await Task.Delay(Limits.RolloverRetryPause, context.Time, cancellationToken);
+            await Task.Delay(RolloverMonitor.RetryPause, context.Time, cancellationToken);
         }
 
         return outcome.IsSuccess ? WorkResult.Success : WorkResult.Failure(outcome.Describe());

@@ -11,6 +11,12 @@ internal sealed class ClusterRetention(
     IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     : IDisposable
 {
+    /// <summary>Maximum requests for segment size and age in flight.</summary>
+    private const int SegmentSizeQuestionsMax = 64;
+
+    /// <summary>Interval between retention checks on the Raft leader.</summary>
+    public static readonly TimeSpan RetentionInterval = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan SkewWarningInterval = TimeSpan.FromMinutes(10);
 
     private readonly RetentionScan _look = new(view, peers, time);
@@ -23,14 +29,14 @@ internal sealed class ClusterRetention(
     internal required Func<CancellationToken, ValueTask<bool>> CatchUp { get; init; }
 
     /// <summary>The time between retention scans.</summary>
-    internal TimeSpan Interval { get; init; } = Limits.ClusterRetentionInterval;
+    internal TimeSpan Interval { get; init; } = RetentionInterval;
 
     /// <summary>The clock by which segments that exist only in the object store expire. If null, they never expire by age.</summary>
     internal ClusterClock? Clock { get; init; }
 
     /// <summary>Runs until cancelled. Unexpected exceptions are logged and rethrown.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => new TriggeredLoop(Interval, time)
-        .RunAsync(LookAsync, Limits.FailoverLookPause, cancellationToken)
+        .RunAsync(LookAsync, ClusterTimeouts.FailoverLookPause, cancellationToken)
         .ReportingDefectsAsync(defect => _log.Died("Retention", defect), cancellationToken);
 
     /// <summary>Returns the log start offsets that <paramref name="bounds"/> would leave, or null if a replica did not respond.</summary>
@@ -62,7 +68,7 @@ internal sealed class ClusterRetention(
         ConcurrentBag<PartitionStart> starts = [];
         ParallelOptions options = new()
         {
-            MaxDegreeOfParallelism = Limits.SegmentSizeQuestionsMax,
+            MaxDegreeOfParallelism = SegmentSizeQuestionsMax,
             CancellationToken = cancellationToken,
             TaskScheduler = TaskScheduler.Current,
         };
@@ -78,7 +84,7 @@ internal sealed class ClusterRetention(
                 }
             });
         await ReportFutureArrivalsAsync(cancellationToken);
-        foreach (PartitionStart[] some in starts.OrderBy(static start => start.Partition).Chunk(Limits.StartsAtOnceMax))
+        foreach (PartitionStart[] some in starts.OrderBy(static start => start.Partition).Chunk(StartTransition.StartsAtOnceMax))
         {
             // A new Raft leader may still be replaying its log, so the scan can have used a retention that was replaced long ago.
             if (!leads() || !await CatchUp(cancellationToken))

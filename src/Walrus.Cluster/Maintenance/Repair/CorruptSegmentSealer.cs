@@ -26,7 +26,7 @@ internal sealed class CorruptSegmentSealer(IClusterView view, IMetadataProposer 
     {
         while (true)
         {
-            await Task.Delay(Limits.RepairInterval, time, cancellationToken);
+            await Task.Delay(GapFiller.RepairInterval, time, cancellationToken);
             foreach (SegmentId id in segments.Damaged)
             {
                 if (view.State.FindPartition(id.Partition)?.Find(id.Number) is { } segment

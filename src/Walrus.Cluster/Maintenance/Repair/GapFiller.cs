@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Peers;
 using Walrus.Storage;
 
 namespace Walrus.Cluster;
@@ -11,12 +12,18 @@ internal sealed class GapFiller(
     IClusterView view, ISegmentReplicas replicas, ISealedReplicas copies, SegmentFill fill, TimeProvider time, ILoggerFactory loggers)
     : IDisposable
 {
+    /// <summary>Backoff after a failed segment repair.</summary>
+    public static readonly TimeSpan RepairRest = TimeSpan.FromSeconds(5);
+
+    /// <summary>Interval between scans for incomplete or missing replicas.</summary>
+    public static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(1);
+
     private readonly RepairLog _log = new(
         loggers.CreateLogger<GapFiller>(),
         view.Meters,
         "walrus.repair.gaps",
         "Attempts to fetch missing records for local replicas, by outcome.");
-    private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
+    private readonly TriggeredLoop _loop = new(RepairInterval, time);
     private uint _turn;
 
     /// <summary>Requests a scan for local replicas that are missing, incomplete or corrupt. Thread-safe and non-blocking.</summary>
@@ -25,7 +32,7 @@ internal sealed class GapFiller(
     /// <summary>Runs until cancelled, then waits for all repairs to stop. Unexpected exceptions are logged and rethrown.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using SegmentJobs runs = new(Limits.RepairsPerNodeMax, Limits.RepairRest, time) { Ended = Trigger, Failed = _log.Failed };
+        using SegmentJobs runs = new(CopyWork.RepairsPerNodeMax, RepairRest, time) { Ended = Trigger, Failed = _log.Failed };
         await runs.RunAsync(
             _loop, _ => LookAsync(runs), defect => _log.Died("Fetching missing records for local replicas", defect), cancellationToken);
     }
@@ -68,7 +75,7 @@ internal sealed class GapFiller(
             // The replica may have grown since its missing range was computed, so start at its current end offset.
             Offset from = Offset.Max(gap.From, replicas.Find(gap.Segment)?.End ?? gap.From);
             (CopyProgress progress, _) =
-                await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, Limits.PeerWaitMax, cancellationToken);
+                await fill.RunAsync(gap.Segment, source, from, gap.SealedEnd, PeerOptions.WaitMax, cancellationToken);
             if (progress != CopyProgress.Whole)
             {
                 return progress == CopyProgress.NotNow
@@ -118,7 +125,7 @@ internal sealed class GapFiller(
                 source,
                 (replacement.End, replacement.SealedEnd),
                 copies.FillReplacementAsync,
-                Limits.PeerWaitMax,
+                PeerOptions.WaitMax,
                 cancellationToken);
             if (progress == CopyProgress.Whole && await copies.ReplaceAsync(segment, cancellationToken))
             {

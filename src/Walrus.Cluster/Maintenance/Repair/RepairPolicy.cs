@@ -83,7 +83,7 @@ public static class RepairPolicy
         }
 
         IEnumerable<NodeId> kept = present.Nodes.Where(node => nodes.Answers(node) || nodes.IsAway(node)).OrderByDescending(nodes.Answers);
-        return ReplicaSet.Of([assigned.Nodes[0], .. kept.Take(Limits.ReplicationFactorMax - 1)]);
+        return ReplicaSet.Of([assigned.Nodes[0], .. kept.Take(NodeId.ReplicationFactorMax - 1)]);
     }
 
     private static ImmutableArray<ReplicaMove> Plan(
@@ -140,7 +140,7 @@ public static class RepairPolicy
         NodeId[] answering = [.. present.Nodes.Where(nodes.IsCandidate)];
         if (answering.Length == 0)
         {
-            int count = Math.Min(factor, Limits.ReplicationFactorMax - present.Count);
+            int count = Math.Min(factor, NodeId.ReplicationFactorMax - present.Count);
             NodeId[] joined = [.. present.Nodes, .. ReplicaSelector.Additions(nodes.Facts, away).Take(count)];
             return present.Nodes.Any(nodes.Answers) ? ReplicaSet.TryCreate(joined) ?? present : present;
         }

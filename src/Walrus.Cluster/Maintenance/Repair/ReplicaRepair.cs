@@ -10,6 +10,15 @@ internal sealed class ReplicaRepair(
     IClusterView view, IMetadataProposer proposer, ISegmentPeers peers, Func<bool> leads, TimeProvider time, ILoggerFactory loggers)
     : IDisposable
 {
+    /// <summary>Maximum concurrent re-replications in the cluster.</summary>
+    private const int RepairsAtOnceMax = 16;
+
+    /// <summary>Maximum replica reassignments that one scan of the cluster's segments schedules.</summary>
+    private const int MovesPerLookMax = 1_024;
+
+    /// <summary>How long a node may be down before its replicas are replaced. Longer than a restart.</summary>
+    public static readonly TimeSpan AwayMax = TimeSpan.FromMinutes(10);
+
     private readonly RepairLog _log = new(
         loggers.CreateLogger<ReplicaRepair>(),
         view.Meters,
@@ -17,7 +26,7 @@ internal sealed class ReplicaRepair(
         "Attempts to change the replicas of sealed segments, by outcome.");
     private readonly FailureDetector _silence = new(view, time);
     private readonly Queue<ReplicaMove> _waiting = new();
-    private readonly TriggeredLoop _loop = new(Limits.RepairInterval, time);
+    private readonly TriggeredLoop _loop = new(GapFiller.RepairInterval, time);
     private long? _looked;
     private bool _hasBegun;
 
@@ -27,7 +36,7 @@ internal sealed class ReplicaRepair(
     /// <summary>Runs until cancelled, then waits for all reassignments to stop. Unexpected exceptions are logged and rethrown.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using SegmentJobs runs = new(Limits.RepairsAtOnceMax, Limits.RepairRest, time) { Ended = _loop.Trigger, Failed = _log.Failed };
+        using SegmentJobs runs = new(RepairsAtOnceMax, GapFiller.RepairRest, time) { Ended = _loop.Trigger, Failed = _log.Failed };
         await runs.RunAsync(_loop, _ => LookAsync(runs), defect => _log.Died("Repairing replicas", defect), cancellationToken);
     }
 
@@ -66,12 +75,12 @@ internal sealed class ReplicaRepair(
     {
         if (_waiting.Count == 0
             && runs.Count == 0
-            && (_hasBegun || _looked is not { } last || time.GetElapsedTime(last) >= Limits.RepairInterval))
+            && (_hasBegun || _looked is not { } last || time.GetElapsedTime(last) >= GapFiller.RepairInterval))
         {
             _looked = time.GetTimestamp();
             _hasBegun = false;
             foreach (ReplicaMove move in RepairPolicy.Decide(
-                state, _silence.Of, Limits.ReplicaAwayMax, Limits.RepairMovesPerLookMax, view.IsFull, view.Health))
+                state, _silence.Of, AwayMax, MovesPerLookMax, view.IsFull, view.Health))
             {
                 _waiting.Enqueue(move);
             }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Storage.Topics.Times;
 
 namespace Walrus.Cluster;
 
@@ -9,6 +10,9 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, TimeProvider time)
 {
+    /// <summary>Maximum sealed segments whose size and age the Raft leader caches (40 MiB). A full cache is cleared.</summary>
+    private const int SegmentSizesKeptMax = 500_000;
+
     /// <summary>
     /// Records may be kept longer than the retention time by 1/32 of that time, so that the metadata is updated less often.
     /// </summary>
@@ -45,7 +49,7 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
     public async ValueTask<Offset> StartOfAsync(
         PartitionId id, PartitionMetadata partition, RetentionBounds bounds, CancellationToken cancellationToken)
     {
-        if (_sizes.Count >= Limits.SegmentSizesKeptMax)
+        if (_sizes.Count >= SegmentSizesKeptMax)
         {
             _sizes.Clear();
         }
@@ -104,7 +108,7 @@ internal sealed class RetentionScan(IClusterView view, ISegmentPeers peers, Time
             {
                 // A replica that doubts its clock reports all its records as new, for at most ClockDoubt.
                 rest = reported.Count == 0 ? TimeSpan.Zero
-                    : reported.Select(ages => ages.Until(age) ?? age).Append(Limits.ClockDoubt).Min();
+                    : reported.Select(ages => ages.Until(age) ?? age).Append(StoreClock.ClockDoubt).Min();
                 break;
             }
         }

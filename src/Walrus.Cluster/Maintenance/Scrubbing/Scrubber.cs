@@ -12,6 +12,12 @@ internal sealed partial class Scrubber(
     NodeMeters meters, ISealedReplicas copies, ScrubOptions options, TimeProvider time, Random chance, ILoggerFactory loggers)
     : IDisposable
 {
+    /// <summary>Size of each scrub read.</summary>
+    public const int ScrubPieceBytes = 256 * 1024;
+
+    /// <summary>Maximum interval between checks for data to scrub.</summary>
+    public static readonly TimeSpan ScrubPauseMax = TimeSpan.FromMinutes(1);
+
     private readonly ILogger _log = loggers.CreateLogger<Scrubber>();
     private readonly ScrubPlan _plan = new(options.Every);
     private readonly RepairThrottle _pace = new(Math.Max(1, options.BytesPerSecond), time);
@@ -47,7 +53,7 @@ internal sealed partial class Scrubber(
             else
             {
                 wait = wait > TimeSpan.Zero ? wait : options.Every;
-                await Task.Delay(wait < Limits.ScrubPauseMax ? wait : Limits.ScrubPauseMax, time, cancellationToken);
+                await Task.Delay(wait < ScrubPauseMax ? wait : ScrubPauseMax, time, cancellationToken);
             }
         }
     }
@@ -59,7 +65,7 @@ internal sealed partial class Scrubber(
             SealedPiece? last = null;
             while (last is not { IsLast: true })
             {
-                SealedPiece piece = copies.Check(segment, last?.Next, Limits.ScrubPieceBytes);
+                SealedPiece piece = copies.Check(segment, last?.Next, ScrubPieceBytes);
                 _counted.Bytes.Add(piece.Bytes);
                 await _pace.WaitAsync(piece.Bytes, cancellationToken);
                 last = piece;
@@ -99,8 +105,16 @@ internal sealed partial class Scrubber(
 /// <param name="Every">The minimum time between the starts of two rounds.</param>
 public sealed record ScrubOptions(long BytesPerSecond, TimeSpan Every)
 {
+    /// <summary>
+    /// Default rate at which a node scrubs (verifies the checksums of) its sealed replicas: about a terabyte in 36 hours.
+    /// </summary>
+    public const long BytesPerSecondDefault = 8L * 1024 * 1024;
+
+    /// <summary>Default interval between scrub passes.</summary>
+    public static readonly TimeSpan EveryDefault = TimeSpan.FromDays(7);
+
     /// <summary>The default rate and interval.</summary>
-    public static ScrubOptions Default { get; } = new(Limits.ScrubBytesPerSecondDefault, Limits.ScrubEveryDefault);
+    public static ScrubOptions Default { get; } = new(BytesPerSecondDefault, EveryDefault);
 
     /// <summary>False when scrubbing is off.</summary>
     public bool IsOn => BytesPerSecond > 0;

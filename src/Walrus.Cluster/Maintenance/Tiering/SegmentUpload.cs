@@ -19,7 +19,7 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
         id.Partition.Number,
         id.Number,
         (topic.Find(id.Partition.Number)!.Find(id.Number)!.Object?.Generation ?? 0) + 1,
-        BitConverter.ToInt64(context.Options.NewId().ToByteArray()) & (Limits.MetadataNumberMax - 1));
+        BitConverter.ToInt64(context.Options.NewId().ToByteArray()) & (Offset.NumberMax - 1));
 
     /// <summary>
     /// True if this upload is no longer needed: the segment was deleted, or the metadata already records another upload of it.
@@ -32,7 +32,7 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
     private long BatchBytes => _chunks is [.., var last] ? last.Position + last.Bytes : 0;
 
     private EntryTimestamp Latest =>
-        new(Math.Clamp(_chunks.Max(static chunk => chunk.Latest.UnixMilliseconds), 0, Limits.MetadataNumberMax));
+        new(Math.Clamp(_chunks.Max(static chunk => chunk.Latest.UnixMilliseconds), 0, Offset.NumberMax));
 
     /// <summary>Succeeds once the metadata has accepted the object or no longer needs it.</summary>
     /// <exception cref="ObjectStoreException">A request to the store failed.</exception>
@@ -72,7 +72,7 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
         ProposalOutcome outcome;
         while ((outcome = await context.Proposer.ProposeAsync(command, cancellationToken)).Status == ProposalStatus.Unknown)
         {
-            await Task.Delay(Limits.RolloverRetryPause, context.Time, cancellationToken);
+            await Task.Delay(RolloverMonitor.RetryPause, context.Time, cancellationToken);
         }
 
         if (!outcome.IsSuccess)
@@ -93,7 +93,7 @@ internal sealed class SegmentUpload(TierDependencies context, RepairThrottle thr
             long readStart = context.Time.GetTimestamp();
             PartitionRead read = IsObsolete
                 ? new PartitionRead(PartitionReadStatus.Gone, [], default)
-                : await context.Reader.ReadStoredAsync(id, next, Limits.SegmentPieceBytesMax, cancellationToken);
+                : await context.Reader.ReadStoredAsync(id, next, PortableSegment.PieceBytesMax, cancellationToken);
             if (read.Status != PartitionReadStatus.Entries)
             {
                 string reason = read.Reason ?? "it was changed or deleted during the upload";

@@ -34,7 +34,7 @@ internal sealed record HealthReport(
         DiskSpace space = new(reader.Number(), reader.Number());
         reader.Require(space.FreeBytes <= space.TotalBytes);
         DiskHealth disk = new(delay, space.TotalBytes > 0 ? space : null, reader.Flag());
-        ImmutableArray<NodeId> unreachable = reader.List(Limits.ClusterNodesMax, static (ref list) => new NodeId(list.Number()));
+        ImmutableArray<NodeId> unreachable = reader.List(NodeId.ClusterNodesMax, static (ref list) => new NodeId(list.Number()));
         HealthReport report = new(from, sequence, condition, disk, unreachable) { IsStopping = version == StoppingVersion };
         return reader.IsAtEnd ? report : null;
     }
@@ -48,8 +48,8 @@ internal sealed record HealthReport(
             .Number(Sequence)
             .Byte((byte)Condition)
             .Number((long)Math.Clamp(Disk.Delay.TotalMilliseconds, 0, int.MaxValue))
-            .Number(Math.Min(Disk.Space?.TotalBytes ?? 0, Limits.MetadataNumberMax))
-            .Number(Math.Min(Disk.Space?.FreeBytes ?? 0, Limits.MetadataNumberMax))
+            .Number(Math.Min(Disk.Space?.TotalBytes ?? 0, Offset.NumberMax))
+            .Number(Math.Min(Disk.Space?.FreeBytes ?? 0, Offset.NumberMax))
             .Flag(Disk.IsFull)
             .List(Unreachable, static (list, node) => list.Number(node.Value));
         return bytes.WrittenMemory;

@@ -3,16 +3,19 @@ using Microsoft.Extensions.Logging;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Passes the latest metadata to each of <paramref name="parts"/> in order, on every change and every <see cref="Limits.LeaseInterval"/>.
+/// Passes the latest metadata to each of <paramref name="parts"/> in order, on every change and every <see cref="LeaseInterval"/>.
 /// Intermediate versions may be skipped.
 /// </summary>
 public sealed partial class Reconciler(
     IClusterView view, IReadOnlyList<Action<ClusterMetadata>> parts, TimeProvider time, ILogger<Reconciler> log)
 {
+    /// <summary>How often a node rechecks which segments it leads while the cluster metadata is unchanged.</summary>
+    public static readonly TimeSpan LeaseInterval = TimeSpan.FromMilliseconds(100);
+
     /// <summary>Runs until cancelled. An exception is fatal, because the node must not keep running on stale metadata.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using PeriodicTimer timer = new(Limits.LeaseInterval, time);
+        using PeriodicTimer timer = new(LeaseInterval, time);
         Task interval = Task.CompletedTask;
         Task change = Task.CompletedTask;
         try

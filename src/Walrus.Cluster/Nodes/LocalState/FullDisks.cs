@@ -6,12 +6,18 @@ namespace Walrus.Cluster;
 
 /// <summary>
 /// Tracks which nodes have full disks. A node that has ever been full broadcasts its status on change, on connect and every
-/// <see cref="Limits.FullDiskNoticeInterval"/>. It reports full until it has had free space for <see cref="Limits.FullDiskRest"/>, so that
+/// <see cref="DiskNoticeInterval"/>. It reports full until it has had free space for <see cref="DiskRest"/>, so that
 /// leadership does not flap.
 /// </summary>
 /// <remarks>Call <see cref="RegisterWith"/> and <see cref="Join"/> before the network starts.</remarks>
 public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
 {
+    /// <summary>Interval at which a node resends its disk-full status.</summary>
+    public static readonly TimeSpan DiskNoticeInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a node whose disk was full must have free space again before it may lead segments.</summary>
+    public static readonly TimeSpan DiskRest = TimeSpan.FromMinutes(10);
+
     /// <summary>The payload is one byte: 1 if the sender's disk is or recently was full, else 0.</summary>
     internal static readonly MessageKind Kind = new(1);
 
@@ -30,7 +36,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
         _engine = engine;
         _own = own;
         _time = time;
-        _loop = new TriggeredLoop(Limits.FullDiskNoticeInterval, time);
+        _loop = new TriggeredLoop(DiskNoticeInterval, time);
         engine.DiskFullChanged += (_, _) => OnOwn();
         _hasBeenFull = engine.IsDiskFull;
     }
@@ -51,7 +57,8 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     public void Join(PeerNetwork network) => _network = network;
 
     /// <summary>Broadcasts the local disk status until cancelled.</summary>
-    public Task RunAsync(CancellationToken cancellationToken) => _loop.RunAsync(TellAsync, Limits.FailoverLookPause, cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        _loop.RunAsync(TellAsync, ClusterTimeouts.FailoverLookPause, cancellationToken);
 
     /// <inheritdoc/>
     public void Connected(PeerIdentity peer, PeerLane lane)
@@ -102,7 +109,7 @@ public sealed class FullDisks : IPeerMessageHandler, IPeerObserver
     {
         if (_hasBeenFull && _network is { } network)
         {
-            bool isFull = _engine.IsDiskFull || _time.GetElapsedTime(Volatile.Read(ref _hasRoomSince)) < Limits.FullDiskRest;
+            bool isFull = _engine.IsDiskFull || _time.GetElapsedTime(Volatile.Read(ref _hasRoomSince)) < DiskRest;
             byte[] notice = [isFull ? (byte)1 : (byte)0];
             foreach (PeerLink link in network.Peers)
             {

@@ -6,6 +6,11 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider time)
 {
+    /// <summary>
+    /// How long a node waits for its metadata to catch up with the Raft leader before it reports that a topic does not exist.
+    /// </summary>
+    public static readonly TimeSpan TopicLookupMax = TimeSpan.FromSeconds(2);
+
     /// <summary>How long a check against the metadata leader, or a confirmation by a partition's leader, stays valid.</summary>
     public static readonly TimeSpan Duration = TimeSpan.FromSeconds(4);
 
@@ -22,7 +27,7 @@ internal sealed class MetadataLease(Func<ValueTask<bool>> catchUp, TimeProvider 
             bool isCurrent = false;
             if (view.HasMajority)
             {
-                _ = await time.WithinAsync(Limits.TopicLookupMax, async token => isCurrent = await catchUp(token), CancellationToken.None);
+                _ = await time.WithinAsync(TopicLookupMax, async token => isCurrent = await catchUp(token), CancellationToken.None);
             }
 
             return isCurrent;

@@ -7,7 +7,7 @@ namespace Walrus.Cluster;
 internal sealed class SegmentAllowance(ClusterMetadata state, long segments)
 {
     /// <summary>The largest allowance. The other half of the cluster's limit is reserved for large segments.</summary>
-    public const long SegmentsMax = Limits.ClusterSegmentsRolloverMax / 2;
+    public const long SegmentsMax = MetadataRules.SegmentsRolloverMax / 2;
 
     private const long LargeSegmentBytes = 64 * 1024 * 1024;
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Security;
 
 namespace Walrus.Cluster;
 
@@ -7,6 +8,11 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class StateBudgets(long bytes, ILogger log)
 {
+    /// <summary>
+    /// Maximum unacknowledged entries across all consumer groups that one node coordinates. Tracking them takes about 100 MB.
+    /// </summary>
+    public const int GroupsInFlightMax = 1_000_000;
+
     /// <summary>A user or grant counts with its largest possible size, so that the limit on their number is a limit in bytes.</summary>
     public const long AccessEntryBytes = 1_800;
 
@@ -32,11 +38,11 @@ internal sealed class StateBudgets(long bytes, ILogger log)
         new(new("fetch_sessions", bytes / 6, log) { Remedy = "Consumers send full Fetch requests instead; raise --state-memory-bytes" });
 
     public StateBudget NativeDeliveries { get; } =
-        new("native_deliveries", Limits.GroupsInFlightMax * DeliveryBytes, log) { Remedy = "Acknowledge the received records" };
+        new("native_deliveries", GroupsInFlightMax * DeliveryBytes, log) { Remedy = "Acknowledge the received records" };
 
-    public StateBudget Users { get; } = new("users", Limits.UsersMax * AccessEntryBytes, log) { Remedy = "Delete unused users" };
+    public StateBudget Users { get; } = new("users", AccessTable.UsersMax * AccessEntryBytes, log) { Remedy = "Delete unused users" };
 
-    public StateBudget Grants { get; } = new("grants", Limits.GrantsMax * AccessEntryBytes, log) { Remedy = "Delete unused grants" };
+    public StateBudget Grants { get; } = new("grants", AccessTable.GrantsMax * AccessEntryBytes, log) { Remedy = "Delete unused grants" };
 
     /// <summary>The number of segments in the cluster's <see cref="SegmentAllowance"/>.</summary>
     public long Segments => Math.Min(SegmentAllowance.SegmentsMax, Topics.Limit / 2 / TopicMemory.SegmentBytes);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
+using Walrus.Peers;
 
 namespace Walrus.Cluster;
 
@@ -26,8 +27,8 @@ internal static class ClusterFields
         return reader.Checked(value, value >= 0 && value <= max);
     }
 
-    /// <summary>Reads a 64-bit value from 0 to <see cref="Limits.MetadataNumberMax"/>.</summary>
-    public static long Number(this ref SpanReader reader) => reader.Natural(Limits.MetadataNumberMax);
+    /// <summary>Reads a 64-bit value from 0 to <see cref="Offset.NumberMax"/>.</summary>
+    public static long Number(this ref SpanReader reader) => reader.Natural(Offset.NumberMax);
 
     /// <summary>Reads a 64-bit value from 0 to <paramref name="max"/>.</summary>
     public static long Natural(this ref SpanReader reader, long max = long.MaxValue)
@@ -39,8 +40,8 @@ internal static class ClusterFields
     public static Offset Offset(this ref SpanReader reader) => new(reader.Number());
 
     public static SegmentId Segment(this ref SpanReader reader) => new(
-        new PartitionId(new TopicId(reader.Number()), new PartitionNumber(reader.Int32(Limits.TopicPartitionsMax))),
-        new SegmentNumber(reader.Int32(Limits.SegmentNumberMax)));
+        new PartitionId(new TopicId(reader.Number()), new PartitionNumber(reader.Int32(PartitionNumber.PartitionsMax))),
+        new SegmentNumber(reader.Int32(SegmentNumber.ValueMax)));
 
     public static void Segment(this ref SpanWriter writer, SegmentId segment)
     {
@@ -50,16 +51,16 @@ internal static class ClusterFields
     }
 
     /// <summary>
-    /// Encodes an error message as UTF-8, truncated at a character boundary to <see cref="Limits.PeerRefusalTextBytesMax"/>.
+    /// Encodes an error message as UTF-8, truncated at a character boundary to <see cref="PeerReply.RefusalTextBytesMax"/>.
     /// </summary>
     public static byte[] ReasonBytes(string? reason)
     {
-        Span<byte> bytes = stackalloc byte[Limits.PeerRefusalTextBytesMax];
+        Span<byte> bytes = stackalloc byte[PeerReply.RefusalTextBytesMax];
         _ = Utf8.FromUtf16(reason, bytes, out _, out int length);
         return bytes[..length].ToArray();
     }
 
     /// <summary>Decodes an error message. Returns null if it is too long or invalid UTF-8.</summary>
     public static string? ReasonOf(ReadOnlySpan<byte> bytes) =>
-        bytes.Length <= Limits.PeerRefusalTextBytesMax && Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
+        bytes.Length <= PeerReply.RefusalTextBytesMax && Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
 }

@@ -23,8 +23,8 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
 
     /// <summary>
     /// Returns the partition's high watermark from its leader, or zero for a nonexistent partition. Returns null if no leader is confirmed
-    /// within <see cref="Limits.EndWaitMax"/>. Followers are not queried, because their value could be too low. After a timeout, later
-    /// calls make only one attempt, until the leader responds or the segment changes.
+    /// within <see cref="ClusterTimeouts.EndWaitMax"/>. Followers are not queried, because their value could be too low. After a timeout,
+    /// later calls make only one attempt, until the leader responds or the segment changes.
     /// </summary>
     public async ValueTask<Offset?> FindAsync(PartitionId partition, CancellationToken cancellationToken) =>
         (await FindEndsAsync(partition, needsStable: false, cancellationToken))?.Ends.Committed;
@@ -41,7 +41,7 @@ internal sealed class CommittedEnds(IClusterView view, ISegmentPeers peers, Time
     public async ValueTask<(SegmentNumber Segment, ReplicaEnds Ends)?> FindEndsAsync(
         PartitionId partition, bool needsStable, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource timeout = new(Limits.EndWaitMax, time);
+        using CancellationTokenSource timeout = new(ClusterTimeouts.EndWaitMax, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         SegmentMetadata? first = null;
         try

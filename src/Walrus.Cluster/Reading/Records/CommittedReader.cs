@@ -77,7 +77,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
                 return read with { Batches = visible, Buffer = null };
             }
 
-            bytesMax = Math.Clamp(2 * bytesMax, 4_096, Limits.SegmentPieceBytesMax);
+            bytesMax = Math.Clamp(2 * bytesMax, 4_096, PortableSegment.PieceBytesMax);
         }
     }
 
@@ -118,7 +118,7 @@ internal sealed class CommittedReader(PartitionReader reader, IClusterView view,
     }
 
     /// <summary>A read returns a whole batch, however large it is. Only this much of it is decoded, and the caller reads again.</summary>
-    private static long DecodedBytesMax(int bytesMax) => Math.Max(4L * bytesMax, 2 * Limits.SegmentPieceBytesMax);
+    private static long DecodedBytesMax(int bytesMax) => Math.Max(4L * bytesMax, 2 * PortableSegment.PieceBytesMax);
 
     private static async ValueTask<PartitionRead> DecodeAsync(ValueTask<PartitionRead> reading, Offset from, int bytesMax) =>
         Copy(await reading, from, bytesMax);

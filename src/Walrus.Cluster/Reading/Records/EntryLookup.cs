@@ -7,6 +7,11 @@ namespace Walrus.Cluster;
 /// </summary>
 public sealed class EntryLookup(IPartitionReader reader)
 {
+    /// <summary>Read size of a lookup by offset: enough for the next few entries, cheap if only one is wanted.</summary>
+    public const int ReadBytes = 64 * 1024;
+
+    private const int ClientReadAheadEntriesMax = 4_096;
+
     private readonly Lock _gate = new();
     private readonly List<PendingRead> _pendingReads = [];
     private readonly RecentEntries _recent = new();
@@ -73,7 +78,7 @@ public sealed class EntryLookup(IPartitionReader reader)
         lock (_gate)
         {
             PendingRead? near = _pendingReads.Find(other =>
-                other.Segment == own.Segment && own.At >= other.At && own.At - other.At < Limits.ClientReadAheadEntriesMax);
+                other.Segment == own.Segment && own.At >= other.At && own.At - other.At < ClientReadAheadEntriesMax);
             if (near is null)
             {
                 _pendingReads.Add(own);
@@ -85,7 +90,7 @@ public sealed class EntryLookup(IPartitionReader reader)
 
     private async ValueTask<EntryRead> ReadAloneAsync(PendingRead own, CancellationToken cancellationToken)
     {
-        PartitionRead read = await reader.ReadSegmentAsync(own.Segment, own.At, Limits.EntryLookupReadBytes, cancellationToken);
+        PartitionRead read = await reader.ReadSegmentAsync(own.Segment, own.At, ReadBytes, cancellationToken);
         if (read.Status != PartitionReadStatus.Entries)
         {
             return new EntryRead(read.Status, null, read.Reason) { Next = read.Next, IsUndecided = read.Undecided is not null };

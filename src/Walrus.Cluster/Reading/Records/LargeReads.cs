@@ -9,7 +9,7 @@ internal sealed class LargeReads(TimeProvider time)
 #pragma warning restore CA1001
 {
     /// <summary>A larger read contains a batch above the default size limit.</summary>
-    public const int OrdinaryBytesMax = 3 * Limits.SegmentPieceBytesMax;
+    public const int OrdinaryBytesMax = 3 * PortableSegment.PieceBytesMax;
 
     private const int PermitsMax = 2;
 

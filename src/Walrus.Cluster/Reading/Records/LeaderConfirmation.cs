@@ -24,5 +24,5 @@ internal sealed class LeaderConfirmation(IClusterView view, ISegmentPeers peers,
 
     /// <summary>Waits for a metadata change or a short retry delay.</summary>
     public Task ChangeOrPauseAsync(ClusterMetadata seen, CancellationToken cancellationToken) =>
-        time.WithinAsync(Limits.ReadPause, either => view.ChangedAsync(seen, either), cancellationToken);
+        time.WithinAsync(ClusterTimeouts.ReadPause, either => view.ChangedAsync(seen, either), cancellationToken);
 }

@@ -125,7 +125,7 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
                 return new LookAheadResult(PartitionReadStatus.Entries);
             }
 
-            if (bytes == Limits.SegmentPieceBytesMax)
+            if (bytes == PortableSegment.PieceBytesMax)
             {
                 await Task.Yield(); // Local reads complete synchronously, and a long scan must not hold its thread.
             }
@@ -149,7 +149,7 @@ internal sealed class MarkerLookAhead(PartitionReader reader, IClusterView view,
                 }
 
                 scan.Add(read.Batches.Span, read.Newest);
-                bytes = Math.Min(2 * bytes, Limits.SegmentPieceBytesMax);
+                bytes = Math.Min(2 * bytes, PortableSegment.PieceBytesMax);
             }
             finally
             {

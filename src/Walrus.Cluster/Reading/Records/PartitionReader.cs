@@ -9,6 +9,12 @@ namespace Walrus.Cluster;
 internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, ISegmentReplicas replicas, ReadLog log, TimeProvider time)
     : IPartitionReader
 {
+    /// <summary>Read size when a coordinator loads cursors.</summary>
+    public const int CursorLoadReadBytes = 1024 * 1024;
+
+    /// <summary>How long a read waits for a leaderless segment to fail over.</summary>
+    public static readonly TimeSpan ReadWaitMax = TimeSpan.FromSeconds(6);
+
     public const string StaleMetadata = "this node cannot reach the metadata leader, which reads of a compacted topic require";
 
     private readonly LeaderConfirmation _leadership = new(view, peers, time);
@@ -63,7 +69,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
 
     /// <summary>
     /// Finds the first committed entry whose timestamp is at least <paramref name="timestamp"/>. Waits up to
-    /// <see cref="Limits.EndWaitMax"/> for a segment that cannot be searched, and never skips one.
+    /// <see cref="ClusterTimeouts.EndWaitMax"/> for a segment that cannot be searched, and never skips one.
     /// </summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public async ValueTask<TimeSearch> FindTimeAsync(PartitionId partition, EntryTimestamp timestamp, CancellationToken cancellationToken)
@@ -87,7 +93,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
                 case PartitionReadStatus.AtEnd when segment.SealedEnd is { } end && end > from:
                     from = end;
                     break;
-                case PartitionReadStatus.Unavailable when time.GetElapsedTime(began) < Limits.EndWaitMax:
+                case PartitionReadStatus.Unavailable when time.GetElapsedTime(began) < ClusterTimeouts.EndWaitMax:
                     await _leadership.ChangeOrPauseAsync(state, cancellationToken);
                     break;
                 default:
@@ -143,7 +149,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
     {
         while (true)
         {
-            PartitionRead read = await ReadAsync(partition, from, Limits.CursorLoadReadBytes, cancellationToken);
+            PartitionRead read = await ReadAsync(partition, from, CursorLoadReadBytes, cancellationToken);
             if (read.Status != PartitionReadStatus.Entries)
             {
                 // OutOfRange means that retention deleted the records during the scan. A retry begins at the new log start offset.
@@ -213,7 +219,7 @@ internal sealed class PartitionReader(IClusterView view, ISegmentPeers peers, IS
             bool hasMoved = !ReferenceEquals(view.State.FindPartition(partition), metadata);
             if (read.Status != PartitionReadStatus.Unavailable
                 || (!hasMoved && segment.IsSealed)
-                || time.GetElapsedTime(began) >= Limits.ReadWaitMax)
+                || time.GetElapsedTime(began) >= ReadWaitMax)
             {
                 return read with { Newest = metadata.Last.Number };
             }

@@ -8,6 +8,15 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class RecentEntries
 {
+    /// <summary>Bytes of entries that a node caches after lookups by offset, to serve lookups of the following offsets.</summary>
+    public const long ReadsBytesMax = 16L * 1024 * 1024;
+
+    /// <summary>Maximum bytes of entries that a node caches from one lookup by offset.</summary>
+    public const long StretchBytesMax = 2L * 1024 * 1024;
+
+    /// <summary>Maximum number of read results that a node caches for lookups by offset.</summary>
+    public const int StretchesMax = 64;
+
     private const int EntryBytes = 96; // Estimated heap overhead per record.
 
     private readonly Lock _gate = new();
@@ -41,7 +50,7 @@ internal sealed class RecentEntries
     {
         int count = 0;
         long bytes = 0;
-        while (count < entries.Count && (count == 0 || bytes + Size(entries[count]) <= Limits.RecentStretchBytesMax))
+        while (count < entries.Count && (count == 0 || bytes + Size(entries[count]) <= StretchBytesMax))
         {
             bytes += Size(entries[count++]);
         }
@@ -56,7 +65,7 @@ internal sealed class RecentEntries
         {
             _stretches.Insert(0, stretch);
             _bytes += bytes;
-            while (_bytes > Limits.RecentReadsBytesMax || _stretches.Count > Limits.RecentStretchesMax)
+            while (_bytes > ReadsBytesMax || _stretches.Count > StretchesMax)
             {
                 _bytes -= _stretches[^1].Bytes;
                 _stretches.RemoveAt(_stretches.Count - 1);

@@ -50,7 +50,8 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
         }
 
         SegmentChunk? read = null;
-        _ = await time.WithinAsync(Limits.ReadWaitMax, async token => read = await ReadAsync(source, request, token), cancellationToken);
+        _ = await time.WithinAsync(
+            PartitionReader.ReadWaitMax, async token => read = await ReadAsync(source, request, token), cancellationToken);
         return read ?? Failure($"{NameOf(source)} is still being downloaded");
     }
 
@@ -64,7 +65,8 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
         if (Find(segment) is { } source)
         {
             _ = await time.WithinAsync(
-                Limits.ReadWaitMax, async token => search = await FindTimeAsync(source, from, timestamp, token), cancellationToken);
+                PartitionReader.ReadWaitMax, async token =>
+                    search = await FindTimeAsync(source, from, timestamp, token), cancellationToken);
         }
 
         return search;
@@ -99,7 +101,7 @@ internal sealed class RemoteSegmentReader(IClusterView view, TierOptions options
         SegmentChunk Copy(Download download, bool isHit)
         {
             log.Read(isHit);
-            int bytesMax = Math.Clamp(request.BytesMax, 1, Limits.SegmentPieceBytesMax);
+            int bytesMax = Math.Clamp(request.BytesMax, 1, PortableSegment.PieceBytesMax);
             return (download.Value as CachedChunk)?.Read(request.From, bytesMax, request.AreStored) is var (batches, owner)
                 ? new SegmentChunk(new ReplicaReadHeader(ReplicaReadStatus.Batches, chunks[^1].End, chunks[^1].End), batches, owner)
                 : Failure(download.Problem ?? $"{NameOf(source)} has a batch after offset {request.From} that cannot be decompressed");

@@ -15,6 +15,14 @@ internal interface IWatermarkSink
 /// <summary>Polls the high watermarks of segments that other nodes lead. The caller serializes calls to <see cref="Watch"/>.</summary>
 internal sealed class RemoteWatermarks(ISegmentPeers peers, IWatermarkSink sink, TimeProvider time)
 {
+    /// <summary>
+    /// Maximum long polls for high watermarks that a node has in flight to segment leaders. Further readers poll periodically.
+    /// </summary>
+    public const int SegmentWaitsMax = 1_024;
+
+    /// <summary>Delay before a segment leader is polled again, after a response in which its high watermark had not advanced.</summary>
+    public static readonly TimeSpan SegmentWaitRetry = TimeSpan.FromMilliseconds(100);
+
     private readonly Dictionary<(NodeId, WatchPurpose), LeaderPoll> _polls = [];
     private int _singlePolls;
 
@@ -48,7 +56,7 @@ internal sealed class RemoteWatermarks(ISegmentPeers peers, IWatermarkSink sink,
         {
             // Long polls and reads share a limited number of request slots. When too many polls are in flight, send this one with no wait
             // time.
-            TimeSpan wait = Interlocked.Increment(ref _singlePolls) <= Limits.SegmentWaitsMax ? Limits.SegmentWaitMax : TimeSpan.Zero;
+            TimeSpan wait = Interlocked.Increment(ref _singlePolls) <= SegmentWaitsMax ? ClusterTimeouts.SegmentWaitMax : TimeSpan.Zero;
             ReplicaReadHeader? response = await peers.WaitAsync(leader, new WaitRequest(segment, seen, wait), CancellationToken.None);
             _ = Interlocked.Decrement(ref _singlePolls);
             bool hasAdvanced = response?.Committed > seen;
@@ -65,7 +73,7 @@ internal sealed class RemoteWatermarks(ISegmentPeers peers, IWatermarkSink sink,
             TimeSpan pause = purpose == WatchPurpose.Follower ? LeaderPoll.FollowerInterval
                 : response is null ? LeaderPoll.FailureBackoff
                 : hasAdvanced ? TimeSpan.Zero
-                : Limits.SegmentWaitRetry;
+                : SegmentWaitRetry;
             await Task.Delay(pause, time, CancellationToken.None);
         }
     }

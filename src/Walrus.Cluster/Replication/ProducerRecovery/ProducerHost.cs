@@ -16,6 +16,20 @@ namespace Walrus.Cluster;
 /// </remarks>
 internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
 {
+    /// <summary>The largest factor by which retries lengthen the timeout of a request for idempotent producer state.</summary>
+    private const int AsksGrowing = 10;
+
+    /// <summary>
+    /// Initial timeout of a new segment leader's request to other nodes for idempotent producer state. Grows linearly with each retry.
+    /// </summary>
+    public static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(1);
+
+    /// <summary>Timeout of the Raft proposal that marks a segment as accepting writes from idempotent producers.</summary>
+    public static readonly TimeSpan MarkMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>Backoff between a new segment leader's attempts to recover idempotent producer state.</summary>
+    public static readonly TimeSpan AskPause = TimeSpan.FromMilliseconds(50);
+
     private const int RecoveriesAtOnceMax = 512;
 
     private readonly IClusterView _view;
@@ -150,7 +164,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         {
             for (Recovery recovery = new(); !await TryPrepareInSlotAsync(leader, slot, recovery, stop); recovery.Round++)
             {
-                await Task.Delay(Limits.ProducerAskPause, _time, stop);
+                await Task.Delay(AskPause, _time, stop);
                 slot = _scheduler.EnterAsync(leader.Segment, isUrgent: false);
             }
         }
@@ -198,7 +212,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
         }
 
         SegmentMetadata? last = partition.Witness;
-        TimeSpan timeout = Limits.ProducerAskPatience * Math.Min(recovery.Round + 1, Limits.ProducerAsksGrowing);
+        TimeSpan timeout = AskPatience * Math.Min(recovery.Round + 1, AsksGrowing);
         ProducerTable? table = recovery.Table ??=
             last is null ? new ProducerTable() : await RecoverStateAsync(state, leader.Segment, last, timeout, stop);
         if (table is null)
@@ -232,7 +246,7 @@ internal sealed class ProducerHost : ISequencePreparer, IAsyncDisposable
     {
         ProposalOutcome? outcome = null;
         MarkSequenced mark = new(leader.Lease.Partition, leader.Lease.Segment, leader.Lease.Epoch, _view.Own);
-        await _time.WithinAsync(Limits.ProducerMarkMax, async bound => outcome = await _proposer.ProposeAsync(mark, bound), stop);
+        await _time.WithinAsync(MarkMax, async bound => outcome = await _proposer.ProposeAsync(mark, bound), stop);
         return outcome;
     }
 

@@ -1,8 +1,8 @@
 namespace Walrus.Cluster.Replication.Producers;
 
 /// <summary>
-/// The producer snapshot encoding of format level 0. It holds only the <see cref="Limits.ProducersKeptSilentMax"/> most recently active
-/// producers.
+/// The producer snapshot encoding of format level 0. It holds only the <see cref="ProducerTable.ProducersKeptSilentMax"/> most recently
+/// active producers.
 /// </summary>
 internal static class FirstProducerTableCodec
 {
@@ -31,7 +31,7 @@ internal static class FirstProducerTableCodec
         KeyValuePair<ProducerId, ProducerRecord>[] all =
             [
                 .. table.All.OrderByDescending(static pair => pair.Value.Seen)
-                .Take(Limits.ProducersKeptSilentMax)
+                .Take(ProducerTable.ProducersKeptSilentMax)
                 .OrderBy(static pair => pair.Key),
             ];
         byte[] bytes = new byte[HeadBytes + all.Sum(pair => RecordBytes + (pair.Value.Runs.Count * RunBytes))];
@@ -65,7 +65,7 @@ internal static class FirstProducerTableCodec
         SpanReader reader = new(bytes);
         reader.Require(Version);
         Dictionary<ProducerId, ProducerRecord> producers = [];
-        for (int count = reader.Int32(Limits.ProducersKeptSilentMax); count > 0; count--)
+        for (int count = reader.Int32(ProducerTable.ProducersKeptSilentMax); count > 0; count--)
         {
             ProducerId id = new(reader.Number());
             if (id.Value == 0 || ReadRecord(ref reader, at) is not { } record || !producers.TryAdd(id, record))
@@ -82,12 +82,12 @@ internal static class FirstProducerTableCodec
         short epoch = (short)reader.UInt16();
         _ = reader.Int64(); // Last seen.
         SequenceNumber next = new(reader.Int32(int.MaxValue));
-        int runs = reader.Byte(Limits.ProducerRunsKept);
+        int runs = reader.Byte(ProducerRecord.RunsKept);
         ProducerRecord record = new(new ProducerEpoch(reader.Checked(epoch, epoch >= 0)), at, runs) { Next = next };
         for (; runs > 0; runs--)
         {
             SequenceRun run =
-                new(new SequenceNumber(reader.Int32(int.MaxValue)), reader.Int32(Limits.ProducerRunEntriesMax), reader.Offset());
+                new(new SequenceNumber(reader.Int32(int.MaxValue)), reader.Int32(SequenceRun.ProducerRunEntriesMax), reader.Offset());
             if (run.Count == 0)
             {
                 return null;

@@ -16,14 +16,14 @@ internal sealed class ProducerBudget(StateBudget budget)
     private const int GuaranteedProducers = 4;
 
     /// <summary>A tenth of a partition's producers is reserved for those that are not in their ID's first transaction.</summary>
-    private const int FirstTransactionProducersMax = Limits.ProducersPerPartitionMax / 10 * 9;
+    private const int FirstTransactionProducersMax = ProducerTable.ProducersPerPartitionMax / 10 * 9;
 
     private long _bytes;
 
     public long Bytes => Interlocked.Read(ref _bytes);
 
     /// <summary>The longest timeout that a transactional producer may request.</summary>
-    public TimeSpan TransactionTimeoutMax { get; init; } = Limits.TransactionTimeoutMax;
+    public TimeSpan TransactionTimeoutMax { get; init; } = ProducerLimits.TransactionTimeoutMax;
 
     /// <summary>
     /// A partition keeps no expired producers once half of the budget is in use. It does not know a producer's transaction timeout, so it
@@ -31,8 +31,8 @@ internal sealed class ProducerBudget(StateBudget budget)
     /// coordinator verifies each transaction of an unknown producer.
     /// </summary>
     public ProducerRetention Retention => new(
-        budget.IsHalfFull(Bytes) ? 0 : Limits.ProducersKeptSilentMax,
-        new TimeSpan(Math.Clamp(TransactionTimeoutMax.Ticks, Limits.ProducerIdleMin.Ticks, Limits.TransactionTimeoutMax.Ticks)));
+        budget.IsHalfFull(Bytes) ? 0 : ProducerTable.ProducersKeptSilentMax,
+        new TimeSpan(Math.Clamp(TransactionTimeoutMax.Ticks, ProducerLimits.IdleMin.Ticks, ProducerLimits.TransactionTimeoutMax.Ticks)));
 
     /// <summary>
     /// Adds a producer to a partition that has <paramref name="producers"/>, and also <paramref name="finished"/> compact ones. Returns
@@ -41,7 +41,7 @@ internal sealed class ProducerBudget(StateBudget budget)
     /// </summary>
     public bool TryAdd(int producers, int finished = 0, bool isFirstTransaction = false)
     {
-        int max = isFirstTransaction ? FirstTransactionProducersMax : Limits.ProducersPerPartitionMax;
+        int max = isFirstTransaction ? FirstTransactionProducersMax : ProducerTable.ProducersPerPartitionMax;
         if (producers + finished >= max)
         {
             budget.Reject((producers + finished + 1L) * LeaderBytes, (long)max * LeaderBytes);

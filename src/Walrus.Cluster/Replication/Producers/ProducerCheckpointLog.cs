@@ -90,7 +90,7 @@ internal sealed class ProducerCheckpointLog(LogEngine engine)
         long topic = BinaryPrimitives.ReadInt64LittleEndian(bytes);
         int partition = BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(8));
         long end = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(12));
-        if (topic is <= 0 or > Limits.MetadataNumberMax || partition is < 0 or >= Limits.TopicPartitionsMax || end < 0)
+        if (topic is <= 0 or > Offset.NumberMax || partition is < 0 or >= PartitionNumber.PartitionsMax || end < 0)
         {
             return null;
         }
@@ -102,7 +102,7 @@ internal sealed class ProducerCheckpointLog(LogEngine engine)
     /// <summary>Returns the bytes written.</summary>
     private async Task<long> AppendAsync(PartitionLog log, IEnumerable<ProducerCheckpoint> checkpoints)
     {
-        int pieceBytesMax = Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 4);
+        int pieceBytesMax = Math.Min(ProducerSnapshotChunks.PieceBytes, engine.BatchBytesMax / 4);
         List<NewEntry> batch = [];
         long total = 0;
         long appended = 0;
@@ -132,7 +132,7 @@ internal sealed class ProducerCheckpointLog(LogEngine engine)
         ProducerSnapshotChunks pieces = new();
         for (Offset at = log.Start; at < log.End;)
         {
-            using ReadResult read = log.Read(at, Limits.ReadBytesDefault, Visibility.Written);
+            using ReadResult read = log.Read(at, PartitionLog.ReadBytesDefault, Visibility.Written);
             foreach (EntryView entry in read.Entries)
             {
                 pieces.Add(entry.Value);

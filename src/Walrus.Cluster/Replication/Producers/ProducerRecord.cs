@@ -6,6 +6,12 @@ namespace Walrus.Cluster.Replication.Producers;
 /// </summary>
 internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int runs = 1)
 {
+    /// <summary>
+    /// How many ranges of sequence numbers are remembered per producer and partition, to detect duplicates. Twice the limit on batches in
+    /// flight, because a failover may truncate as many batches as were in flight.
+    /// </summary>
+    public const int RunsKept = 2 * ProducerLimits.BatchesInFlightMax;
+
     private const int FixedBytes = 300;
     private const int RunBytes = 16;
     private const int InFlightBytes = 64;
@@ -25,11 +31,11 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     /// <summary>The next expected sequence number, after all in-flight batches.</summary>
     public SequenceNumber Next { get; set; }
 
-    /// <summary>The latest stored sequence ranges in offset order, at most <see cref="Limits.ProducerRunsKept"/>.</summary>
+    /// <summary>The latest stored sequence ranges in offset order, at most <see cref="RunsKept"/>.</summary>
     public IReadOnlyList<SequenceRun> Runs => _runs;
 
     /// <summary>
-    /// The latest stored batches in offset order, at most <see cref="Limits.ProducerRunsKept"/>. A snapshot below format level 4 does not
+    /// The latest stored batches in offset order, at most <see cref="RunsKept"/>. A snapshot below format level 4 does not
     /// have them, so <see cref="Runs"/> can cover recent records that are in none of these.
     /// </summary>
     public IReadOnlyList<SequenceRun> Batches => _batches;
@@ -216,7 +222,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
             place--;
         }
 
-        if (latest.Count == Limits.ProducerRunsKept)
+        if (latest.Count == RunsKept)
         {
             if (place-- == 0)
             {
@@ -227,7 +233,7 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
         }
         else if (latest.Count == latest.Capacity)
         {
-            latest.Capacity = Math.Clamp(2 * latest.Count, 1, Limits.ProducerRunsKept);
+            latest.Capacity = Math.Clamp(2 * latest.Count, 1, RunsKept);
         }
 
         latest.Insert(place, run);
@@ -239,5 +245,5 @@ internal sealed class ProducerRecord(ProducerEpoch epoch, TimeSpan seen, int run
     /// </summary>
     private bool MayBeRecentBatch(SequenceRun stored) =>
         _batches.TrueForAll(batch => batch == stored || !batch.Overlaps(stored))
-        && _batches.Count(batch => batch.Offset > stored.Offset) + (_inFlight?.Count ?? 0) < Limits.ProducerBatchesInFlightMax;
+        && _batches.Count(batch => batch.Offset > stored.Offset) + (_inFlight?.Count ?? 0) < ProducerLimits.BatchesInFlightMax;
 }

@@ -5,7 +5,7 @@ namespace Walrus.Cluster.Replication.Producers;
 /// <param name="Finished">How long a producer is kept after its transaction has ended.</param>
 internal readonly record struct ProducerRetention(int Kept, TimeSpan Finished)
 {
-    public static ProducerRetention Default => new(Limits.ProducersKeptSilentMax, Limits.TransactionTimeoutMax);
+    public static ProducerRetention Default => new(ProducerTable.ProducersKeptSilentMax, ProducerLimits.TransactionTimeoutMax);
 
     /// <summary>The comparison allows for the rounding of <see cref="FinishedProducer.Seen"/>.</summary>
     public bool HasExpired(in FinishedProducer producer, TimeSpan now) => now - producer.Seen >= Finished + TimeSpan.FromSeconds(1);

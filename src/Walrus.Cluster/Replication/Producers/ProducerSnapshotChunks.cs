@@ -8,6 +8,9 @@ namespace Walrus.Cluster.Replication.Producers;
 /// </summary>
 internal sealed class ProducerSnapshotChunks
 {
+    /// <summary>Chunk size of a producer state snapshot on disk.</summary>
+    public const int PieceBytes = 256 * 1024;
+
     private const int WholeHeadBytes = sizeof(int); // segment
 
     private const int PieceHeadBytes =
@@ -49,12 +52,12 @@ internal sealed class ProducerSnapshotChunks
     public void Add(ReadOnlySpan<byte> record)
     {
         int segment = record.Length < WholeHeadBytes ? 0 : BinaryPrimitives.ReadInt32LittleEndian(record);
-        if (segment is >= 1 and <= Limits.SegmentNumberMax)
+        if (segment is >= 1 and <= SegmentNumber.ValueMax)
         {
             Last = (new SegmentNumber(segment), record[WholeHeadBytes..].ToArray());
             _filled = 0;
         }
-        else if (segment is <= -1 and >= -Limits.SegmentNumberMax && record.Length > PieceHeadBytes)
+        else if (segment is <= -1 and >= -SegmentNumber.ValueMax && record.Length > PieceHeadBytes)
         {
             AddPiece(
                 new SegmentNumber(-segment),
@@ -70,7 +73,7 @@ internal sealed class ProducerSnapshotChunks
 
     private void AddPiece(SegmentNumber segment, int bytes, int at, ReadOnlySpan<byte> piece)
     {
-        if (at == 0 && bytes is > 0 and <= Limits.ProducerStateBytesMax)
+        if (at == 0 && bytes is > 0 and <= ProducerTableCodec.StateBytesMax)
         {
             (_segment, _state, _filled) = (segment, new byte[bytes], 0);
         }

@@ -57,7 +57,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
             log.UsesDiskReserve = true; // Retention and tiering cannot free the previous segment until this snapshot is stored.
             Offset? first = null;
             foreach (byte[] piece in ProducerSnapshotChunks.Cut(
-                segment, state, Math.Min(Limits.ProducerPieceBytes, engine.BatchBytesMax / 2)))
+                segment, state, Math.Min(ProducerSnapshotChunks.PieceBytes, engine.BatchBytesMax / 2)))
             {
                 AppendResult appended = await log.AppendAsync(piece, CancellationToken.None);
                 first ??= appended.First;
@@ -100,7 +100,7 @@ internal sealed class ProducerStore(LogEngine engine, TimeProvider time)
             || name.Value[Prefix.Length..].Split('.') is not [var first, var second]
             || !long.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out long topic)
             || !int.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
-            || topic is <= 0 or > Limits.MetadataNumberMax || number >= Limits.TopicPartitionsMax)
+            || topic is <= 0 or > Offset.NumberMax || number >= PartitionNumber.PartitionsMax)
         {
             return false;
         }

@@ -4,7 +4,7 @@ namespace Walrus.Cluster.Replication.Producers;
 internal sealed partial class ProducerTable
 {
     /// <summary>How many finished producers a full table evicts at once, because each eviction scans all of them.</summary>
-    private const int FinishedEvictedAtOnce = Limits.ProducersPerPartitionMax / 100;
+    private const int FinishedEvictedAtOnce = ProducersPerPartitionMax / 100;
 
     private readonly FinishedProducers _finished = new();
 
@@ -62,7 +62,7 @@ internal sealed partial class ProducerTable
     }
 
     private IEnumerable<ProducerRecord> Idle(TimeSpan now) => _byLastSeen.Select(id => _producers[id])
-        .TakeWhile(record => now - record.Seen >= Limits.ProducerIdleMin)
+        .TakeWhile(record => now - record.Seen >= ProducerLimits.IdleMin)
         .Where(static record => record is { IsUnderWay: false, IsFinished: false } && record.Transactions?.OpenFrom is null);
 
     private bool MayForget(FinishedProducer producer) => !IsPartial || producer.HasFirstBatch;
@@ -85,10 +85,10 @@ internal sealed partial class ProducerTable
     /// <summary>Evicts finished producers if the table has more producers than a snapshot can hold.</summary>
     private void EvictFinishedIfFull()
     {
-        if (Count > Limits.ProducersPerPartitionMax && _finished.Count > 0)
+        if (Count > ProducersPerPartitionMax && _finished.Count > 0)
         {
-            Displaced += _finished.RemoveOldest(Count - Limits.ProducersPerPartitionMax + FinishedEvictedAtOnce, MayForget);
-            Displaced += _finished.RemoveOldest(Count - Limits.ProducersPerPartitionMax, static _ => true);
+            Displaced += _finished.RemoveOldest(Count - ProducersPerPartitionMax + FinishedEvictedAtOnce, MayForget);
+            Displaced += _finished.RemoveOldest(Count - ProducersPerPartitionMax, static _ => true);
         }
     }
 }

@@ -76,7 +76,8 @@ internal sealed partial class ProducerTable
     {
         ProducerRecord? record = Find(marker.Producer);
         bool isDue = marker.Number == AbandonedNumber
-            ? record is { Transactions.OpenFrom: not null, IsUnderWay: false } && now - record.Seen >= Limits.TransactionAbandonedAfter
+            ? record is { Transactions.OpenFrom: not null, IsUnderWay: false }
+                && now - record.Seen >= ProducerLimits.TransactionAbandonedAfter
             : marker.Number > (record?.Transactions?.EndedNumber ?? 0);
         return isDue
             ? new SequenceDecision(SequenceVerdict.Append)

@@ -7,6 +7,15 @@ namespace Walrus.Cluster.Replication.Producers;
 /// </summary>
 internal sealed partial class ProducerTable
 {
+    /// <summary>Maximum producers tracked per partition, at 300 to 600 bytes each. Further producers are rejected.</summary>
+    public const int ProducersPerPartitionMax = 100_000;
+
+    /// <summary>
+    /// How many producers a partition remembers however long they have been idle. At format level 0, a new segment also inherits the state
+    /// of only this many producers.
+    /// </summary>
+    public const int ProducersKeptSilentMax = 1_024;
+
     // Evicting two idle producers per new producer shrinks the table gradually, without latency spikes.
     private const int EvictionsPerInsertMax = 2;
 
@@ -17,7 +26,7 @@ internal sealed partial class ProducerTable
     {
     }
 
-    /// <summary>Takes ownership of at most <see cref="Limits.ProducersPerPartitionMax"/> distinct producers.</summary>
+    /// <summary>Takes ownership of at most <see cref="ProducersPerPartitionMax"/> distinct producers.</summary>
     public ProducerTable(IReadOnlyCollection<KeyValuePair<ProducerId, ProducerRecord>> producers, List<FinishedProducer>? finished = null)
     {
         _finished.AddRange(finished ?? []);
@@ -34,7 +43,7 @@ internal sealed partial class ProducerTable
 
     /// <summary>
     /// The number of producers that were evicted because the table was full, before they had been idle for
-    /// <see cref="Limits.ProducerIdleMin"/>.
+    /// <see cref="ProducerLimits.IdleMin"/>.
     /// </summary>
     public int Displaced { get; private set; }
 
@@ -155,7 +164,7 @@ internal sealed partial class ProducerTable
         _finished.AddRange(added);
         SortByLastSeen();
         EvictFinishedIfFull();
-        while (_producers.Count > Limits.ProducersPerPartitionMax)
+        while (_producers.Count > ProducersPerPartitionMax)
         {
             Forget(FindEvictable() ?? _byLastSeen.First!);
             Displaced++;
@@ -216,7 +225,7 @@ internal sealed partial class ProducerTable
     private void MakeRoom(TimeSpan now, ProducerRecord newest)
     {
         EvictFinishedIfFull();
-        for (int gone = 0; gone < EvictionsPerInsertMax && _producers.Count > Limits.ProducersKeptSilentMax; gone++)
+        for (int gone = 0; gone < EvictionsPerInsertMax && _producers.Count > ProducersKeptSilentMax; gone++)
         {
             LinkedListNode<ProducerId>? oldest = FindEvictable();
             if (oldest is null || oldest == newest.Place)
@@ -224,9 +233,9 @@ internal sealed partial class ProducerTable
                 return;
             }
 
-            bool isSilent = now - _producers[oldest.Value].Seen >= Limits.ProducerIdleMin;
+            bool isSilent = now - _producers[oldest.Value].Seen >= ProducerLimits.IdleMin;
             bool isNeeded = !isSilent || _producers[oldest.Value].Transactions is not null;
-            if (isNeeded && _producers.Count <= Limits.ProducersPerPartitionMax)
+            if (isNeeded && _producers.Count <= ProducersPerPartitionMax)
             {
                 return;
             }

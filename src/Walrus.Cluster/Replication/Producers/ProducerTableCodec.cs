@@ -1,4 +1,5 @@
 using System.Buffers;
+using Walrus.Peers;
 
 namespace Walrus.Cluster.Replication.Producers;
 
@@ -8,6 +9,9 @@ namespace Walrus.Cluster.Replication.Producers;
 /// </summary>
 internal static class ProducerTableCodec
 {
+    /// <summary>Maximum size of a partition's producer state snapshot. Fits one peer frame.</summary>
+    public const int StateBytesMax = PeerOptions.PeerFrameBytesMax - 1024;
+
     private const byte Version = 2;
 
     /// <summary>The encoding version for a table with transaction state. Such tables exist only from format level 2.</summary>
@@ -17,7 +21,7 @@ internal static class ProducerTableCodec
     private const byte BatchesVersion = 4;
 
     /// <summary>
-    /// Encodes a table deterministically for a format level, in at most <see cref="Limits.ProducerStateBytesMax"/> bytes.
+    /// Encodes a table deterministically for a format level, in at most <see cref="StateBytesMax"/> bytes.
     /// </summary>
     public static byte[] Encode(ProducerTable table, FormatLevel level, ProducerClock now)
     {
@@ -74,13 +78,13 @@ internal static class ProducerTableCodec
     /// </summary>
     public static ProducerTable? Decode(ReadOnlySpan<byte> bytes, TimeSpan at)
     {
-        if (bytes.Length is 0 or > Limits.ProducerStateBytesMax || bytes[0] is < Version or > BatchesVersion)
+        if (bytes.Length is 0 or > StateBytesMax || bytes[0] is < Version or > BatchesVersion)
         {
             return FirstProducerTableCodec.Decode(bytes, at);
         }
 
         MetadataReader reader = new(bytes[1..]);
-        int count = reader.Count(Limits.ProducersPerPartitionMax);
+        int count = reader.Count(ProducerTable.ProducersPerPartitionMax);
         List<KeyValuePair<ProducerId, ProducerRecord>> producers = [];
         List<FinishedProducer> finished = [];
         long id = 0;
@@ -88,7 +92,7 @@ internal static class ProducerTableCodec
         {
             long further = reader.Number();
             id += further;
-            if (further == 0 || id > Limits.MetadataNumberMax)
+            if (further == 0 || id > Offset.NumberMax)
             {
                 return null;
             }
@@ -117,7 +121,7 @@ internal static class ProducerTableCodec
     private static void WriteBatches(MetadataWriter writer, ProducerRecord record)
     {
         SequenceRun[] batches =
-            [.. record.Batches.TakeLast(Limits.ProducerBatchesInFlightMax).Where(batch => record.Runs.Any(run => run.Covers(batch)))];
+            [.. record.Batches.TakeLast(ProducerLimits.BatchesInFlightMax).Where(batch => record.Runs.Any(run => run.Covers(batch)))];
         writer.Number(batches.Length);
         for (int index = 0; index < batches.Length; index++)
         {
@@ -129,10 +133,10 @@ internal static class ProducerTableCodec
     private static void ReadBatches(ref MetadataReader reader, ProducerRecord record)
     {
         long end = record.Runs is [var first, ..] ? first.Offset.Value : 0;
-        for (int batches = reader.Count(Limits.ProducerBatchesInFlightMax); batches > 0; batches--)
+        for (int batches = reader.Count(ProducerLimits.BatchesInFlightMax); batches > 0; batches--)
         {
             long offset = end + reader.Number();
-            int count = reader.Number(Limits.ProducerRunEntriesMax);
+            int count = reader.Number(SequenceRun.ProducerRunEntriesMax);
             end = offset + count;
             SequenceRun run = record.Runs.FirstOrDefault(run => run.Offset.Value <= offset && offset + count <= run.End.Value);
             if (count == 0 || run.Count == 0)
@@ -167,15 +171,15 @@ internal static class ProducerTableCodec
         ProducerEpoch epoch = new((short)reader.Number(short.MaxValue));
         TimeSpan seen = at - TimeSpan.FromSeconds(reader.Number(int.MaxValue));
         SequenceNumber next = new(reader.Number(int.MaxValue));
-        int runs = reader.Count(Limits.ProducerRunsKept);
+        int runs = reader.Count(ProducerRecord.RunsKept);
         ProducerRecord record = new(epoch, seen, runs) { Next = next };
         Offset end = Offset.Zero;
         for (; runs > 0; runs--)
         {
             SequenceNumber first = new(reader.Number(int.MaxValue));
-            int count = reader.Number(Limits.ProducerRunEntriesMax);
+            int count = reader.Number(SequenceRun.ProducerRunEntriesMax);
             long gap = reader.Number();
-            if (count == 0 || end.Value + gap > Limits.MetadataNumberMax)
+            if (count == 0 || end.Value + gap > Offset.NumberMax)
             {
                 reader.Break();
                 break;

@@ -3,6 +3,12 @@ namespace Walrus.Cluster.Replication.Producers;
 /// <summary>A range of one producer's records with consecutive sequence numbers and offsets. It can span several batches.</summary>
 internal readonly record struct SequenceRun(SequenceNumber First, int Count, Offset Offset)
 {
+    /// <summary>
+    /// Maximum length of one remembered range of a producer's sequence numbers. Far below half of the 2^31 possible numbers, so that
+    /// comparisons stay unambiguous when the numbers wrap around.
+    /// </summary>
+    public const int ProducerRunEntriesMax = 1 << 28;
+
     /// <summary>The end sequence number (exclusive).</summary>
     public SequenceNumber Next => First + Count;
 
@@ -20,7 +26,7 @@ internal readonly record struct SequenceRun(SequenceNumber First, int Count, Off
 
     /// <summary>
     /// Merges two adjacent or overlapping ranges. Returns false if there is a gap, or if they map sequence numbers to different offsets. If
-    /// the result exceeds <see cref="Limits.ProducerRunEntriesMax"/> records, its oldest records are dropped.
+    /// the result exceeds <see cref="ProducerRunEntriesMax"/> records, its oldest records are dropped.
     /// </summary>
     public bool TryJoin(SequenceRun other, out SequenceRun joined)
     {
@@ -33,7 +39,7 @@ internal readonly record struct SequenceRun(SequenceNumber First, int Count, Off
         }
 
         long count = Math.Max(low.Count, distance + high.Count);
-        int excess = (int)Math.Max(0, count - Limits.ProducerRunEntriesMax);
+        int excess = (int)Math.Max(0, count - ProducerRunEntriesMax);
         joined = new SequenceRun(low.First + excess, (int)(count - excess), low.Offset + excess);
         return true;
     }

@@ -5,6 +5,12 @@ namespace Walrus.Cluster.Replication;
 /// <summary>Startup after a disk replacement: flags the replicas whose records may have been lost with the old disk.</summary>
 internal sealed class DiskReplacement(ReplicaCatalog catalog, LogEngine engine, SegmentHostOptions options)
 {
+    /// <summary>
+    /// After a node's data directory was replaced, the node marks its replicas of open segments as having lost records. This is the maximum
+    /// number that it marks concurrently.
+    /// </summary>
+    public const int SegmentDoubtsAtOnceMax = 256;
+
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isSettling;
 
@@ -53,7 +59,7 @@ internal sealed class DiskReplacement(ReplicaCatalog catalog, LogEngine engine, 
     {
         var unsealed = state.Partitions().Select(item => (item.Id, item.Partition.Last))
             .Where(item => !item.Last.IsSealed && item.Last.Replicas.Contains(catalog.Own.Node));
-        foreach (var some in unsealed.Chunk(Limits.SegmentDoubtsAtOnceMax))
+        foreach (var some in unsealed.Chunk(SegmentDoubtsAtOnceMax))
         {
             await Task.WhenAll(
                 some.Select(item =>

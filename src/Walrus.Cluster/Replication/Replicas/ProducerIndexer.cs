@@ -10,6 +10,9 @@ namespace Walrus.Cluster.Replication;
 internal sealed class ProducerIndexer(
     ReplicaCatalog catalog, SealedReplicas sealedReplicas, LogEngine engine, SegmentHostOptions options, ReplicationLog logger)
 {
+    /// <summary>Read size when rebuilding producer state from the log.</summary>
+    public const int ScanReadBytes = 1024 * 1024;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly ProducerCheckpointLog _checkpoints = new(engine);
@@ -175,7 +178,7 @@ internal sealed class ProducerIndexer(
     {
         try
         {
-            using BatchReadResult read = log.ReadStoredBatches(at, Limits.ProducerScanReadBytes, Visibility.Written);
+            using BatchReadResult read = log.ReadStoredBatches(at, ScanReadBytes, Visibility.Written);
             if (read.Outcome != ReadOutcome.Entries)
             {
                 return null;

@@ -13,6 +13,12 @@ internal sealed class ReplicaReconciler(
     DiskReplacement diskReplacement,
     ReplicationLog logger)
 {
+    /// <summary>
+    /// The minimum size at which a replica of an open segment frees the disk space below the log start offset. Smaller replicas wait until
+    /// the segment is sealed.
+    /// </summary>
+    private const long OpenCopyTrimmedBytesMin = 16 * 1024 * 1024;
+
     private readonly ConcurrentDictionary<PartitionId, SegmentLeader> _leaders = new();
     private readonly CommittedCounts _counts = new();
     private LeaseSet _leases = LeaseSet.Empty;
@@ -158,7 +164,7 @@ internal sealed class ReplicaReconciler(
         }
 
         bool isAsked = !partition.Last.IsSequenced && partition.Witness == first;
-        if (first.SealedEnd is { } end ? !isAsked && copy.End >= end : log.Statistics.Bytes >= Limits.OpenCopyTrimmedBytesMin)
+        if (first.SealedEnd is { } end ? !isAsked && copy.End >= end : log.Statistics.Bytes >= OpenCopyTrimmedBytesMin)
         {
             running.Copies.Trim(copy, partition.Start);
         }

@@ -19,6 +19,9 @@ namespace Walrus.Cluster;
 /// </remarks>
 public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, ILedSegments, IAsyncDisposable
 {
+    /// <summary>Interval between follower timeout checks while responses or retries are pending.</summary>
+    public static readonly TimeSpan ReplicationTick = TimeSpan.FromMilliseconds(50);
+
     private readonly LogEngine _engine;
     private readonly SegmentHostOptions _options;
     private readonly ReplicationLog _log;
@@ -47,7 +50,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         _engine = engine;
         _options = options;
         _log = new ReplicationLog(options.Logging.CreateLogger("Walrus.Cluster.Replication"));
-        _ticks = new TriggeredLoop(Limits.ReplicationRestInterval, options.Time);
+        _ticks = new TriggeredLoop(CommitTimeoutTracker.ReplicationRestInterval, options.Time);
         NodeMeters meters = new(own.Node, options.StoreDirectory);
         _scrub = new ScrubMeter(meters, () => _sealed?.Damaged.Count ?? 0); // A listener can poll before the constructor returns.
         _catalog = new ReplicaCatalog(own);
@@ -231,7 +234,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
     {
         try
         {
-            await _ticks.RunAsync(_ => Tick(), Limits.ReplicationTick, stop);
+            await _ticks.RunAsync(_ => Tick(), ReplicationTick, stop);
         }
         catch (OperationCanceledException)
         {
@@ -257,7 +260,7 @@ public sealed partial class SegmentHost : IPartitionAppender, ISegmentReplicas, 
         context.Senders.SendDeferred();
         bool isSoon = context.Active.Tick();
         _unassigned.DeleteExpired(_catalog.Running);
-        _ticks.Interval = isSoon ? Limits.ReplicationTick : Limits.ReplicationRestInterval;
+        _ticks.Interval = isSoon ? ReplicationTick : CommitTimeoutTracker.ReplicationRestInterval;
         return ValueTask.CompletedTask;
     }
 }

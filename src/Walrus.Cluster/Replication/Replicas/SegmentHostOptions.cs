@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Replication;
 using Walrus.Storage;
+using Walrus.Storage.Packs;
 
 namespace Walrus.Cluster;
 
@@ -8,14 +10,14 @@ namespace Walrus.Cluster;
 public sealed record SegmentHostOptions
 {
     /// <summary>Reading less takes no less time, because that is the stride of a pack's index.</summary>
-    internal const int CheckpointGrowthDefault = Limits.PackIndexStrideBytes;
+    internal const int CheckpointGrowthDefault = PackIndexItem.StrideBytes;
 
     /// <summary>The engine's fsync policy, which defines when this node acknowledges a record as durable.</summary>
     public required FsyncSchedule Fsync { get; init; }
 
     /// <summary>
     /// The OS boot ID. If it is unchanged after a restart, unflushed writes survived in the page cache. Empty means unknown, which counts
-    /// as a reboot. Truncated to <see cref="Limits.BootIdCharsMax"/> characters.
+    /// as a reboot. Truncated to <see cref="BootMark.IdCharsMax"/> characters.
     /// </summary>
     public string BootId { get; init; } = string.Empty;
 
@@ -34,7 +36,7 @@ public sealed record SegmentHostOptions
     /// <summary>
     /// The commit timeout. After it, pending appends complete as <see cref="AppendStatus.Unknown"/> and new appends are rejected.
     /// </summary>
-    internal TimeSpan AppendWaitMax { get; init; } = Limits.RouteWaitMax;
+    internal TimeSpan AppendWaitMax { get; init; } = ClusterTimeouts.RouteWaitMax;
 
     /// <summary>How much a replica must grow before its producer index is saved again.</summary>
     internal int CheckpointGrowthMin { get; init; } = CheckpointGrowthDefault;

@@ -29,7 +29,7 @@ internal sealed class UnassignedReplicas(ReplicaCatalog catalog, TimeProvider ti
     /// <summary>Deletes unassigned replicas whose grace period has expired. Called periodically.</summary>
     public void DeleteExpired(RunningHost running)
     {
-        if (!_isStartupGraceOver && time.GetElapsedTime(_startedAt) >= Limits.CopyKeptMax)
+        if (!_isStartupGraceOver && time.GetElapsedTime(_startedAt) >= ClusterTimeouts.CopyKeptMax)
         {
             _isStartupGraceOver = true;
             foreach (LocalReplica copy in running.Copies.All.ToArray())
@@ -41,7 +41,7 @@ internal sealed class UnassignedReplicas(ReplicaCatalog catalog, TimeProvider ti
         foreach (KeyValuePair<SegmentId, long> asked in _requestedAt)
         {
             // TryRemove compares the timestamp too, so it fails if a concurrent copy request has just extended the grace period.
-            if (time.GetElapsedTime(asked.Value) >= Limits.CopyKeptMax
+            if (time.GetElapsedTime(asked.Value) >= ClusterTimeouts.CopyKeptMax
                 && _requestedAt.TryRemove(asked)
                 && running.Copies.Find(asked.Key) is { } copy)
             {

@@ -15,8 +15,8 @@ internal sealed class AppendBackpressure(Func<CancellationToken, ValueTask> engi
 
     /// <summary>
     /// Slows the resending of queued appends while the storage engine's write buffer is full, and gives them priority: new appends wait for
-    /// <paramref name="release"/>, which completes when the resending ends. This method waits at most <see cref="Limits.RouteProbeMax"/>,
-    /// so that queued appends still time out on a stalled disk.
+    /// <paramref name="release"/>, which completes when the resending ends. This method waits at most
+    /// <see cref="ClusterTimeouts.RouteProbeMax"/>, so that queued appends still time out on a stalled disk.
     /// </summary>
     public async ValueTask PaceAsync(Task release, CancellationToken cancellationToken)
     {
@@ -31,7 +31,7 @@ internal sealed class AppendBackpressure(Func<CancellationToken, ValueTask> engi
             _released = _released.IsCompleted || _released == release ? release : Task.WhenAll(_released, release);
         }
 
-        await room.WaitAsync(Limits.RouteProbeMax, time, cancellationToken).Quietly();
+        await room.WaitAsync(ClusterTimeouts.RouteProbeMax, time, cancellationToken).Quietly();
     }
 
     private async ValueTask WaitBehindReleasesAsync(CancellationToken cancellationToken)

@@ -33,7 +33,7 @@ internal static class AppendRequestCodec
         header = new AppendRequestHeader(partition, segment, reader.Natural());
         return !reader.IsFailed
             && partition.Topic >= TopicId.First
-            && partition.Number.Value < Limits.TopicPartitionsMax
+            && partition.Number.Value < PartitionNumber.PartitionsMax
             && segment.Value > 0;
     }
 }

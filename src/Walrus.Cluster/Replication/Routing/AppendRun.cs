@@ -53,8 +53,8 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
 
     /// <summary>
     /// Returns true if later appends need not wait for this pipeline of forwarded appends, because it has finished or was abandoned. A
-    /// replaced leader may respond very late, so this method abandons the pipeline <see cref="Limits.RouteProbeMax"/> after it first sees a
-    /// leader change, unless a retry is being queued.
+    /// replaced leader may respond very late, so this method abandons the pipeline <see cref="ClusterTimeouts.RouteProbeMax"/> after it
+    /// first sees a leader change, unless a retry is being queued.
     /// </summary>
     public bool TryPass(SegmentEpoch open, TimeProvider time)
     {
@@ -63,7 +63,7 @@ internal sealed class AppendRun(AppendRuns runs, PartitionId partition, SegmentE
             if (open != epoch && _comingBack == 0)
             {
                 _overtakenAt ??= time.GetTimestamp();
-                _isGivenUp |= time.GetElapsedTime(_overtakenAt.Value) >= Limits.RouteProbeMax;
+                _isGivenUp |= time.GetElapsedTime(_overtakenAt.Value) >= ClusterTimeouts.RouteProbeMax;
             }
 
             return _isOver || _isGivenUp;

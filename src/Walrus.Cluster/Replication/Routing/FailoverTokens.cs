@@ -48,7 +48,7 @@ internal sealed class FailoverTokens(IClusterView view, PartitionWatcher watcher
 
         // A rollover keeps the segment's epoch. Its leader still responds, so the requests keep their full timeout.
         bool hasFailedOver = state.FindPartition(partition)?.Find(open.Number) is { } ended && ended.Epoch != open.Epoch;
-        await Task.Delay(hasFailedOver ? Grace : Limits.RouteWaitMax, time, stopping).Quietly();
+        await Task.Delay(hasFailedOver ? Grace : ClusterTimeouts.RouteWaitMax, time, stopping).Quietly();
         await source.CancelAsync();
         source.Dispose();
     }

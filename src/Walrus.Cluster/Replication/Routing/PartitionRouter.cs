@@ -2,12 +2,13 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Walrus.Peers;
 using Walrus.Storage;
+using Walrus.Storage.Journal;
 
 namespace Walrus.Cluster;
 
 /// <summary>
 /// Routes appends to the partition's local or remote leader. Rejected appends are retried in order for up to
-/// <see cref="Limits.RouteWaitMax"/>; those with an unknown outcome are not.
+/// <see cref="ClusterTimeouts.RouteWaitMax"/>; those with an unknown outcome are not.
 /// </summary>
 /// <remarks>
 /// Appends to one partition keep their call order unless one fails. A rejected append also holds back later appends that are already in
@@ -24,7 +25,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly AppendRuns _runs;
     private readonly PartitionWatcher _watcher;
     private readonly TaskMap<AppendOutcome, ValueTuple, RoutedAppend> _ends =
-        new(static (outcome, _) => RoutedAppend.Of(outcome), Limits.PooledRequestsMax);
+        new(static (outcome, _) => RoutedAppend.Of(outcome), AppendRequest.PooledRequestsMax);
 
     /// <summary>Creates the router. <paramref name="engineRoom"/> waits for capacity in the local storage engine.</summary>
     public PartitionRouter(

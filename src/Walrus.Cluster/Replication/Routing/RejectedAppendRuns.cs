@@ -8,10 +8,16 @@ namespace Walrus.Cluster;
 /// </summary>
 internal sealed class RejectedAppendRuns(TimeProvider time)
 {
-    private static readonly TimeSpan Age = 2 * (Limits.RouteWaitMax + Limits.RouteAnswerMin);
+    /// <summary>
+    /// When a leader rejects a forwarded append, it remembers the sender and partition, and rejects the appends pipelined behind it to
+    /// preserve their order. Expired entries are evicted once the leader remembers this many.
+    /// </summary>
+    public const int BrokenRunsKept = 4096;
+
+    private static readonly TimeSpan Age = 2 * (ClusterTimeouts.RouteWaitMax + ClusterTimeouts.RouteAnswerMin);
 
     private readonly ConcurrentDictionary<(NodeIncarnation Sender, PartitionId Partition), Rejection> _last = new();
-    private int _tidyAt = Limits.BrokenRunsKept;
+    private int _tidyAt = BrokenRunsKept;
 
     /// <summary>
     /// Returns the status with which an earlier append in the sender's pipeline <paramref name="run"/> was rejected, or null.
@@ -48,7 +54,7 @@ internal sealed class RejectedAppendRuns(TimeProvider time)
                 }
             }
 
-            Volatile.Write(ref _tidyAt, Math.Max(Limits.BrokenRunsKept, 2 * _last.Count));
+            Volatile.Write(ref _tidyAt, Math.Max(BrokenRunsKept, 2 * _last.Count));
         }
     }
 

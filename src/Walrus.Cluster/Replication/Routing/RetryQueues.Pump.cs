@@ -35,7 +35,7 @@ internal sealed partial class RetryQueues<TKey>
             Task<RetryReason?> attempt = first.TryAsync(first.AttemptTimeout(time));
 
             // A rejection arrives quickly. If there is no response in this time, assume that the request was accepted and send the rest.
-            await attempt.WaitAsync(Limits.RouteProbeMax, time, Stopping).Quietly();
+            await attempt.WaitAsync(ClusterTimeouts.RouteProbeMax, time, Stopping).Quietly();
             if (!attempt.IsCompleted)
             {
                 _ = WatchAsync(gate.Key, first, attempt);
@@ -96,8 +96,10 @@ internal sealed partial class RetryQueues<TKey>
     private async Task<bool> WaitAsync(TKey key, RetryReason? retryReason, int round)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-        TimeSpan pause = retryReason is { IsSignalled: true } ? Limits.RoutePauseMax : Limits.RoutePauseMin * (1 << Math.Min(round, 10));
-        Task due = Task.Delay(pause < Limits.RoutePauseMax ? pause : Limits.RoutePauseMax, time, over.Token);
+        TimeSpan pause = retryReason is { IsSignalled: true }
+            ? ClusterTimeouts.RoutePauseMax
+            : ClusterTimeouts.RoutePauseMin * (1 << Math.Min(round, 10));
+        Task due = Task.Delay(pause < ClusterTimeouts.RoutePauseMax ? pause : ClusterTimeouts.RoutePauseMax, time, over.Token);
         Task changed = retryReason is null ? due
             : RouteChanged?.Invoke(key, retryReason.Seen) ?? view.ChangedAsync(retryReason.Seen, over.Token);
         Task linked = retryReason is { Unlinked.IsNone: false } ? calls.ConnectedAsync(retryReason.Unlinked, lane, over.Token) : due;

@@ -12,6 +12,14 @@ internal sealed partial class RetryQueues<TKey>(
     : IAsyncDisposable
     where TKey : notnull
 {
+    /// <summary>
+    /// Maximum requests that a node queues per partition, cursor or consumer group while its leader or coordinator is unavailable.
+    /// </summary>
+    public const int RouteWaitersMax = 16_384;
+
+    /// <summary>Maximum total bytes of the requests that a node queues while leaders or coordinators are unavailable.</summary>
+    public const long RouteWaitingBytesMax = 256L * 1024 * 1024;
+
     private const string Stops = "this node is stopping";
     private const string Abandoned = "the caller stopped waiting";
 
@@ -124,7 +132,7 @@ internal sealed partial class RetryQueues<TKey>(
             }
 
             end ??= _isStopped ? Stops
-                : gate?.Count >= Limits.RouteWaitersMax || _bytes + call.Bytes > Limits.RouteWaitingBytesMax
+                : gate?.Count >= RouteWaitersMax || _bytes + call.Bytes > RouteWaitingBytesMax
                     ? "too many requests are already waiting for a partition leader"
                 : null;
             if (end is null)
@@ -182,6 +190,7 @@ internal sealed partial class RetryQueues<TKey>(
         }
 
         return call.TimeLeft(time) > TimeSpan.Zero ? null
-            : $"no leader accepted the request within {Limits.RouteWaitMax.TotalSeconds:0} s" + (last is null ? "" : $": {last.Reason}");
+            : $"no leader accepted the request within {ClusterTimeouts.RouteWaitMax.TotalSeconds:0} s"
+                + (last is null ? "" : $": {last.Reason}");
     }
 }

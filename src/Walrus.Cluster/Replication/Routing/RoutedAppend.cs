@@ -6,7 +6,7 @@ public enum RoutingOutcome
     /// <summary>The append is acknowledged at <see cref="RoutedAppend.Offset"/>.</summary>
     Acknowledged = 0,
 
-    /// <summary>Nothing was appended: no leader accepted it within <see cref="Limits.RouteWaitMax"/>. Safe to retry.</summary>
+    /// <summary>Nothing was appended: no leader accepted it within <see cref="ClusterTimeouts.RouteWaitMax"/>. Safe to retry.</summary>
     Unavailable = 1,
 
     /// <summary>

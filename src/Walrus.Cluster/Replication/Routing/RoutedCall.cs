@@ -18,13 +18,13 @@ internal abstract class RoutedCall
     public TimeSpan Waited { get; protected set; }
 
     /// <summary>The time until the routing deadline.</summary>
-    public TimeSpan TimeLeft(TimeProvider time) => Limits.RouteWaitMax + Waited - time.GetElapsedTime(StartedAt);
+    public TimeSpan TimeLeft(TimeProvider time) => ClusterTimeouts.RouteWaitMax + Waited - time.GetElapsedTime(StartedAt);
 
-    /// <summary>The timeout of one attempt: the remaining time, but at least <see cref="Limits.RouteAnswerMin"/>.</summary>
+    /// <summary>The timeout of one attempt: the remaining time, but at least <see cref="ClusterTimeouts.RouteAnswerMin"/>.</summary>
     public TimeSpan AttemptTimeout(TimeProvider time)
     {
         TimeSpan left = TimeLeft(time);
-        return left > Limits.RouteAnswerMin ? left : Limits.RouteAnswerMin;
+        return left > ClusterTimeouts.RouteAnswerMin ? left : ClusterTimeouts.RouteAnswerMin;
     }
 
     /// <summary>The memory charged to the retry queue.</summary>

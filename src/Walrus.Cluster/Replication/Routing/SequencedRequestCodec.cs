@@ -33,7 +33,7 @@ internal static class SequencedRequestCodec
         bool hasHeader = AppendRequestCodec.TryRead(reader.Bytes(AppendRequestCodec.HeaderBytes), out header);
         ProducerStamp stamp =
             new(new ProducerId(reader.Int64()), new ProducerEpoch((short)reader.UInt16()), new SequenceNumber(reader.Int32(int.MaxValue)));
-        int[] lengths = new int[reader.Int32(Math.Min(Limits.ProducerBatchEntriesMax, reader.Remaining / sizeof(int)))];
+        int[] lengths = new int[reader.Int32(Math.Min(ProducerLimits.ProducerBatchEntriesMax, reader.Remaining / sizeof(int)))];
         for (int index = 0; index < lengths.Length; index++)
         {
             lengths[index] = reader.Int32();

@@ -2,7 +2,7 @@ namespace Walrus.Cluster;
 
 /// <summary>A batch of values from an idempotent producer.</summary>
 /// <param name="Stamp">The producer ID, epoch and first sequence number.</param>
-/// <param name="Lengths">The length of each value, for 1 to <see cref="Limits.ProducerBatchEntriesMax"/> values.</param>
+/// <param name="Lengths">The length of each value, for 1 to <see cref="ProducerLimits.ProducerBatchEntriesMax"/> values.</param>
 /// <param name="Values">The concatenated values. Reusable once the append has returned its task.</param>
 public readonly record struct SequencedEntries(ProducerStamp Stamp, ReadOnlyMemory<int> Lengths, ReadOnlyMemory<byte> Values)
 {
@@ -25,9 +25,9 @@ public readonly record struct SequencedEntries(ProducerStamp Stamp, ReadOnlyMemo
                 bytes += length;
             }
 
-            return Count is >= 1 and <= Limits.ProducerBatchEntriesMax
+            return Count is >= 1 and <= ProducerLimits.ProducerBatchEntriesMax
                 && bytes == Values.Length
-                && Stamp.Id.Value is >= 1 and <= Limits.MetadataNumberMax
+                && Stamp.Id.Value is >= 1 and <= Offset.NumberMax
                 && Stamp.Epoch.Value >= 0;
         }
     }

@@ -3,18 +3,21 @@ using Walrus.Storage;
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Copies a segment to this node for a reassignment. The new replica is protected from deletion until <see cref="Limits.CopyKeptMax"/>
-/// after the last copy request. Thread-safe.
+/// Copies a segment to this node for a reassignment. The new replica is protected from deletion until
+/// <see cref="ClusterTimeouts.CopyKeptMax"/> after the last copy request. Thread-safe.
 /// </summary>
 internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, TimeProvider time) : IDisposable
 {
+    /// <summary>Maximum concurrent replica repairs per node. They share one rate limit.</summary>
+    public const int RepairsPerNodeMax = 4;
+
     // Limits concurrent copies. The semaphore is never disposed, because its waiters would then hang and block shutdown.
-    private readonly SemaphoreSlim _places = new(Limits.RepairsPerNodeMax);
+    private readonly SemaphoreSlim _places = new(RepairsPerNodeMax);
     private volatile bool _isDisposed;
 
     /// <summary>
-    /// Copies records for up to <see cref="Limits.CopyTurnMax"/> and returns the progress. Records already copied are kept if the call is
-    /// cancelled. <paramref name="start"/> is the segment's base offset.
+    /// Copies records for up to <see cref="ClusterTimeouts.CopyTurnMax"/> and returns the progress. Records already copied are kept if the
+    /// call is cancelled. <paramref name="start"/> is the segment's base offset.
     /// </summary>
     /// <exception cref="StorageException">The records could not be stored.</exception>
     public async ValueTask<CopyResponse> RunTurnAsync(CopyRequest request, Offset start, CancellationToken cancellationToken)
@@ -25,7 +28,7 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
         }
 
         replicas.KeepDuringCopy(request.Segment);
-        if (!await time.WithinAsync(Limits.CopyTurnMax, _places.WaitAsync, cancellationToken))
+        if (!await time.WithinAsync(ClusterTimeouts.CopyTurnMax, _places.WaitAsync, cancellationToken))
         {
             return new CopyResponse(CopyProgress.UnderWay, End(request.Segment, start));
         }
@@ -33,7 +36,12 @@ internal sealed class CopyWork(ISegmentReplicas replicas, SegmentFill fill, Time
         try
         {
             CopyResponse filled = await fill.RunAsync(
-                request.Segment, request.Source, End(request.Segment, start), request.SealedEnd, Limits.CopyTurnMax, cancellationToken);
+                request.Segment,
+                request.Source,
+                End(request.Segment, start),
+                request.SealedEnd,
+                ClusterTimeouts.CopyTurnMax,
+                cancellationToken);
             if (filled.Progress != CopyProgress.Whole)
             {
                 return filled;

@@ -31,7 +31,7 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
         try
         {
             read = replicas.Read(
-                request.Segment, from, end, Math.Clamp(request.BytesMax, 1, Limits.SegmentPieceBytesMax), request.AreStored);
+                request.Segment, from, end, Math.Clamp(request.BytesMax, 1, PortableSegment.PieceBytesMax), request.AreStored);
         }
         catch (TopicDeletedException)
         {
@@ -134,7 +134,7 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
     /// <inheritdoc cref="ReplicaRepairReport.Lagging"/>
     public Func<IEnumerable<LaggingReplica>> FindLagging { get; set; } = static () => [];
 
-    public ReplicaRepairReport ReportWithLagging() => Report() with { Lagging = [.. FindLagging().Take(Limits.RepairReportSegmentsMax)] };
+    public ReplicaRepairReport ReportWithLagging() => Report() with { Lagging = [.. FindLagging().Take(ReplicaRepairReport.SegmentsMax)] };
 
     /// <summary>Reports this node's missing replicas and repair progress.</summary>
     public ReplicaRepairReport Report()
@@ -148,7 +148,7 @@ internal sealed class LocalReplicaReader(ISegmentReplicas replicas, RepairProgre
         ImmutableArray<SegmentId> segments =
             [.. gaps.Where(gap => gap.From < gap.SealedEnd).Select(gap => gap.Segment).Concat(damaged).Concat(behind ?? []).Distinct()];
         int waiting = Math.Max(0, segments.Length + moves - underWay);
-        ImmutableArray<SegmentId> named = [.. segments.Take(Limits.RepairReportSegmentsMax)];
+        ImmutableArray<SegmentId> named = [.. segments.Take(ReplicaRepairReport.SegmentsMax)];
         return new ReplicaRepairReport(isSettled, Lacking: segments.Length, waiting, underWay, done, bytes, damaged.Count, named);
     }
 

@@ -7,8 +7,11 @@ namespace Walrus.Cluster;
 internal sealed class ReadService(LocalReplicaReader copies, WatchService watches) : IPeerRequestHandler
 #pragma warning restore CA1001
 {
+    /// <summary>Maximum concurrent fetches that a node serves to peers. Further requests wait.</summary>
+    public const int SegmentReadsServedMax = 64;
+
     /// <summary>Limits the memory of responses that wait to be sent.</summary>
-    private readonly SemaphoreSlim _served = new(Limits.SegmentReadsServedMax);
+    private readonly SemaphoreSlim _served = new(SegmentReadsServedMax);
     private volatile bool _isStopped;
 
     /// <inheritdoc/>

@@ -85,7 +85,7 @@ internal sealed partial class SealService(IClusterView view, ISegmentReplicas re
         }
     }
 
-    /// <summary>Copies a segment to this node for at most <see cref="Limits.CopyTurnMax"/>, and returns the progress.</summary>
+    /// <summary>Copies a segment to this node for at most <see cref="ClusterTimeouts.CopyTurnMax"/>, and returns the progress.</summary>
     public async ValueTask<CopyResponse> CopyAsync(CopyRequest request, CancellationToken cancellationToken)
     {
         // Reject a segment that is still only reserved for compaction output in this node's metadata. It would wrongly appear to be empty.

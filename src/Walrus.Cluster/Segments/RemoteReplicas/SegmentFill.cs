@@ -14,7 +14,7 @@ internal sealed class SegmentFill(
     public RepairThrottle? CompactionThrottle { get; set; }
 
     /// <summary>The maximum size of a chunk of several batches. A chunk is stored with one append.</summary>
-    public int ChunkBytesMax { get; set; } = Limits.SegmentPieceBytesMax;
+    public int ChunkBytesMax { get; set; } = PortableSegment.PieceBytesMax;
 
     /// <summary>
     /// Extends the local replica from <paramref name="from"/> to <paramref name="sealedEnd"/>, stopping after the duration

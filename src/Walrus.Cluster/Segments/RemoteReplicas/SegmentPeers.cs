@@ -10,6 +10,18 @@ namespace Walrus.Cluster;
 /// <remarks>Call <see cref="RegisterWith"/> and <see cref="Join"/> before the network starts. Dispose after it has stopped.</remarks>
 public sealed class SegmentPeers : ISegmentPeers, IDisposable
 {
+    /// <summary>Inbound replica repair rate per node: half of a gigabit link.</summary>
+    public const long RepairBytesPerSecond = 64L * 1024 * 1024;
+
+    /// <summary>Timeout of a request for another node's replica repair progress.</summary>
+    public static readonly TimeSpan RepairReportPatience = TimeSpan.FromSeconds(2);
+
+    /// <summary>Timeout of a failover's request to fence a replica or to copy missing records to it.</summary>
+    private static readonly TimeSpan SealPatience = TimeSpan.FromSeconds(5);
+
+    /// <summary>Timeout of a request that tells a node to copy a segment replica, including queueing time.</summary>
+    private static readonly TimeSpan CopyPatience = TimeSpan.FromSeconds(30);
+
     private readonly NodeId _own;
     private readonly IClusterView _view;
     private readonly StatusBatcher _statuses;
@@ -23,7 +35,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
 
     /// <summary>Creates the service for the local replicas.</summary>
     public SegmentPeers(IClusterView view, ISegmentReplicas replicas, TimeProvider time, ILoggerFactory loggers)
-        : this(view, replicas, Limits.RepairBytesPerSecond, time, loggers)
+        : this(view, replicas, RepairBytesPerSecond, time, loggers)
     {
     }
 
@@ -92,7 +104,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             ClusterChannels.Reading,
             SegmentMessages.Report,
             _calls.LevelOf(node) >= FormatLevel.Five ? new[] { ReplicaRepairReport.WithLagging } : [],
-            Limits.RepairReportPatience,
+            RepairReportPatience,
             ReplicaRepairReport.TryDecode,
             cancellationToken);
 
@@ -109,7 +121,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             ClusterChannels.Reading,
             new MessageKind(SegmentMessages.Read),
             request.Encode(),
-            Limits.SegmentReadPatience,
+            ClusterTimeouts.SegmentReadPatience,
             cancellationToken);
         if (response.Status == NodeResponseStatus.Answered && ReplicaReadHeader.TryDecode(response.Payload.Span) is { } header)
         {
@@ -128,7 +140,8 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
 
     /// <inheritdoc/>
     ValueTask<WatchResponse?> ISegmentPeers.WatchAsync(NodeId node, WatchRequest request, CancellationToken cancellationToken) =>
-        LongPollAsync(node, SegmentMessages.Watch, request.Encode(), Limits.SegmentWaitMax, WatchResponse.TryDecode, cancellationToken);
+        LongPollAsync(
+            node, SegmentMessages.Watch, request.Encode(), ClusterTimeouts.SegmentWaitMax, WatchResponse.TryDecode, cancellationToken);
 
     /// <inheritdoc/>
     async ValueTask<ReplicaEnds?> ISegmentPeers.FindEndsAsync(NodeId node, SegmentId segment, CancellationToken cancellationToken)
@@ -145,7 +158,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
 
         // Below format level 2 there is no status request, so read beyond the log end, which returns only the replica's offsets. That level
         // has no transactions, so the last stable offset equals the high watermark.
-        ReadRequest beyond = new(segment, new Offset(Limits.MetadataNumberMax), null, 1);
+        ReadRequest beyond = new(segment, new Offset(Offset.NumberMax), null, 1);
         using SegmentChunk? chunk = await ((ISegmentPeers)this).ReadAsync(node, beyond, cancellationToken);
         return chunk?.Header is { Status: ReplicaReadStatus.AtEnd } header
             ? new ReplicaEnds(header.Committed, header.End, header.Committed) : null;
@@ -159,7 +172,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             ClusterChannels.Reading,
             SegmentMessages.Ages,
             request.Encode(),
-            Limits.SegmentReadPatience,
+            ClusterTimeouts.SegmentReadPatience,
             ReplicaAges.TryDecode,
             cancellationToken);
 
@@ -172,7 +185,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
                 ClusterChannels.Reading,
                 SegmentMessages.Time,
                 request.Encode(),
-                Limits.SegmentReadPatience,
+                ClusterTimeouts.SegmentReadPatience,
                 TimeResponse.TryDecode,
                 cancellationToken);
 
@@ -186,7 +199,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             ClusterChannels.Sealing,
             SegmentMessages.Stand,
             request.Encode(),
-            Limits.SegmentReadPatience,
+            ClusterTimeouts.SegmentReadPatience,
             ConfirmLeaderRequest.TryDecodeAnswer,
             cancellationToken);
 
@@ -199,7 +212,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
                 ClusterChannels.Sealing,
                 SegmentMessages.Content,
                 request.Encode(),
-                Limits.SegmentReadPatience,
+                ClusterTimeouts.SegmentReadPatience,
                 ContentRequest.TryDecodeAnswer,
                 cancellationToken);
 
@@ -211,7 +224,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             ClusterChannels.Sealing,
             SegmentMessages.Seal,
             request.Encode(),
-            Limits.SealPatience,
+            SealPatience,
             SealResponseCodec.TryDecode,
             cancellationToken);
 
@@ -224,7 +237,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
             ClusterChannels.Sealing,
             SegmentMessages.Complete,
             new PeerPayload(header.Encode(), batches),
-            Limits.SealPatience,
+            SealPatience,
             SealResponseCodec.TryDecode,
             cancellationToken);
 
@@ -237,7 +250,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
                 ClusterChannels.Sealing,
                 SegmentMessages.Copy,
                 request.Encode(),
-                Limits.CopyPatience,
+                CopyPatience,
                 CopyResponse.TryDecode,
                 cancellationToken);
 
@@ -272,7 +285,7 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         ClusterChannels.Sealing,
         SegmentMessages.Status,
         StatusRequest.Encode(entries),
-        Limits.SegmentReadPatience,
+        ClusterTimeouts.SegmentReadPatience,
         StatusRequest.TryDecodeResponse,
         CancellationToken.None);
 
@@ -282,7 +295,8 @@ public sealed class SegmentPeers : ISegmentPeers, IDisposable
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _left);
         try
         {
-            return await AskAsync(node, ClusterChannels.Reading, kind, request, wait + Limits.SegmentReadPatience, read, either.Token);
+            return await AskAsync(
+                node, ClusterChannels.Reading, kind, request, wait + ClusterTimeouts.SegmentReadPatience, read, either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

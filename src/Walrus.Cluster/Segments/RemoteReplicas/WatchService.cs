@@ -44,7 +44,7 @@ internal sealed class WatchService
         for (long began = _time.GetTimestamp(); list?.Version == request.Version;)
         {
             SegmentWatermark[] advanced = list.TakeAdvanced(_replicas);
-            TimeSpan left = Limits.SegmentWaitMax - _time.GetElapsedTime(began);
+            TimeSpan left = ClusterTimeouts.SegmentWaitMax - _time.GetElapsedTime(began);
             if (Volatile.Read(ref _byPeer)[key] != list)
             {
                 break;

@@ -3,7 +3,7 @@ namespace Walrus.Cluster;
 /// <summary>The status of copying a segment to a node.</summary>
 internal enum CopyProgress : byte
 {
-    /// <summary>The replica is complete and durable, and is retained for <see cref="Limits.CopyKeptMax"/>.</summary>
+    /// <summary>The replica is complete and durable, and is retained for <see cref="ClusterTimeouts.CopyKeptMax"/>.</summary>
     Whole = 0,
 
     /// <summary>The copy is in progress. Repeat the request to continue.</summary>

@@ -39,6 +39,8 @@ internal interface ISegmentPeers
     ValueTask<SealResponse?> CompleteAsync(
         NodeId node, CompleteHeader header, ReadOnlyMemory<byte> batches, CancellationToken cancellationToken);
 
-    /// <summary>Makes a node copy a sealed segment for at most <see cref="Limits.CopyTurnMax"/>, and returns the progress.</summary>
+    /// <summary>
+    /// Makes a node copy a sealed segment for at most <see cref="ClusterTimeouts.CopyTurnMax"/>, and returns the progress.
+    /// </summary>
     ValueTask<CopyResponse?> CopyAsync(NodeId node, CopyRequest request, CancellationToken cancellationToken);
 }

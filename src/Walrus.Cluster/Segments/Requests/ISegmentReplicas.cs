@@ -93,8 +93,8 @@ public interface ISegmentReplicas
     ValueTask<Offset> FillAsync(SegmentId segment, Offset expected, CopiedBatches batches, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Protects a replica that is not yet assigned to this node from deletion, for <see cref="Limits.CopyKeptMax"/> from now. Does not
-    /// protect trimmed or deleted segments.
+    /// Protects a replica that is not yet assigned to this node from deletion, for <see cref="ClusterTimeouts.CopyKeptMax"/> from now. Does
+    /// not protect trimmed or deleted segments.
     /// </summary>
     void KeepDuringCopy(SegmentId segment);
 

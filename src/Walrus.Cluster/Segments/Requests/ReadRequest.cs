@@ -4,7 +4,7 @@ namespace Walrus.Cluster;
 /// <param name="Segment">The segment to read.</param>
 /// <param name="From">The first offset.</param>
 /// <param name="Until">A known sealed or fenced end offset, or null to read up to the high watermark.</param>
-/// <param name="BytesMax">The approximate size limit, capped at <see cref="Limits.SegmentPieceBytesMax"/>.</param>
+/// <param name="BytesMax">The approximate size limit, capped at <see cref="PortableSegment.PieceBytesMax"/>.</param>
 internal readonly record struct ReadRequest(SegmentId Segment, Offset From, Offset? Until, int BytesMax)
 {
     private const byte HasUntil = 1;

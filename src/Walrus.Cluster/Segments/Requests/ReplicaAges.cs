@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Storage;
+using Walrus.Storage.Topics.Times;
 
 namespace Walrus.Cluster;
 
@@ -54,7 +55,7 @@ public sealed record ReplicaAges(Offset End, long Bytes, Offset Within, Immutabl
         Offset end = reader.Offset();
         long length = reader.Number();
         Offset within = reader.Offset();
-        int count = reader.Int32(Limits.StoredSpansMax + 1);
+        int count = reader.Int32(AppendTimeIndex.StoredSpansMax + 1);
         ImmutableArray<StoredAge>.Builder all = ImmutableArray.CreateBuilder<StoredAge>();
         while (all.Count < count && !reader.IsFailed)
         {

@@ -10,10 +10,15 @@ namespace Walrus.Cluster;
 /// <param name="Done">Jobs completed since repair was last idle.</param>
 /// <param name="Bytes">Bytes received since repair was last idle.</param>
 /// <param name="Damaged">Corrupt replicas not yet replaced.</param>
-/// <param name="Segments">The affected segments, at most <see cref="Limits.RepairReportSegmentsMax"/>.</param>
+/// <param name="Segments">The affected segments, at most <see cref="SegmentsMax"/>.</param>
 public sealed record ReplicaRepairReport(
     bool IsSettled, long Lacking, long Waiting, long UnderWay, long Done, long Bytes, long Damaged, ImmutableArray<SegmentId> Segments)
 {
+    /// <summary>
+    /// Maximum incomplete or corrupt replicas that a node lists when it reports its repair progress. Keeps the report within 1 MiB.
+    /// </summary>
+    public const int SegmentsMax = 65_536;
+
     /// <summary>The payload of a request that also asks for <see cref="Lagging"/>. Builds below format level 5 reject it.</summary>
     internal const byte WithLagging = 1;
 
@@ -65,7 +70,7 @@ public sealed record ReplicaRepairReport(
         bool isSettled = code == 1;
         ReplicaRepairReport report =
             new(isSettled, reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number(), []);
-        int count = reader.Int32(Limits.RepairReportSegmentsMax);
+        int count = reader.Int32(SegmentsMax);
         ImmutableArray<SegmentId>.Builder segments =
             ImmutableArray.CreateBuilder<SegmentId>(Math.Min(count, reader.Remaining / ClusterFields.SegmentBytes));
         for (int i = 0; i < count && !reader.IsFailed; i++)
@@ -79,7 +84,7 @@ public sealed record ReplicaRepairReport(
 
     private static ImmutableArray<LaggingReplica> ReadLagging(ref SpanReader reader)
     {
-        int count = reader.Count(Limits.RepairReportSegmentsMax, LaggingEntryBytes);
+        int count = reader.Count(SegmentsMax, LaggingEntryBytes);
         LaggingReplica[] lagging = new LaggingReplica[reader.Checked(count, count > 0)];
         foreach (ref LaggingReplica replica in lagging.AsSpan())
         {

@@ -1,7 +1,8 @@
 namespace Walrus.Cluster;
 
 /// <summary>
-/// Long-polls until a replica's high watermark exceeds <paramref name="Seen"/>. The timeout is at most <see cref="Limits.SegmentWaitMax"/>.
+/// Long-polls until a replica's high watermark exceeds <paramref name="Seen"/>. The timeout is at most
+/// <see cref="ClusterTimeouts.SegmentWaitMax"/>.
 /// </summary>
 internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, TimeSpan MaxWait)
 {
@@ -21,5 +22,7 @@ internal readonly record struct WaitRequest(SegmentId Segment, Offset Seen, Time
 
     public static WaitRequest? TryDecode(ReadOnlySpan<byte> bytes) => SegmentWire.Read(bytes, 0, static (ref reader, _) =>
         new WaitRequest(
-            reader.Segment(), reader.Offset(), TimeSpan.FromMilliseconds(reader.Int32((int)Limits.SegmentWaitMax.TotalMilliseconds))));
+            reader.Segment(),
+            reader.Offset(),
+            TimeSpan.FromMilliseconds(reader.Int32((int)ClusterTimeouts.SegmentWaitMax.TotalMilliseconds))));
 }

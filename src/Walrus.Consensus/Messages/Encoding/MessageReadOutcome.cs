@@ -12,6 +12,6 @@ public enum MessageReadOutcome
     /// <summary>The message type is unknown. The sender is newer, or the data is corrupt.</summary>
     UnknownKind = 2,
 
-    /// <summary>A length or count is invalid, or the message exceeds <see cref="Limits.MessageBytesMax"/>.</summary>
+    /// <summary>A length or count is invalid, or the message exceeds <see cref="MessageReader.BytesMax"/>.</summary>
     Malformed = 3,
 }

@@ -6,13 +6,16 @@ namespace Walrus.Consensus;
 /// </summary>
 public static class MessageReader
 {
+    /// <summary>Maximum size of an encoded Raft message. Larger messages are rejected before parsing.</summary>
+    public const int BytesMax = 8 * 1024 * 1024;
+
     /// <summary>
     /// Decodes exactly one message and copies its data. <paramref name="message"/> is set only for <see cref="MessageReadOutcome.Read"/>.
     /// </summary>
     public static MessageReadOutcome TryRead(ReadOnlySpan<byte> bytes, out Message? message)
     {
         message = null;
-        if (bytes.Length is < MessageFormat.HeaderBytes or > Limits.MessageBytesMax)
+        if (bytes.Length is < MessageFormat.HeaderBytes or > BytesMax)
         {
             return MessageReadOutcome.Malformed;
         }
@@ -74,8 +77,8 @@ public static class MessageReader
         int count = reader.Int32();
 
         // Reject a count for which the remaining bytes could not even hold the entry headers, before allocating anything.
-        bool isPossible = count is >= 0 and <= Limits.AppendEntriesMax && count * MessageFormat.EntryHeaderBytes <= reader.Remaining
-            && previous.Index.Value is >= 0 and <= Limits.LogPositionMax;
+        bool isPossible = count is >= 0 and <= MessageRules.AppendEntriesMax && count * MessageFormat.EntryHeaderBytes <= reader.Remaining
+            && previous.Index.Value is >= 0 and <= MessageRules.LogPositionMax;
         if (reader.IsFailed || !isPossible)
         {
             return null;

@@ -6,7 +6,7 @@ namespace Walrus.Consensus;
 /// </summary>
 public static class MessageWriter
 {
-    /// <summary>Returns the encoded size. Messages from the Raft core never exceed <see cref="Limits.MessageBytesMax"/>.</summary>
+    /// <summary>Returns the encoded size. Messages from the Raft core never exceed <see cref="MessageReader.BytesMax"/>.</summary>
     public static int Bytes(Message message) => MessageFormat.HeaderBytes + message switch
     {
         VoteRequest => MessageFormat.PositionBytes,

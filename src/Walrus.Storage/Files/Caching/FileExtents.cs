@@ -5,7 +5,7 @@ namespace Walrus.Storage.Files.Caching;
 /// </summary>
 internal sealed class FileExtents
 {
-    private const long BlockMask = Limits.DirectIoBlockBytes - 1;
+    private const long BlockMask = AlignedBuffer.DirectIoBlockBytes - 1;
 
     private readonly Extent[] _extents;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Versioning;
 using Microsoft.Win32.SafeHandles;
+using Walrus.Storage.Journal;
 
 namespace Walrus.Storage.Files.Uring;
 
@@ -18,12 +19,12 @@ internal sealed class UringWriter : IDisposable
     private UringWriter(UringRing ring, bool mayRegister)
     {
         _ring = ring;
-        _buffer = new AlignedBuffer(Limits.JournalStageBytes);
+        _buffer = new AlignedBuffer(JournalStage.StageBytes);
         _write = mayRegister && ring.TryRegister(_buffer) ? UringEntry.WriteFixed : UringEntry.Write;
     }
 
     /// <summary>The maximum write size.</summary>
-    public static int BytesMax => Limits.JournalStageBytes;
+    public static int BytesMax => JournalStage.StageBytes;
 
     /// <summary>Creates a writer. Uses an unregistered buffer if <paramref name="mayRegister"/> is false.</summary>
     public static bool TryCreate(bool mayRegister, [NotNullWhen(true)] out UringWriter? writer, out string rejection)

@@ -9,11 +9,14 @@ namespace Walrus.Storage.Packing.Merging;
 /// </summary>
 internal static class MergePlan
 {
+    /// <summary>Data files are worth merging if at least this fraction (1/n) of their data lies in small per-partition pieces.</summary>
+    private const int PackShortRunShare = 16;
+
     /// <summary>
     /// Returns the packs (immutable data files) whose entries are all deleted, but no more than one journal record can list.
     /// </summary>
     public static IReadOnlyList<PackId> Dead(IReadOnlyList<PackStats> packs) =>
-        [.. packs.Where(pack => pack.LiveBytes <= 0).Select(pack => pack.Id).Take(Limits.PacksMergedMax)];
+        [.. packs.Where(pack => pack.LiveBytes <= 0).Select(pack => pack.Id).Take(PacksReplacedBody.MergedMax)];
 
     /// <summary>
     /// Returns the next packs to merge or rewrite, if any. <paramref name="packs"/> must be oldest first and contain no fully deleted pack.
@@ -41,7 +44,7 @@ internal static class MergePlan
         long bestBytes = long.MaxValue;
         for (int first = 0; first < packs.Count; first++)
         {
-            (int count, long bytes) = LongestFrom(packs, first, Math.Min(bounds.MergedBytesMax, Limits.MergedPackBytesMax));
+            (int count, long bytes) = LongestFrom(packs, first, Math.Min(bounds.MergedBytesMax, MergeThresholds.MergedPackBytesMax));
             if (count >= bounds.PacksMin
                 && bytes < bestBytes
                 && (packs.Count > bounds.PacksLeftMax || HaveShortRuns(packs.Skip(first).Take(count), bytes)))
@@ -54,7 +57,7 @@ internal static class MergePlan
     }
 
     private static bool HaveShortRuns(IEnumerable<PackStats> packs, long bytes) =>
-        (bytes - packs.Sum(pack => pack.LongRunBytes)) * Limits.PackShortRunShare >= bytes;
+        (bytes - packs.Sum(pack => pack.LongRunBytes)) * PackShortRunShare >= bytes;
 
     /// <summary>
     /// Returns the count and undeleted size of the longest sequence of packs, starting at index <paramref name="first"/>, that can be
@@ -65,7 +68,7 @@ internal static class MergePlan
         long bytes = 0;
         long largest = 0;
         (int Count, long Bytes) longest = default;
-        for (int i = first; i < packs.Count && i - first < Limits.PacksMergedMax && !packs[i].IsSetAside; i++)
+        for (int i = first; i < packs.Count && i - first < PacksReplacedBody.MergedMax && !packs[i].IsSetAside; i++)
         {
             bytes += packs[i].LiveBytes;
             largest = Math.Max(largest, packs[i].LiveBytes);

@@ -60,7 +60,7 @@ internal sealed class PackMerger(PackEncoding encoding, StoreCatalog catalog, Pa
         using PackBatchWriter feed = new(writer, encoding);
 
         // Share one buffer, because there may be tens of thousands of tiny partitions.
-        byte[] buffer = new byte[Limits.ReadBytesDefault];
+        byte[] buffer = new byte[PartitionLog.ReadBytesDefault];
         foreach (PartitionLog log in alive)
         {
             Copy(log, old, feed, throttle, ref buffer);

@@ -93,5 +93,5 @@ internal readonly record struct PackStats(PackId Id, long Bytes, long DeadBytes)
     /// True if a partition's batches are scattered in small pieces across a journal file that is kept as long-term storage.
     /// </summary>
     private static bool IsScattered(PackReader pack, in PackRun run) =>
-        pack.IsIndexOnly && run.Bytes / run.IndexItems < Limits.KeptLateStretchBytesMin;
+        pack.IsIndexOnly && run.Bytes / run.IndexItems < ArchivePolicy.KeptLateStretchBytesMin;
 }

@@ -12,6 +12,20 @@ namespace Walrus.Storage.Packing.Retention;
 /// </summary>
 internal sealed class StoreMaintenance : IDisposable
 {
+    /// <summary>
+    /// How often the background merging of data files checks whether it may resume, while it is paused for journal archiving.
+    /// </summary>
+    public static readonly TimeSpan TenderPatience = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>
+    /// Maximum pause between two passes of background storage maintenance. The pause is proportional to the duration of the last pass, to
+    /// limit CPU use.
+    /// </summary>
+    public static readonly TimeSpan TenderRestMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>Backoff after a merge fails for lack of disk space.</summary>
+    public static readonly TimeSpan MergeRetryDelay = TimeSpan.FromMinutes(1);
+
     private const int BytesPunchedPerByteMoved = 1024;
     private const int RestShare = 9;
     private readonly EngineContext _context;
@@ -213,7 +227,7 @@ internal sealed class StoreMaintenance : IDisposable
                 return true;
             }
 
-            _mergesAgainAt = Now + Limits.MergeRetryDelay;
+            _mergesAgainAt = Now + MergeRetryDelay;
             return false;
         }
     }
@@ -294,7 +308,7 @@ internal sealed class StoreMaintenance : IDisposable
         EndStep();
         while (_context.Ring.FullCount > 1)
         {
-            if (_context.Committer.IsOutOfSpace || _worker.Pause(Limits.TenderPatience))
+            if (_context.Committer.IsOutOfSpace || _worker.Pause(TenderPatience))
             {
                 throw new OperationCanceledException();
             }
@@ -334,7 +348,7 @@ internal sealed class StoreMaintenance : IDisposable
     private void RestFrom(TimeSpan worked)
     {
         TimeSpan rest = worked * RestShare;
-        _ = _worker.Pause(rest < Limits.TenderRestMax ? rest : Limits.TenderRestMax);
+        _ = _worker.Pause(rest < TenderRestMax ? rest : TenderRestMax);
     }
 
     private void Attempt(Action work)

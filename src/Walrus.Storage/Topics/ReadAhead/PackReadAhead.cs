@@ -11,10 +11,16 @@ namespace Walrus.Storage.Topics.ReadAhead;
 /// </param>
 internal sealed class PackReadAhead(bool isWanted)
 {
+    /// <summary>Maximum sequential readers tracked for read-ahead.</summary>
+    public const int AheadStreams = 256;
+
+    /// <summary>Read-ahead window for sequential pack reads.</summary>
+    public const int ReadAheadBytes = 4 * 1024 * 1024;
+
     private const int Ways = 4;
 
     private readonly Lock _gate = new();
-    private readonly Stream[] _streams = new Stream[Limits.ReadAheadStreams];
+    private readonly Stream[] _streams = new Stream[AheadStreams];
     private long _clock;
 
     /// <summary>
@@ -33,7 +39,7 @@ internal sealed class PackReadAhead(bool isWanted)
         ReadAheadStep step;
         lock (_gate)
         {
-            Span<Stream> set = _streams.AsSpan((int)(run.Run.Partition.Value % (Limits.ReadAheadStreams / Ways)) * Ways, Ways);
+            Span<Stream> set = _streams.AsSpan((int)(run.Run.Partition.Value % (AheadStreams / Ways)) * Ways, Ways);
             int place = Find(set, run, from);
             bool isKnown = set[place].IsAt(run, from);
             step = isKnown ? ReadAheadPolicy.Decide(set[place].AheadBytes, bytes).Within(left + (following?.Run.Bytes ?? 0)) : default;
@@ -89,6 +95,6 @@ internal static class ReadAheadPolicy
     public static ReadAheadStep Decide(long ahead, long bytes)
     {
         long left = Math.Max(ahead - bytes, 0);
-        return new ReadAheadStep(left, left < Limits.ReadAheadBytes / 2 ? Limits.ReadAheadBytes : left);
+        return new ReadAheadStep(left, left < PackReadAhead.ReadAheadBytes / 2 ? PackReadAhead.ReadAheadBytes : left);
     }
 }

@@ -8,6 +8,15 @@ namespace Walrus.Storage.Topics.Times;
 /// </summary>
 internal sealed class AppendTimeIndex
 {
+    /// <summary>The maximum number of offset ranges per partition for which an append time is stored for retention.</summary>
+    public const int StoredSpansMax = 512;
+
+    /// <summary>
+    /// Retention stores an append time per offset range. To save space, two adjacent ranges are merged once their times differ by less than
+    /// 1/n of their age.
+    /// </summary>
+    private const int StoredTimeShare = 16;
+
     private readonly AppendTimeRange[] _spans;
 
     private AppendTimeIndex(AppendTimeRange[] spans) => _spans = spans;
@@ -32,7 +41,7 @@ internal sealed class AppendTimeIndex
         var spans = new List<AppendTimeRange>(_spans.Length + 1);
         foreach (AppendTimeRange span in CutTo(from)._spans)
         {
-            if (spans.Count > 0 && (span.Last - spans[^1].Begin) * Limits.StoredTimeShare <= time - span.Last)
+            if (spans.Count > 0 && (span.Last - spans[^1].Begin) * StoredTimeShare <= time - span.Last)
             {
                 spans[^1] = spans[^1] with { Last = Math.Max(span.Last, spans[^1].Last) };
             }
@@ -44,7 +53,7 @@ internal sealed class AppendTimeIndex
 
         long begin = copiedAge is not { } age ? time : spans is [.., var previous] ? Math.Min(previous.Last, time) : time - age;
         spans.Add(new AppendTimeRange(from, begin, time));
-        return new AppendTimeIndex([.. spans]).Within(Limits.StoredSpansMax);
+        return new AppendTimeIndex([.. spans]).Within(StoredSpansMax);
     }
 
     /// <summary>Removes the ranges that end at or before <paramref name="start"/>.</summary>

@@ -4,8 +4,8 @@ using Walrus.Storage.Journal;
 namespace Walrus.Storage.Topics.Times;
 
 /// <summary>
-/// Writes an append-time record before a batch if the partition's last one is older than <see cref="Limits.StoredTimeStep"/>. Requires the
-/// journal write lock.
+/// Writes an append-time record before a batch if the partition's last one is older than <see cref="AppendTimeBody.StoredTimeStep"/>.
+/// Requires the journal write lock.
 /// </summary>
 internal sealed class AppendTimeRecorder(StoreClock clock)
 {
@@ -40,7 +40,7 @@ internal sealed class AppendTimeRecorder(StoreClock clock)
     {
         // The source measured the age from an upper bound that is one StoredTimeStep after its recorded time. Add that step back, or the
         // entries would appear one step younger each time they are copied.
-        long ageMs = (long)(age + Limits.StoredTimeStep).TotalMilliseconds;
+        long ageMs = (long)(age + AppendTimeBody.StoredTimeStep).TotalMilliseconds;
         Write(writer, index, from, clock.Now - ageMs, copiedAge: ageMs);
         index.TimedAt = null; // The next local append needs its own time record.
     }

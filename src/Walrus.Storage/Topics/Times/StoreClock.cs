@@ -9,6 +9,15 @@ namespace Walrus.Storage.Topics.Times;
 /// </summary>
 internal sealed class StoreClock
 {
+    /// <summary>How long time-based retention is suspended after a suspicious clock jump.</summary>
+    public static readonly TimeSpan ClockDoubt = TimeSpan.FromHours(1);
+
+    /// <summary>
+    /// If the system clock is more than this far ahead of the newest entry when a store is opened, the clock may be wrong. Time-based
+    /// retention is then suspended for <see cref="ClockDoubt"/>.
+    /// </summary>
+    private static readonly TimeSpan GapMax = TimeSpan.FromDays(1);
+
     private readonly TimeProvider _time;
     private readonly StoreInstant _last;
     private readonly long _opened;
@@ -25,7 +34,7 @@ internal sealed class StoreClock
         _last = last ?? new StoreInstant(_openedWall, _openedWall);
         Gap = Between(_last.Wall, _openedWall);
         _base = _last.Store + (long)Gap.TotalMilliseconds;
-        _isDoubted = Gap > Limits.ClockGapMax;
+        _isDoubted = Gap > GapMax;
     }
 
     /// <summary>
@@ -65,13 +74,13 @@ internal sealed class StoreClock
     /// </summary>
     public long? Settle()
     {
-        if (!_isDoubted || Elapsed < (long)Limits.ClockDoubt.TotalMilliseconds)
+        if (!_isDoubted || Elapsed < (long)ClockDoubt.TotalMilliseconds)
         {
             return null;
         }
 
         long gap = Math.Max(0, _time.GetUtcNow().ToUnixTimeMilliseconds() - Elapsed - _last.Wall);
-        bool isBack = gap + (long)Limits.StoredTimeStep.TotalMilliseconds < (long)Gap.TotalMilliseconds;
+        bool isBack = gap + (long)AppendTimeBody.StoredTimeStep.TotalMilliseconds < (long)Gap.TotalMilliseconds;
         if (isBack)
         {
             Volatile.Write(ref _base, _last.Store + gap);

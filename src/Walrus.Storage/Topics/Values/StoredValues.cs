@@ -22,7 +22,7 @@ internal sealed class StoredValues
     }
 
     /// <summary>True if setting <paramref name="name"/> stays within the value count limit.</summary>
-    public bool HasPlaceFor(ValueName name) => _values.Count < Limits.ValuesMax || _values.ContainsKey(name);
+    public bool HasPlaceFor(ValueName name) => _values.Count < LogEngine.ValuesMax || _values.ContainsKey(name);
 
     /// <summary>Sets the value, or removes it when <paramref name="value"/> is empty.</summary>
     public void Set(ValueName name, ReadOnlyMemory<byte> value)

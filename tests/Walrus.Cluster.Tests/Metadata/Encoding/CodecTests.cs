@@ -95,7 +95,7 @@ public sealed class CodecTests
         scene.Do([.. sound, 0]).Rejection.ShouldBe(MetadataError.Malformed);
         scene.Do([]).Rejection.ShouldBe(MetadataError.Malformed);
         scene.Do([sound[0], 1, 0x81, 0x00]).Rejection.ShouldBe(MetadataError.Malformed, "a number longer than it needs to be");
-        scene.Do(new byte[Limits.ProposalBytesMax + 1]).Rejection.ShouldBe(MetadataError.Malformed);
+        scene.Do(new byte[RaftLimits.ProposalBytesMax + 1]).Rejection.ShouldBe(MetadataError.Malformed);
     }
 
     [Fact]
@@ -120,10 +120,10 @@ public sealed class CodecTests
     [Fact]
     public void Encode_NumbersAtTheBound_AreTakenAndOneMoreIsNot()
     {
-        byte[] bytes = CommandCodec.Encode(new DeleteTopic(new TopicId(Limits.MetadataNumberMax)));
+        byte[] bytes = CommandCodec.Encode(new DeleteTopic(new TopicId(Offset.NumberMax)));
         CommandCodec.Decode(bytes, out MetadataCommand? command).ShouldBe(MetadataError.None);
-        command.ShouldBe(new DeleteTopic(new TopicId(Limits.MetadataNumberMax)));
-        Should.Throw<ArgumentOutOfRangeException>(() => CommandCodec.Encode(new DeleteTopic(new TopicId(Limits.MetadataNumberMax + 1))));
+        command.ShouldBe(new DeleteTopic(new TopicId(Offset.NumberMax)));
+        Should.Throw<ArgumentOutOfRangeException>(() => CommandCodec.Encode(new DeleteTopic(new TopicId(Offset.NumberMax + 1))));
         Should.Throw<ArgumentOutOfRangeException>(() => CommandCodec.Encode(new DeleteTopic(new TopicId(-1))));
 
         // The bound is 2^60: eight bytes of zero bits and a last one of 16. With 17 it is passed.

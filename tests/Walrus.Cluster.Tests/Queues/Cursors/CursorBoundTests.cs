@@ -24,10 +24,10 @@ public sealed class CursorBoundTests
                 Retention = new RetentionBounds(TimeSpan.FromSeconds(1), 1),
             });
         settings.ShouldBe(new TopicSettings(
-            Limits.ReplicationFactorDefault,
+            TopicConfiguration.ReplicationFactorDefault,
             AckPolicy.Quorum,
-            Limits.CursorSegmentEntriesMax,
-            Limits.CursorSegmentBytesMax,
+            CursorTopic.CursorSegmentEntriesMax,
+            QueueLimits.CursorSegmentBytesMax,
             RetentionBounds.Keep));
     }
 
@@ -35,11 +35,11 @@ public sealed class CursorBoundTests
     public void ReadBytes_WhileTooMuchIsHeld_AreOneEntrysOnly()
     {
         ReadAheadBudget budget = new();
-        budget.ReadBytes(Limits.CursorReadAheadBytes).ShouldBe(Limits.CursorReadAheadBytes);
-        budget.Add(Limits.CursorReadAheadBytesMax);
-        budget.ReadBytes(Limits.CursorReadAheadBytes).ShouldBe(1);
+        budget.ReadBytes(ActiveCursor.CursorReadAheadBytes).ShouldBe(ActiveCursor.CursorReadAheadBytes);
+        budget.Add(ReadAheadShare.CursorReadAheadBytesMax);
+        budget.ReadBytes(ActiveCursor.CursorReadAheadBytes).ShouldBe(1);
         budget.Add(-1);
-        budget.ReadBytes(Limits.CursorReadAheadBytes).ShouldBe(Limits.CursorReadAheadBytes);
+        budget.ReadBytes(ActiveCursor.CursorReadAheadBytes).ShouldBe(ActiveCursor.CursorReadAheadBytes);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class CursorBoundTests
     {
         cluster.Put(Logs, 1);
         CursorTable table = new(isWhole: true);
-        for (int i = 0; i < Limits.CursorsPerOwnerMax; i++)
+        for (int i = 0; i < CursorCoordinator.CursorsPerOwnerMax; i++)
         {
             table.Apply(
                 SegmentNumber.First,
@@ -98,7 +98,7 @@ public sealed class CursorBoundTests
         cluster[1].Reader.Before = () => reading.Task;
         QueuedCursorRequest[] turns =
         [
-            .. Enumerable.Range(0, Limits.CursorTurnsMax + 1)
+            .. Enumerable.Range(0, CursorRequestQueue.TurnsMax + 1)
             .Select(_ => new QueuedCursorRequest(new CursorRpcRequest(CursorVerb.Next, new CursorKey(Logs, CursorName.Shared)), default)),
         ];
         turns.ToList().ForEach(turn => cluster[1].Host.Take(turn));
@@ -124,8 +124,8 @@ public sealed class CursorBoundTests
         cluster.Roll(Moves, 2);
         cluster.TellAll();
         await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.Time);
-        cluster[2].Reader.BytesMax.ShouldBe(Limits.CursorLoadReadBytes);
-        cluster.Entries(new SegmentId(Moves, Segment(2))).Count.ShouldBe(Limits.CursorSnapshotPiecesInFlight);
+        cluster[2].Reader.BytesMax.ShouldBe(PartitionReader.CursorLoadReadBytes);
+        cluster.Entries(new SegmentId(Moves, Segment(2))).Count.ShouldBe(StateLoader.CursorSnapshotPiecesInFlight);
         acknowledged.SetResult();
         CursorRpcResponse place =
             await cluster[1].Cursors.PositionAsync(Logs, new CursorName(new string('n', 100) + 77), CancellationToken.None);
@@ -141,11 +141,11 @@ public sealed class CursorBoundTests
         cluster.TellAll();
         (await cluster[2].Cursors.PositionAsync(Logs, CursorName.Shared, CancellationToken.None)).Status.ShouldBe(CursorStatus.Done);
         cluster.TellAll();
-        await Task.Delay(Limits.CursorTrimMax, cluster.Time);
+        await Task.Delay(CoordinatorRuntime.CursorTrimMax, cluster.Time);
         cluster.TellAll();
         proposer.Proposed.Count.ShouldBe(1);
         proposer.Hangs = false;
-        await Task.Delay(Limits.CursorLoadPause, cluster.Time);
+        await Task.Delay(CoordinatorRuntime.CursorLoadPause, cluster.Time);
         cluster.TellAll();
         proposer.Proposed.Count.ShouldBe(2);
         cluster.Scene.Chain(2).First.Number.ShouldBe(Segment(2));

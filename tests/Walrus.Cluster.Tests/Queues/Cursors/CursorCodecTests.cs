@@ -9,6 +9,8 @@ namespace Walrus.Cluster.Tests.Queues.Cursors;
 /// <summary>Bytes of records, questions and answers.</summary>
 public sealed class CursorCodecTests
 {
+    private const int CursorTopicPartitions = 8;
+
     [Fact]
     public void Record_OfAnyKind_ComesBack() => ForAnything(random =>
     {
@@ -147,7 +149,7 @@ public sealed class CursorCodecTests
 
     [Fact]
     public void PartitionOf_ManyCursors_SpreadsThem() => Enumerable.Range(1, 8000)
-        .GroupBy(topic => CursorTopic.PartitionOf(Partition(topic), CursorName.Shared, Limits.CursorTopicPartitions))
+        .GroupBy(topic => CursorTopic.PartitionOf(Partition(topic), CursorName.Shared, CursorTopicPartitions))
         .ShouldAllBe(partition => partition.Count() > 700 && partition.Count() < 1300);
 
     private static void Compare(string file, IEnumerable<byte[]> actual) =>

@@ -45,7 +45,7 @@ internal static class CursorDraw
     public static CursorKey Some(System.Random random) =>
         Key(random.Next(1, 5), new string((char)('a' + random.Next(3)), random.Next(1, 4)), random.Next(3));
 
-    public static Offset At(System.Random random) => new(random.NextInt64(random.Next(2) == 0 ? 200 : Limits.MetadataNumberMax));
+    public static Offset At(System.Random random) => new(random.NextInt64(random.Next(2) == 0 ? 200 : Offset.NumberMax));
 
     public static bool IsSame(CursorRecord left, CursorRecord? right) => left is CursorsPiece piece
         ? right is CursorsPiece other

@@ -103,11 +103,11 @@ public sealed class CursorTableTests
         CursorPosition[] cursors =
         [
             .. Enumerable.Range(0, 20_000)
-            .Select(i => new CursorPosition(Key(i + 1, new string('n', Limits.NameCharsMax)), new Offset(Limits.MetadataNumberMax))),
+            .Select(i => new CursorPosition(Key(i + 1, new string('n', NameRules.CharsMax)), new Offset(Offset.NumberMax))),
         ];
-        foreach (CursorRecord record in CursorSnapshot.Records(One, 1, cursors, [], Limits.CursorSnapshotPieceBytes))
+        foreach (CursorRecord record in CursorSnapshot.Records(One, 1, cursors, [], CursorTable.SnapshotPieceBytes))
         {
-            CursorRecordCodec.Encode(record).Length.ShouldBeLessThan(Limits.CursorSnapshotPieceBytes + 512);
+            CursorRecordCodec.Encode(record).Length.ShouldBeLessThan(CursorTable.SnapshotPieceBytes + 512);
         }
     }
 

@@ -318,7 +318,7 @@ public sealed class SharedCursorTests
         int reads = cluster[1].Reader.Reads;
         for (int i = 0; i < 3; i++)
         {
-            await Pause(cluster, Limits.CursorIdleMax);
+            await Pause(cluster, CursorRequestQueue.IdleMax);
             cluster[1].Host.Reconcile(cluster.Scene.State);
         }
 
@@ -336,20 +336,21 @@ public sealed class SharedCursorTests
         cluster.Create("wide", 1, 1, 1);
         TopicMetadata wide = cluster.Scene.State.FindTopic(new TopicId(3))!;
         FakeReader reader = cluster[1].Reader;
-        reader.BeforeOf = partition => reader.Fails(partition) ? Task.Delay(Limits.ReadWaitMax, cluster.Time) : Task.CompletedTask;
+        reader.BeforeOf = partition => reader.Fails(partition) ? Task.Delay(PartitionReader.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         reader.Fails = partition => partition == wide.PartitionId(0);
         cluster.Put(wide.PartitionId(0), 1);
         cluster.Put(wide.PartitionId(2), 2);
 
         long began = cluster.Time.GetTimestamp();
         (await Any()).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([2]);
-        cluster.Time.GetElapsedTime(began).ShouldBeLessThan(2 * Limits.PartitionReadPatience);
+        cluster.Time.GetElapsedTime(began).ShouldBeLessThan(2 * TopicReads.PartitionReadPatience);
 
         began = cluster.Time.GetTimestamp();
         CursorRpcResponse none = await Any();
         none.Status.ShouldBe(CursorStatus.Unavailable, "there may be entries");
         none.Reason.ShouldNotBeNull();
-        cluster.Time.GetElapsedTime(began).ShouldBeInRange(Limits.RouteWaitMax, Limits.RouteWaitMax + TimeSpan.FromSeconds(1));
+        cluster.Time.GetElapsedTime(began)
+            .ShouldBeInRange(ClusterTimeouts.RouteWaitMax, ClusterTimeouts.RouteWaitMax + TimeSpan.FromSeconds(1));
 
         Task<CursorRpcResponse> waiting = Any();
         await Pause(cluster, TimeSpan.FromSeconds(1));
@@ -369,7 +370,7 @@ public sealed class SharedCursorTests
     {
         cluster.Create("wide", 1, 1);
         TopicMetadata wide = cluster.Scene.State.FindTopic(new TopicId(3))!;
-        cluster[1].Reader.BeforeOf = _ => Task.Delay(Limits.PartitionReadPatience + TimeSpan.FromMilliseconds(50), cluster.Time);
+        cluster[1].Reader.BeforeOf = _ => Task.Delay(TopicReads.PartitionReadPatience + TimeSpan.FromMilliseconds(50), cluster.Time);
         cluster.Put(wide.PartitionId(0), 1);
 
         (await cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared)).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
@@ -384,17 +385,18 @@ public sealed class SharedCursorTests
         TopicMetadata wide = cluster.Scene.State.FindTopic(new TopicId(3))!;
         FakeReader reader = cluster[1].Reader;
         reader.BeforeOf = partition => partition == wide.PartitionId(0)
-            ? Task.Delay(Limits.PartitionReadPatience + TimeSpan.FromMilliseconds(50), cluster.Time)
+            ? Task.Delay(TopicReads.PartitionReadPatience + TimeSpan.FromMilliseconds(50), cluster.Time)
             : Task.CompletedTask;
         (await Any()).Status.ShouldBe(CursorStatus.Empty);
-        reader.BeforeOf = partition => partition == wide.PartitionId(0) ? Task.Delay(Limits.ReadWaitMax, cluster.Time) : Task.CompletedTask;
+        reader.BeforeOf = partition =>
+            partition == wide.PartitionId(0) ? Task.Delay(PartitionReader.ReadWaitMax, cluster.Time) : Task.CompletedTask;
         cluster.Put(wide.PartitionId(1), 1);
         long began = cluster.Time.GetTimestamp();
 
         (await Any()).Entry.ShouldNotBeNull().Value.ToArray().ShouldBe([1]);
 
         cluster.Time.GetElapsedTime(began)
-            .ShouldBeInRange(Limits.PartitionReadPatience, Limits.SlowPartitionReadPatience + Limits.PartitionReadPatience);
+            .ShouldBeInRange(TopicReads.PartitionReadPatience, TopicReads.SlowPartitionReadPatience + TopicReads.PartitionReadPatience);
 
         Task<CursorRpcResponse> Any() => cluster[2].Cursors.NextOfAnyAsync(wide, 0, CursorName.Shared).AsTask();
     });

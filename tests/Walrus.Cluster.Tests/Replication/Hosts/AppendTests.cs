@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Cluster.Replication;
 using Walrus.Peers;
 using Walrus.Storage;
 using Walrus.Testing;
@@ -179,7 +180,7 @@ public sealed class AppendTests
         cluster.Isolate(3);
         await cluster.FillAsync(1, partition, 100, 100);
         Task<Offset?> drain = cluster[1].Host.DrainAsync(segment, SegmentEpoch.First, CancellationToken.None).AsTask();
-        cluster.Time.Advance(Limits.ReplicationEvenPatience);
+        cluster.Time.Advance(SegmentLeader.ReplicationEvenPatience);
         (await cluster.EndAsync(new ValueTask<Offset?>(drain), "the second drain")).ShouldBe(new Offset(200));
     }
 

@@ -21,7 +21,7 @@ public sealed class BoundTests
         await cluster.FillAsync(1, partition, 1);
         cluster.Isolate(1);
         List<Task<AppendOutcome>> waiting = [];
-        for (int number = 0; number < Limits.ReplicationWaitersMax; number++)
+        for (int number = 0; number < SegmentLeader.ReplicationWaitersMax; number++)
         {
             waiting.Add(cluster.AppendAsync(1, partition, number).AsTask());
         }
@@ -30,9 +30,9 @@ public sealed class BoundTests
         cluster.Rejoin(1);
         await cluster.UntilAsync(() => waiting.TrueForAll(append => append.IsCompleted), "the followers");
         (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Status == AppendStatus.Acknowledged);
-        Limits.ReplicationPooledWaitersMax.ShouldBeGreaterThanOrEqualTo(
-            Limits.ReplicationWaitersMax, "else a full segment would make new ones all the time");
-        await cluster.FillAsync(1, partition, 5, 1 + Limits.ReplicationWaitersMax);
+        AppendWaiter.ReplicationPooledWaitersMax.ShouldBeGreaterThanOrEqualTo(
+            SegmentLeader.ReplicationWaitersMax, "else a full segment would make new ones all the time");
+        await cluster.FillAsync(1, partition, 5, 1 + SegmentLeader.ReplicationWaitersMax);
     }
 
     /// <summary>
@@ -41,7 +41,7 @@ public sealed class BoundTests
     [Fact]
     public async Task Append_ThatNoFollowerAcknowledges_EndsAsUnknownAndLaterOnesAreRefused_UntilOneDoes()
     {
-        await using HostCluster cluster = await HostCluster.StartAsync(appendWaitMax: Limits.RouteWaitMax);
+        await using HostCluster cluster = await HostCluster.StartAsync(appendWaitMax: ClusterTimeouts.RouteWaitMax);
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         SegmentId segment = new(partition, SegmentNumber.First);
         cluster.Isolate(1);
@@ -60,7 +60,7 @@ public sealed class BoundTests
     [Fact]
     public void Patience_IsOver_WhenWhatWasWrittenThatLongAgoIsNotCommitted()
     {
-        TimeSpan step = Limits.ReplicationRestInterval;
+        TimeSpan step = CommitTimeoutTracker.ReplicationRestInterval;
         CommitTimeoutTracker patience = new(4 * step);
         patience.IsOver(new Offset(0), new Offset(5), step).ShouldBeFalse();
         patience.IsOver(new Offset(4), new Offset(9), 2 * step).ShouldBeFalse();
@@ -74,7 +74,7 @@ public sealed class BoundTests
     [Fact]
     public void Patience_WithFollowersThatAreSlow_IsOverButIsNoStandstill()
     {
-        TimeSpan step = Limits.ReplicationRestInterval;
+        TimeSpan step = CommitTimeoutTracker.ReplicationRestInterval;
         CommitTimeoutTracker patience = new(4 * step);
         bool isOver = false;
         for (int look = 1; look <= 20; look++)
@@ -100,13 +100,14 @@ public sealed class BoundTests
     {
         OpeningQueue entries = new();
         List<Task<AppendOutcome>> waiting =
-            [.. Enumerable.Range(0, Limits.ReplicationOpeningAppendsMax).Select(_ => entries.Add(ReadOnlySequence<byte>.Empty).AsTask())];
+            [.. Enumerable.Range(0, OpeningQueue.ReplicationOpeningAppendsMax)
+                .Select(_ => entries.Add(ReadOnlySequence<byte>.Empty).AsTask())];
         (await entries.Add(ReadOnlySequence<byte>.Empty)).Status.ShouldBe(AppendStatus.Busy);
         waiting.ShouldAllBe(append => !append.IsCompleted);
         entries.Reject(new AppendOutcome(AppendStatus.NotLeader));
         (await Task.WhenAll(waiting)).ShouldAllBe(outcome => outcome.Status == AppendStatus.NotLeader);
         OpeningQueue bytes = new();
-        Task<AppendOutcome> fills = bytes.Add(new ReadOnlySequence<byte>(new byte[Limits.ReplicationOpeningBytesMax])).AsTask();
+        Task<AppendOutcome> fills = bytes.Add(new ReadOnlySequence<byte>(new byte[OpeningQueue.ReplicationOpeningBytesMax])).AsTask();
         (await bytes.Add(new ReadOnlySequence<byte>(new byte[1]))).Status.ShouldBe(AppendStatus.Busy);
         fills.IsCompleted.ShouldBeFalse();
     }
@@ -181,7 +182,7 @@ public sealed class BoundTests
             }
 
             taken.Add(append);
-            taken.Count.ShouldBeLessThan(Limits.ReplicationWaitersMax, "nobody acknowledges them");
+            taken.Count.ShouldBeLessThan(SegmentLeader.ReplicationWaitersMax, "nobody acknowledges them");
             return true;
         }
     }
@@ -269,7 +270,7 @@ public sealed class BoundTests
             (await node.Engine.DeleteTopicAsync(others.Pop())).ShouldBeTrue();
         }
 
-        await Wait.UntilAsync(() => node.Host.Open.Count == 1, time, Limits.SegmentWorkRetry);
+        await Wait.UntilAsync(() => node.Host.Open.Count == 1, time, SegmentWork.WorkRetry);
         (await node.Host.AppendAsync(Partition(1), value)).Status.ShouldBe(AppendStatus.Acknowledged);
     }
 
@@ -282,12 +283,12 @@ public sealed class BoundTests
         SegmentId segment = new(Partition(1), Segment(1));
         work.Begin("Making the log", segment, _ => ++attempts < 3 ? throw new DiskFullException("/data") : Task.CompletedTask);
         attempts.ShouldBe(1);
-        time.Advance(Limits.SegmentWorkRetry - TimeSpan.FromTicks(1));
+        time.Advance(SegmentWork.WorkRetry - TimeSpan.FromTicks(1));
         attempts.ShouldBe(1);
         time.Advance(TimeSpan.FromTicks(1));
         await time.WaitForArmedAsync(1);
         attempts.ShouldBe(2);
-        time.Advance(Limits.SegmentWorkRetry);
+        time.Advance(SegmentWork.WorkRetry);
         await work.SettleAsync();
         attempts.ShouldBe(3);
         work.Begin("Making the log", segment, _ => throw new InvalidDataException());

@@ -200,7 +200,7 @@ internal sealed class HostCluster : IAsyncDisposable
         {
             // What a failed test leaves in flight ends when time passes, and nobody else lets it pass any more.
             Task disposing = node.DisposeAsync().AsTask();
-            await Wait.UntilAsync(() => disposing.IsCompleted, Time, Limits.PeerDrainMax / 10);
+            await Wait.UntilAsync(() => disposing.IsCompleted, Time, PeerOptions.DrainMax / 10);
             await disposing;
         }
     }

@@ -21,8 +21,8 @@ public sealed class LeftOverCopyTests
 
         cluster.Scene.Does(new SetReplicas(partition, SegmentNumber.First, Nodes(1, 2), Nodes(1, 2, 3)));
         cluster.Publish();
-        cluster.Time.Advance(Limits.CopyKeptMax);
-        await cluster.UntilAsync(() => cluster.Time.GetElapsedTime(0) > Limits.CopyKeptMax, "the end of that time");
+        cluster.Time.Advance(ClusterTimeouts.CopyKeptMax);
+        await cluster.UntilAsync(() => cluster.Time.GetElapsedTime(0) > ClusterTimeouts.CopyKeptMax, "the end of that time");
 
         cluster.Extent(3, segment).End.ShouldBe(new Offset(5));
     }
@@ -33,7 +33,7 @@ public sealed class LeftOverCopyTests
         await using HostCluster cluster = await HostCluster.StartAsync();
         (_, SegmentId segment) = await RestartedAsync(cluster);
 
-        cluster.Time.Advance(Limits.CopyKeptMax);
+        cluster.Time.Advance(ClusterTimeouts.CopyKeptMax);
 
         await cluster.UntilAsync(() => cluster[3].Host.Find(segment) is null, "the copy to go");
     }
@@ -53,14 +53,14 @@ public sealed class LeftOverCopyTests
         cluster.Scene.Does(new SetReplicas(partition, SegmentNumber.First, Nodes(1, 2, 3), Nodes(1)));
         cluster.Publish();
 
-        cluster.Time.Advance(Limits.CopyKeptMax / 2);
+        cluster.Time.Advance(ClusterTimeouts.CopyKeptMax / 2);
         cluster.Extent(2, segment).End.ShouldBe(new Offset(5));
         cluster[3].Host.KeepDuringCopy(segment);
-        cluster.Time.Advance(Limits.CopyKeptMax / 2);
+        cluster.Time.Advance(ClusterTimeouts.CopyKeptMax / 2);
 
         await cluster.UntilAsync(() => cluster[2].Host.Find(segment) is null, "the copy that was not asked for again to go");
         cluster.Extent(3, segment).End.ShouldBe(new Offset(5));
-        cluster.Time.Advance(Limits.CopyKeptMax / 2);
+        cluster.Time.Advance(ClusterTimeouts.CopyKeptMax / 2);
         await cluster.UntilAsync(() => cluster[3].Host.Find(segment) is null, "the other copy to go");
     }
 

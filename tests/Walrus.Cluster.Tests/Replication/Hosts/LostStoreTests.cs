@@ -167,7 +167,7 @@ public sealed class LostStoreTests
     public async Task Doubts_OfMoreSegmentsThanAreNotedAtOnce_AreAllThere()
     {
         await using HostCluster cluster = await HostCluster.StartAsync();
-        int many = Limits.SegmentDoubtsAtOnceMax + 3;
+        int many = DiskReplacement.SegmentDoubtsAtOnceMax + 3;
         cluster.Scene.Does(Create("many", [.. Enumerable.Range(0, many).Select(_ => On(1, 2, 3))]));
         _ = await LoseDiskAsync(cluster, 3);
         cluster.Publish(3);

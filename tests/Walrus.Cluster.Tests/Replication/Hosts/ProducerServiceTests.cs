@@ -68,9 +68,9 @@ public sealed class ProducerServiceTests
     {
         await using HostCluster cluster = await HostCluster.StartAsync(1);
         PartitionId partition = cluster.Create("orders", 1);
-        ProducerTable crowd = ProducerTableTests.Crowd(Limits.ProducersPerPartitionMax);
+        ProducerTable crowd = ProducerTableTests.Crowd(ProducerTable.ProducersPerPartitionMax);
         byte[] state = ProducerTableCodec.Encode(crowd, FormatLevel.Newest, ProducerClock.Now(cluster.Time));
-        state.Length.ShouldBeGreaterThan(2 * Limits.ProducerPieceBytes);
+        state.Length.ShouldBeGreaterThan(2 * ProducerSnapshotChunks.PieceBytes);
         ProducerStore store = new(cluster[1].Engine, cluster.Time);
         (await store.KeepAsync(partition, SegmentNumber.First, new byte[] { 1, 0, 0, 0, 0 }, CancellationToken.None)).ShouldBeTrue();
         (await store.KeepAsync(partition, Segment(2), state, CancellationToken.None)).ShouldBeTrue();

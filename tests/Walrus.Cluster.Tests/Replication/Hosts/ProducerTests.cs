@@ -1,3 +1,5 @@
+using Walrus.Cluster.Replication;
+using Walrus.Cluster.Replication.Producers;
 using Walrus.Storage;
 using Walrus.Storage.Files;
 using Walrus.Testing.Disks;
@@ -224,7 +226,7 @@ public sealed class ProducerTests
         for (int time = 0; time < 50; time++)
         {
             (await Send(cluster, 4, partition, Batch(1, 0, "a"))).Status.ShouldBe(AppendStatus.Unprepared);
-            cluster.Time.Advance(Limits.ProducerAskPatience + Limits.ProducerAskPause);
+            cluster.Time.Advance(ProducerHost.AskPatience + ProducerHost.AskPause);
         }
 
         await cluster.FillAsync(4, partition, 1, 1);
@@ -261,7 +263,7 @@ public sealed class ProducerTests
     {
         await using HostCluster cluster = await HostCluster.StartAsync(1);
         PartitionId partition = cluster.Create("orders", 1);
-        string large = new('x', Limits.ProducerScanReadBytes / 4);
+        string large = new('x', ProducerIndexer.ScanReadBytes / 4);
         for (int first = 0; first < 6; first++)
         {
             (await ProduceAsync(cluster, 1, partition, first, large)).ShouldBe(Stored(first));
@@ -330,7 +332,7 @@ public sealed class ProducerTests
     [Fact]
     public async Task Batches_OfThousandsOfProducers_AreKnownToTheNextLeader()
     {
-        const int producers = 3 * Limits.ProducersKeptSilentMax;
+        const int producers = 3 * ProducerTable.ProducersKeptSilentMax;
         await using HostCluster cluster = await HostCluster.StartAsync(4, level: 1);
         PartitionId partition = cluster.Create("orders", 1, 2, 3);
         await ReadyAsync(cluster, 1, partition);
@@ -360,7 +362,7 @@ public sealed class ProducerTests
         for (int time = 0; time < 20; time++)
         {
             (await Send(cluster, 1, partition, Batch(1, 0, "a"))).Status.ShouldBe(AppendStatus.Unprepared);
-            cluster.Time.Advance(Limits.ProducerMarkMax + Limits.ProducerAskPause);
+            cluster.Time.Advance(ProducerHost.MarkMax + ProducerHost.AskPause);
         }
 
         cluster.Proposals.HasLeader = true;

@@ -38,18 +38,18 @@ public sealed class LeaderReplicaTests
             messages++;
         }
 
-        messages.ShouldBe(Limits.ReplicationWindowMessages);
+        messages.ShouldBe(FollowerProgress.ReplicationWindowMessages);
         leader.Answered(0, First, Taken(leader, 0, 1), TimeSpan.Zero, out bool moved);
         moved.ShouldBeFalse("the leader itself has flushed nothing");
         Send(leader, bytes: 10).ShouldNotBeNull();
         LeaderReplica other = Streaming(2, written: 1_000);
         int bytes = 0;
-        while (Send(other, Limits.ReplicationMessageBytes) is not null)
+        while (Send(other, SegmentLeader.ReplicationMessageBytes) is not null)
         {
-            bytes += Limits.ReplicationMessageBytes;
+            bytes += SegmentLeader.ReplicationMessageBytes;
         }
 
-        bytes.ShouldBe(Limits.ReplicationWindowBytes);
+        bytes.ShouldBe(FollowerProgress.ReplicationWindowBytes);
     }
 
     [Fact]
@@ -57,8 +57,8 @@ public sealed class LeaderReplicaTests
     {
         LeaderReplica leader = Streaming(2, written: 10);
         Send(leader, bytes: 10).ShouldNotBeNull();
-        leader.Tick(Limits.ReplicationAnswerPatience - TimeSpan.FromTicks(1)).ShouldBeFalse();
-        leader.Tick(Limits.ReplicationAnswerPatience).ShouldBeTrue();
+        leader.Tick(FollowerProgress.ReplicationAnswerPatience - TimeSpan.FromTicks(1)).ShouldBeFalse();
+        leader.Tick(FollowerProgress.ReplicationAnswerPatience).ShouldBeTrue();
         SendPlan probe = Send(leader, bytes: 0).ShouldNotBeNull();
         probe.IsEmpty.ShouldBeTrue();
         probe.From.ShouldBe(Offset.Zero);
@@ -93,10 +93,10 @@ public sealed class LeaderReplicaTests
             leader.Tick(now).ShouldBeTrue();
         }
 
-        pauses[0].ShouldBe(Limits.ReplicationPauseMin);
-        pauses[1].ShouldBe(Limits.ReplicationPauseMin * 2);
-        pauses[^1].ShouldBe(Limits.ReplicationPauseMax);
-        Limits.ReplicationTick.ShouldBeLessThan(Limits.ReplicationPauseMax, "else pauses would end late");
+        pauses[0].ShouldBe(FollowerProgress.ReplicationPauseMin);
+        pauses[1].ShouldBe(FollowerProgress.ReplicationPauseMin * 2);
+        pauses[^1].ShouldBe(FollowerProgress.ReplicationPauseMax);
+        SegmentHost.ReplicationTick.ShouldBeLessThan(FollowerProgress.ReplicationPauseMax, "else pauses would end late");
     }
 
     [Fact]
@@ -114,10 +114,10 @@ public sealed class LeaderReplicaTests
             leader.Answered(0, First, Taken(leader, 0, 0), now, out _);
         }
 
-        pause.ShouldBe(Limits.ReplicationPauseMax);
+        pause.ShouldBe(FollowerProgress.ReplicationPauseMax);
         Send(leader, bytes: 10).ShouldNotBeNull();
         leader.Answered(0, First, Taken(leader, 0, 5), now, out _);
-        Refuse().ShouldBe(Limits.ReplicationPauseMin);
+        Refuse().ShouldBe(FollowerProgress.ReplicationPauseMin);
 
         TimeSpan Refuse()
         {

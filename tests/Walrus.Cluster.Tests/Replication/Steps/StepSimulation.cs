@@ -211,7 +211,7 @@ internal sealed class StepSimulation
         {
             FollowerProgress progress = _leader.Followers[which];
             progress.Durable.ShouldBeLessThanOrEqualTo(_followers[which].Durable, "no word counts for more than it said");
-            progress.WindowBytes.ShouldBeLessThanOrEqualTo(Limits.ReplicationWindowBytes + (5 * 60_000));
+            progress.WindowBytes.ShouldBeLessThanOrEqualTo(FollowerProgress.ReplicationWindowBytes + (5 * 60_000));
         }
 
         Offset[] promised = [.. _followers.Where(each => each.PromisedEnd is not null).Select(each => each.PromisedEnd!.Value)];

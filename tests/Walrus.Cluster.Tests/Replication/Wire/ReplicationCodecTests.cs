@@ -124,12 +124,13 @@ public sealed class ReplicationCodecTests
         BootMark.ProvesNoLoss(new BootMark(false, "a"), wasClean: false, "a").ShouldBeTrue();
         BootMark.ProvesNoLoss(new BootMark(false, "a"), wasClean: true, "b").ShouldBeTrue();
         BootMark.ProvesNoLoss(new BootMark(false, string.Empty), wasClean: false, string.Empty).ShouldBeFalse();
-        BootMark.Of(Walrus.Storage.FsyncSchedule.SyncEach, new string('x', 100)).BootId.Length.ShouldBe(Limits.BootIdCharsMax);
+        BootMark.Of(Walrus.Storage.FsyncSchedule.SyncEach, new string('x', 100)).BootId.Length.ShouldBe(BootMark.IdCharsMax);
         BootMark.TryDecode(new byte[] { 2, 0 }).ShouldBeNull();
         BootMark.TryDecode(new BootMark(true, "a1").Encode()).ShouldBe(new BootMark(true, "a1"));
     }
 
     private static Gen<int[]> Numbers => Gen.Choose(1, 1_000_000).ArrayOf(7);
 
-    private static SegmentId Id(int[] numbers) => new(Partition(numbers[0], numbers[1] % Limits.TopicPartitionsMax), Segment(numbers[2]));
+    private static SegmentId Id(int[] numbers) =>
+        new(Partition(numbers[0], numbers[1] % PartitionNumber.PartitionsMax), Segment(numbers[2]));
 }

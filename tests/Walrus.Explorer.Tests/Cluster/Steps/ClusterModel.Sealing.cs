@@ -24,7 +24,7 @@ internal sealed partial class ClusterModel
             if (coordinator.Now == TimeSpan.Zero)
             {
                 Draft draft = DraftOf(state);
-                Wake(draft, node, Limits.SealStragglerPatience + Limits.SealCopiesPatience);
+                Wake(draft, node, ClusterTimeouts.SealStragglerPatience + SealCoordinator.CopiesPatience);
                 Add(into, new Happening(ActionNames.CoordinatorTick, node, Detail: "all patience is over"), draft);
             }
 
@@ -77,7 +77,7 @@ internal sealed partial class ClusterModel
     {
         TimeSpan Silence(NodeId id, bool isLeaderSilent) =>
             !draft[(int)id.Value].IsUp || (isLeaderSilent && id == wanted.Leader.Node && id.Value != node)
-                ? Limits.LeaderSilenceMax
+                ? ClusterTimeouts.LeaderSilenceMax
                 : TimeSpan.Zero;
 
         return FailoverPolicy.Decide(draft.Known(node), id => Silence(id, isLeaderSilent: true))
@@ -88,7 +88,7 @@ internal sealed partial class ClusterModel
     {
         CoordinatorState coordinator = draft[node].Coordinator!;
         TimeSpan now = time > coordinator.Now ? time : coordinator.Now;
-        if (now >= Limits.SealAttemptMax)
+        if (now >= SealOperation.AttemptMax)
         {
             draft[node] = draft[node] with { Coordinator = null }; // SealOperation gives up; the controller looks at the metadata again.
             return;

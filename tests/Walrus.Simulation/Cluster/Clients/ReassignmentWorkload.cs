@@ -24,7 +24,7 @@ internal sealed class ReassignmentWorkload(ClusterWorld world) : IWorkload
             () => world.Up.Values.All(node => !HasFeasible(node.View.State)), "the reassignments to complete", RequestTimeout);
     }
 
-    /// <summary>A node whose disk was full gets no replicas for <see cref="Limits.FullDiskRest"/>, which outlasts the seed.</summary>
+    /// <summary>A node whose disk was full gets no replicas for <see cref="FullDisks.DiskRest"/>, which outlasts the seed.</summary>
     private bool HasFeasible(ClusterMetadata state) => state.Reassignments.Any(entry => ReassignmentProgress.IsOngoing(state, entry.Key)
         && entry.Value.Nodes.All(node => state.Nodes[node].Status == NodeStatus.Alive && !world.Up.Values.Any(up => up.View.IsFull(node)))
         && entry.Value.Nodes.Length >= PartitionReplicas.FactorOf(state, state.Topics[entry.Key.Topic]));

@@ -115,7 +115,7 @@ internal sealed class LastingFaultCheck(ClusterWorld world, LastingFault fault)
         return world.UntilAsync(
             () => healthy.Any(node => !healthy.Any(peer => peer.View.IsFull(node.Life.Node))),
             "a healthy node with disk space",
-            Limits.FullDiskRest + RecoveryTime);
+            FullDisks.DiskRest + RecoveryTime);
     }
 
     private bool HasMajority(PartitionId partition, int sick) => Newest.FindPartition(partition)!.Segments

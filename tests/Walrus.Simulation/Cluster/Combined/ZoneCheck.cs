@@ -74,7 +74,7 @@ internal sealed class ZoneCheck(ClusterWorld world, ZonePlan plan)
         await world.UntilAsync(() => Voters.SequenceEqual(voters), "the voters to stay the same", QuietTime);
     }
 
-    /// <summary>A node whose disk was full gets no replicas for <see cref="Limits.FullDiskRest"/>, which outlasts the seed.</summary>
+    /// <summary>A node whose disk was full gets no replicas for <see cref="FullDisks.DiskRest"/>, which outlasts the seed.</summary>
     private bool TakesReplicas(NodeMetadata member) => !world.Up.Values.Any(node => node.View.IsFull(member.Id));
 
     /// <summary>No zone with an unused node may have two members fewer than another zone. Independent of the product's rule.</summary>

@@ -36,7 +36,7 @@ internal sealed record DiskPlan
     public IReadOnlyList<RetentionBounds> Retention { get; init; } = [RetentionBounds.Keep, RetentionBounds.Keep];
 
     /// <summary>The interval between retention checks.</summary>
-    public TimeSpan RetentionInterval => IsAnythingTrimmed ? TimeSpan.FromMilliseconds(150) : Limits.ClusterRetentionInterval;
+    public TimeSpan RetentionInterval => IsAnythingTrimmed ? TimeSpan.FromMilliseconds(150) : ClusterRetention.RetentionInterval;
 
     /// <summary>Whether the plan has disk faults. Nodes then scrub their replicas, and repair the metadata group's membership.</summary>
     public bool AreDisksStruck => Faults.Count > 0;

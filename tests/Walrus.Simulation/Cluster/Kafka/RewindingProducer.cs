@@ -61,7 +61,7 @@ internal sealed class RewindingProducer(ClusterWorld world) : IWorkload
 
         int first = _stored[^world.Loop.Random.Between(1, Math.Min(_stored.Count, 7))].First;
         (int, int) batch = (first, world.Loop.Random.Between(1, 3));
-        return _stored.TakeLast(Limits.ProducerBatchesInFlightMax).Contains(batch) ? null : batch;
+        return _stored.TakeLast(ProducerLimits.BatchesInFlightMax).Contains(batch) ? null : batch;
     }
 
     private async Task<bool> TrySendAsync(long id, int first, int count)

@@ -38,7 +38,7 @@ internal sealed class SimLinks(SimNetwork network, int node, SimScheduler schedu
     {
         Identity = identity,
         TakesGuests = true,
-        KeepAlive = Limits.NodeKeepAlive,
-        IdleTimeout = Limits.NodeSilenceMax,
+        KeepAlive = NodeLinks.NodeKeepAlive,
+        IdleTimeout = ClusterTimeouts.NodeSilenceMax,
     };
 }

@@ -1,3 +1,5 @@
+using Walrus.Cluster;
+
 namespace Walrus.Simulation.Cluster;
 
 /// <summary>An engine whose queue is sometimes full. That delays forwarded appends, and appends that have waited for a leader.</summary>
@@ -11,5 +13,6 @@ internal sealed class FullNowAndThen(TimeProvider time)
     public ValueTask WaitForRoomAsync(CancellationToken cancellationToken) => ++_looks % Every != 0
         ? ValueTask.CompletedTask
         : new ValueTask(
-            Task.Delay(_looks % (20 * Every) == 0 ? 2 * Limits.RouteProbeMax : TimeSpan.FromMilliseconds(3), time, cancellationToken));
+            Task.Delay(
+                _looks % (20 * Every) == 0 ? 2 * ClusterTimeouts.RouteProbeMax : TimeSpan.FromMilliseconds(3), time, cancellationToken));
 }

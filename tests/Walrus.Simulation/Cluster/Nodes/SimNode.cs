@@ -251,7 +251,7 @@ internal sealed class SimNode
 
     private RaftHostOptions GroupOptions() => new()
     {
-        Raft = new RaftOptions { Id = Membership.Member, HeartbeatTicks = Limits.NodeHeartbeatTicks },
+        Raft = new RaftOptions { Id = Membership.Member, HeartbeatTicks = ClusterNode.NodeHeartbeatTicks },
         ElectionSlowdown = _health.GetElectionSlowdown,
         Start = Membership.RaftStart,
         InitialMembers = Membership.Founders,

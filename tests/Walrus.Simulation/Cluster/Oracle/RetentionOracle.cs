@@ -62,7 +62,8 @@ internal sealed class RetentionOracle(ClusterPlan plan, SimLoop loop, EntryOracl
         long kept = left.Segments.Sum(segment => Math.Max(segment.Facts.Bytes ?? 0, Sizes.LargestOf(new SegmentId(id, segment.Number))));
         bool isTooLarge = kept >= bounds.BytesMax;
         bool isTooOld = bounds.AgeMax is { } age
-            && (_clocksWrong > (gone.IsRemote ? Math.Min(plan.NodeCount, Limits.ReplicationFactorDefault) : gone.Replicas.Count) / 2
+            && (_clocksWrong
+                > (gone.IsRemote ? Math.Min(plan.NodeCount, TopicConfiguration.ReplicationFactorDefault) : gone.Replicas.Count) / 2
                 || entries.SentAt(id, gone.SealedEnd!.Value.Value - 1) is not { } sent
                 || sent + age.Ticks <= loop.Now);
         if (!isTooLarge && !isTooOld)

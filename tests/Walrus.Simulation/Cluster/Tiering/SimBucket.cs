@@ -1,5 +1,6 @@
 using Walrus.Cluster;
 using Walrus.ObjectStorage;
+using Walrus.Storage.Topics.Times;
 
 namespace Walrus.Simulation.Cluster;
 
@@ -67,7 +68,7 @@ internal sealed class SimBucket(ClusterWorld world, TierPlan plan)
         if (doubting * 2 >= world.Up.Count || (doubting > 0 && !areClocksRight))
         {
             // A segment without arrival times is uploaded only when a majority of the clocks are trusted again, and agree.
-            world.Loop.Skip(2 * Limits.ClockDoubt);
+            world.Loop.Skip(2 * StoreClock.ClockDoubt);
         }
 
         await world.UntilAsync(

@@ -28,7 +28,7 @@ internal sealed record ClusterPlan
 
     public FsyncSchedule Fsync { get; init; } = FsyncSchedule.SyncEach;
 
-    public int ReplicationFactor { get; init; } = Limits.ReplicationFactorDefault;
+    public int ReplicationFactor { get; init; } = TopicConfiguration.ReplicationFactorDefault;
 
     public LastingFault? LastingFault { get; init; }
 

@@ -11,6 +11,8 @@ namespace Walrus.Simulation.Cluster;
 /// </summary>
 internal sealed class MemberPerformer(ClusterWorld world)
 {
+    private static readonly TimeSpan CliRemovalPollInterval = TimeSpan.FromMilliseconds(500);
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly HashSet<int> _leaving = [];
@@ -78,7 +80,7 @@ internal sealed class MemberPerformer(ClusterWorld world)
             Request request = new() { Kind = RequestKind.Remove, Node = new NodeId(number) };
             while (!await AskAsync(request))
             {
-                await Task.Delay(Limits.CliRemovalPollInterval, world.Clock);
+                await Task.Delay(CliRemovalPollInterval, world.Clock);
             }
 
             world.Note($"node {number} is removed");

@@ -1,3 +1,5 @@
+using Walrus.Consensus;
+
 namespace Walrus.Simulation.Raft;
 
 /// <summary>A seed's full and lost disks. They have their own random stream, so they do not alter the seeds without them.</summary>
@@ -29,6 +31,6 @@ internal sealed record DiskPlan(int ActMs, bool FillsUp, int FullMaxMs, int Loss
             AddsFirst: random.Chance(300));
 
         // Adding first needs one more voter than there are machines.
-        return plan with { AddsFirst = plan.AddsFirst && machines < Limits.VotersMax };
+        return plan with { AddsFirst = plan.AddsFirst && machines < MemberSet.VotersMax };
     }
 }

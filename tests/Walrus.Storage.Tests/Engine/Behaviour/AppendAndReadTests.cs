@@ -92,7 +92,7 @@ public sealed class AppendAndReadTests
         {
             var good = new NewEntry(new byte[1024 * 1024]);
             NewEntry bad = good with { Headers = [new EntryHeader(null!, null)] };
-            NewEntry heavy = good with { Headers = [.. Enumerable.Repeat(new EntryHeader("h", null), Limits.EntryHeadersMax + 1)] };
+            NewEntry heavy = good with { Headers = [.. Enumerable.Repeat(new EntryHeader("h", null), BatchLimits.EntryHeadersMax + 1)] };
             for (int i = 0; i < 30; i++)
             {
                 await Should.ThrowAsync<ArgumentException>(async () => await log.AppendAsync([good, good, bad]));
@@ -268,7 +268,7 @@ public sealed class AppendAndReadTests
 
         await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await engine.CreateTopicAsync(new TopicName("x"), 0));
         await Should.ThrowAsync<ArgumentOutOfRangeException>(async () =>
-            await engine.CreateTopicAsync(new TopicName("x"), Limits.TopicPartitionsMax + 1));
+            await engine.CreateTopicAsync(new TopicName("x"), PartitionNumber.PartitionsMax + 1));
         await Should.ThrowAsync<ArgumentException>(async () => await engine.CreateTopicAsync(default));
     }
 
@@ -293,7 +293,7 @@ public sealed class AppendAndReadTests
     [EveryPlace]
     public async Task CreateTopic_UntilTheCheckpointIsFull_IsRefusedAndTheStoreGoesOn(PlaceKind kind)
     {
-        using TestStore store = new(kind) { FileBytes = Limits.JournalFileBytesMin, Fsync = FsyncSchedule.NoFsync };
+        using TestStore store = new(kind) { FileBytes = LogOptions.JournalFileBytesMin, Fsync = FsyncSchedule.NoFsync };
         await using LogEngine engine = store.Open();
         int made = 0;
         TooManyTopicsException? refused = null;

@@ -10,7 +10,7 @@ public sealed class CheckpointRoomTests
     public async Task Append_MorePacksThanTheCheckpointCanName_FailsWithTheReasonAndLargerFilesHelp()
     {
         using TestStore store =
-            new(PlaceKind.Simulated) { FileBytes = Limits.JournalFileBytesMin, FilesMax = 2, Fsync = FsyncSchedule.NoFsync };
+            new(PlaceKind.Simulated) { FileBytes = LogOptions.JournalFileBytesMin, FilesMax = 2, Fsync = FsyncSchedule.NoFsync };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         int count = 0;
         StorageException? refused = null;
@@ -53,7 +53,7 @@ public sealed class CheckpointRoomTests
         }
 
         await engine.DisposeAsync().Soon();
-        store.FileBytes = Limits.JournalFileBytesMin;
+        store.FileBytes = LogOptions.JournalFileBytesMin;
         Should.Throw<CheckpointTooLargeException>(() => store.Open());
         store.FileBytes = 1024 * 1024;
         await using LogEngine again = store.Open();

@@ -5,12 +5,12 @@ namespace Walrus.Storage.Tests.Engine.Behaviour;
 /// <summary>The bound on what is staged: it holds, it lets the largest alone through, and nobody is left behind.</summary>
 public sealed class StagingBudgetTests
 {
-    private const int Half = (int)(Limits.StagedBytesMax / 2);
+    private const int Half = (int)(StagingBudget.StagedBytesMax / 2);
 
     [Fact]
     public async Task WaitForRoom_AboveTheBound_EndsWhenBytesAreReturned()
     {
-        StagingBudget budget = new(static () => Limits.StagedBytesMax, static () => false);
+        StagingBudget budget = new(static () => StagingBudget.StagedBytesMax, static () => false);
         budget.Take((2 * Half) + 1);
         Task wait = budget.WaitForRoomAsync(CancellationToken.None).AsTask();
         using CancellationTokenSource cancel = new();
@@ -81,7 +81,7 @@ public sealed class StagingBudgetTests
     [Fact]
     public async Task Take_ManyAtOnce_AllGetThroughInTheEnd()
     {
-        StagingBudget budget = new(static () => Limits.StagedBytesMax, static () => false);
+        StagingBudget budget = new(static () => StagingBudget.StagedBytesMax, static () => false);
         long most = 0;
         await Task.WhenAll(Enumerable.Range(0, 6).Select(_ => Task.Run(() =>
         {

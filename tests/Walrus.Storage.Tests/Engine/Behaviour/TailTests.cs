@@ -126,7 +126,7 @@ public sealed class TailTests
             }
 
             EntryTooLargeException tooMany = await Should.ThrowAsync<EntryTooLargeException>(
-                async () => await log.AppendAsync(new NewEntry[Limits.BatchEntriesMax + 1]));
+                async () => await log.AppendAsync(new NewEntry[BatchLimits.EntriesMax + 1]));
             tooMany.Message.ShouldContain("entry count");
             log.End.Value.ShouldBe(102_000);
         }

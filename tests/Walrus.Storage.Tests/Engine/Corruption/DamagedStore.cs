@@ -54,7 +54,7 @@ internal sealed class DamagedStore
     public static LogOptions Options() => new()
     {
         Directory = Root,
-        JournalFileBytes = Limits.JournalFileBytesMin,
+        JournalFileBytes = LogOptions.JournalFileBytesMin,
         JournalFilesMax = 3,
         Time = new ManualTime(),
     };

@@ -114,7 +114,7 @@ internal sealed class CrashRun
             1 => PackCompression.Of(PackCodec.Gzip),
             _ => PackCompression.Auto,
         },
-        RetentionInterval = Limits.RetentionIntervalMin,
+        RetentionInterval = EngineOpener.RetentionIntervalMin,
         Keeping = _random.Next(3) == 0
             ? new ArchiveThresholds()
             : new ArchiveThresholds(StretchBytesMin: _random.Next(1, 4_096), BatchBytesMin: 1)
@@ -125,7 +125,7 @@ internal sealed class CrashRun
                 BulkBytesPerSecondMin = 0,
                 BulkFlushBytesMin = _random.Next(8_192),
             },
-        UnpacedBytesMax = _random.Next(2) == 0 ? Limits.UnflushedBytesMax : _random.Next(1_024, 65_536),
+        UnpacedBytesMax = _random.Next(2) == 0 ? FsyncSchedule.UnflushedBytesMax : _random.Next(1_024, 65_536),
         Merging = new MergeThresholds(PacksMin: _random.Next(2, 4), HoleBytesMin: _random.Next(1, 8_192)),
         Time = new ManualTime(),
     };

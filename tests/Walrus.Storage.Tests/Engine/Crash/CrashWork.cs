@@ -128,7 +128,7 @@ internal sealed partial class CrashWork(LogEngine engine, StoreModel model, Rand
                 await RaftLikeAsync(log, partition);
                 break;
             case 24:
-                ((ManualTime)options.Time).Advance(Limits.RetentionIntervalMin * random.Next(1, 20));
+                ((ManualTime)options.Time).Advance(EngineOpener.RetentionIntervalMin * random.Next(1, 20));
                 break;
             default:
                 ReadSome(log, partition);

@@ -150,7 +150,7 @@ public sealed class LoadChangeTests
         LogOptions options = new()
         {
             Directory = Root,
-            JournalFileBytes = Limits.JournalFileBytesMin,
+            JournalFileBytes = LogOptions.JournalFileBytesMin,
             JournalFilesMax = 3,
             Keeping = new ArchiveThresholds(StretchBytesMin: 1) { BulkFileBytesMin = 0, BulkFlushBytesMin = 4_096 },
             Merging = new MergeThresholds(PacksMin: 1_000),

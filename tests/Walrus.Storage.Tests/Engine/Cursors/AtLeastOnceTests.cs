@@ -13,8 +13,8 @@ public sealed class AtLeastOnceTests
     public void AtLeastOnce_OutOfBounds_IsRefused()
     {
         Should.Throw<ArgumentOutOfRangeException>(() => ConsistencyMode.AtLeastOnce(0));
-        Should.Throw<ArgumentOutOfRangeException>(() => ConsistencyMode.AtLeastOnce(Limits.CursorPersistEveryMax + 1));
-        ConsistencyMode.AtLeastOnce(Limits.CursorPersistEveryMax).PersistEvery.ShouldBe(Limits.CursorPersistEveryMax);
+        Should.Throw<ArgumentOutOfRangeException>(() => ConsistencyMode.AtLeastOnce(ConsistencyMode.CursorPersistEveryMax + 1));
+        ConsistencyMode.AtLeastOnce(ConsistencyMode.CursorPersistEveryMax).PersistEvery.ShouldBe(ConsistencyMode.CursorPersistEveryMax);
         ConsistencyMode.AtLeastOnce(5).ShouldBe(ConsistencyMode.AtLeastOnce(5));
         ConsistencyMode.AtLeastOnce(5).IsStrict.ShouldBeFalse();
         ConsistencyMode.AtMostOnce.IsStrict.ShouldBeTrue();

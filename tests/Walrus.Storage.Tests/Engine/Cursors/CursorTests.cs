@@ -144,7 +144,7 @@ public sealed class CursorTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
-            for (int i = 0; i < Limits.PartitionCursorsMax; i++)
+            for (int i = 0; i < PartitionLog.CursorsMax; i++)
             {
                 _ = log.GetCursor(new CursorName($"c{i}"));
             }

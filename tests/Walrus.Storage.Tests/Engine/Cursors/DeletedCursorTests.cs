@@ -78,10 +78,10 @@ public sealed class DeletedCursorTests
         await log.FillAsync(100, TendedStore.Length);
         await log.GetCursor(Name).MoveAsync(new Offset(10)).Soon();
         await log.GetCursor(CursorName.Shared).MoveAsync(new Offset(90)).Soon();
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => log.Start.Value == 10, "both have passed 10");
         (await log.DeleteCursorAsync(Name).Soon()).ShouldBeTrue();
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => log.Start.Value == 90, "only the other one counts");
         await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
@@ -90,9 +90,9 @@ public sealed class DeletedCursorTests
     [Fact]
     public async Task DeleteCursor_OfAFullPartition_MakesRoomForAnother()
     {
-        using TestStore store = new(PlaceKind.Simulated) { FileBytes = Limits.JournalFileBytesDefault };
+        using TestStore store = new(PlaceKind.Simulated) { FileBytes = LogOptions.JournalFileBytesDefault };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        for (int i = 0; i < Limits.PartitionCursorsMax; i++)
+        for (int i = 0; i < PartitionLog.CursorsMax; i++)
         {
             _ = log.GetCursor(new CursorName($"c{i}"));
         }

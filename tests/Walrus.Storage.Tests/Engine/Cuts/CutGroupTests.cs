@@ -1,3 +1,4 @@
+using Walrus.Storage.Journal;
 using Walrus.Storage.Tests.Engine.Places;
 
 namespace Walrus.Storage.Tests.Engine.Cuts;
@@ -87,7 +88,7 @@ public sealed class CutGroupTests
         }
 
         log.DurableEnd.ShouldBe(new Offset(1));
-        Limits.WriteGroupPatience.ShouldBeLessThan(TestStore.Patience);
+        Committer.WriteGroupPatience.ShouldBeLessThan(TestStore.Patience);
         await engine.DisposeAsync().Soon();
     }
 

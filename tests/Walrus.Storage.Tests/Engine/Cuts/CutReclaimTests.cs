@@ -52,7 +52,7 @@ public sealed class CutReclaimTests
     private static LogOptions Options() => new()
     {
         Directory = "/store",
-        JournalFileBytes = Limits.JournalFileBytesMin,
+        JournalFileBytes = LogOptions.JournalFileBytesMin,
         JournalFilesMax = 2,
         Time = new Walrus.Testing.ManualTime(),
     };

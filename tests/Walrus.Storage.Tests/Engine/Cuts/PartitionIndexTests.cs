@@ -17,7 +17,8 @@ public sealed class PartitionIndexTests
     public void CutTo_TheStartInTheMiddleOfARun_LeavesNothingOfTheRun()
     {
         JournalFile file = new(
-            new PositionedJournalFile(new MemoryFile { Content = new byte[Limits.JournalFileBytesMin] }, Limits.JournalFileBytesMin),
+            new PositionedJournalFile(
+                new MemoryFile { Content = new byte[LogOptions.JournalFileBytesMin] }, LogOptions.JournalFileBytesMin),
             Samples.Generation,
             0);
         PartitionIndex index = new(Samples.One, Offset.Zero, Offset.Zero, PartitionLayout.Empty);

@@ -1,3 +1,4 @@
+using Walrus.Storage.Journal;
 using Walrus.Storage.Tests.Engine.Places;
 using Walrus.Testing.Disks;
 using Walrus.Testing.Faults;
@@ -124,7 +125,7 @@ public sealed class DirectAppendTests
             }
         };
         // It goes to the file by itself, under the role.
-        Task<AppendResult> large = Task.Run(() => log.Append(new byte[Limits.JournalStagedRecordBytesMax]));
+        Task<AppendResult> large = Task.Run(() => log.Append(new byte[JournalStage.StagedRecordBytesMax]));
         await hangs.Task.Soon();
 
         Task<AppendResult> beside = log.AppendAsync("small"u8).AsTask();
@@ -140,7 +141,7 @@ public sealed class DirectAppendTests
     [EveryPlace]
     public async Task Append_ThroughManyFilesOfTheRing_LosesNothing(PlaceKind kind)
     {
-        using TestStore store = new(kind) { Fsync = FsyncSchedule.NoFsync, FileBytes = Limits.JournalFileBytesMin, FilesMax = 2 };
+        using TestStore store = new(kind) { Fsync = FsyncSchedule.NoFsync, FileBytes = LogOptions.JournalFileBytesMin, FilesMax = 2 };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using (engine)
         {
@@ -277,7 +278,7 @@ public sealed class DirectAppendTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
         byte[] value = new byte[512 * 1024];
-        int bound = (int)(Limits.UnflushedBytesMax / value.Length);
+        int bound = (int)(FsyncSchedule.UnflushedBytesMax / value.Length);
         int done = 0;
         gate.Hold();
         Thread? writer = null;

@@ -1,5 +1,7 @@
 using Walrus.Storage.Files;
+using Walrus.Storage.Journal;
 using Walrus.Storage.Tests.Engine.Places;
+using Walrus.Storage.Topics;
 using Walrus.Testing.Disks;
 using Walrus.Testing.Faults;
 
@@ -60,7 +62,7 @@ public sealed class StageRecoveryTests
         using ManualResetEventSlim goesOn = new();
         gate.BeforeWrite = (path, position) =>
         {
-            if (!path.EndsWith("stage", StringComparison.Ordinal) && position >= Limits.JournalDrainBytes / 2)
+            if (!path.EndsWith("stage", StringComparison.Ordinal) && position >= DirectAppend.JournalDrainBytes / 2)
             {
                 hangs.Set();
                 goesOn.Wait(TestStore.Patience).ShouldBeTrue();
@@ -189,7 +191,7 @@ public sealed class StageRecoveryTests
         using TestStore store = new(Place.New(PlaceKind.Simulated), disk) { Fsync = FsyncSchedule.NoFsync, FileBytes = 8 * 1024 * 1024 };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await using LogEngine held = engine;
-        for (int i = 0; i <= (Limits.JournalDrainBytes + Limits.JournalOpenBatchBytesMax) / 1000; i++)
+        for (int i = 0; i <= (DirectAppend.JournalDrainBytes + OpenBatchBuffer.JournalOpenBatchBytesMax) / 1000; i++)
         {
             _ = log.Append(TestLog.Value(i, 1000));
         }

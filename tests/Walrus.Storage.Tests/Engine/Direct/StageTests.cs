@@ -31,8 +31,8 @@ public sealed class StageTests
             int next = 4096;
             while (next < FileBytes)
             {
-                int bytes = Math.Min(random.Next(1, Limits.JournalStagedRecordBytesMax / 8) * 8, FileBytes - next);
-                if (next + bytes - file.Written > Limits.JournalStageBytes)
+                int bytes = Math.Min(random.Next(1, JournalStage.StagedRecordBytesMax / 8) * 8, FileBytes - next);
+                if (next + bytes - file.Written > JournalStage.StageBytes)
                 {
                     file.Drain();
                     (file.End, file.Written).ShouldBe((next, next));
@@ -78,7 +78,7 @@ public sealed class StageTests
         for (int next = 4096; next < FileBytes;)
         {
             int bytes = Math.Min(1000, FileBytes - next);
-            if (next + bytes - file.Written > Limits.JournalStageBytes)
+            if (next + bytes - file.Written > JournalStage.StageBytes)
             {
                 file.Drain();
             }
@@ -105,7 +105,7 @@ public sealed class StageTests
         for (int end = file.End; end < FileBytes; end = file.End)
         {
             // Near the end, where draining and overwriting happen, or a stage behind it.
-            int from = Math.Max(4096, end - random.Next(1, random.Next(2) == 0 ? 20_000 : Limits.JournalStageBytes));
+            int from = Math.Max(4096, end - random.Next(1, random.Next(2) == 0 ? 20_000 : JournalStage.StageBytes));
             Span<byte> read = into.AsSpan(0, Math.Min(into.Length, end - from));
             file.Read(from, read);
             for (int i = 0; i < read.Length; i++)

@@ -1,5 +1,6 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Journal;
+using Walrus.Storage.Packing;
 using Walrus.Storage.Packing.Merging;
 using Walrus.Storage.Tests.Engine.Merging;
 using Walrus.Testing.Disks;
@@ -68,9 +69,9 @@ public sealed class DiskReserveTests
     public async Task Appends_AfterMostOfAPackWasTrimmedOnAFullDisk_AreTakenAgain()
     {
         const int Count = 100;
-        TendedStore store = new(new SimFileSystem(512, 100 * Limits.JournalFileBytesMin))
+        TendedStore store = new(new SimFileSystem(512, 100 * LogOptions.JournalFileBytesMin))
         {
-            FileBytes = 8 * Limits.JournalFileBytesMin,
+            FileBytes = 8 * LogOptions.JournalFileBytesMin,
             FilesMax = FilesMax,
         };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
@@ -113,7 +114,7 @@ public sealed class DiskReserveTests
             await TendedStore.UntilAsync(
                 () =>
                 {
-                    next.Time.Advance(Limits.RoomRetryDelay);
+                    next.Time.Advance(JournalArchiver.RoomRetryDelay);
 
                     // The spare is no file of the ring. The store makes one when packing has left room for it.
                     return next.Disk.List(TendedStore.Root + "/journal").Count(name => JournalFileName.TryParse(name, out _)) <= FilesMax;
@@ -126,7 +127,7 @@ public sealed class DiskReserveTests
         engine.Failure.ShouldBeNull();
     }
 
-    private static TendedStore Small() => new(new SimFileSystem(512, 20 * Limits.JournalFileBytesMin)) { FilesMax = FilesMax };
+    private static TendedStore Small() => new(new SimFileSystem(512, 20 * LogOptions.JournalFileBytesMin)) { FilesMax = FilesMax };
 
     private static async Task<int> FillUntilRefusedAsync(PartitionLog log)
     {
@@ -147,7 +148,7 @@ public sealed class DiskReserveTests
     private static Task UntilTakenAsync(TendedStore store, PartitionLog log) => TendedStore.UntilAsync(
         () =>
         {
-            store.Time.Advance(Limits.RoomRetryDelay);
+            store.Time.Advance(JournalArchiver.RoomRetryDelay);
             try
             {
                 _ = log.Append(new byte[Length]);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Walrus.Storage.Packing;
 using Walrus.Testing;
 using Walrus.Testing.Disks;
 using Walrus.Testing.Faults;
@@ -155,7 +156,7 @@ public sealed class FailureTests
             while (!works && Stopwatch.GetElapsedTime(healed) < PatienceMax)
             {
                 // Each attempt makes the engine look for room again, a little later.
-                time.Advance(Limits.RoomRetryDelay);
+                time.Advance(JournalArchiver.RoomRetryDelay);
                 try
                 {
                     _ = await log.AppendAsync(TestLog.Value(count, Length)).Soon();
@@ -224,7 +225,7 @@ public sealed class FailureTests
             long healed = Stopwatch.GetTimestamp();
             while (next is null && Stopwatch.GetElapsedTime(healed) < PatienceMax)
             {
-                time.Advance(Limits.RoomRetryDelay);
+                time.Advance(JournalArchiver.RoomRetryDelay);
                 try
                 {
                     next = await cursor.ReadNextAsync().Soon();
@@ -283,7 +284,7 @@ public sealed class FailureTests
         Directory = "/store",
         Fsync = fsync,
         Consistency = consistency ?? ConsistencyMode.AtMostOnce,
-        JournalFileBytes = Limits.JournalFileBytesMin,
+        JournalFileBytes = LogOptions.JournalFileBytesMin,
         JournalFilesMax = 3,
         Time = time,
     };

@@ -57,7 +57,7 @@ public abstract class FaultSweepTests(bool syncsEach, bool linksFlush)
         Directory = Root,
         Consistency = ConsistencyMode.AtMostOnce, // Each read then writes.
         Fsync = syncsEach ? FsyncSchedule.SyncEach : FsyncSchedule.NoFsync,
-        JournalFileBytes = Limits.JournalFileBytesMin,
+        JournalFileBytes = LogOptions.JournalFileBytesMin,
         JournalFilesMax = 2,
         Time = new ManualTime(),
     };

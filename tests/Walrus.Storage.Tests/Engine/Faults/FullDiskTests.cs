@@ -1,3 +1,5 @@
+using Walrus.Storage.Journal;
+using Walrus.Storage.Packing;
 using Walrus.Storage.Packing.Merging;
 using Walrus.Storage.Tests.Engine.Merging;
 using Walrus.Testing.Faults;
@@ -17,7 +19,7 @@ public sealed class FullDiskTests
     public async Task FullDiskAndFullRing_TopicsLetGo_MakeRoomForAppends(string how)
     {
         // Room for the ring and a few packs.
-        Walrus.Testing.Disks.SimFileSystem small = new(512, 14 * Limits.JournalFileBytesMin);
+        Walrus.Testing.Disks.SimFileSystem small = new(512, 14 * LogOptions.JournalFileBytesMin);
         TendedStore store = new(small) { Merging = new MergeThresholds(PacksMin: 4, HoleBytesMin: 1) };
         LogEngine engine = store.Open();
         PartitionLog old = (await engine.CreateTopicAsync(new TopicName("old")).Soon()).Partitions[0];
@@ -46,7 +48,7 @@ public sealed class FullDiskTests
         await TendedStore.UntilAsync(
             () =>
             {
-                store.Time.Advance(Limits.RoomRetryDelay);
+                store.Time.Advance(JournalArchiver.RoomRetryDelay);
                 try
                 {
                     _ = log.Append(new byte[Length]);
@@ -69,8 +71,8 @@ public sealed class FullDiskTests
             () =>
             {
                 // A merge that found no room is tried again after a while, and packing before it.
-                store.Time.Advance(Limits.RoomRetryDelay);
-                return store.Disk.FreeBytes(TendedStore.Root) > 5 * Limits.JournalFileBytesMin;
+                store.Time.Advance(JournalArchiver.RoomRetryDelay);
+                return store.Disk.FreeBytes(TendedStore.Root) > 5 * LogOptions.JournalFileBytesMin;
             },
             "dead packs go");
         await engine.DisposeAsync().Soon();
@@ -85,15 +87,15 @@ public sealed class FullDiskTests
     public async Task FullDiskAndFullRing_RetentionByItself_MakesRoom()
     {
         TendedStore store =
-            new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * Limits.JournalFileBytesMin)) { Merging = new MergeThresholds() };
+            new(new Walrus.Testing.Disks.SimFileSystem(512, 14 * LogOptions.JournalFileBytesMin)) { Merging = new MergeThresholds() };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         int count = await FillUntilRefusedAsync(log);
-        await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { BytesMax = 3 * Limits.JournalFileBytesMin }).Soon();
+        await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { BytesMax = 3 * LogOptions.JournalFileBytesMin }).Soon();
         int more = 0;
         await TendedStore.UntilAsync(
             () =>
             {
-                store.Time.Advance(Limits.RoomRetryDelay);
+                store.Time.Advance(JournalArchiver.RoomRetryDelay);
                 try
                 {
                     _ = log.Append(TestLog.Value(count + more, Length));
@@ -120,7 +122,7 @@ public sealed class FullDiskTests
     {
         const int FileBytes = 1024 * 1024;
         // A trim's record takes 40 bytes, and others need some room, too.
-        const int Partitions = FileBytes / Limits.JournalFreeingShareOfFile / 50;
+        const int Partitions = FileBytes / JournalWriter.FreeingShareOfFile / 50;
         TendedStore store =
             new(new Walrus.Testing.Disks.SimFileSystem(512, 10 * FileBytes)) { Merging = new MergeThresholds(), FileBytes = FileBytes };
         LogEngine engine = store.Open();
@@ -142,7 +144,7 @@ public sealed class FullDiskTests
         await TendedStore.UntilAsync(
             () =>
             {
-                store.Time.Advance(Limits.RoomRetryDelay);
+                store.Time.Advance(JournalArchiver.RoomRetryDelay);
                 return old.Partitions.All(partition => partition.Start == partition.End) && TryAppend(log);
             },
             "retention makes room");
@@ -176,7 +178,7 @@ public sealed class FullDiskTests
         }
 
         // A trim's record takes 40 bytes; other records of the tender take their part.
-        trims.ShouldBeGreaterThan(Math.Min(count, Limits.JournalFreeingReserveBytes / 80) - 1);
+        trims.ShouldBeGreaterThan(Math.Min(count, JournalWriter.JournalFreeingReserveBytes / 80) - 1);
         store.Files.Heal();
         await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
@@ -214,7 +216,7 @@ public sealed class FullDiskTests
         while (await FillUntilRefusedAsync(log) > 0)
         {
             int calls = store.Files.CallCount;
-            store.Time.Advance(Limits.RoomRetryDelay);
+            store.Time.Advance(JournalArchiver.RoomRetryDelay);
             await TendedStore.UntilAsync(() => store.Files.CallCount > calls || TryAppend(log), "the keeper tries again");
         }
     }

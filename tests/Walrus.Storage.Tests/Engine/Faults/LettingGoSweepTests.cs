@@ -1,3 +1,4 @@
+using Walrus.Storage.Packing;
 using Walrus.Storage.Packing.Merging;
 using Walrus.Storage.Tests.Engine.Merging;
 using Walrus.Testing;
@@ -139,9 +140,9 @@ public sealed class LettingGoSweepTests
             new LogOptions
             {
                 Directory = TendedStore.Root,
-                JournalFileBytes = Limits.JournalFileBytesMin,
+                JournalFileBytes = LogOptions.JournalFileBytesMin,
                 JournalFilesMax = 2,
-                RetentionInterval = Limits.RetentionIntervalMin,
+                RetentionInterval = EngineOpener.RetentionIntervalMin,
                 Merging = new MergeThresholds(PacksMin: 2, HoleBytesMin: 1),
                 Time = time,
             },
@@ -204,7 +205,7 @@ public sealed class LettingGoSweepTests
             await TendedStore.UntilAsync(
                 () =>
                 {
-                    time.Advance(Limits.RoomRetryDelay);
+                    time.Advance(JournalArchiver.RoomRetryDelay);
                     try
                     {
                         _kept = (int)kept.End.Value;

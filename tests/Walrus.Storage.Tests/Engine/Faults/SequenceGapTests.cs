@@ -45,7 +45,7 @@ public sealed class SequenceGapTests
     /// <summary>Appends large batches until one fails, and returns its sequence number.</summary>
     private static async Task<(LogEngine Engine, PartitionLog Log, int Failed)> FillAsync(bool isEncoded, bool preventsGaps)
     {
-        TendedStore store = new(new SimFileSystem(512, 14 * Limits.JournalFileBytesMin));
+        TendedStore store = new(new SimFileSystem(512, 14 * LogOptions.JournalFileBytesMin));
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         (log.UsesDiskReserve, log.PreventsSequenceGaps) = (true, preventsGaps);
         for (int sequence = 0; ; sequence++)

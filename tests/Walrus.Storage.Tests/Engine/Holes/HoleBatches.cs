@@ -12,7 +12,7 @@ internal static class HoleBatches
         using BatchJoiner joiner = new();
         foreach ((long offset, NewEntry entry) in entries)
         {
-            joiner.TryAdd(Samples.Batch(new Offset(offset), entry), Limits.BatchBytesMax).ShouldBeTrue();
+            joiner.TryAdd(Samples.Batch(new Offset(offset), entry), BatchLimits.BytesMax).ShouldBeTrue();
         }
 
         return joiner.Finish().ToArray();

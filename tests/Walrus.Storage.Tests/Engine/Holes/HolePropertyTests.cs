@@ -185,7 +185,7 @@ public sealed class HolePropertyTests
             TimeProvider.System).Run(default);
         report.EntriesLost.ShouldBe(0);
         LogEngine engine = new EngineOpener(
-            new LogOptions { Directory = "/new", JournalFileBytes = Limits.JournalFileBytesMin, JournalFilesMax = 3 },
+            new LogOptions { Directory = "/new", JournalFileBytes = LogOptions.JournalFileBytesMin, JournalFilesMax = 3 },
             disk,
             TestStore.CreateStoreIdentity).Open();
         PartitionLog log = engine.Topics.Single().Partitions[0];

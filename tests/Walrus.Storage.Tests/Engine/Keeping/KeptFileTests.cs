@@ -1,6 +1,7 @@
 using Walrus.Storage.Files;
 using Walrus.Storage.Format;
 using Walrus.Storage.Inspection;
+using Walrus.Storage.Journal;
 using Walrus.Storage.Packing;
 using Walrus.Storage.Packing.Merging;
 using Walrus.Storage.Packs;
@@ -52,11 +53,11 @@ public sealed class KeptFileTests
         List<int> prepared = [];
         for (int kept = 1; kept <= 6; kept++)
         {
-            await log.FillAsync(1, Limits.JournalOpenBatchBytesMax / 3);
+            await log.FillAsync(1, OpenBatchBuffer.JournalOpenBatchBytesMax / 3);
             Walrus.Storage.Journal.JournalFile filling = log.Index.Layout.Journaled[^1].File;
             while (log.Index.Layout.Journaled[^1].File == filling)
             {
-                await log.FillAsync(1, Limits.JournalOpenBatchBytesMax / 3);
+                await log.FillAsync(1, OpenBatchBuffer.JournalOpenBatchBytesMax / 3);
             }
 
             await TendedStore.UntilAsync(() => Kept(store).Count == kept, "the full file is kept");

@@ -14,7 +14,7 @@ public sealed class MergePlanTests
     public void Dead_WhollyDeadPacks_AreAllNamedUpToOneRecordsWorth()
     {
         List<PackStats> packs = [.. Enumerable.Range(1, 40).Select(i => new PackStats(new PackId((ulong)i), MiB, i % 2 == 0 ? MiB : 0))];
-        MergePlan.Dead(packs).Count.ShouldBe(Limits.PacksMergedMax);
+        MergePlan.Dead(packs).Count.ShouldBe(PacksReplacedBody.MergedMax);
         MergePlan.Dead(packs).ShouldAllBe(id => id.Value % 2 == 0);
         MergePlan.Dead([.. packs.Take(5)]).ShouldBe([new PackId(2), new PackId(4)]);
         MergePlan.Dead([]).ShouldBeEmpty();
@@ -23,11 +23,15 @@ public sealed class MergePlanTests
     [Fact]
     public void Next_AtTheBoundsOfDeadShare_RewritesFromThereOn()
     {
-        PackStats half = new(new PackId(1), 2 * Limits.PackHoleBytesMin, Limits.PackHoleBytesMin * 2 * Limits.PackDeadPercentMax / 100);
+        PackStats half = new(
+            new PackId(1),
+            2 * MergeThresholds.PackHoleBytesMin,
+            MergeThresholds.PackHoleBytesMin * 2 * MergeThresholds.PackDeadPercentMax / 100);
         PackStats large = new(new PackId(2), 1000 * MiB, 0);
         MergePlan.Next([half, large], Bounds).ShouldBe([half.Id]);
         MergePlan.Next([half with { DeadBytes = half.DeadBytes - 1 }, large], Bounds).ShouldBeEmpty();
-        MergePlan.Next([half with { Bytes = Limits.PackHoleBytesMin, DeadBytes = Limits.PackHoleBytesMin - 1 }], Bounds).ShouldBeEmpty();
+        MergePlan.Next([half with { Bytes = MergeThresholds.PackHoleBytesMin, DeadBytes = MergeThresholds.PackHoleBytesMin - 1 }], Bounds)
+            .ShouldBeEmpty();
         MergePlan.Next([half with { IsSetAside = true }], Bounds).ShouldBeEmpty();
     }
 
@@ -52,18 +56,18 @@ public sealed class MergePlanTests
     [Fact]
     public void Next_AtTheBoundOfCount_MergesFromThereOn()
     {
-        MergePlan.Next(Alike(Limits.PacksMergedMin, MiB), Bounds).Count.ShouldBe(Limits.PacksMergedMin);
-        MergePlan.Next(Alike(Limits.PacksMergedMin - 1, MiB), Bounds).ShouldBeEmpty();
-        MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeThresholds(Limits.PacksMergedMax)).Count
-            .ShouldBe(Limits.PacksMergedMax);
-        MergePlan.Next(Alike(Limits.PacksMergedMax + 5, MiB), new MergeThresholds(Limits.PacksMergedMax + 1)).ShouldBeEmpty();
+        MergePlan.Next(Alike(MergeThresholds.PacksMergedMin, MiB), Bounds).Count.ShouldBe(MergeThresholds.PacksMergedMin);
+        MergePlan.Next(Alike(MergeThresholds.PacksMergedMin - 1, MiB), Bounds).ShouldBeEmpty();
+        MergePlan.Next(Alike(PacksReplacedBody.MergedMax + 5, MiB), new MergeThresholds(PacksReplacedBody.MergedMax)).Count
+            .ShouldBe(PacksReplacedBody.MergedMax);
+        MergePlan.Next(Alike(PacksReplacedBody.MergedMax + 5, MiB), new MergeThresholds(PacksReplacedBody.MergedMax + 1)).ShouldBeEmpty();
     }
 
     [Fact]
     public void Next_PacksOfLongRuns_AreLeftAloneUntilThereAreMany()
     {
-        List<PackStats> packs = [.. Alike(Limits.PacksLeftMax + 1, MiB).Select(pack => pack with { LongRunBytes = MiB })];
-        MergePlan.Next(packs, Bounds).Count.ShouldBeGreaterThanOrEqualTo(Limits.PacksMergedMin);
+        List<PackStats> packs = [.. Alike(MergeThresholds.PacksLeftDefault + 1, MiB).Select(pack => pack with { LongRunBytes = MiB })];
+        MergePlan.Next(packs, Bounds).Count.ShouldBeGreaterThanOrEqualTo(MergeThresholds.PacksMergedMin);
         MergePlan.Next([.. packs.Skip(1)], Bounds).ShouldBeEmpty();
         MergePlan.Next([.. packs.Skip(1).Select(pack => pack with { LongRunBytes = MiB * 15 / 16 })], Bounds)
             .ShouldNotBeEmpty("a sixteenth lies in short runs");
@@ -72,9 +76,9 @@ public sealed class MergePlanTests
     [Fact]
     public void Next_AtTheBoundOfBytes_StopsThere()
     {
-        long fits = Limits.MergedPackBytesMax / Limits.PacksMergedMin;
-        MergePlan.Next(Alike(Limits.PacksMergedMin, fits), Bounds).Count.ShouldBe(Limits.PacksMergedMin);
-        MergePlan.Next(Alike(Limits.PacksMergedMin, fits + 1), Bounds).ShouldBeEmpty();
+        long fits = MergeThresholds.MergedPackBytesMax / MergeThresholds.PacksMergedMin;
+        MergePlan.Next(Alike(MergeThresholds.PacksMergedMin, fits), Bounds).Count.ShouldBe(MergeThresholds.PacksMergedMin);
+        MergePlan.Next(Alike(MergeThresholds.PacksMergedMin, fits + 1), Bounds).ShouldBeEmpty();
     }
 
     [Fact]
@@ -124,7 +128,8 @@ public sealed class MergePlanTests
             // A stretch of as many as are worth a merge has one above all its others together, or is too large: sizes double along the way.
             int doublings = 21;
             packs.Count.ShouldBeLessThanOrEqualTo(
-                (int)((2 * Limits.PacksMergedMin * (total / Limits.MergedPackBytesMax)) + (Limits.PacksMergedMin * (doublings + 2))));
+                (int)((2 * MergeThresholds.PacksMergedMin * (total / MergeThresholds.MergedPackBytesMax))
+                    + (MergeThresholds.PacksMergedMin * (doublings + 2))));
         }).ShouldHold();
     }
 
@@ -150,7 +155,7 @@ public sealed class MergePlanTests
         }
 
         ((double)written / (Count * Each)).ShouldBeLessThan(3);
-        most.ShouldBeLessThan((int)(2 * Count * Each / Limits.MergedPackBytesMax) + 30);
+        most.ShouldBeLessThan((int)(2 * Count * Each / MergeThresholds.MergedPackBytesMax) + 30);
     }
 
     private static List<PackStats> Alike(int count, long bytes) =>
@@ -167,9 +172,9 @@ public sealed class MergePlanTests
 
         int first = packs.FindIndex(pack => pack.Id == chosen[0]);
         packs.Skip(first).Take(chosen.Count).Select(pack => pack.Id).ShouldBe(chosen, "only neighbours");
-        chosen.Count.ShouldBeInRange(Limits.PacksMergedMin, Limits.PacksMergedMax);
+        chosen.Count.ShouldBeInRange(MergeThresholds.PacksMergedMin, PacksReplacedBody.MergedMax);
         long bytes = packs.Skip(first).Take(chosen.Count).Sum(pack => pack.LiveBytes);
-        bytes.ShouldBeLessThanOrEqualTo(Limits.MergedPackBytesMax);
+        bytes.ShouldBeLessThanOrEqualTo(MergeThresholds.MergedPackBytesMax);
         packs.RemoveRange(first, chosen.Count);
         packs.Insert(first, new PackStats(new PackId(next++), bytes, 0));
         return bytes;

@@ -177,14 +177,14 @@ public sealed class MergeTests
         IReadOnlyList<string> before = store.Packs;
 
         store.Merging = new MergeThresholds(PacksMin: 4);
-        store.BytesPerSecond = Limits.BackgroundBytesPerSecondMin;
+        store.BytesPerSecond = EngineOpener.BackgroundBytesPerSecondMin;
         engine = store.Open();
         await TendedStore.UntilAsync(() => store.Packs.Count > before.Count, "a merge has begun");
         await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
         store.Disk.OpenFiles.ShouldBe(0);
         store.Packs.ShouldBe(before);
-        store.BytesPerSecond = Limits.BackgroundBytesPerSecondDefault;
+        store.BytesPerSecond = LogOptions.BackgroundBytesPerSecondDefault;
         await using LogEngine again = store.Open();
         again.Recovery.PacksDeleted.ShouldBe(0);
         again.Topics[0].Partitions[0].ShouldHold(200, TendedStore.Length);
@@ -201,7 +201,7 @@ public sealed class MergeTests
             new LogOptions
             {
                 Directory = TendedStore.Root,
-                JournalFileBytes = Limits.JournalFileBytesMin,
+                JournalFileBytes = LogOptions.JournalFileBytesMin,
                 JournalFilesMax = 3,
                 Merging = new MergeThresholds(2, 1),
                 Time = new Walrus.Testing.ManualTime(),

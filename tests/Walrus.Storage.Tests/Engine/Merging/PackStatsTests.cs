@@ -52,7 +52,7 @@ public sealed class PackStatsTests
             file, [.. Enumerable.Range(0, 100).Select(i => (Samples.One, Samples.Batch(new Offset(i), Samples.Time, new byte[10_000])))]);
         using PackReader pack = PackSamples.Open(file, summary);
         long dead = PackStats.ExactlyOf(pack, From(_ => new Offset(80))).DeadBytes;
-        dead.ShouldBeGreaterThan(80 * 10_000 - (2 * Limits.PackIndexStrideBytes));
+        dead.ShouldBeGreaterThan(80 * 10_000 - (2 * PackIndexItem.StrideBytes));
         dead.ShouldBeLessThanOrEqualTo(80 * 10_200);
     }
 
@@ -76,7 +76,7 @@ public sealed class PackStatsTests
             file, [.. Enumerable.Range(0, 100).Select(i => (Samples.One, Samples.Batch(new Offset(i), Samples.Time, new byte[10_000])))]);
         using PackReader pack = PackSamples.Open(file, summary);
         long dead = PackStats.ExactlyOf(pack, (_, _) => new OffsetRange(Offset.Zero, new Offset(20))).DeadBytes;
-        dead.ShouldBeGreaterThan(80 * 10_000 - (2 * Limits.PackIndexStrideBytes));
+        dead.ShouldBeGreaterThan(80 * 10_000 - (2 * PackIndexItem.StrideBytes));
         dead.ShouldBeLessThanOrEqualTo(80 * 10_200);
         PackStats.Of(pack, (_, _) => new OffsetRange(Offset.Zero, new Offset(20))).DeadBytes.ShouldBeInRange(79 * 10_000, 81 * 10_200);
         PackStats.ExactlyOf(pack, (_, _) => new OffsetRange(Offset.Zero, new Offset(100))).DeadBytes.ShouldBe(0);

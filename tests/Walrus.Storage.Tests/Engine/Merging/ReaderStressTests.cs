@@ -28,7 +28,7 @@ public sealed class ReaderStressTests
             {
                 Directory = place.Root,
                 Fsync = FsyncSchedule.NoFsync,
-                JournalFileBytes = Limits.JournalFileBytesMin,
+                JournalFileBytes = LogOptions.JournalFileBytesMin,
                 JournalFilesMax = 3,
                 Merging = new MergeThresholds(PacksMin: 2, HoleBytesMin: 1),
                 Time = new ManualTime(),

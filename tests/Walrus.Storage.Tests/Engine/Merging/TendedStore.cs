@@ -40,9 +40,9 @@ internal sealed class TendedStore
 
     public int FilesMax { get; set; } = 3;
 
-    public long FileBytes { get; set; } = Limits.JournalFileBytesMin;
+    public long FileBytes { get; set; } = LogOptions.JournalFileBytesMin;
 
-    public long BytesPerSecond { get; set; } = Limits.BackgroundBytesPerSecondDefault;
+    public long BytesPerSecond { get; set; } = LogOptions.BackgroundBytesPerSecondDefault;
 
     public FsyncSchedule Fsync { get; set; } = FsyncSchedule.SyncEach;
 
@@ -55,7 +55,7 @@ internal sealed class TendedStore
             Fsync = Fsync,
             JournalFileBytes = FileBytes,
             JournalFilesMax = FilesMax,
-            RetentionInterval = Limits.RetentionIntervalMin,
+            RetentionInterval = EngineOpener.RetentionIntervalMin,
             BackgroundBytesPerSecond = BytesPerSecond,
             Merging = Merging,
             Keeping = Keeping,

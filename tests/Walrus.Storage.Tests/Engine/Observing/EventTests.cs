@@ -1,4 +1,5 @@
 using Walrus.Storage.Files;
+using Walrus.Storage.Journal;
 using Walrus.Storage.Telemetry;
 using Walrus.Storage.Tests.Engine.Places;
 using Walrus.Testing;
@@ -53,7 +54,7 @@ public sealed class EventTests
         using (LogEngine first = new EngineOpener(Options(), disk, TestStore.CreateStoreIdentity).Open())
         {
             PartitionLog log = first.CreateTopic(TestStore.Topic).Partitions[0];
-            await log.FillAsync(3, 2 * Limits.JournalStagedRecordBytesMax); // Not in the stage, which would have what the file lacks.
+            await log.FillAsync(3, 2 * JournalStage.StagedRecordBytesMax); // Not in the stage, which would have what the file lacks.
             disk = disk.Kill();
         }
 
@@ -91,7 +92,7 @@ public sealed class EventTests
         events.Watched.ShouldBeSameAs(events);
         events.Raise(Numbered(0));
         (await first.Soon()).ShouldBeTrue();
-        for (int i = 1; i <= Limits.EventsPerWatcherMax + 10; i++)
+        for (int i = 1; i <= LogEngine.EventsPerWatcherMax + 10; i++)
         {
             events.Raise(Numbered(i));
         }

@@ -111,9 +111,9 @@ public sealed class DecisionTests
     {
         MemoryJournalFile older = new(64 * 1024);
         older.PutMark(4096, 8, Position(8, 4096), Store.Salt);
-        MemoryJournalFile begun = new(3 * Limits.RecoveryWindowBytes);
+        MemoryJournalFile begun = new(3 * ByteWindow.RecoveryWindowBytes);
         begun.PutMark(
-            begun.PutMark(Limits.RecoveryWindowBytes, 11, Position(8, 100), Store.Salt), 10, Position(8, 100), new ChecksumSeed(8));
+            begun.PutMark(ByteWindow.RecoveryWindowBytes, 11, Position(8, 100), Store.Salt), 10, Position(8, 100), new ChecksumSeed(8));
         begun.Write(8192, BitConverter.GetBytes(77UL)); // A number in an entry.
         Next(older).ShouldBe(9);
         Next(older, begun).ShouldBe(12);

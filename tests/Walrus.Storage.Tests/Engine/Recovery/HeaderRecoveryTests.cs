@@ -107,7 +107,7 @@ public sealed class HeaderRecoveryTests
         {
             Directory = Root,
             Fsync = FsyncSchedule.NoFsync,
-            JournalFileBytes = Limits.JournalFileBytesMin,
+            JournalFileBytes = LogOptions.JournalFileBytesMin,
             JournalFilesMax = filesMax,
             Keeping = new ArchiveThresholds { LivePercentMin = 101 }, // Keeping a file would flush it.
             Time = time ?? new ManualTime(),
@@ -161,7 +161,7 @@ public sealed class HeaderRecoveryTests
             catch (StorageException e) when (e.IsTransient)
             {
                 // The failed packing reported itself as lack of room before the next file was ready.
-                time.Advance(Limits.RoomRetryDelay);
+                time.Advance(JournalArchiver.RoomRetryDelay);
                 await Task.Yield();
             }
         }

@@ -5,7 +5,7 @@ namespace Walrus.Storage.Tests.Engine.Retention;
 
 public sealed class AppendTimeIndexTests
 {
-    private static readonly long Step = (long)Limits.StoredTimeStep.TotalMilliseconds;
+    private static readonly long Step = (long)AppendTimeBody.StoredTimeStep.TotalMilliseconds;
 
     /// <summary>
     /// Entries that come as they like over months: none is ever taken for older than it is, nor for much younger, and what is kept of it is
@@ -42,7 +42,7 @@ public sealed class AppendTimeIndexTests
             }
         }
 
-        times.Spans.Count.ShouldBeLessThan(Limits.StoredSpansMax);
+        times.Spans.Count.ShouldBeLessThan(AppendTimeIndex.StoredSpansMax);
         for (int at = 0; at < stored.Count; at++)
         {
             long age = now - stored[at];

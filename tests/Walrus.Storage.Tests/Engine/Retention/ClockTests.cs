@@ -1,4 +1,5 @@
 using Walrus.Storage.Tests.Engine.Merging;
+using Walrus.Storage.Topics.Times;
 
 namespace Walrus.Storage.Tests.Engine.Retention;
 
@@ -145,7 +146,7 @@ public sealed class ClockTests
         store.Time.Stall(TimeSpan.FromDays(3));
         await log.FillAsync(10, TendedStore.Length, first: 10);
         store.Time.Stall(TimeSpan.FromDays(3));
-        TendedStore other = new() { FileBytes = 8 * Limits.JournalFileBytesMin };
+        TendedStore other = new() { FileBytes = 8 * LogOptions.JournalFileBytesMin };
         (LogEngine second, PartitionLog copy) = await other.OpenLogAsync();
         await second.SetRetentionAsync(second.Topics[0], new RetentionPolicy { AgeMax = Week }).Soon();
         while (copy.End < log.End)
@@ -182,8 +183,8 @@ public sealed class ClockTests
         await using LogEngine engine = store.Open();
         engine.DoubtsClock.ShouldBeTrue();
 
-        store.Time.Stall(Limits.ClockDoubt);
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Stall(StoreClock.ClockDoubt);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
 
         await TendedStore.UntilAsync(() => !engine.DoubtsClock, "the pause has ended");
         engine.Topics[0].Partitions[0].FindYounger(Week).Value.ShouldBe(10);
@@ -199,7 +200,7 @@ public sealed class ClockTests
 
     private static async Task GoesAsync(TendedStore store, PartitionLog log, long start)
     {
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => log.Start.Value >= start, $"what is before {start} is too old");
         log.Start.Value.ShouldBe(start);
     }
@@ -210,7 +211,7 @@ public sealed class ClockTests
         Topic looked = engine.FindTopic(new TopicName("zz")) ?? await engine.CreateTopicAsync(new TopicName("zz")).Soon();
         await engine.SetRetentionAsync(looked, new RetentionPolicy { BytesMax = 1 }).Soon();
         await looked.Partitions[0].FillAsync(2, 10);
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => looked.Partitions[0].Start.Value >= looked.Partitions[0].End.Value - 1, "there was a look");
         log.Start.Value.ShouldBe(start);
     }

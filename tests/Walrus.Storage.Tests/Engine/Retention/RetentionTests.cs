@@ -1,4 +1,5 @@
 using Walrus.Storage.Packing.Merging;
+using Walrus.Storage.Packs;
 using Walrus.Storage.Tests.Engine.Merging;
 
 namespace Walrus.Storage.Tests.Engine.Retention;
@@ -46,12 +47,12 @@ public sealed class RetentionTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { BytesMax = BytesMax }).Soon();
         await log.FillAsync(300, Length);
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => log.Start.Value > 150, "what is above the bound goes");
         long kept = (300 - log.Start.Value) * Length;
-        kept.ShouldBeInRange(BytesMax - (2 * Length), BytesMax + (2 * Limits.PackIndexStrideBytes));
+        kept.ShouldBeInRange(BytesMax - (2 * Length), BytesMax + (2 * PackIndexItem.StrideBytes));
         await TendedStore.UntilAsync(
-            () => store.Packs.Sum(pack => Size(store, pack)) < 2 * BytesMax + (2 * Limits.JournalFileBytesMin), "the space is freed");
+            () => store.Packs.Sum(pack => Size(store, pack)) < 2 * BytesMax + (2 * LogOptions.JournalFileBytesMin), "the space is freed");
         log.ReadAll(from: log.Start.Value).Count.ShouldBe((int)(300 - log.Start.Value));
         await engine.DisposeAsync().Soon();
         engine.Failure.ShouldBeNull();
@@ -64,12 +65,12 @@ public sealed class RetentionTests
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
         await engine.SetRetentionAsync(engine.Topics[0], new RetentionPolicy { DropsConsumed = true }).Soon();
         await log.FillAsync(100, Length);
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
         Cursor slow = log.GetCursor(new CursorName("slow"));
         Cursor fast = log.GetCursor(new CursorName("fast"));
         await slow.MoveAsync(new Offset(40)).Soon();
         await fast.MoveAsync(new Offset(90)).Soon();
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => log.Start.Value == 40, "both have passed 40");
 
         // The slow one stands at the start now. Through checkpoints and openings it is one that has not read the rest.
@@ -78,7 +79,7 @@ public sealed class RetentionTests
         {
             engine = store.Open();
             log = engine.Topics[0].Partitions[0];
-            store.Time.Advance(Limits.RetentionIntervalMin * 3);
+            store.Time.Advance(EngineOpener.RetentionIntervalMin * 3);
             await log.FillAsync(60, Length, first: 100 + (60 * round));
             log.Start.Value.ShouldBe(40);
             await engine.DisposeAsync().Soon();
@@ -87,7 +88,7 @@ public sealed class RetentionTests
 
         engine = store.Open();
         await engine.Topics[0].Partitions[0].GetCursor(new CursorName("slow")).MoveAsync(new Offset(95)).Soon();
-        store.Time.Advance(Limits.RetentionIntervalMin);
+        store.Time.Advance(EngineOpener.RetentionIntervalMin);
         await TendedStore.UntilAsync(() => engine.Topics[0].Partitions[0].Start.Value == 90, "now the other is the slowest");
         await engine.DisposeAsync().Soon();
     }

@@ -43,7 +43,7 @@ public sealed class StoredBytesTests
         {
             long start = StoredBytes.FirstWithin(fixture.Index, bytesMax).Value;
             long kept = ((200 - start) * per) + (10 * Each);
-            kept.ShouldBeInRange(bytesMax, bytesMax + Limits.PackIndexStrideBytes + (2 * per));
+            kept.ShouldBeInRange(bytesMax, bytesMax + PackIndexItem.StrideBytes + (2 * per));
         }
 
         StoredBytes.FirstWithin(fixture.Index, 10 * Each).Value.ShouldBe(200);
@@ -67,7 +67,7 @@ public sealed class StoredBytesTests
         PackRun run = fixture.Pack!.RunAt(0);
         StoredBytes.FirstWithin(fixture.Index, run.Bytes / 2).Value.ShouldBe(0);
         long start = StoredBytes.FirstWithin(fixture.Index, run.Bytes / 8).Value;
-        ((100 - start) * (run.Bytes / 200)).ShouldBeInRange(run.Bytes / 8, (run.Bytes / 8) + (2 * Limits.PackIndexStrideBytes));
+        ((100 - start) * (run.Bytes / 200)).ShouldBeInRange(run.Bytes / 8, (run.Bytes / 8) + (2 * PackIndexItem.StrideBytes));
     }
 
     private sealed class Fixture : IDisposable
@@ -89,7 +89,7 @@ public sealed class StoredBytesTests
             JournalRun run = new(
                 new JournalFile(
                     new PositionedJournalFile(
-                        new MemoryFile { Content = new byte[Limits.JournalFileBytesMin] }, Limits.JournalFileBytesMin),
+                        new MemoryFile { Content = new byte[LogOptions.JournalFileBytesMin] }, LogOptions.JournalFileBytesMin),
                     Samples.Generation,
                     0),
                 new Offset(packed));

@@ -46,9 +46,9 @@ public sealed class StartOffsetTests
         using TestStore store = new(PlaceKind.Simulated);
         await using LogEngine engine = store.Open();
         await Should.ThrowAsync<ArgumentOutOfRangeException>(async () =>
-            await engine.CreateTopicAsync(TestStore.Topic, new Offset(Limits.StartOffsetMax + 1)));
+            await engine.CreateTopicAsync(TestStore.Topic, new Offset(LogEngine.StartOffsetMax + 1)));
         Should.Throw<ArgumentOutOfRangeException>(() => engine.CreateTopic(TestStore.Topic, new Offset(long.MaxValue)));
-        Topic topic = await engine.CreateTopicAsync(TestStore.Topic, new Offset(Limits.StartOffsetMax)).Soon();
-        (await topic.Partitions[0].AppendAsync("x"u8).Soon()).First.Value.ShouldBe(Limits.StartOffsetMax);
+        Topic topic = await engine.CreateTopicAsync(TestStore.Topic, new Offset(LogEngine.StartOffsetMax)).Soon();
+        (await topic.Partitions[0].AppendAsync("x"u8).Soon()).First.Value.ShouldBe(LogEngine.StartOffsetMax);
     }
 }

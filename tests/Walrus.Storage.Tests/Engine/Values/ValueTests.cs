@@ -44,7 +44,7 @@ public sealed class ValueTests
     {
         using TestStore store = new(kind) { FileBytes = 64 * 1024, FilesMax = 2 };
         (LogEngine engine, PartitionLog log) = await store.OpenLogAsync();
-        byte[] large = TestLog.Value(7, Limits.ValueBytesMax);
+        byte[] large = TestLog.Value(7, LogEngine.ValueBytesMax);
         await engine.SetValueAsync(State, large).Soon();
         await engine.SetValueAsync(Identity, TestLog.Bytes("me")).Soon();
         await log.FillAsync(300, 800);
@@ -92,10 +92,10 @@ public sealed class ValueTests
         using TestStore store = new(PlaceKind.Simulated) { FileBytes = 16 * 1024 * 1024, FilesMax = 2 };
         await using LogEngine engine = store.Open();
         await Should.ThrowAsync<ArgumentOutOfRangeException>(async () =>
-            await engine.SetValueAsync(State, new byte[Limits.ValueBytesMax + 1]));
+            await engine.SetValueAsync(State, new byte[LogEngine.ValueBytesMax + 1]));
         await Should.ThrowAsync<ArgumentException>(async () => await engine.SetValueAsync(default, new byte[1]));
         await Should.ThrowAsync<ArgumentOutOfRangeException>(async () => await engine.SetValueAsync(State, new byte[1], (Durability)7));
-        for (int i = 0; i < Limits.ValuesMax; i++)
+        for (int i = 0; i < LogEngine.ValuesMax; i++)
         {
             _ = engine.SetValueAsync(new ValueName($"v{i}"), TestLog.Value(i, 16), Durability.Kernel).AsTask();
         }
@@ -106,7 +106,7 @@ public sealed class ValueTests
         await engine.SetValueAsync(new ValueName("v0"), TestLog.Bytes("changed")).Soon();
         await engine.SetValueAsync(new ValueName("v1"), default).Soon();
         await engine.SetValueAsync(State, new byte[1]).Soon();
-        engine.Values.Count.ShouldBe(Limits.ValuesMax);
+        engine.Values.Count.ShouldBe(LogEngine.ValuesMax);
     }
 
     [Fact]
@@ -117,21 +117,21 @@ public sealed class ValueTests
         int taken = 0;
         await Should.ThrowAsync<TooManyValuesException>(async () =>
         {
-            for (; taken < Limits.ValuesMax; taken++)
+            for (; taken < LogEngine.ValuesMax; taken++)
             {
-                await engine.SetValueAsync(new ValueName($"v{taken}"), TestLog.Value(taken, Limits.ValueBytesMax)).Soon();
+                await engine.SetValueAsync(new ValueName($"v{taken}"), TestLog.Value(taken, LogEngine.ValueBytesMax)).Soon();
             }
         });
         taken.ShouldBeInRange(2, 4);
         await engine.SetValueAsync(new ValueName("v0"), default).Soon();
-        await engine.SetValueAsync(new ValueName("v0"), TestLog.Value(0, Limits.ValueBytesMax)).Soon();
+        await engine.SetValueAsync(new ValueName("v0"), TestLog.Value(0, LogEngine.ValueBytesMax)).Soon();
         await log.FillAsync(200, 800);
         await engine.DisposeAsync().Soon();
         await using LogEngine again = store.Open();
         again.Values.Count.ShouldBe(taken);
         for (int i = 0; i < taken; i++)
         {
-            again.FindValue(new ValueName($"v{i}"))!.Value.ToArray().ShouldBe(TestLog.Value(i, Limits.ValueBytesMax));
+            again.FindValue(new ValueName($"v{i}"))!.Value.ToArray().ShouldBe(TestLog.Value(i, LogEngine.ValueBytesMax));
         }
     }
 

@@ -131,7 +131,7 @@ public sealed class VolumeTests
             return; // Nothing tells it there.
         }
 
-        Limits.StorePlaceLookInterval.ShouldBeLessThan(TimeSpan.FromSeconds(10));
+        DirectoryMonitor.StorePlaceLookInterval.ShouldBeLessThan(TimeSpan.FromSeconds(10));
         StorageException failure = await engine.Failed.Soon();
         failure.ShouldBeOfType<StoreGoneException>().Path.ShouldBe(data);
         _ = await Should.ThrowAsync<EngineFailedException>(async () => await log.AppendAsync([1]));

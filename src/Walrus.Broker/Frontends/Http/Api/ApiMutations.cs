@@ -135,7 +135,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
     {
         NewTopicDocument topic = call.Read(ApiJson.Plain.NewTopicDocument);
         TopicName name = ParseTopic(topic.Name);
-        if (topic.Partitions is < 1 or > Limits.TopicPartitionsMax)
+        if (topic.Partitions is < 1 or > PartitionNumber.PartitionsMax)
         {
             return BrokerError.Invalid(ErrorTexts.InvalidPartitionCount);
         }
@@ -378,7 +378,7 @@ internal sealed class ApiMutations(BrokerServices services, IClusterView view, A
             : throw new ApiException(400, GroupErrors.InvalidGroupName(name));
 
     private static long? ParseNumber(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) && number <= Limits.MetadataNumberMax
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) && number <= Offset.NumberMax
             ? number
             : null;
 

@@ -8,8 +8,11 @@ namespace Walrus.Broker.Frontends.Http.Api;
 /// </summary>
 internal sealed class EntryPage(HttpMemory memory, int limit, int valueBytes)
 {
+    /// <summary>The most bytes of each record's value that a caller can request when the HTTP API lists records.</summary>
+    public const int PageValueBytesMax = 16 * 1024 * 1024;
+
     /// <summary>A page of this size takes no further record, even if memory is free.</summary>
-    private const long BytesMax = 2L * Limits.PageValueBytesMax;
+    private const long BytesMax = 2L * PageValueBytesMax;
 
     private readonly List<ApiEntry> _entries = [];
     private long _bytes;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Walrus.Broker.Frontends.Http.Monitoring;
+using Walrus.Broker.Hosting;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Schemas;
@@ -8,11 +9,17 @@ using Walrus.Storage;
 namespace Walrus.Broker.Frontends.Http.Api;
 
 /// <summary>
-/// Reads and searches a partition's records. A search returns partial results after <see cref="Limits.SearchTimeMax"/>, and the client
+/// Reads and searches a partition's records. A search returns partial results after <see cref="SearchTimeMax"/>, and the client
 /// continues with another request.
 /// </summary>
 internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, TimeProvider time)
 {
+    /// <summary>Default number of bytes of each record's value that the HTTP API returns when it lists records.</summary>
+    private const int PageValueBytesDefault = 1_024;
+
+    /// <summary>Time limit of one search request. The next request resumes the search.</summary>
+    public static readonly TimeSpan SearchTimeMax = TimeSpan.FromMilliseconds(500);
+
     private const int ReadBytes = 256 * 1024;
     private const int WaitMillisecondsMax = 5_000;
 
@@ -34,12 +41,12 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         }
 
         PartitionId id = topic.PartitionId(number);
-        int limit = call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax);
-        int valueBytes = call.Number("value_bytes", Limits.PageValueBytesDefault, 0, Limits.PageValueBytesMax);
+        int limit = call.Number("limit", TableQuery.PageItemsDefault, 1, TableQuery.PageItemsMax);
+        int valueBytes = call.Number("value_bytes", PageValueBytesDefault, 0, EntryPage.PageValueBytesMax);
         EntryFilter filter = EntryFilter.Of(call);
         Offset at = Offset.Max(await PlaceAsync(call, topic, id), partition.Start);
         await WaitAsync(call, id, at);
-        long reserved = Limits.SegmentPieceBytesMax;
+        long reserved = PortableSegment.PieceBytesMax;
         while (true)
         {
             await call.Memory.ReserveAsync(reserved, call.Left);
@@ -65,7 +72,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         long? firstFetched = null;
         long read = 0;
         bool atEnd = false;
-        while (!atEnd && !page.IsFull && (read == 0 || time.GetElapsedTime(began) < Limits.SearchTimeMax))
+        while (!atEnd && !page.IsFull && (read == 0 || time.GetElapsedTime(began) < SearchTimeMax))
         {
             PartitionRead piece = await ReadPieceAsync(id, at, left);
             if (piece.Status == PartitionReadStatus.OutOfRange && at < piece.Start)
@@ -97,7 +104,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
                 at = entry.Offset.Next;
 
                 // A small record can take long to decode. A slow first fetch does not count, or each request would cover one record.
-                bool isLate = decoded != default && time.GetElapsedTime(firstFetched.Value) >= Limits.SearchTimeMax;
+                bool isLate = decoded != default && time.GetElapsedTime(firstFetched.Value) >= SearchTimeMax;
                 if (isLate || page.IsFull)
                 {
                     break;
@@ -154,7 +161,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
         return from == "start" ? Offset.Zero
             : from == "end" ? await EndAsync(partition, call.Left)
             : !long.TryParse(from, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
-                || number is > Limits.MetadataNumberMax or < -Limits.MetadataNumberMax
+                || number is > Offset.NumberMax or < -Offset.NumberMax
                     ? throw new ApiException(
                         400, $"from: '{from}' is not 'start', 'end', an offset, or a number of last records such as -50")
             : number >= 0 ? new Offset(number)
@@ -178,7 +185,7 @@ internal sealed class EntryReader(FetchService fetch, ClusterMonitor monitor, Ti
     private async Task<Offset?> QueryLeaderAsync(
         Func<PartitionId, CancellationToken, ValueTask<Offset?>> query, PartitionId partition, CancellationToken left)
     {
-        using CancellationTokenSource timeout = new(Limits.FiguresPatience, time);
+        using CancellationTokenSource timeout = new(NodeReporter.FiguresPatience, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, left);
         try
         {

@@ -11,7 +11,7 @@ internal sealed class GroupFormatter(ClusterSample sample, LagHistory history)
     public ApiGroups Page(ApiCall call, IEnumerable<GroupSample> visible)
     {
         (string? topic, string? name) = (call.Parameter("topic"), call.Parameter("group"));
-        int points = call.Number("points", 0, 0, Limits.LagPointsMax);
+        int points = call.Number("points", 0, 0, LagHistory.PointsMax);
         string? lettersIn = call.Parameter("letters_in");
         GroupSample[] all = visible
             .Where(group => (topic is null || TopicOf(group) == topic) && (name is null || group.Key.Name == name))

@@ -18,7 +18,7 @@ internal static class LetterQuery
         };
         if (NumberOf(call, "offset") is { } offset)
         {
-            filter = filter with { Letters = [new(call.Number("partition", 0, 0, Limits.TopicPartitionsMax - 1), offset)] };
+            filter = filter with { Letters = [new(call.Number("partition", 0, 0, PartitionNumber.PartitionsMax - 1), offset)] };
         }
 
         long[]? until = call.Parameter("until")?.Split(',').Select(static text => Parse("until", text)).ToArray();

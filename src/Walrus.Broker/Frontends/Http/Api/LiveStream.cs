@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
+using Walrus.Broker.Frontends.Http.Monitoring;
 
 namespace Walrus.Broker.Frontends.Http.Api;
 
@@ -58,7 +59,7 @@ internal sealed class LiveStream(ApiHandler api, Func<bool> hasLoginEnded, TimeP
                 }
 
                 await context.Response.Body.FlushAsync(either.Token);
-                await Task.Delay(Limits.ConsoleLookInterval, time, either.Token);
+                await Task.Delay(ClusterSample.ConsoleLookInterval, time, either.Token);
             }
 
             await context.Response.WriteAsync("event: expired\ndata: {}\n\n", either.Token);

@@ -3,6 +3,12 @@ namespace Walrus.Broker.Frontends.Http.Api;
 /// <summary>Applies the parameters that all lists share: find, only, order, reverse, offset and limit.</summary>
 internal static class TableQuery
 {
+    /// <summary>Maximum page size for topics, groups and entries.</summary>
+    public const int PageItemsMax = 500;
+
+    /// <summary>Default page size.</summary>
+    public const int PageItemsDefault = 50;
+
     private static readonly Comparer<IComparable?> Natural = Comparer<IComparable?>.Create(static (left, right) =>
         left is string text ? string.CompareOrdinal(text, (string?)right) : Comparer<IComparable>.Default.Compare(right, left));
 
@@ -24,7 +30,7 @@ internal static class TableQuery
 
     public static T[] Page<T>(this IEnumerable<T> rows, ApiCall call) =>
     [
-        .. rows.Skip(call.Number("offset", 0, 0, int.MaxValue)).Take(call.Number("limit", Limits.PageItemsDefault, 1, Limits.PageItemsMax)),
+        .. rows.Skip(call.Number("offset", 0, 0, int.MaxValue)).Take(call.Number("limit", PageItemsDefault, 1, PageItemsMax)),
     ];
 
     private static T? Choose<T>(ApiCall call, string parameter, (string Name, T Value)[] choices)

@@ -11,6 +11,12 @@ namespace Walrus.Broker.Frontends.Http.Api;
 /// </summary>
 internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample, ReplicaCensus census, Func<TopicId, int> groups)
 {
+    /// <summary>Maximum segments listed per partition. Older segments are summarized.</summary>
+    private const int PageSegmentsMax = 48;
+
+    /// <summary>Maximum partitions shown per topic in the topic list.</summary>
+    private const int PagePartitionsMax = 8;
+
     private static readonly (string Name, Func<TopicMetadata, bool> Applies)[] Traits =
     [
         ("mirror", static topic => topic.IsMirror),
@@ -45,7 +51,7 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
                 ("cleanup", CleanupOf),
                 ("groups", topic => groups(topic.Id)));
         TopicMetadata[] page = all.SkipWhile(topic => after is not null && string.CompareOrdinal(topic.Name.Value, after) <= 0).Page(call);
-        int partitionsMax = call.Number("partitions", Limits.PagePartitionsMax, 0, Limits.PagePartitionsMax);
+        int partitionsMax = call.Number("partitions", PagePartitionsMax, 0, PagePartitionsMax);
         string? next = page is [.., var last] && last.Id != all[^1].Id ? last.Name.Value : null;
         return new ApiTopics([.. page.Select(topic => Of(topic, partitionsMax))], all.Length, next);
     }
@@ -127,7 +133,7 @@ internal sealed class TopicFormatter(ClusterMetadata state, ClusterSample sample
     private ApiPartition Of(PartitionId id, PartitionMetadata partition)
     {
         Offset end = Offset.Max(sample.EndOf(id), partition.Last.Base);
-        int earlier = Math.Max(0, partition.Segments.Count - Limits.PageSegmentsMax);
+        int earlier = Math.Max(0, partition.Segments.Count - PageSegmentsMax);
         return new ApiPartition(
             id.Number.Value,
             partition.Start.Value,

@@ -6,8 +6,8 @@ using Walrus.Protocol;
 namespace Walrus.Broker.Frontends.Http.Monitoring;
 
 /// <summary>
-/// Samples cluster statistics for the console. Callers share a sample for <see cref="Limits.ConsoleLookInterval"/>. A background loop
-/// samples every <see cref="Limits.LagInterval"/> to record the lag history.
+/// Samples cluster statistics for the console. Callers share a sample for <see cref="ClusterSample.ConsoleLookInterval"/>. A background
+/// loop samples every <see cref="LagHistory.LagInterval"/> to record the lag history.
 /// </summary>
 internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServices> services, TimeProvider time)
 {
@@ -27,7 +27,7 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
         {
             if (_looking is null
                 || (_looking.IsCompleted
-                    && (!_looking.IsCompletedSuccessfully || time.GetElapsedTime(_lookedAt) >= Limits.ConsoleLookInterval)))
+                    && (!_looking.IsCompletedSuccessfully || time.GetElapsedTime(_lookedAt) >= ClusterSample.ConsoleLookInterval)))
             {
                 _lookedAt = time.GetTimestamp();
                 _looking = SampleAsync(cluster.Part!);
@@ -62,7 +62,7 @@ internal sealed class ClusterMonitor(ClusterNodeHandle cluster, Lazy<BrokerServi
     /// <summary>Records the lag history until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using PeriodicTimer timer = new(Limits.LagInterval, time);
+        using PeriodicTimer timer = new(LagHistory.LagInterval, time);
         try
         {
             do

@@ -33,6 +33,9 @@ internal readonly record struct GroupKey(TopicId Topic, string Name, bool IsKafk
 /// <summary>An immutable snapshot of the statistics of all nodes that responded.</summary>
 internal sealed class ClusterSample
 {
+    /// <summary>Maximum age of the cluster state that a page shows; more frequent requests get the cached state.</summary>
+    public static readonly TimeSpan ConsoleLookInterval = TimeSpan.FromSeconds(1);
+
     /// <summary>The number of values per partition in <see cref="NodeStats.Ends"/>.</summary>
     private const int EndNumbers = 3;
 
@@ -71,7 +74,7 @@ internal sealed class ClusterSample
             .ToFrozenDictionary(static topic => topic.Key, topic =>
             {
                 double now = Math.Max(0, topic.Value - before!._sums[topic.Key]) / seconds;
-                double rate = before._rates.TryGetValue(topic.Key, out double old) && seconds < 2 * Limits.ConsoleLookInterval.TotalSeconds
+                double rate = before._rates.TryGetValue(topic.Key, out double old) && seconds < 2 * ConsoleLookInterval.TotalSeconds
                     ? old + (RateShare * (now - old))
                     : now;
                 return rate < 0.05 ? 0 : rate;

@@ -5,9 +5,18 @@ namespace Walrus.Broker.Frontends.Http.Monitoring;
 /// <summary>The lag of each consumer group during the last hour. Not thread-safe.</summary>
 internal sealed class LagHistory
 {
+    /// <summary>Number of lag samples retained (one hour).</summary>
+    public const int PointsMax = 360;
+
+    /// <summary>Maximum groups with a lag history, at 6 KiB each.</summary>
+    private const int GroupsMax = 1_000;
+
+    /// <summary>Consumer lag sampling interval while no console page is open.</summary>
+    public static readonly TimeSpan LagInterval = TimeSpan.FromSeconds(10);
+
     private const long Nothing = -1;
 
-    private readonly long[] _times = new long[Limits.LagPointsMax];
+    private readonly long[] _times = new long[PointsMax];
     private readonly Dictionary<GroupKey, Series> _lags = [];
     private readonly Dictionary<TopicId, Series> _sums = [];
     private long _count;
@@ -66,7 +75,7 @@ internal sealed class LagHistory
 
     /// <summary>Whether the group has still not consumed what its topic had <paramref name="age"/> ago.</summary>
     public bool IsBehindBy(GroupSample group, ClusterSample now, TimeSpan age) =>
-        _count - 1 - (long)(age / Limits.LagInterval) is >= 0 and var number
+        _count - 1 - (long)(age / LagInterval) is >= 0 and var number
         && group.Lag > 0 && _sums.GetValueOrDefault(group.Key.Topic)?.At(number) > now.SumOf(group.Key.Topic) - group.Lag;
 
     /// <summary>Returns evenly spaced sample indexes, so that a chart gets fewer points. The newest sample is always included.</summary>
@@ -85,7 +94,7 @@ internal sealed class LagHistory
     {
         if (!all.TryGetValue(key, out Series? series))
         {
-            if (all.Count >= Limits.LagGroupsMax)
+            if (all.Count >= GroupsMax)
             {
                 return;
             }
@@ -112,8 +121,8 @@ internal sealed class LagHistory
     /// <summary>A ring buffer of values, indexed by sample number.</summary>
     private sealed class Series
     {
-        private readonly long[] _values = new long[Limits.LagPointsMax];
-        private readonly long[] _numbers = new long[Limits.LagPointsMax];
+        private readonly long[] _values = new long[PointsMax];
+        private readonly long[] _numbers = new long[PointsMax];
 
         public Series() => Array.Fill(_numbers, Nothing);
 

@@ -29,7 +29,7 @@ internal sealed class TrendHistory
             LatencyBuckets.QuantileOf(NewLatencies(sample), 0.99),
             Round(fullest),
             sample.HasAllGroups ? sample.Groups.Sum(static group => group.Lag) : null);
-        (Points, _previous) = ((Points.Count < Limits.LagPointsMax ? Points : Points.RemoveAt(0)).Add(point), sample);
+        (Points, _previous) = ((Points.Count < LagHistory.PointsMax ? Points : Points.RemoveAt(0)).Add(point), sample);
     }
 
     private static double? Round(double? value) => value is { } known ? Math.Round(known, 1) : null;

@@ -45,7 +45,7 @@ internal sealed partial class RegistryHandler
             : parsed.Resolve() is { } resolved ? Of(schema, at, resolved)
             : BrokerError.Of(
                 RegistryError.TooLarge,
-                $"schema {schema.Id} has more than {Limits.SchemaDepthMax} levels with its references inline: omit format=resolved"));
+                $"schema {schema.Id} has more than {SchemaLimits.DepthMax} levels with its references inline: omit format=resolved"));
     }
 
     /// <summary>
@@ -92,9 +92,9 @@ internal sealed partial class RegistryHandler
                 from version in table.Subject(subject).Numbers(IncludesDeleted).TakeLast(call.Flag("latestOnly") ? 1 : int.MaxValue)
                 select new SubjectVersion(subject, version)),
         ];
-        return page.Sum(at => (long)table.SchemaOf(at).Content.Bytes) > Limits.FrameBytesMax
+        return page.Sum(at => (long)table.SchemaOf(at).Content.Bytes) > FrameLimits.BytesMax
             ? BrokerError.Of(RegistryError.TooLarge,
-                $"the schemas exceed {Limits.FrameBytesMax} bytes: page through them with the parameters 'offset' and 'limit'")
+                $"the schemas exceed {FrameLimits.BytesMax} bytes: page through them with the parameters 'offset' and 'limit'")
             : List(page.Select(at => Of(table.SchemaOf(at), at)));
     }
 

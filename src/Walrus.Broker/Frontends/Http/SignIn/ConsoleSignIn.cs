@@ -128,7 +128,7 @@ internal sealed class ConsoleSignIn
 
         string outcome = $"signed in to the console with the groups {TokenClaims.Quote(token.Value.Groups)}";
         _security.Audit.ConsoleSession(token.Value.User, token.Value.DisplayName, session.Host, outcome);
-        SignInTicket ticket = SignInTicket.Of(token.Value, rules, _time.GetUtcNow() + Limits.ConsoleLoginMax);
+        SignInTicket ticket = SignInTicket.Of(token.Value, rules, _time.GetUtcNow() + HttpLogin.ConsoleLoginMax);
         Enter(context, ticket with { RefreshToken = result.RefreshToken, IdToken = result.IdToken }, result);
         return null;
     }

@@ -33,7 +33,7 @@ internal sealed class SignInCookie(IDataProtector protector, Func<FormatLevel> l
     /// </summary>
     public static void MarkCompleted(HttpContext context, bool isCompleted)
     {
-        CookieOptions options = LoginCookie.OptionsFor(context, isCompleted ? Limits.ConsoleLoginMax : TimeSpan.Zero);
+        CookieOptions options = LoginCookie.OptionsFor(context, isCompleted ? HttpLogin.ConsoleLoginMax : TimeSpan.Zero);
         options.SameSite = SameSiteMode.Lax;
         options.Path = ConsoleSignIn.CallbackPath;
         context.Response.Cookies.Append(CompletedName, "1", options);
@@ -54,7 +54,7 @@ internal sealed class SignInCookie(IDataProtector protector, Func<FormatLevel> l
             null => (null, "the session has ended, because the cluster secret or the token settings have changed; sign in again"),
             { Ending: { } reason } => (null, reason),
             var ticket when ticket.SessionEnds <= time.GetUtcNow() =>
-                (null, $"the session has reached its limit of {Limits.ConsoleLoginMax.TotalHours} hours; sign in again"),
+                (null, $"the session has reached its limit of {HttpLogin.ConsoleLoginMax.TotalHours} hours; sign in again"),
             var ticket => (ticket, null),
         };
     }
@@ -71,7 +71,7 @@ internal sealed class SignInCookie(IDataProtector protector, Func<FormatLevel> l
         }
 
         // The cookie outlasts its session, so that the console can tell the person why the session has ended.
-        TimeSpan age = ticket.SessionEnds - time.GetUtcNow() + Limits.ConsoleLoginMax;
+        TimeSpan age = ticket.SessionEnds - time.GetUtcNow() + HttpLogin.ConsoleLoginMax;
         _cookies.AppendResponseCookie(context, Name, text, LoginCookie.OptionsFor(context, age));
         return others + text.Length;
     }

@@ -31,7 +31,7 @@ internal sealed record SignInTicket(
     public bool IsValid(AccessRules rules, DateTimeOffset now) => now < TokenEnds && GroupsDigest == rules.GroupsDigest;
 
     /// <summary>Becomes true shortly before the ticket expires, so that it does not expire within a request.</summary>
-    public bool NeedsRefresh(AccessRules rules, DateTimeOffset now) => !IsValid(rules, now + Limits.TokenClockSkew);
+    public bool NeedsRefresh(AccessRules rules, DateTimeOffset now) => !IsValid(rules, now + JwtValidator.TokenClockSkew);
 
     public ValidatedToken ToToken() => new(
         User, TokenEnds < SessionEnds ? TokenEnds : SessionEnds, Groups.ToHashSet(StringComparer.Ordinal))

@@ -68,7 +68,7 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
                 : (errors[grant.Value], ReasonOf(errors[grant.Value])))]);
 
         static string? ReasonOf(KafkaError error) => error == KafkaError.PolicyViolation
-            ? $"The cluster would exceed its limit of {Limits.GrantsMax} ACLs. Delete unused ones."
+            ? $"The cluster would exceed its limit of {AccessTable.GrantsMax} ACLs. Delete unused ones."
             : null;
     }
 
@@ -96,8 +96,8 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
     /// <summary>Returns null above a limit. Each filter scans all grants, and the response lists all its matches.</summary>
     private static List<Grant[]>? FindMatches(AccessTable table, DeleteAclsRequest request)
     {
-        const int MatchesMax = 2 * Limits.GrantsMax;
-        if (request.Filters.Count > Limits.AccessChangesMax)
+        const int MatchesMax = 2 * AccessTable.GrantsMax;
+        if (request.Filters.Count > AccessChange.ChangesMax)
         {
             return null;
         }
@@ -126,7 +126,7 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
     {
         Dictionary<Grant, KafkaError> errors = [];
         KafkaError error = KafkaError.None;
-        foreach (Grant[] batch in grants.Distinct().Chunk(Limits.AccessChangesMax))
+        foreach (Grant[] batch in grants.Distinct().Chunk(AccessChange.ChangesMax))
         {
             if (error == KafkaError.None)
             {
@@ -161,8 +161,8 @@ internal sealed class AclHandler(KafkaContext context, AccessService updater, Au
             return [.. results.Select(static result => result.User).OfType<User>().Select(static user => new SetUser(user))];
         });
         string? reason = error == KafkaError.PolicyViolation
-            ? $"The change would exceed the limit of {Limits.UsersMax} users, or leave no administrator with a password."
-            : error == KafkaError.InvalidRequest ? $"The request has an invalid user, or more than {Limits.AccessChangesMax} users."
+            ? $"The change would exceed the limit of {AccessTable.UsersMax} users, or leave no administrator with a password."
+            : error == KafkaError.InvalidRequest ? $"The request has an invalid user, or more than {AccessChange.ChangesMax} users."
             : null;
         return new AlterScramUsersResponse([.. users.Zip(results, (user, result) =>
             result.Error == KafkaError.None ? (user.Name, error, reason) : (user.Name, result.Error, result.Reason))]);

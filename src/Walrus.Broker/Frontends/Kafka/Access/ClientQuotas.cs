@@ -43,7 +43,7 @@ internal static class ClientQuotas
 
         foreach ((string key, double? rate) in change.Values.Where(static value => value is not (not (Produce or Consume), null)))
         {
-            if (key is not (Produce or Consume) || rate is not (null or (>= 1 and <= Limits.MetadataNumberMax)))
+            if (key is not (Produce or Consume) || rate is not (null or (>= 1 and <= Offset.NumberMax)))
             {
                 return (null, $"only the quotas {Produce} and {Consume} are supported, and each must be at least 1 byte per second");
             }

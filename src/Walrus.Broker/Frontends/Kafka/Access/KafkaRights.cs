@@ -62,7 +62,7 @@ internal readonly record struct KafkaRights(ClientSession Session, AccessTable T
         bool isAllowed = Session.May(Table, operation, resource, name);
         if (!isAllowed)
         {
-            Denials?.Add(AccessMapper.Describe(operation, resource, name[..Math.Min(name.Length, Limits.NameCharsMax)]));
+            Denials?.Add(AccessMapper.Describe(operation, resource, name[..Math.Min(name.Length, NameRules.CharsMax)]));
         }
 
         return isAllowed;

@@ -120,7 +120,7 @@ internal sealed partial class KafkaConnection : IFrameIdleTarget
             _fetchSession.Close();
             _services.ControlledShutdown.Closed(_session);
             _requests.Release();
-            await _shareSessions.CloseAsync().WaitAsync(Limits.EndWaitMax, _services.Time, CancellationToken.None).Quietly();
+            await _shareSessions.CloseAsync().WaitAsync(ClusterTimeouts.EndWaitMax, _services.Time, CancellationToken.None).Quietly();
         }
     }
 

@@ -207,7 +207,7 @@ internal sealed class FetchReads(KafkaContext context, FetchSession session, Kaf
     private bool TryStart(SessionPartition partition, Offset from, long reservedBytes)
     {
         PartitionTail tail = partition.Tail!.Value;
-        long wanted = Math.Min(partition.Request.BytesMax - partition.Found.Bytes, Limits.SegmentPieceBytesMax);
+        long wanted = Math.Min(partition.Request.BytesMax - partition.Found.Bytes, PortableSegment.PieceBytesMax);
         long free = ResponseBytesMax - reservedBytes;
         if (_lease is not null)
         {

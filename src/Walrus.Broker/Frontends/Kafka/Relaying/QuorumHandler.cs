@@ -24,7 +24,7 @@ internal sealed class QuorumHandler(KafkaContext context, Func<RaftStatus> raft)
         if (!call.IsRelayed && !status.Leader.IsNone)
         {
             using NodeResponse response = await context.Data.KafkaRelay.ForwardAsync(
-                RaftMember.NodeOf(status.Leader), new RelayOrigin(call.Client.HostText), call.Frame.ToArray(), Limits.EndWaitMax,
+                RaftMember.NodeOf(status.Leader), new RelayOrigin(call.Client.HostText), call.Frame.ToArray(), ClusterTimeouts.EndWaitMax,
                 call.StopWaiting);
             if (response.Status == NodeResponseStatus.Answered)
             {

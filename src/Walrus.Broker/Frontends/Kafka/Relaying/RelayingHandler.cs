@@ -84,7 +84,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
 
     private static TimeSpan TimeoutOf(KafkaCall call)
     {
-        TimeSpan timeout = (call.Fields as JoinGroupRequest)?.RebalanceTimeout ?? Limits.RouteWaitMax;
+        TimeSpan timeout = (call.Fields as JoinGroupRequest)?.RebalanceTimeout ?? ClusterTimeouts.RouteWaitMax;
         return TimeSpan.FromTicks(Math.Clamp(timeout.Ticks, 0, TimeSpan.TicksPerHour)) + Margin;
     }
 
@@ -116,7 +116,7 @@ internal sealed class RelayingHandler(IKafkaHandler here, ICoordinatorHost coord
         header.Write(frame);
         request.Write(new KafkaWriter(frame, header.Version, header.Range.IsFlexible(header.Version)));
         KafkaCall part = call with { Fields = request, Frame = frame.WrittenMemory };
-        KafkaReply reply = await RouteAsync(coordinator, part, Limits.RouteWaitMax, mayRelay: false);
+        KafkaReply reply = await RouteAsync(coordinator, part, ClusterTimeouts.RouteWaitMax, mayRelay: false);
         if (reply.Answer is not RelayedResponse relayed)
         {
             return (TAnswer)reply.Answer!;

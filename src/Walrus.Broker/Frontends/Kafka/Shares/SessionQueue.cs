@@ -73,7 +73,7 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         QueueRpcRequest[] requests =
         [
             .. from same in GroupByVerb(all)
-               from receipts in same.Value.ToArray().Chunk(Limits.GroupReceiptsMax)
+               from receipts in same.Value.ToArray().Chunk(QueueLimits.ReceiptsMax)
                select new QueueRpcRequest(same.Key, key) { Receipts = ImmutableArray.Create(receipts), Visibility = lockDuration },
         ];
         foreach ((QueueRpcRequest request, QueueSettlement result) in requests.Zip(await Task.WhenAll(requests.Select(SendAsync))))
@@ -109,7 +109,7 @@ internal sealed class SessionQueue(QueueKey key, long member, QueueRouter groups
         return ReleaseAsync(static _ => true);
     }
 
-    public Task ReleaseAsync(Predicate<int> ofPartition) => Task.WhenAll(_held.Remove(ofPartition).Chunk(Limits.GroupReceiptsMax)
+    public Task ReleaseAsync(Predicate<int> ofPartition) => Task.WhenAll(_held.Remove(ofPartition).Chunk(QueueLimits.ReceiptsMax)
         .Select(some => SendAsync(new(QueueVerb.Release, key) { Receipts = [.. some], Member = member })));
 
     public static KafkaError ErrorOf(CursorStatus status) => status switch

@@ -89,7 +89,7 @@ internal sealed class ShareFetchHandler(KafkaContext context, QueueServices queu
         ShareFetchRun run = new(context, queues.Shares, session, call with { StopWaiting = stop.Token });
         await run.AcknowledgeAsync();
         await run.UpdatePartitionsAsync();
-        int records = request is { IsRenewal: false, BytesMax: > 0 } ? Math.Clamp(request.RecordsMax, 0, Limits.GroupEntriesMax) : 0;
+        int records = request is { IsRenewal: false, BytesMax: > 0 } ? Math.Clamp(request.RecordsMax, 0, QueueLimits.EntriesMax) : 0;
         if (!session.TryReserve(records))
         {
             return new KafkaReply(

@@ -56,14 +56,14 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
     /// <summary>Acquires records of one topic. Returns null if there are none in time.</summary>
     public async Task<AcquiredBatches?> AcquireAsync(int records)
     {
-        TimeSpan wait = TimeSpan.FromTicks(Math.Clamp(_request.WaitMax.Ticks, 0, Limits.GroupWaitMax.Ticks));
+        TimeSpan wait = TimeSpan.FromTicks(Math.Clamp(_request.WaitMax.Ticks, 0, QueueLimits.WaitMax.Ticks));
         List<(TopicMetadata Topic, SessionQueue Queue)> readable = FindReadable();
         try
         {
             // The memory is not held during the long poll. The response is charged when it exists.
             if (call.Responses is { } budget)
             {
-                (await budget.AcquireAsync(Limits.GroupAnswerBytes, call.StopWaiting)).Dispose();
+                (await budget.AcquireAsync(QueueRpcRequest.GroupAnswerBytes, call.StopWaiting)).Dispose();
             }
         }
         catch (OperationCanceledException)
@@ -168,7 +168,7 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
     /// <summary>Delays a long poll that ends at once without records, because the client would repeat it in a busy loop.</summary>
     private async Task<QueueRpcResponse> SendAsync(TopicMetadata topic, QueueRpcRequest request, CancellationToken stop)
     {
-        TimeSpan earliest = Now + (request.Wait < Limits.GroupWatchPause ? request.Wait : Limits.GroupWatchPause);
+        TimeSpan earliest = Now + (request.Wait < ActiveQueue.GroupWatchPause ? request.Wait : ActiveQueue.GroupWatchPause);
         QueueRpcResponse response = await shares.AcquireAsync(topic, request, stop);
         if (response.Status != CursorStatus.Done && earliest - Now is { Ticks: > 0 } pause)
         {
@@ -183,7 +183,7 @@ internal sealed class ShareFetchRun(KafkaContext context, ShareGroupService shar
         QueueRpcRequest receive = queue.RequestOf(QueueVerb.Receive, wait) with
         {
             EntriesMax = records,
-            BytesMax = Math.Min(_request.BytesMax, Limits.GroupAnswerBytes),
+            BytesMax = Math.Min(_request.BytesMax, QueueRpcRequest.GroupAnswerBytes),
             Visibility = LockDuration,
         };
         QueueRpcResponse response = await SendAsync(topic, receive, call.StopWaiting);

@@ -1,3 +1,4 @@
+using Walrus.Broker.Services;
 using Walrus.Cluster;
 
 namespace Walrus.Broker.Frontends.Kafka.Topics;
@@ -22,10 +23,10 @@ internal static class JoiningNodes
 
         _ = await context.Topics.TryCatchUpAsync();
         long began = context.Time.GetTimestamp();
-        while (IsAwaited(context.View.State) && context.Time.GetElapsedTime(began) < Limits.PlacementWaitMax
+        while (IsAwaited(context.View.State) && context.Time.GetElapsedTime(began) < TopicPlacer.PlacementWaitMax
             && !stopWaiting.IsCancellationRequested)
         {
-            await Task.Delay(Limits.PlacementPause, context.Time, CancellationToken.None);
+            await Task.Delay(TopicPlacer.PlacementPause, context.Time, CancellationToken.None);
         }
 
         bool IsAwaited(ClusterMetadata state) => state.Nodes.Values.Any(node =>

@@ -60,8 +60,8 @@ internal sealed record ReassignmentPlan(PartitionOutcome[] Outcomes, ImmutableAr
             return new(wanted.Partition, isOngoing ? KafkaError.None : KafkaError.NoReassignmentInProgress);
         }
 
-        string? problem = nodes.Count is 0 or > Limits.ReplicationFactorMax || nodes.Distinct().Count() < nodes.Count
-                ? $"a partition needs 1 to {Limits.ReplicationFactorMax} distinct replicas"
+        string? problem = nodes.Count is 0 or > NodeId.ReplicationFactorMax || nodes.Distinct().Count() < nodes.Count
+                ? $"a partition needs 1 to {NodeId.ReplicationFactorMax} distinct replicas"
             : nodes.Where(node => state.FindNode(new NodeId(node)) is not { Status: NodeStatus.Alive }).ToArray() is [var other, ..]
                 ? $"broker {other} is not an active node of this cluster: see `walrus-cli cluster status`"
             : state.Level < FormatLevel.Four

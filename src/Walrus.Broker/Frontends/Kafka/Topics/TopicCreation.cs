@@ -78,12 +78,12 @@ internal sealed class TopicCreation(KafkaContext context)
 
         int present = topic.Partitions.Length;
         int more = growing.Count - present;
-        if (more <= 0 || growing.Count > Limits.TopicPartitionsMax)
+        if (more <= 0 || growing.Count > PartitionNumber.PartitionsMax)
         {
             return new TopicOutcome(
                 growing.Name,
                 KafkaError.InvalidPartitions,
-                $"the topic has {present} partitions; the new count must be higher, and at most {Limits.TopicPartitionsMax}");
+                $"the topic has {present} partitions; the new count must be higher, and at most {PartitionNumber.PartitionsMax}");
         }
 
         ImmutableArray<SegmentAssignment>? assigned = null;
@@ -167,13 +167,13 @@ internal sealed class TopicCreation(KafkaContext context)
     private async ValueTask<CreatedTopic> CreatePlacedAsync(NewTopic topic, TopicDefinition definition)
     {
         int partitions = topic.Partitions == Unspecified ? DefaultPartitionsOf(definition) : topic.Partitions;
-        if (partitions is < 1 or > Limits.TopicPartitionsMax)
+        if (partitions is < 1 or > PartitionNumber.PartitionsMax)
         {
-            return Reject(topic, KafkaError.InvalidPartitions, $"the partition count must be from 1 to {Limits.TopicPartitionsMax}");
+            return Reject(topic, KafkaError.InvalidPartitions, $"the partition count must be from 1 to {PartitionNumber.PartitionsMax}");
         }
 
         int nodes = context.View.State.Nodes.Values.Count(static node => node.Status == NodeStatus.Alive);
-        if (topic.Replicas != Unspecified && (topic.Replicas < 1 || topic.Replicas > Math.Min(nodes, Limits.ReplicationFactorMax)))
+        if (topic.Replicas != Unspecified && (topic.Replicas < 1 || topic.Replicas > Math.Min(nodes, NodeId.ReplicationFactorMax)))
         {
             return Reject(
                 topic,
@@ -227,7 +227,7 @@ internal sealed class TopicCreation(KafkaContext context)
         foreach (IReadOnlyList<int> wanted in nodes)
         {
             bool isValid = wanted.Count == nodes[0].Count
-                && wanted.Count is > 0 and <= Limits.ReplicationFactorMax
+                && wanted.Count is > 0 and <= NodeId.ReplicationFactorMax
                 && wanted.Distinct().Count() == wanted.Count
                 && wanted.All(node => context.View.State.FindNode(new NodeId(node)) is { Status: NodeStatus.Alive });
             if (!isValid || ReplicaSet.TryCreate(wanted.Select(static node => new NodeId(node))) is not { } replicas)

@@ -123,7 +123,7 @@ internal sealed class TransactionAdminHandler(KafkaContext context) : IKafkaHand
         Task recovered = context.Data.Segments.WhenInitialized(id);
         if (context.Data.Segments.DescribeProducers(id) is null)
         {
-            await recovered.WaitAsync(Limits.EndWaitMax, context.Time, cancellationToken).Quietly();
+            await recovered.WaitAsync(ClusterTimeouts.EndWaitMax, context.Time, cancellationToken).Quietly();
         }
 
         ProducerSummary[]? producers = context.Data.Segments.DescribeProducers(id);

@@ -16,7 +16,7 @@ internal sealed class FetchCommands(FetchService fetch) : ICommandHandler
         RequestKind.Fetch => Reply.OfAsync(fetch.ReadEntryAsync(PositionOf(request)), static found =>
             found.Entry is { } entry ? Reply.Fetched(entry.Offset.Next - found.Base, entry.Value) : Reply.Empty),
         RequestKind.Read => ReadAsync(
-            PositionOf(request), Math.Min(request.BytesMax, Limits.SegmentPieceBytesMax), request.SkipsHidden, request.ReadsUncommitted),
+            PositionOf(request), Math.Min(request.BytesMax, PortableSegment.PieceBytesMax), request.SkipsHidden, request.ReadsUncommitted),
         _ => throw new UnreachableException(),
     };
 

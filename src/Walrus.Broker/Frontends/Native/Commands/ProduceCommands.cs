@@ -7,13 +7,14 @@ using Walrus.Broker.Security;
 using Walrus.Broker.Services;
 using Walrus.Cluster;
 using Walrus.Protocol;
+using Walrus.Storage.Journal;
 
 namespace Walrus.Broker.Frontends.Native.Commands;
 
 /// <summary>The commands that append records, and PRODUCER, which allocates a producer ID.</summary>
 internal sealed class ProduceCommands(ProduceService produce) : ICommandHandler
 {
-    private readonly TaskMap<RoutedAppend, TopicName, Reply> _putReplies = new(EncodePut, Limits.PooledRequestsMax);
+    private readonly TaskMap<RoutedAppend, TopicName, Reply> _putReplies = new(EncodePut, AppendRequest.PooledRequestsMax);
 
     public IEnumerable<RequestKind> Kinds =>
         [RequestKind.Put, RequestKind.Produce, RequestKind.Append, RequestKind.AppendAt, RequestKind.Producer];

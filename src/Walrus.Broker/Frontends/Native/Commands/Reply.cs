@@ -54,7 +54,7 @@ internal readonly struct Reply
     };
 
     /// <summary>The approximate memory that the response holds, in bytes.</summary>
-    public int Bytes => Limits.ReplyBytesMin + _form switch
+    public int Bytes => FrameLimits.ReplyBytesMin + _form switch
     {
         Form.Delivered => (int)_number,
         Form.Json => ((MeasuredBytes)_more!).Length,

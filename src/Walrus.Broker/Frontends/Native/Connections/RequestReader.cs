@@ -21,7 +21,7 @@ internal sealed class RequestReader(
     Action? onHalfFrame,
     CancellationToken left) : IFrameIdleTarget
 {
-    private readonly FrameReader _frames = new(Limits.DroppedFrameBytesMax);
+    private readonly FrameReader _frames = new(FrameLimits.DroppedFrameBytesMax);
     private readonly NativeFlowControl _flow = new(services.Flow, session, window, services.Time);
     private long _midFrameSince = IFrameIdleTarget.NotInFrame;
     private long _bytesRetained;

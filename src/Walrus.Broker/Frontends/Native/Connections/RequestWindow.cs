@@ -19,7 +19,7 @@ internal sealed class RequestWindow(WindowLimits limits)
     private int _cursorReads;
     private int _peak;
     private long _replyBytes;
-    private int _entryBytesExpected = Math.Max(limits.EntryBytesMax, Limits.ReplyBytesMin);
+    private int _entryBytesExpected = Math.Max(limits.EntryBytesMax, FrameLimits.ReplyBytesMin);
     private bool _isComplete;
 
     /// <summary>
@@ -72,7 +72,7 @@ internal sealed class RequestWindow(WindowLimits limits)
     {
         lock (_gate)
         {
-            int reserved = cost.BringsEntries ? _entryBytesExpected : Limits.ReplyBytesMin;
+            int reserved = cost.BringsEntries ? _entryBytesExpected : FrameLimits.ReplyBytesMin;
             if (reply.IsCompletedSuccessfully)
             {
                 // The response is ready, so reserve its actual size. A pooled ValueTask can be read only once, so it is replaced.
@@ -108,7 +108,7 @@ internal sealed class RequestWindow(WindowLimits limits)
             if (pending.RequestCost.BringsEntries)
             {
                 // Shrink the size estimate by at most half. Otherwise one small response would let many large reads start at once.
-                _entryBytesExpected = Math.Max(Math.Max(replyBytes, _entryBytesExpected / 2), Limits.ReplyBytesMin);
+                _entryBytesExpected = Math.Max(Math.Max(replyBytes, _entryBytesExpected / 2), FrameLimits.ReplyBytesMin);
             }
 
             if (_requests == 0)
@@ -148,7 +148,7 @@ internal sealed class RequestWindow(WindowLimits limits)
         return _requests < limits.RequestsMax
             && (long)_requestBytes + cost.RequestBytes <= limits.RequestBytesMax
             && (cost.Effect != Effect.CursorRead || _cursorReads < limits.CursorReadsMax)
-            && _replyBytes + (cost.BringsEntries ? _entryBytesExpected : Limits.ReplyBytesMin) <= limits.ReplyBytesMax
+            && _replyBytes + (cost.BringsEntries ? _entryBytesExpected : FrameLimits.ReplyBytesMin) <= limits.ReplyBytesMax
             && _order.MayStart(cost);
     }
 

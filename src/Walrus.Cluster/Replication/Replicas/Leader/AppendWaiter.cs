@@ -9,6 +9,9 @@ namespace Walrus.Cluster.Replication;
 /// </summary>
 internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
 {
+    /// <summary>Capacity of the pool of pending append objects.</summary>
+    public const int ReplicationPooledWaitersMax = 16_384;
+
     private readonly Pool _pool;
     private readonly Action _onLocal;
     private ManualResetValueTaskSourceCore<AppendOutcome> _core;
@@ -113,10 +116,10 @@ internal sealed class AppendWaiter : IValueTaskSource<AppendOutcome>, IAwakened
         _leader!.OnLocal(this, result, failure);
     }
 
-    /// <summary>A pool of at most <see cref="Limits.ReplicationPooledWaitersMax"/> waiters.</summary>
+    /// <summary>A pool of at most <see cref="ReplicationPooledWaitersMax"/> waiters.</summary>
     internal sealed class Pool
     {
-        private readonly FreeList<AppendWaiter> _free = new(Limits.ReplicationPooledWaitersMax);
+        private readonly FreeList<AppendWaiter> _free = new(ReplicationPooledWaitersMax);
 
         /// <summary>Resumes the callers that waited for a quorum.</summary>
         public AwakeningQueue Awakening { get; } = new();

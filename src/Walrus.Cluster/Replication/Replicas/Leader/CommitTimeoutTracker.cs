@@ -6,6 +6,9 @@ namespace Walrus.Cluster.Replication;
 /// </summary>
 internal sealed class CommitTimeoutTracker(TimeSpan max)
 {
+    /// <summary>Interval between follower timeout checks when idle.</summary>
+    public static readonly TimeSpan ReplicationRestInterval = TimeSpan.FromMilliseconds(500);
+
     private Offset _mark;
     private Offset _committed;
     private TimeSpan _lookedAt;
@@ -19,7 +22,7 @@ internal sealed class CommitTimeoutTracker(TimeSpan max)
     public bool IsOver(Offset committed, Offset written, TimeSpan now)
     {
         // Cap the elapsed time, so that a pause of this process is not mistaken for slow followers.
-        TimeSpan passed = now - _lookedAt < Limits.ReplicationRestInterval ? now - _lookedAt : Limits.ReplicationRestInterval;
+        TimeSpan passed = now - _lookedAt < ReplicationRestInterval ? now - _lookedAt : ReplicationRestInterval;
         _waited += passed;
         _stood = committed > _committed || committed >= written ? TimeSpan.Zero : _stood + passed;
         _committed = committed;

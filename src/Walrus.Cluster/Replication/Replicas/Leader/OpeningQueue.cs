@@ -5,13 +5,19 @@ namespace Walrus.Cluster.Replication;
 /// <summary>Buffers appends in order while a segment's local log is being created. Not thread-safe.</summary>
 internal sealed class OpeningQueue
 {
+    /// <summary>Maximum appends that a leader queues while it creates the local log of a new segment.</summary>
+    public const int ReplicationOpeningAppendsMax = 1_024;
+
+    /// <summary>Maximum bytes of appends that a leader queues while it creates the local log of a new segment.</summary>
+    public const int ReplicationOpeningBytesMax = 8 * 1024 * 1024;
+
     private readonly Queue<(byte[] Value, TaskCompletionSource<AppendOutcome> Done)> _queue = new();
     private long _bytes;
 
     /// <summary>Buffers a copy of the value, or returns Busy if the queue is full.</summary>
     public ValueTask<AppendOutcome> Add(in ReadOnlySequence<byte> value)
     {
-        if (_queue.Count >= Limits.ReplicationOpeningAppendsMax || _bytes + value.Length > Limits.ReplicationOpeningBytesMax)
+        if (_queue.Count >= ReplicationOpeningAppendsMax || _bytes + value.Length > ReplicationOpeningBytesMax)
         {
             return new ValueTask<AppendOutcome>(new AppendOutcome(AppendStatus.Busy));
         }

@@ -6,6 +6,12 @@ namespace Walrus.Cluster.Replication;
 /// <content>Replication to followers.</content>
 internal sealed partial class SegmentLeader
 {
+    /// <summary>Target size of a replication message. A larger batch is sent alone.</summary>
+    public const int ReplicationMessageBytes = 256 * 1024;
+
+    /// <summary>Maximum appends awaiting replication per segment. Further appends are rejected.</summary>
+    public const int ReplicationWaitersMax = 16_384;
+
     private readonly CommitTimeoutTracker _commitTimeout;
     private volatile bool _isStuck;
     private volatile bool _isLate;
@@ -229,7 +235,7 @@ internal sealed partial class SegmentLeader
             return false;
         }
 
-        if (Interlocked.Increment(ref _pending) <= Limits.ReplicationWaitersMax)
+        if (Interlocked.Increment(ref _pending) <= ReplicationWaitersMax)
         {
             return true;
         }
@@ -259,7 +265,7 @@ internal sealed partial class SegmentLeader
         BatchReadResult? read = null;
         try
         {
-            read = _storage!.ReadStoredBatches(Offset.Max(from, _storage.Start), Limits.ReplicationMessageBytes, Visibility.Written);
+            read = _storage!.ReadStoredBatches(Offset.Max(from, _storage.Start), ReplicationMessageBytes, Visibility.Written);
             if (read.Outcome == ReadOutcome.Entries)
             {
                 return read;

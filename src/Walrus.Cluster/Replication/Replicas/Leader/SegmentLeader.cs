@@ -12,6 +12,12 @@ namespace Walrus.Cluster.Replication;
 internal sealed partial class SegmentLeader
 #pragma warning restore CA1001
 {
+    /// <summary>
+    /// How long a segment rollover waits for the remaining followers to catch up, after all appends have committed. Slower followers are
+    /// repaired later.
+    /// </summary>
+    public static readonly TimeSpan ReplicationEvenPatience = TimeSpan.FromMilliseconds(50);
+
     private readonly Lock _gate = new();
     private readonly Lock _openGate = new();
     private readonly LocalReplica _copy;
@@ -233,7 +239,7 @@ internal sealed partial class SegmentLeader
 
         // Wait briefly for the actively replicating followers to catch up. Background repair later completes any that still lag.
         _ = await _context.Time.WithinAsync(
-            Limits.ReplicationEvenPatience, token => _copy.Moved.UntilAsync(() => _fence.IsEnded || IsEven(end), token), cancellationToken);
+            ReplicationEvenPatience, token => _copy.Moved.UntilAsync(() => _fence.IsEnded || IsEven(end), token), cancellationToken);
         return _fence.IsEnded ? null : end;
     }
 

@@ -9,6 +9,9 @@ namespace Walrus.Cluster.Replication;
 /// </summary>
 internal sealed record BootMark(bool IsEach, string BootId)
 {
+    /// <summary>Maximum stored length of an OS boot id.</summary>
+    public const int IdCharsMax = 64;
+
     private const byte Version = 1;
 
     /// <summary>The key under which the storage engine keeps the last startup's fsync policy and OS boot ID.</summary>
@@ -16,7 +19,7 @@ internal sealed record BootMark(bool IsEach, string BootId)
 
     /// <summary>Captures the fsync policy and OS boot ID of the current startup.</summary>
     public static BootMark Of(FsyncSchedule fsync, string bootId) =>
-        new(fsync.IsEach, bootId.Length > Limits.BootIdCharsMax ? bootId[..Limits.BootIdCharsMax] : bootId);
+        new(fsync.IsEach, bootId.Length > IdCharsMax ? bootId[..IdCharsMax] : bootId);
 
     /// <summary>
     /// True if all writes acknowledged before this restart are known to have survived. False if no record of the previous startup exists.

@@ -114,7 +114,7 @@ internal sealed class FenceLog(LogEngine engine, PartitionLog log)
     {
         for (Offset at = log.Start; at < log.End;)
         {
-            using ReadResult read = log.Read(at, Limits.ReadBytesDefault, Visibility.Written);
+            using ReadResult read = log.Read(at, PartitionLog.ReadBytesDefault, Visibility.Written);
             foreach (Entry entry in read.ToEntries())
             {
                 if (!FenceRecord.TryRead(entry.Value.Span, out FenceRecord note))

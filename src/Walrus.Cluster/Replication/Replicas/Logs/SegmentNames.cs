@@ -40,8 +40,8 @@ internal static class SegmentNames
             || !long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out long topic)
             || !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
             || !int.TryParse(parts[2], NumberStyles.None, CultureInfo.InvariantCulture, out int number)
-            || topic is <= 0 or > Limits.MetadataNumberMax || partition >= Limits.TopicPartitionsMax
-            || number is <= 0 or > Limits.SegmentNumberMax)
+            || topic is <= 0 or > Offset.NumberMax || partition >= PartitionNumber.PartitionsMax
+            || number is <= 0 or > SegmentNumber.ValueMax)
         {
             return false;
         }

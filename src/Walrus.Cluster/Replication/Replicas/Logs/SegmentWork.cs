@@ -8,6 +8,9 @@ namespace Walrus.Cluster.Replication;
 /// </summary>
 internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, CancellationToken stop)
 {
+    /// <summary>Retry interval for creating, truncating or deleting a log after a disk-full error.</summary>
+    public static readonly TimeSpan WorkRetry = TimeSpan.FromSeconds(1);
+
     private const string AllSegments = "(all)";
 
     private readonly ChangeSignal _ended = new();
@@ -39,7 +42,7 @@ internal sealed class SegmentWork(TimeProvider time, ReplicationLog log, Cancell
                     log.WorkPostponed(what, (object?)segment ?? AllSegments, fault.Message);
                 }
 
-                await Task.Delay(Limits.SegmentWorkRetry, time, stop);
+                await Task.Delay(WorkRetry, time, stop);
             }
         }
         catch (Exception end) when (end is OperationCanceledException or TopicDeletedException)

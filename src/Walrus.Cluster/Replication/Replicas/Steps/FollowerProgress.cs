@@ -24,8 +24,23 @@ internal enum FollowerState
 /// <summary>The leader's replication state for one follower of a segment.</summary>
 internal sealed class FollowerProgress(NodeId node, Offset start)
 {
+    /// <summary>Target unacknowledged bytes per segment and follower: a 20 ms round trip at 200 MB/s.</summary>
+    public const int ReplicationWindowBytes = 4 * 1024 * 1024;
+
+    /// <summary>Maximum unacknowledged messages per segment and follower.</summary>
+    public const int ReplicationWindowMessages = 64;
+
+    /// <summary>Replication response timeout, after which the leader probes the follower's end offset.</summary>
+    public static readonly TimeSpan ReplicationAnswerPatience = TimeSpan.FromSeconds(2);
+
+    /// <summary>Initial backoff before a leader resends to a follower that reported an unknown segment or a full disk.</summary>
+    public static readonly TimeSpan ReplicationPauseMin = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Maximum backoff before a leader resends to a follower that reported an error.</summary>
+    public static readonly TimeSpan ReplicationPauseMax = TimeSpan.FromSeconds(1);
+
     private readonly Queue<(Offset End, int Bytes, TimeSpan SentAt)> _window = new();
-    private TimeSpan _pause = Limits.ReplicationPauseMin;
+    private TimeSpan _pause = ReplicationPauseMin;
     private FollowerLag _lag;
 
     public NodeId Node { get; } = node;
@@ -65,14 +80,14 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     public bool IsAsked { get; private set; }
 
     /// <summary>True if the send window is not full.</summary>
-    public bool HasRoom => WindowBytes < Limits.ReplicationWindowBytes && _window.Count < Limits.ReplicationWindowMessages;
+    public bool HasRoom => WindowBytes < ReplicationWindowBytes && _window.Count < ReplicationWindowMessages;
 
     /// <summary>The time at which the backoff or response timeout expires, or null.</summary>
     public TimeSpan? Due => State switch
     {
         FollowerState.Paused => Since,
-        FollowerState.Probing when IsAsked => Since + Limits.ReplicationAnswerPatience,
-        FollowerState.Streaming when _window.Count > 0 => _window.Peek().SentAt + Limits.ReplicationAnswerPatience,
+        FollowerState.Probing when IsAsked => Since + ReplicationAnswerPatience,
+        FollowerState.Streaming when _window.Count > 0 => _window.Peek().SentAt + ReplicationAnswerPatience,
         _ => null,
     };
 
@@ -98,7 +113,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
     {
         Restart(Durable, FollowerState.Paused);
         Since = now + _pause;
-        _pause = _pause * 2 > Limits.ReplicationPauseMax ? Limits.ReplicationPauseMax : _pause * 2;
+        _pause = _pause * 2 > ReplicationPauseMax ? ReplicationPauseMax : _pause * 2;
     }
 
     /// <summary>Backs off after the follower failed to store records.</summary>
@@ -136,7 +151,7 @@ internal sealed class FollowerProgress(NodeId node, Offset start)
         {
             Durable = durable;
             LacksRoom = false;
-            _pause = Limits.ReplicationPauseMin;
+            _pause = ReplicationPauseMin;
             Next = Offset.Max(Next, durable);
         }
 

@@ -228,7 +228,7 @@ internal sealed class LeaderReplica(NodeId own, ReplicaSet replicas, Offset star
     private bool Commit()
     {
         // The high watermark is the highest offset that a majority of the replicas has stored durably.
-        Span<long> ends = stackalloc long[Limits.ReplicationFactorMax];
+        Span<long> ends = stackalloc long[NodeId.ReplicationFactorMax];
         ends[0] = Durable.Value;
         int count = 1;
         for (int index = 0; index < Followers.Count; index++) // Hot path: foreach would allocate an enumerator.

@@ -107,9 +107,9 @@ internal static class ReplicationCodec
         from.Require(Version);
         byte status = from.Byte((byte)FollowerResponseStatus.NoRoom);
         ushort zero = from.UInt16();
-        PartitionNumber partition = new(from.Int32(Limits.TopicPartitionsMax - 1));
+        PartitionNumber partition = new(from.Int32(PartitionNumber.PartitionsMax - 1));
         TopicId topic = new(from.Number());
-        SegmentNumber number = new(from.Int32(Limits.SegmentNumberMax));
+        SegmentNumber number = new(from.Int32(SegmentNumber.ValueMax));
         int batchBytes = from.Int32(int.MaxValue);
         SegmentEpoch epoch = new(from.Number());
         return from.Checked(
